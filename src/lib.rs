@@ -1,19 +1,23 @@
-//! A chat server whose nodes replicate all messages, and its clients. The modules in reading order:
+//! The library of chat, a team chat whose nodes replicate all messages. Each of these modules begins with an example:
 //!
-//! - [`protocol`]: the messages on the wire, as plain data.
-//! - [`listen`]: the accept loop for all listening ports.
-//! - [`starttls`]: TLS between the nodes and their clients.
-//! - [`node`]: the server: store, rooms, presence, cluster.
-//! - [`client`]: the connection of the terminal client and of scripts to a node. If the connection
-//!   breaks, the client reconnects, if necessary to another node, and continues where it was.
-//! - [`tui`]: the terminal client.
-//! - [`web`]: the web bridge, a server that connects browsers with a node.
-//! - [`cli`]: the command lines: options, settings files, and the commands for scripts.
+//! | to | use |
+//! |---|---|
+//! | read and write messages | [`client`] |
+//! | parse or build the frames on the wire | [`protocol`] |
+//! | run a server in your program | [`node`] |
+//! | serve the web app | [`web`] |
+//! | link nodes by your own transport | [`node::replicator`] |
+//!
+//! Later releases keep compiling your program. That also holds for the internals that earlier releases have exported.
+//! They are hidden here, and new programs should not use them.
 
 #[cfg(test)]
 mod architecture_tests;
+#[doc(hidden)]
 pub mod cli;
 mod deprecated_aliases;
 mod public_api;
 
-pub use public_api::{client, listen, node, protocol, starttls, tui, web};
+pub use public_api::{client, node, protocol, web};
+#[doc(hidden)]
+pub use public_api::{listen, starttls, tui};

@@ -7,7 +7,7 @@ use super::{code_without_comments, source_files};
 const LAYERS: &[(&str, &str)] = &[
     (
         "node",
-        "support config practice store files clock accounts rota on_call notify online apps monitoring health rooms shared stats replicator session dispatch jobs transport cluster start",
+        "support config practice store files clock accounts rota on_call notify online apps monitoring health rooms room_access shared stats replicator session dispatch jobs transport cluster start",
     ),
     (
         "node::accounts",
@@ -58,7 +58,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::commands",
-        "support target administration room_states account_security people private_rooms retention rooms settings reading messages profile notifications calls later",
+        "support target administration room_states account_security people private_rooms retention rooms settings reading messages profile notifications calls later trial",
     ),
     (
         "tui::view",
@@ -66,11 +66,11 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::controls",
-        "help completion submit message_actions switcher_list actions selection switcher panel typing removing",
+        "back help completion submit message_actions switcher_list actions selection switcher panel typing removing",
     ),
     (
         "tui::update",
-        "files responses retention calls incoming user_activity room_answers extensions client_events mouse",
+        "files responses retention follow_ups calls incoming user_activity room_answers extensions client_events mouse",
     ),
 ];
 

@@ -67,9 +67,9 @@ const REQUESTS: &[(&str, &str, Handler)] = &[
     ("history", "room limit before after since id", FakeNode::history),
     ("threads", "room ids", FakeNode::threads),
     ("pins", "room", FakeNode::pins),
-    ("offline_copy", "rooms have since", FakeNode::offline_copy),
+    ("offline_copy", "rooms have since threads", FakeNode::offline_copy),
 
-    ("unread", "room words ignore", FakeNode::unread),
+    ("unread", "room words ignore folded", FakeNode::unread),
     ("mentions", "before", FakeNode::mentions),
     ("receipts", "client rooms", FakeNode::receipts),
     ("read", "room since", FakeNode::read),

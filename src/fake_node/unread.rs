@@ -32,7 +32,9 @@ impl FakeNode {
                     || room.unread(&filter).any(|it| filter.calls(it))
             }
         });
-        let rooms = Value::from_iter(rooms.map(|(name, room)| room.counts(name, &filter)));
+        let rooms = Value::from_iter(
+            rooms.map(|(name, room)| room.counts(name, &filter, field(request, "folded"))),
+        );
         json!({"type": "unread", "rooms": rooms, "since": self.stored, "origin": origin()})
     }
 
@@ -143,11 +145,16 @@ impl Room {
     }
 
     /// Returns the room's entry in the answer to `unread`.
-    fn counts(&self, name: &str, filter: &Filter) -> Value {
+    fn counts(&self, name: &str, filter: &Filter, folded: Option<bool>) -> Value {
         let is_mention =
             |it: &Message| name.starts_with('@') || self.group.is_some() || filter.calls(it);
-        let unread = Vec::from_iter(self.unread(filter));
+        let is_reply = |it: &Message| it.reply_to.iter().any(|id| self.message(id).is_some());
+        let (left_out, unread): (Vec<_>, Vec<_>) = self
+            .unread(filter)
+            .partition(|it| folded == Some(true) && is_reply(it) && !is_mention(it));
+        // Alice follows no thread here.
         json!({
+            "in_threads": folded.map(|_| 0), "has_folded": (!left_out.is_empty()).then_some(true),
             "room": name, "membership": self.membership(name), "count": unread.len(), "last": self.last(),
             "mentions": unread.iter().filter(|it| is_mention(it)).count(),
             "first": unread.first().map(|it| json!({"id": it.id, "ts": it.ts})),

@@ -34,6 +34,7 @@ mod on_call;
 pub mod online;
 pub mod practice;
 pub mod replicator;
+mod room_access;
 pub mod rooms;
 mod rota;
 pub mod session;
@@ -67,6 +68,7 @@ use self::replicator::engine::Engine;
 use self::shared::catching_up::ALL_NODES;
 pub use self::shared::catching_up::EarlierChat;
 use self::shared::replicator_trait::Alone;
+pub use self::shared::trial::TrialControl;
 pub use self::shared::{Shared, SharedCatchUp, SharedTeam, Tuning};
 pub use self::start::Features;
 pub use self::start::StartError;
@@ -173,12 +175,14 @@ impl Node {
     }
 
     /// Returns the built-in mesh, or `None` if this node is standalone or uses another replication engine.
+    #[doc(hidden)]
     pub fn mesh(&self) -> Option<&Mesh> {
         let replicator: &dyn Any = self.shared.replicator();
         replicator.downcast_ref()
     }
 
     /// Returns the state that the node's parts share, for callers in the same process.
+    #[doc(hidden)]
     pub fn shared(&self) -> &Arc<Shared> {
         &self.shared
     }

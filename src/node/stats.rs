@@ -141,12 +141,12 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
         let people = shared.people();
         let figures = |(room, messages): (RoomName, u64)| RoomFigures {
             users: people.presence.total(&room),
-            room: shared.open_name(&room).to_string(),
+            room: shared.access().open_name(&room).to_string(),
             messages,
         };
         let open = busy
             .into_iter()
-            .filter(|(room, _)| !shared.is_private(room));
+            .filter(|(room, _)| !shared.access().is_private(room));
         open.map(figures).collect()
     };
     let (messages_per_s, deliveries_per_s) = metrics.rates();

@@ -22,6 +22,8 @@ mod people;
 pub mod register;
 pub mod requests;
 mod texts;
+pub mod time_units;
+
 #[cfg(test)]
 mod typescript;
 

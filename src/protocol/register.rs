@@ -13,8 +13,8 @@ use std::marker::PhantomData;
 use std::sync::LazyLock;
 
 pub use self::message_marks::{
-    FOLLOWER_PREFIX, FollowingSince, MarkKind, MarkName, MarkTimes, MessageKey, PagedRounds,
-    ReadAlone, SavedMarks, ThreadMarks,
+    Broadcast, FOLLOWER_PREFIX, FollowingSince, MarkKind, MarkName, MarkTimes, MessageKey,
+    PagedRounds, ReadAlone, SavedMarks, ThreadMarks,
 };
 pub use self::monitoring::{AlertGroup, LastBeat, RecordedAlert};
 pub use self::notifications::{Preference, RoomFlag, Sent, Stamped};

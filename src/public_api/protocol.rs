@@ -1,14 +1,32 @@
-//! The protocol as plain data.
+//! The protocol as plain data, without any I/O. A client sends [`Request`]s and gets [`ServerFrame`]s, each as a line of
+//! JSON. `docs/PROTOCOL.md` describes them, and also the newer requests that have no type here.
+//!
+//! ```
+//! use chat::protocol::decode::decode;
+//! use chat::protocol::{ClientFrame, ErrorCode, ServerFrame};
+//!
+//! let request = decode(r#"{"type":"send","room":"ops","text":"hello"}"#).unwrap();
+//! assert!(matches!(request.frame, ClientFrame::Send { .. }));
+//!
+//! let line = r#"{"type":"error","code":"forbidden","message":"the room is archived"}"#;
+//! let frame: ServerFrame = serde_json::from_str(line).unwrap();
+//! assert!(matches!(frame, ServerFrame::Error(error) if error.code == ErrorCode::Forbidden));
+//! ```
 
 pub use chat_protocol::{
-    Body, Claim, ClientFrame, ErrorCode, Event, FIRST_ROOM, HistoryRange, MessageId, NameKey,
-    Nonce, Origin, Re, Refusal, Request, RoomKey, RoomName, RoomRef, Seq, ServerFrame, Text, Ts,
-    Uid, UserName, VersionVector, client, decode, encode, error, is_name_char, line, outgoing_text,
-    presence, printed, retired, server, soft, stats, ticket_code,
+    Body, Claim, ClientFrame, ErrorCode, Event, FIRST_ROOM, HistoryRange, MessageId, Nonce, Origin,
+    Re, Refusal, Request, RoomKey, RoomName, RoomRef, Seq, ServerFrame, Text, Ts, Uid, UserName,
+    VersionVector, decode, presence, server, soft, stats,
+};
+#[doc(hidden)]
+pub use chat_protocol::{
+    NameKey, client, encode, error, is_name_char, line, outgoing_text, printed, retired,
+    ticket_code,
 };
 
 /// Formats the answers to requests about people (accounts, ranks, invitations) as text, for the terminal client,
 /// `telnet` and a shell.
+#[doc(hidden)]
 pub mod account_text {
     pub use chat_protocol::account_text::{hook_address, kept_for, lines, manager_text, rank_text};
 }
@@ -22,6 +40,7 @@ pub mod accounts {
 }
 
 /// The link between a web bridge (`chat-web`, which serves browsers) and a node.
+#[doc(hidden)]
 pub mod bridge {
     pub use chat_protocol::bridge::{
         Auth, BRIDGE_SILENCE_MAX_MS, BridgeHello, BridgeReady, Challenge, EventPosition, Handle,
@@ -45,11 +64,13 @@ pub mod cluster_secret {
 }
 
 /// Dates in search queries, such as `before:2026-11-01`.
+#[doc(hidden)]
 pub mod dates {
     pub use chat_protocol::dates::{in_microseconds, parse_time};
 }
 
 /// The events in the log.
+#[doc(hidden)]
 pub mod event {
     pub use chat_protocol::event::{Body, Event};
 }
@@ -63,6 +84,7 @@ pub mod fact {
 }
 
 /// Ids of users, messages and events, and times.
+#[doc(hidden)]
 pub mod ids {
     pub use chat_protocol::ids::{MessageId, Nonce, Origin, Seq, Ts, Uid, VersionVector};
 }
@@ -80,6 +102,7 @@ pub mod limits {
 }
 
 /// Names of users and rooms.
+#[doc(hidden)]
 pub mod names {
     pub use chat_protocol::names::{
         FIRST_ROOM, NameKey, PRIVATE_PREFIX, RoomKey, RoomName, RoomRef, UserName, is_letter,
@@ -93,6 +116,7 @@ pub mod password {
 }
 
 /// The protocol between nodes on the peer port.
+#[doc(hidden)]
 pub mod peer {
     pub use chat_protocol::peer::{
         Hello, Incarnation, PEER_FRAME_BYTES_MAX, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS,
@@ -111,6 +135,7 @@ pub mod secret {
 }
 
 /// The texts, topics and emoji that users write.
+#[doc(hidden)]
 pub mod text {
     pub use chat_protocol::text::{
         Text, act, clean, clean_to_edit, device_name, parse_emoji, parse_reason, parse_topic,

@@ -24,6 +24,7 @@ mod rooms;
 pub(crate) mod settings;
 mod support;
 mod target;
+mod trial;
 
 pub struct SlashCommand {
     /// The names that the user can type after the slash. Help shows only the first one.
@@ -48,6 +49,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["readall"], "", "mark all rooms as read", reading::read_all),
     command(&["unread"], "", "mark the newest message as unread", reading::unread),
     command(&["reply", "r"], "TEXT", "reply to the marked message, or to the newest of somebody else", messages::reply),
+    command(&["also"], "[TEXT]", "reply, and also send the reply to the room; without a text, your last reply", messages::also),
     command(&["thread"], "", "open the newest thread", reading::thread),
     command(&["threads"], "", "the threads that you follow", calls::threads),
     command(&["follow"], "", "follow this thread: each reply notifies you", calls::follow),
@@ -68,7 +70,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["unpin"], "", "unpin the newest pinned message", reading::unpin),
     command(&["pins"], "", "pinned messages of this room", reading::pins),
     command(&["save"], "", "save the newest message for later, or unsave it", later::save),
-    command(&["remind"], "WHEN", "be reminded of the newest message: 30m, 2h, 3d, tomorrow or 14:00", later::remind),
+    command(&["remind"], "WHEN [TEXT]", "be reminded of the text, or of the newest message: 30m, 2h, 3d, tomorrow or 14:00", later::remind),
     command(&["saved"], "", "your saved messages and reminders", later::list),
     command(&["lost"], "[resend|dismiss]", "the messages that a restore from a backup has lost; send yours again", crate::offline::lost_messages::command),
     command(&["link"], "", "copy a link to the newest message", reading::link),
@@ -88,7 +90,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["room"], "rename NEW|archive|unarchive|archived", "rename or archive this room, bring it back, or list the archived rooms", room_states::room),
     command(&["remove"], "[ROOM]", "remove an empty room", rooms::remove),
     command(&["retain", "retention"], "[DAYS|forever]", "show or set how long the room keeps messages; add everywhere for the whole chat", retention::retain),
-    command(&["status"], "[TEXT]", "show or set your status; - clears it", profile::status),
+    command(&["status"], "[--for WHEN] [TEXT]", "show or set your status, with --for until that time; - clears it", profile::status),
     command(&["fullname"], "[TEXT]", "show or set your full name; - clears it", profile::full_name),
     command(&["picture"], "[PATH|off]", "set or remove your profile picture", profile::picture),
     command(&["away"], "", "mark yourself away", settings::away),
@@ -131,6 +133,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["audit"], "[older]", "for administrators: the audit log", administration::audit),
     command(&["health"], "", "for administrators: alarms, nodes and bridges", administration::health),
     command(&["help", "h", "?"], "[WORD]", "keys and commands", help),
+    command(&["trial"], "[stop|alert|runbook]", "the steps of the trial: a failover, an alert, and reading offline", trial::run),
     command(&["quit", "exit"], "", "quit; unsent messages are kept", settings::quit),
 ];
 
@@ -140,7 +143,7 @@ pub const COMMANDS: &[SlashCommand] = &[
 pub(crate) const GUARDED_COMMANDS: &[&str] = &[
     "access", "add", "app", "ban", "delete", "discard", "erase", "expel", "external", "moderator", "private",
     "remove", "rename", "reset", "retain", "role", "room", "signout", "silence", "unban",
-    "logout", "lost", "resolve", "save", "unfollow", "unpin",
+    "also", "logout", "lost", "resolve", "save", "unfollow", "unpin",
 ];
 
 /// The headings under which help lists the commands, each with the first command below it.

@@ -283,6 +283,9 @@ pub(crate) fn rename(state: &mut State, at: usize, label: &str) {
         label.clone_into(&mut pane.room.name);
     }
     state.move_room_number(&old, label);
+    for visit in state.personal.visits.iter_mut().filter(|it| it.room == old) {
+        label.clone_into(&mut visit.room);
+    }
     let ways_back = state.rooms.iter_mut().map(|room| &mut room.way_back);
     for way in ways_back.chain([&mut state.shown_before]) {
         if way.as_ref() == Some(&old) {

@@ -77,7 +77,7 @@ impl ProxyWarnings {
         if !self.without_upgrade.swap(true, Ordering::Relaxed) {
             tracing::warn!(
                 "a proxy does not forward the `Upgrade` header, so browsers cannot use WebSockets \
-                 and fall back to slower polling; docs/PROXIES.md has its configuration"
+                 and fall back to slower polling; docs/HTTPS.md has its configuration"
             );
         }
     }

@@ -1,5 +1,5 @@
 // Tests the page behind nginx, which serves it at the path `/chat/` of a site. The configuration of nginx comes from
-// docs/PROXIES.md.
+// docs/HTTPS.md.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -11,9 +11,9 @@ import { test } from "./support/test.mjs";
 
 let space, node, web, nginx, url;
 
-/** Returns the first nginx configuration under this heading of docs/PROXIES.md. */
+/** Returns the first nginx configuration under this heading of docs/HTTPS.md. */
 function configuration(heading) {
-  const section = readFileSync(`${root}/docs/PROXIES.md`, "utf8").split(`\n## ${heading}\n`)[1];
+  const section = readFileSync(`${root}/docs/HTTPS.md`, "utf8").split(`\n## ${heading}\n`)[1];
   return section.split("```nginx\n")[1].split("```")[0];
 }
 

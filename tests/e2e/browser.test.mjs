@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { connect } from "node:net";
 
-import { join_as, message_rows, say, show_all } from "./support/browser.mjs";
+import { join_as, open_or_create_room, message_rows, say, show_all, submit_name } from "./support/browser.mjs";
 import { enter, in_settings, message_action } from "./support/page-checks.mjs";
 import { lasting_address, start, workspace } from "./support/programs.mjs";
 import { expect, test } from "./support/test.mjs";
@@ -253,11 +253,8 @@ test("without WebSocket the page polls by itself", async ({ browser }) => {
   const context = await browser.newContext();
   const page = await context.newPage();
   await page.routeWebSocket(/\/ws\b/, (socket) => socket.close());
-  await page.goto(url);
-  await page.getByRole("textbox", { name: "Your name" }).fill("gus");
-  await page.getByRole("button", { name: "Join" }).click();
-  await is(page, "polling");
-  await enter(page, "slow");
+  await submit_name(page, `${url}#slow`, "gus");
+  await open_or_create_room(page, "polling");
   const hal = await join_as(browser, `${url}#slow`, "hal");
   await say(page, "by polling");
   await article(hal, "by polling").waitFor();

@@ -19,12 +19,13 @@ test("a followed thread keeps its unread mark until it is opened, and can be lef
   const answer = await ivo.send("fine by me", { reply_to: question.id });
   await article(page, "fine by me").getByTitle("A reply to the message above").waitFor();
   await expect(page.locator(".reply-quote")).toHaveCount(0);
+  await until("the unfolded reply is read", async () => (await maya.ask({ type: "thread_state", id: question.id })).unread === 0);
 
   await in_settings(page, () => page.getByLabel("Fold replies").check());
   await lena.send("No, the demo is on that day", { reply_to: answer.id });
   await lena.send("lunch?");
   await until("the room is read", async () => (await maya.ask({ type: "unread", room: "lobby" })).rooms[0].count === 0);
-  await page.getByRole("button", { name: /2 replies \d new/ }).waitFor();
+  await page.getByRole("button", { name: "2 replies 1 new" }).waitFor();
   await page.getByRole("button", { name: "Threads 1 unread" }).click();
   await page.getByRole("complementary", { name: "Threads" }).getByText("Release on Thursday?").click();
   const thread = page.getByRole("complementary", { name: "Thread", exact: true });

@@ -81,7 +81,7 @@ test("the page shows when its only node is lost and when it returns", ALONE, asy
   const page = await join_as(browser, `http://${web.ready.web}/`, "ann");
   await expect(connection(page)).toHaveAttribute("data-state", "online");
   await only.kill();
-  await expect(connection(page)).toHaveAttribute("data-state", "connecting", { timeout: 1000 });
+  await expect(connection(page)).toHaveAttribute("data-state", "connecting", { timeout: AFTER_A_KILL_MS });
 
   await node("l1", [], only.listen);
   await expect(connection(page)).toHaveAttribute("data-state", "online");

@@ -2,10 +2,11 @@
 
 import assert from "node:assert/strict";
 
+import { writeFileSync } from "node:fs";
 import { assert_accessible } from "./support/axe.mjs";
 import { room_is_open, say_and_wait, worker_is_active } from "./support/browser.mjs";
 import { account, article, in_settings, is, room_menu } from "./support/page-checks.mjs";
-import { until } from "./support/programs.mjs";
+import { run_chat, until } from "./support/programs.mjs";
 import { empty_team, room_link } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
 
@@ -55,7 +56,34 @@ test("after a restart without servers a pin of another room is read, and its del
   });
   await drops(page, RUNBOOK);
   await keeps(page, "line 69");
-  await room_link(page, "ops").getByText("73 unread").waitFor();
+  await room_link(page, "ops").getByText("72 unread").waitFor();
+});
+
+test("a pin's file and its corrections are read offline, however busy another thread is", async ({ browser, on_end }) => {
+  const { team, bob, page } = await with_runbook(browser, on_end);
+  writeFileSync(`${team.folder}/failover.md`, "Run patronictl switchover\n");
+  run_chat(["send", "--node", team.url, "--name", "cleo", "ops", "--file", `${team.folder}/failover.md`, "The steps"], team.env());
+  const [{ id }] = (await bob.ask({ type: "history", room: "ops", limit: 1 })).messages;
+  await bob.ask({ type: "react", room: "ops", id, emoji: "📌", on: true });
+  await bob.send("Correction: birch first", { reply_to: id });
+  const incident = await bob.send("Why does checkout fail?");
+  for (let n = 0; n < 60; n++) await bob.send(`guess ${n}`, { reply_to: incident.id });
+  await Promise.all([keeps(page, "guess 59"), keeps(page, "patronictl"), worker_is_active(page)]);
+  await team.stop_servers();
+
+  await page.reload();
+  await room_link(page, "ops").click();
+  await expect(article(page, "Why does checkout fail?")).toContainText("10 not in the offline copy");
+  await room_menu(page, "Pinned messages");
+  const panel = page.getByRole("complementary");
+  await panel.getByText("Run patronictl switchover").waitFor();
+  await assert_accessible(page, "a pinned file");
+  await panel.getByRole("button", { name: "1 reply" }).click();
+  await article(panel, "birch first").waitFor();
+
+  await team.start_servers();
+  team.people("user", "erase", "cleo", "--yes");
+  await drops(page, "patronictl");
 });
 
 test("an acknowledgement waits for the servers, also through a reload", async ({ browser, on_end }) => {

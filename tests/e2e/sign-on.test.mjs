@@ -324,7 +324,7 @@ test("behind Caddy its header signs alice on, and from anybody else it does noth
     response.writeHead(name ? 200 : 401, name ? { "Remote-User": name, "Remote-Groups": groups } : {}).end();
   });
   const address = await lasting_address();
-  const site = readFileSync(`${root}/docs/reference/SIGN-ON.md`, "utf8")
+  const site = readFileSync(`${root}/docs/SIGN-ON.md`, "utf8")
     .split("```caddy\n")[1]
     .split("```")[0]
     .replace("chat.example.org {", `http://${address} {\nbind 127.0.0.1`)

@@ -156,8 +156,11 @@ test("picking people finds their conversation again, and the switcher finds who 
 test("the settings follow the user, and an app's messages are marked", async ({ browser, on_end }) => {
   const team = await team_at_work(browser, on_end);
   const [laptop, other] = [await team.sign_in("maya"), await team.sign_in("maya")];
+  await say(laptop, "/status --for 1h lunch");
+  await laptop.getByRole("list", { name: "People" }).getByText("lunch").waitFor();
   await in_settings(laptop, async (dialog) => {
     await dialog.getByRole("button", { name: "Account" }).click();
+    await expect(dialog.getByLabel("Clear it")).toHaveValue("keep");
     await dialog.getByLabel("Full name").fill("Maya Lind");
     await dialog.getByLabel("Keywords").fill("deploy");
     await dialog.getByRole("button", { name: "Save" }).click();

@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 
-import { join_as, say, say_and_wait } from "./support/browser.mjs";
+import { join_as, open_or_create_room, say, say_and_wait, submit_name } from "./support/browser.mjs";
 import { start, workspace } from "./support/programs.mjs";
 import { proxy } from "./support/proxy.mjs";
 import { connection, enter, is, shows } from "./support/page-checks.mjs";
@@ -48,9 +48,10 @@ for (const sockets of ["refuse", "cut", "mute"]) {
   test(`behind a proxy that will ${sockets} WebSockets the page polls by itself${sockets === "refuse" ? ", and uses WebSockets again once the proxy allows them" : ""}`, async ({ browser }) => {
     const office = await proxy(web.ready.web);
     office.sockets = sockets;
-    const page = await join_as(browser, `http://${office.address}/#${sockets}`, `in-${sockets}`);
+    const page = await (await browser.newContext()).newPage();
+    await submit_name(page, `http://${office.address}/#${sockets}`, `in-${sockets}`);
+    await open_or_create_room(page, "polling");
     const other = await join_as(browser, `${url}#${sockets}`, `out-${sockets}`);
-    await is(page, "polling");
     await say_and_wait(page, "polled out");
     await say(other, "polled in");
     for (const one of [page, other]) await shows(one, ["polled out", "polled in"]);

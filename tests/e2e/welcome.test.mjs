@@ -53,10 +53,8 @@ test("the printed link makes the owner, whose one link lands people in her rooms
   const noor = await team.open(link);
   await noor.getByText("olga invites you to Acme.").waitFor();
   await noor.getByLabel("Your name").fill("Noor Haddad");
-  await noor.getByText("Names can't have spaces.").waitFor();
-  await noor.keyboard.press("Enter");
-  await expect(button(noor, "Use noor.haddad")).toBeFocused();
-  await noor.keyboard.press("Enter");
+  await noor.getByText("Your user name will be noor.haddad.").waitFor();
+  await noor.keyboard.press("Tab");
   await noor.keyboard.type(`${PASSWORD}\n`);
   await expect(noor).toHaveTitle("general · Acme");
   await room_is_open(noor);
@@ -161,7 +159,7 @@ test("an open chat warns its owner but no guest, who lands in the team's rooms w
     .not.toBe("closed");
   const gus = await team.open();
   await gus.getByLabel("Your name").fill("Gus O'Neill");
-  await button(gus, "Use gus.oneill").click();
+  await button(gus, "Join").click();
   await is_in(gus, "lobby");
   await settings(gus, "Account", "Change your name");
   await gus.getByLabel("New name").fill("gus!");

@@ -44,7 +44,7 @@ async fn after_a_break_the_client_shows_what_was_missed_and_opens_where_it_begin
     }
     bob.say("ops", "@ann can you take over?").await;
     let mut ann = Terminal::start(&home, "ann", &at, SCREEN);
-    ann.wait_for_text("!1 41");
+    ann.wait_for_text("!1 in threads");
     ann.wait_for_text("#ops");
     ann.say("/next");
     ann.wait_for_text("can you take over?");
@@ -53,14 +53,11 @@ async fn after_a_break_the_client_shows_what_was_missed_and_opens_where_it_begin
         rooms.any(|it| it.trim_end().ends_with("#ops"))
     });
     ann.press(ALT_A);
-    ann.wait_for_text("↳ 1 new reply in the thread above");
-    ann.wait_for_text("new ↓");
-    ann.press(END);
-    ann.wait_for_text("line 39.");
-    ann.wait_for_text("!1 thread");
-    ann.press(ALT_A);
     ann.wait_for_text("only on arm");
     ann.press(ALT_T);
+    ann.wait_for_text("new ↓");
+    ann.press(END);
+
     ann.wait_until("nothing unread", |screen| {
         screen.contains("line 39.") && !screen.contains("!1")
     });

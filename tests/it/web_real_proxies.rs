@@ -1,4 +1,4 @@
-//! Tests nginx, HAProxy and Caddy in front of a web bridge, with the configurations of `docs/PROXIES.md`.
+//! Tests nginx, HAProxy and Caddy in front of a web bridge, with the configurations of `docs/HTTPS.md`.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
@@ -20,10 +20,10 @@ use crate::files::{address_in, content, curl};
 use crate::support::{DEADLINE, TestNode, reusable_address};
 use crate::web_support::{Response, bridge_with_options, read_response};
 
-const PROXIES_DOC: &str = include_str!("../../docs/PROXIES.md");
+const PROXIES_DOC: &str = include_str!("../../docs/HTTPS.md");
 
 /// The time after which the proxies in these tests close a silent connection.
-const IDLE_MAX: Duration = Duration::from_secs(1);
+const IDLE_MAX: Duration = Duration::from_secs(4);
 
 #[derive(Clone, Copy, Debug)]
 enum Kind {
@@ -49,7 +49,7 @@ impl Kind {
         }
     }
 
-    /// Returns this proxy's configuration from the section of docs/PROXIES.md with this heading.
+    /// Returns this proxy's configuration from the section of docs/HTTPS.md with this heading.
     fn config_block(self, heading: &str) -> &'static str {
         let section = PROXIES_DOC
             .split(&format!("\n## {heading}\n"))
@@ -60,7 +60,7 @@ impl Kind {
         block.unwrap().split("```").next().unwrap()
     }
 
-    /// Returns a complete configuration file for the proxy. Its main part is the example in docs/PROXIES.md, with `at`
+    /// Returns a complete configuration file for the proxy. Its main part is the example in docs/HTTPS.md, with `at`
     /// as the listen address and `bridge` as the upstream address. The surrounding settings shorten the timeouts.
     fn configuration(
         self,

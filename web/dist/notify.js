@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"78644010a8516493","script":"assets/index-DBnJc8Lx.js","assets":["assets/ClosedLinks-BmPMh26F.js","assets/CodeForm-D7KngQ0Q.js","assets/Dialogs-TBYub0WC.js","assets/EmojiPicker-DLfpYeKv.js","assets/ListPanels-CS4xh1U2.js","assets/NewPersonForm-X99h_rTd.js","assets/SearchPanel-Cuuj4Z62.js","assets/SetupSteps-tycVAu4T.js","assets/ShortcutsHelp-DxFzKbTK.js","assets/Switcher-CCIJzisL.js","assets/TrialGuide-Dnjoftgb.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BPQrLR8b.js","assets/emoji-m7yjFrFN.js","assets/index-B1rUDn2P.css","assets/index-DBnJc8Lx.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"4c60bf48ffbb300c","script":"assets/index-Cc68RvC4.js","assets":["assets/ClosedLinks-dsuoUbX8.js","assets/CodeForm-BcyWFfAm.js","assets/Dialogs-DuQTyYTD.js","assets/EmojiPicker-D9Wdh5fI.js","assets/ListPanels-BYSOtPHJ.js","assets/NewPersonForm-BCreWBEx.js","assets/SearchPanel-CLn_96CJ.js","assets/SetupSteps-D2Y9ruNI.js","assets/ShortcutsHelp-BbtZhQMk.js","assets/Switcher-Cb0NEipn.js","assets/TrialGuide-BPkWCtdV.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DP__-Snf.js","assets/emoji-cKGjGSEU.js","assets/index-Cc68RvC4.js","assets/index-DGbs1zxG.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

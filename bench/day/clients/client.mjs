@@ -144,7 +144,7 @@ export class Client extends Session {
 
   /** @param {string} query */
   search(query) {
-    return this.request({ type: "find", query, limit: this.limits.results });
+    return this.request({ type: "find", query, limit: this.limits.results, exclude: true });
   }
 
   show_mentions() {
@@ -266,7 +266,7 @@ export class Client extends Session {
   count(name) {
     if (name) this.stale.delete(name);
     else [this.stale, this.count_all_at] = [new Set(), Infinity];
-    this.ask_later({ type: "unread", room: name }, (answer) => {
+    this.ask_later({ type: "unread", room: name, folded: true }, (answer) => {
       if (answer?.type !== "unread") {
         this.recount_from = performance.now() + RECOUNT_RETRY_MS;
         return this.recount(name);
@@ -458,6 +458,7 @@ export class Client extends Session {
     room.may_have_unread_replies ||= message.is_reply;
     this.note_summary(room, message);
     if (message.uid === this.account.uid) return;
+    if (message.is_reply && !this.is_released && !this.is_named_in(frame.text)) return;
     room.unread++;
     room.first_unread_ts = Math.min(room.first_unread_ts, message.ts);
     if (message.is_mention) room.mentions++;
@@ -472,6 +473,7 @@ export class Client extends Session {
     const is_count_changed =
       deleted || (text !== undefined && this.may_edit_change_count(room, message, text));
     if (room.unread > 0 && is_count_changed) this.recount(room.name);
+    if (deleted && !this.is_released) this.recount_threads(room.name);
     // Nobody acts on a deleted message.
     if (deleted && message) room.messages.splice(room.messages.indexOf(message), 1);
     if (deleted && message && room === this.shown && this.needs_summary_after_deleting(message))
@@ -493,6 +495,7 @@ export class Client extends Session {
   /** @type {(room: Room, before: number) => void} */
   on_expired(room, before) {
     if (before > room.first_unread_ts) this.recount(room.name);
+    this.recount_threads(room.name);
   }
 
   // The page and the terminal client differ in these.

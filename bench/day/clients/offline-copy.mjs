@@ -27,6 +27,7 @@ export class OfflineCopy {
       rooms: [...client.rooms.keys()],
       have: [...this.keys.values()],
       since: this.since,
+      threads: true,
     };
     const ask = (frame) => new Promise((resolve) => client.ask_later(frame, resolve));
     const pages = [await ask(request)];

@@ -49,8 +49,8 @@ export class Room {
   }
 
   /** @param {Frame} [entry] Of an answer to `unread`. */
-  set_counts({ count = 0, mentions = 0, first } = {}) {
+  set_counts({ count = 0, mentions = 0, first, has_folded = false } = {}) {
     [this.unread, this.mentions, this.first_unread_ts] = [count, mentions, first?.ts ?? Infinity];
-    this.may_have_unread_replies ||= mentions > 0;
+    this.may_have_unread_replies ||= mentions > 0 || has_folded;
   }
 }

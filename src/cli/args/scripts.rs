@@ -67,7 +67,7 @@ pub struct Tail {
     pub common: Common,
 }
 
-/// Show the nodes and whether they are up; the exit code is 1 unless all are
+/// Show the nodes and whether they are up; the exit code is 1 if one is down or unfit
 #[derive(Debug, Args)]
 pub struct Status {
     /// A node to ask, or the chat's https address; repeatable [default: this machine's nodes]

@@ -86,7 +86,9 @@ impl Context {
     /// Returns the options for a command that only the operator can run.
     pub(super) fn operator(&self) -> Result<Shell, ExitError> {
         if self.named().is_typed {
-            return Err(failure(OPERATOR_ONLY));
+            return Err(failure(format!(
+                "{OPERATOR_ONLY}, without --node or --chat"
+            )));
         }
         let data = target::operator_folder(self.settings.data.as_ref())
             .map_err(|error| with_advice(error, OPERATOR_ONLY))?;

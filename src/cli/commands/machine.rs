@@ -2,6 +2,7 @@
 
 use chat_protocol::admin::{Cell, ListName};
 use chat_protocol::control::ControlRequest;
+use chat_protocol::requests::TrialStep;
 use chat_protocol::{TsExt, request};
 use clap::{Args, Subcommand};
 use jiff::tz::TimeZone;
@@ -18,6 +19,7 @@ const EXAMPLES: &str = "Examples:
   chat machine export >machine.json
   chat machine add machine.json --own-name b.chat.example.org
   chat machine forget n3
+  chat machine stop n1
   chat machine confirm-time
   chat machine files";
 
@@ -39,6 +41,11 @@ enum Verb {
     /// Forget a node or a bridge that is gone for good (operator only)
     Forget {
         /// Its name, or `all` for all that are down
+        name: String,
+    },
+    /// Stop a node of a trial for 30 seconds, to see a failover (operator only)
+    Stop {
+        /// Its name, such as n1
         name: String,
     },
     /// Confirm that the clock is right after it has jumped forward, so that retention continues (operator only)
@@ -74,6 +81,19 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
                 .map_err(refused)?;
             let advice = forget::dns_advice(&before, &node.checkup().await?).await;
             output::done(format!("Forgot {name}.\n{advice}"), shell.json)
+        }
+        Verb::Stop { name } => {
+            let shell = it.operator()?;
+            let stop = request::Trial {
+                step: TrialStep::Stop,
+                node: Some(name.clone()),
+            };
+            ControlClient::connect(shell.data.as_ref())
+                .await?
+                .ask(stop)
+                .await?
+                .map_err(refused)?;
+            output::done(format!("Stopping {name} for 30 seconds."), shell.json)
         }
         Verb::ConfirmTime => confirm_time(it).await,
         Verb::Files { all } => list_files(it, if all { usize::MAX } else { files::LISTED_MAX }),

@@ -9,6 +9,8 @@
 //! 6. Settings and variables configure the connection, never the arguments of an action.
 //!
 //! [`routing`] tells these commands from the spellings of earlier versions, which the rules do not bind.
+//!
+//! A released spelling of a command must keep its output.
 
 mod app;
 mod audit_log;

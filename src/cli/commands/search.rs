@@ -15,6 +15,7 @@ use crate::cli::settings::value_parsers::room;
 
 const EXAMPLES: &str = "Examples:
   chat search certificate renewal
+  chat search timeout --without staging
   chat search from:bob after:2027-01-01 --room ops";
 
 /// Search the messages that you can read, the newest first
@@ -24,6 +25,9 @@ pub(in crate::cli) struct Arguments {
     /// Words, and the filters from: in: has: on: before: after:
     #[arg(value_name = "WORD", required = true)]
     words: Vec<String>,
+    /// Leave out the messages with this word, phrase or filter; can be repeated
+    #[arg(long, value_name = "WORD")]
+    without: Vec<String>,
     /// Search only this room; `@name` for the conversation with a person
     #[arg(long, value_parser = room)]
     room: Option<RoomRef>,
@@ -55,12 +59,17 @@ pub(super) async fn run(it: &Context, asked: Arguments) -> Result<(), ExitError>
     };
     let mut client = ScriptClient::connect("chat search", &person, SignIn::Exact).await?;
     client.session().await?;
-    let query = dates::in_microseconds(&asked.words.join(" "), &TimeZone::system(), context::now());
+    let query = dates::in_microseconds(
+        &query(&asked.words, &asked.without),
+        &TimeZone::system(),
+        context::now(),
+    );
     let first = request::Find {
         query,
         room: asked.room,
         before: None,
         limit: None,
+        exclude: (!asked.without.is_empty()).then_some(true),
     };
     let found = client
         .ask_pages(first, |next, all| {
@@ -68,6 +77,11 @@ pub(super) async fn run(it: &Context, asked: Arguments) -> Result<(), ExitError>
         })
         .await?
         .map_err(refused)?;
+    if !asked.without.is_empty() && found.notes.is_none() {
+        return Err(usage_error(
+            "--without needs a word, and a node of version 0.6.0 or later",
+        ));
+    }
     let messages = found.messages.iter().take(asked.lines);
     let rows = messages.clone().map(|it| {
         [
@@ -98,5 +112,30 @@ pub(super) async fn run(it: &Context, asked: Arguments) -> Result<(), ExitError>
     table.notes.extend((!found.indexed).then(|| {
         "The node is still building its search index, so results may be missing.".to_owned()
     }));
+    table.notes.extend(found.notes.into_iter().flatten());
     output::table(&table, it.options.json)
+}
+
+fn query(words: &[String], without: &[String]) -> String {
+    let excluded = without.iter().map(|it| {
+        let needs_quotes = it.starts_with('-') || (it.contains(' ') && !it.contains('"'));
+        match it.strip_prefix("from:") {
+            _ if !needs_quotes => format!("-{it}"),
+            Some(name) => format!("-from:\"{name}\""),
+            None => format!("-\"{it}\""),
+        }
+    });
+    Vec::from_iter(words.iter().cloned().chain(excluded)).join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn each_exclusion_stays_one_part_of_the_query() {
+        let without = ["staging", "on fire", "-rf", "from:Anna Berg"].map(str::to_owned);
+        assert_eq!(
+            super::query(&["rm".to_owned()], &without),
+            r#"rm -staging -"on fire" -"-rf" -from:"Anna Berg""#
+        );
+    }
 }

@@ -1,4 +1,6 @@
 //! Finds the nodes to connect to, and remembers their keys and who the user is there.
+//!
+//! No token may be sent to an address that has stopped proving its identity.
 
 pub(super) mod address_prompt;
 pub(super) mod chats;

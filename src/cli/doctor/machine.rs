@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use chat_node::store::backup;
 use chat_protocol::Ts;
+use chat_protocol::time_units::DAY_US;
 
-use super::DAY_US;
 use super::report::{Finding, Topic, counted};
 use crate::cli::admin::backup::nightly;
 use crate::cli::discovery::local_nodes;

@@ -30,8 +30,6 @@ use super::process::exit_error::{ExitError, failure, print_output};
 use super::process::how_to_run;
 use crate::cli::discovery::target::operator_folder;
 
-const DAY_US: i64 = 24 * 60 * 60 * 1_000_000;
-
 /// How long the node may take. It waits a moment for the other nodes, but never for its disk.
 const NODE_WAIT: Timer = Timer("doctor-node", Duration::from_secs(10));
 

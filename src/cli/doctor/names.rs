@@ -207,7 +207,7 @@ async fn check_own_name(
             }
             Err(error) => {
                 let text = format!("{origin} answers at {ip}, but opens no WebSocket: {error}");
-                let fix = "let its proxy pass WebSockets on: see PROXIES.md";
+                let fix = "let its proxy pass WebSockets on: see HTTPS.md";
                 (Finding::warning(Topic::Address, text, fix), Some(ip))
             }
             Ok(_) => (

@@ -12,6 +12,7 @@ use chat_node::files::FileSettings;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::files::ByteSize;
 use chat_protocol::public_url::PublicUrl;
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{PublicUrlExt, Ts};
 use futures_util::{StreamExt, stream};
 use http::{Request, StatusCode, header};
@@ -20,7 +21,6 @@ use serde_json::Value;
 use tokio::time::timeout;
 use url::Url;
 
-use super::DAY_US;
 use super::report::{Finding, Topic, counted};
 
 /// How long a request may take.

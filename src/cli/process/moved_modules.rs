@@ -53,6 +53,18 @@ const INTO_FOLDERS: Moves = &[
         "chat::node::store::writer",
         "chat::node::store::writing::writer",
     ),
+    (
+        "chat::node::dispatch::accounts::apps",
+        "chat::node::dispatch::apps",
+    ),
+    (
+        "chat::node::dispatch::managers",
+        "chat::node::dispatch::rooms::managers",
+    ),
+    (
+        "chat::node::dispatch::own_rooms",
+        "chat::node::dispatch::rooms::own_rooms",
+    ),
     ("chat::web::link", "chat::gateway::link"),
     ("chat::web::nodes", "chat::gateway::nodes"),
     ("chat::web::switchboard", "chat::gateway::switchboard"),

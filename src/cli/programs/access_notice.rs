@@ -84,6 +84,29 @@ pub(super) async fn of_team(node: &Shared, wanted: &str, page: Option<&PublicUrl
     }
 }
 
+/// Leads to the trial's guide, by the owner's link if there is no owner.
+pub(super) async fn of_trial(node: &Shared, page: Option<&PublicUrl>) -> String {
+    let steps = "a failover, an alert, and reading offline";
+    if node.accounts.look(Accounts::has_owner) {
+        return format!("\nThe owner can type /trial to see {steps}.\n");
+    }
+    match dispatch::owner_link(node)
+        .await
+        .and_then(|it| TicketCode::parse(&it.ticket.unwrap_or_default()))
+    {
+        Ok(code) => {
+            let link = page
+                .map(|page| format!("  {}\n", page.link_to(&code)))
+                .unwrap_or_default();
+            format!(
+                "\nStart here to become the owner, and see {steps}:\n\n{link}  In the terminal client: /code {}\n",
+                code.as_str()
+            )
+        }
+        Err(refusal) => format!("\nThere is no link for the owner: {}\n", refusal.message),
+    }
+}
+
 /// Does both for `chat-node`, once the node has the other nodes' decisions.
 pub(super) async fn at_node(node: &Shared, team: Option<&str>) {
     node.accounts.current().await;

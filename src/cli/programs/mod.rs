@@ -8,6 +8,7 @@ pub(super) mod monitor_output;
 pub(super) mod node;
 mod start_text;
 pub(super) mod tls;
+mod trial;
 pub(super) mod tui;
 pub(super) mod tui_state;
 pub(super) mod up;

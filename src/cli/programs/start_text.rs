@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 
 use chat_common::dial::dialable_address;
 use chat_node::accounts::facts::Accounts;
-use chat_node::{Node, SharedCatchUp, SharedTeam};
+use chat_node::{Node, SharedCatchUp, SharedTeam, TrialControl};
 use chat_protocol::bridge::entrances::EntranceKind;
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::{AccessExt, PublicUrlExt};
@@ -73,10 +73,12 @@ impl Started<'_> {
         text
     }
 
-    /// Says who gets in, unless this is a trial on one machine.
+    /// Says who gets in, and how to become the owner.
     pub async fn access(&self, team: Option<&str>) -> String {
         let node = self.nodes.first().map(Node::shared);
-        let Some(node) = node.filter(|_| self.is_public || team.is_some()) else {
+        let Some(node) = node.filter(|_| {
+            self.is_public || team.is_some() || node.is_some_and(|it| TrialControl::is_running(it))
+        }) else {
             return String::new();
         };
         if let Err(refusal) = node.wait_until_current().await {
@@ -86,9 +88,14 @@ impl Started<'_> {
         if node.is_exposed() {
             let _ = writeln!(text, "\n{}", access_notice::open_warning());
         }
+        let page = self
+            .public_url
+            .clone()
+            .or_else(|| self.bridge?.url().parse().ok());
+        if TrialControl::is_running(node) {
+            text += &access_notice::of_trial(node, page.as_ref()).await;
+        }
         if let Some(team) = team {
-            let page = self.public_url.clone();
-            let page = page.or_else(|| self.bridge?.url().parse().ok());
             let of_team = access_notice::of_team(node, team, page.as_ref()).await;
             let _ = write!(text, "\n{of_team}");
         }

@@ -1,10 +1,11 @@
 //! `chat up`: runs nodes and a web bridge in one process, and prints how to connect.
 
 use chat_common::output::Stream;
-use chat_node::{Config, Features, SharedTeam};
+use chat_node::{Config, Features, Node, SharedTeam, TrialControl};
 
 use super::bridge_setup::{BridgeSetup, entrance_addresses};
 use super::start_text::Started;
+use super::trial::Trial;
 use super::{earlier_chat, node, tls};
 use crate::cli::args::{FileOptions, Up};
 use crate::cli::process::exit_error::ExitError;
@@ -26,6 +27,15 @@ fn features(options: &FileOptions, configs: &[Config]) -> Features {
     }
 }
 
+fn port_requests(configs: &[Config], bridge: Option<&BridgeSetup>) -> Vec<PortRequest> {
+    let of_nodes = configs
+        .iter()
+        .map(|config| node::client_port_request(config, "--ports"));
+    of_nodes
+        .chain(bridge.into_iter().flat_map(|it| it.port_requests("--web")))
+        .collect()
+}
+
 pub(crate) async fn run(
     args: &Up,
     newer: &FileOptions,
@@ -44,13 +54,7 @@ pub(crate) async fn run(
     )?;
     let configs = node::configs_for_ports(&args.ports, args.data.as_deref(), &secret)?;
     let has_bridge = !args.no_web;
-    let mut wanted: Vec<PortRequest> = configs
-        .iter()
-        .map(|config| node::client_port_request(config, "--ports"))
-        .collect();
-    if has_bridge {
-        wanted.extend(setup.port_requests("--web"));
-    }
+    let wanted = port_requests(&configs, has_bridge.then_some(&setup));
     port_check::check_distinct(&wanted)?;
     if args.check_config {
         return crate::cli::report_valid_config();
@@ -60,13 +64,18 @@ pub(crate) async fn run(
     tls::reload_on_hangup(setup.tls.as_ref(), &stop)?;
 
     let features = features(newer, &configs);
-    let nodes = node::start_nodes(configs, &[], features, &newer.source).await?;
+    let mut nodes = node::start_nodes(configs, &[], features.clone(), &newer.source).await?;
+    let control = TrialControl::new(
+        chat_command(),
+        nodes.iter().map(|it| it.name.clone()).collect(),
+    );
     let addresses = nodes.iter().map(|node| node.listen.to_string()).collect();
     let is_public = has_bridge && setup.is_public();
     for node in &nodes {
         match is_public {
             true => node.shared().set_reachable(),
-            false => node.shared().set_trial_command(chat_command()),
+            false if features.team.is_none() => control.attach(node.shared()),
+            false => {}
         }
     }
     let (public_url, has_https) = (setup.reached.public_url.clone(), setup.tls.is_some());
@@ -99,12 +108,37 @@ pub(crate) async fn run(
         entrances: bridge.iter().flat_map(entrance_addresses).collect(),
     })?;
     super::warn_if_unoptimised();
-    stop.run_until_cancelled(node::protect_data(&newer.up_health, &nodes))
-        .await;
-    stop.cancelled().await;
+    let trial = Trial {
+        control,
+        features,
+        source: &newer.source,
+        stop: &stop,
+    };
+    let outcome = serve(&mut nodes, newer, &trial).await;
     if let Some(bridge) = bridge {
         bridge.stop().await;
     }
     node::stop_all(nodes).await;
-    Ok(())
+    outcome
+}
+
+/// Returns when the program is to stop, or if a node of a trial cannot start again.
+async fn serve(
+    nodes: &mut Vec<Node>,
+    options: &FileOptions,
+    trial: &Trial<'_>,
+) -> Result<(), ExitError> {
+    loop {
+        let protecting = async {
+            node::protect_data(&options.up_health, nodes).await;
+            std::future::pending().await
+        };
+        let name: String = tokio::select! {
+            biased;
+            () = trial.stop.cancelled() => return Ok(()),
+            name = trial.control.wanted_stop() => name,
+            never = protecting => never,
+        };
+        trial.interrupt(nodes, &name).await?;
+    }
 }

@@ -32,8 +32,14 @@ pub(super) fn with_grouped_options(command: Command, table: &str) -> Command {
         return command;
     };
     let own = command.get_after_help().map(|text| format!("{text}\n"));
+    let is_server = table != "chat" || command.get_name() == "up";
+    let which = if is_server {
+        "Options"
+    } else {
+        "Connection options"
+    };
     let note = format!(
-        "{}Options can also be set as variables (--log: {example}), or in [{table}] of the configuration file.",
+        "{}{which} can also be set as variables (--log: {example}), or in [{table}] of the configuration file.",
         own.unwrap_or_default()
     );
     let mut command = command.mut_args(|arg| arg.hide_env(true));

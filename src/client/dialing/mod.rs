@@ -3,6 +3,8 @@
 //! A machine may accept connections and still be useless: its bridge is frozen, has no node or shows a bad certificate,
 //! or its node is not fit. So the machines behind a name race up to the point where the client could sign in. The first
 //! fit one wins; if none is fit, the fittest does. The same race serves a new connection and the search for a better one.
+//!
+//! Dialing sends no secret, and never moves the client to another chat.
 
 pub(crate) mod attempt;
 mod progress;

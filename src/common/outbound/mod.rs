@@ -1,6 +1,9 @@
 //! HTTP requests to other services: outgoing webhooks, notifications, single sign-on and certificates.
 //!
 //! Reading order: `destination` (which addresses are allowed), `request` (one request and its answer), `pool`, `proxy`.
+//!
+//! A request never follows a redirect, and reaches a private address only if the operator has named it.
+//! The exception is `fetch`, which is for services that the operator has chosen, and may reach any address.
 
 mod destination;
 mod pool;

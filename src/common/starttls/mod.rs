@@ -5,6 +5,8 @@
 //! All nodes of a cluster have the same key, derived from the cluster's secret, so a client that knows one node
 //! recognises all of them. There are no certificates to issue or to renew: the certificate is only a container for the
 //! key. The links between nodes check their key with the same code.
+//!
+//! The caller decides which key to trust.
 
 pub mod address_proof;
 mod client;

@@ -98,7 +98,9 @@ impl Translator {
         let remarks = [
             is_offline.then(|| "is offline, and gets your messages later".to_owned()),
             entry.external.then(|| "is an external member".to_owned()),
-            entry.status.as_ref().map(|text| format!("status: {text}")),
+            entry
+                .status_at(self.now.ts)
+                .map(|text| format!("status: {text}")),
             pause.map(|until| format!("has paused notifications until {}", self.time_text(until))),
         ];
         for remark in remarks.iter().flatten() {

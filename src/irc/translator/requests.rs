@@ -372,9 +372,7 @@ impl Translator {
 pub(super) fn unread_request(room: RoomRef) -> request::Unread {
     request::Unread {
         room: Some(room),
-        after: None,
-        words: None,
-        ignore: None,
+        ..Default::default()
     }
 }
 

@@ -139,9 +139,15 @@ impl Translator {
             room: None,
             before: None,
             limit,
+            exclude: None,
         };
         self.ask(find, move |this, answer| match answer {
             Ok(found) => {
+                found
+                    .notes
+                    .iter()
+                    .flatten()
+                    .for_each(|it| this.service_reply(it));
                 let results = found.into_released();
                 this.service_reply(&this.results_text(&results));
             }

@@ -8,11 +8,10 @@ use chat_protocol::limits::{
     ALL_GUESTS_DECISIONS_PER_DAY, DELETIONS_PER_DAY, GUEST_DECISIONS_PER_DAY, MAIL_CODES_PER_DAY,
     MEMBER_DECISIONS_PER_DAY, PASSWORD_CHANGES_PER_DAY, RENAMES_PER_DAY, SETTINGS_PER_DAY,
 };
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{ChangeExt, ErrorCode, Refusal, Ts, Uid};
 
 use super::facts::{Accounts, Facts};
-
-const DAY_US: i64 = 24 * 3600 * 1_000_000;
 
 /// The limit that a fact counts towards.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -194,11 +193,10 @@ fn is_unlimited(change: &Change) -> bool {
 #[cfg(test)]
 mod tests {
     use chat_protocol::fact::{PasswordHash, TicketId};
+    use chat_protocol::time_units::HOUR_US;
     use chat_protocol::{MessageId, Nonce, Origin, RoomName, UserName};
 
     use super::*;
-
-    const HOUR_US: i64 = DAY_US / 24;
 
     fn uid(name: &str) -> Uid {
         Uid::parse(&format!("{name:a<4}")).unwrap()

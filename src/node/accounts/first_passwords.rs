@@ -6,9 +6,8 @@ use std::net::IpAddr;
 
 use chat_common::listen::counted_address;
 use chat_protocol::limits::FIRST_PASSWORDS_PER_DAY;
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{ErrorCode, Refusal, Ts};
-
-const DAY_US: i64 = 24 * 3600 * 1_000_000;
 
 /// For each IP address, the number of guests who have chosen their first password since the last daily reset.
 #[derive(Debug, Default)]

@@ -6,5 +6,7 @@ pub mod delivery;
 pub mod gossip;
 pub mod node;
 mod node_methods;
+mod room_access;
+
 pub mod shared_type_names;
 pub mod signatures;

@@ -9,17 +9,18 @@ use chat_protocol::text::parse_reason;
 use chat_protocol::{ErrorCode, Re, Refusal, UserName, answer, request};
 use futures_util::future::BoxFuture;
 
-use super::accounts::admin::Admin;
-use super::accounts::{audit, external_members, room_states, second_factor, team, ways_in};
+use super::accounts::{external_members, second_factor, team, ways_in};
+use super::admin::Admin;
 use super::calls::{acknowledging, groups, monitoring, uncalled, urgent};
+use super::rooms::room_states;
 use super::team::{
     conversations, directory, offline_copy, preferences, receipts, room_members, saved, settings,
     targets,
 };
 use super::unread::{self, MessageFilter, ThreadAction};
 use super::{
-    Actor, RequestContext, RequestError, accounts, bots, health, message_links, node_status, pins,
-    room_list, rooms, search, threads,
+    Actor, RequestContext, RequestError, accounts, audit, bots, health, message_links, node_status,
+    pins, room_list, rooms, search, threads, trial,
 };
 use crate::session::{CodeExchange, Handling, NodeSession, PendingReply, Reply, Rights};
 use crate::shared::Shared;
@@ -88,7 +89,7 @@ async fn run_handler(
             AddMember(it) => room_members::add(context()?, &it.room, it.user).await?,
             Conversation(it) => conversations::open(context()?, &it.users).await?,
 
-            Unread(it) => unread::counts(context()?, it.room, it.after, filter(it.words, it.ignore)?).await?,
+            Unread(it) => unread::counts(context()?, it.room, it.after, it.folded, filter(it.words, it.ignore)?).await?,
             Mentions(it) => unread::mentions(context()?, it.before, filter(it.words, it.ignore)?).await?,
             MarkUnread(it) => unread::mark_unread(context()?, &it.room, it.id).await?,
             MarkRead(it) => unread::mark_read(context()?, it.room).await?,
@@ -98,6 +99,7 @@ async fn run_handler(
 
             Threads(it) => threads::summaries(context()?, &it.room, it.ids).await?,
             Thread(it) => threads::page(context()?, &it.room, it.id, it.after).await?,
+            BroadcastReply(it) => threads::broadcast(context()?, it.id).await?,
             ThreadState(it) => unread::change_thread(context()?, it.id, ThreadAction::Look).await?,
             FollowThread(it) => unread::change_thread(context()?, it.id, ThreadAction::Follow(it.on)).await?,
             ReadThread(it) => unread::change_thread(context()?, it.id, ThreadAction::Read).await?,
@@ -111,7 +113,7 @@ async fn run_handler(
             LinkedMessage(it) => message_links::read(context()?, it.id).await?,
             Locate(it) => message_links::locate(context()?, it.id).await?,
             MessageAt(it) => message_links::message_at(context()?, &it.room, it.ts, it.deleted == Some(true)).await?,
-            Find(it) => search::wide(context()?, &it.query, it.room, it.before, it.limit).await?,
+            Find(it) => search::wide(context()?, it).await?,
             RoomFiles(it) => search::files(context()?, &it.room, it.before).await?,
 
             Notify(it) => settings::notify(context()?, it, is_secure).await?,
@@ -132,7 +134,7 @@ async fn run_handler(
 
             Directory(it) => directory::page(context()?, it).await?,
             FindUsers(it) => directory::find(context()?, &it.users, it.watch == Some(true))?,
-            Profile(it) => settings::profile(context()?, it.full_name, it.status).await?,
+            Profile(it) => settings::profile(context()?, it).await?,
             SetPicture(it) => preferences::set_picture(context()?, it.data).await?,
             Picture(it) => preferences::picture(context()?, &it.user)?,
             ListDevices(it) => accounts::devices_page(context()?, it.after).await?,
@@ -144,6 +146,8 @@ async fn run_handler(
             Team(_) => team::show(shared, actor),
             SetTeam(it) => team::set(shared, actor, it.name, it.rooms, it.welcomed).await?,
             TeamInvitation(it) => team::invitation(shared, actor, it.action).await?,
+            BecomeOwner(it) => accounts::first_owner::become_owner(context()?, &it.ticket.0).await?,
+            Trial(it) => trial::run_step(shared, actor, it).await?,
             ListPeople(it) => accounts::people_page(shared, actor, it.after, it.guests == Some(true))?,
             InviteExternal(it) => external_members::invite(shared, actor, &it.rooms, it.days, it.uses, it.until).await?,
             ExternalMembers(it) => external_members::page(shared, actor, it.after)?,
@@ -182,7 +186,9 @@ async fn run_handler(
 
 fn carries_secret(request: &ExtensionRequest) -> bool {
     match request {
-        ExtensionRequest::TeamInvitation(_) | ExtensionRequest::InviteExternal(_) => true,
+        ExtensionRequest::TeamInvitation(_)
+        | ExtensionRequest::InviteExternal(_)
+        | ExtensionRequest::BecomeOwner(_) => true,
         ExtensionRequest::SecondFactor(it) => it.action.is_some(),
         _ => false,
     }
@@ -248,7 +254,7 @@ pub(super) fn handle(
         let (shared, actor) = (&context.shared, Actor::of(&context));
         match run(shared, &actor, Some((&context, from)), is_secure, request).await {
             Ok(mut body) => {
-                shared.restrict(&mut body, &context.user.uid);
+                shared.access().restrict(&mut body, &context.user.uid);
                 let re = context.re;
                 Reply::Extension(Box::new(ExtensionFrame { body, re }))
             }

@@ -217,11 +217,11 @@ fn check_rights(session: &NodeSession, rule: &Rule<'_>) -> Result<(), Refusal> {
             _ => Err(Refusal::not_joined()),
         };
     };
-    if rule.right == Right::Internal && session.shared().is_external(&user.uid) {
+    if rule.right == Right::Internal && session.shared().access().is_external(&user.uid) {
         let message = "an external member cannot do this: ask a team member";
         return Err(Refusal::new(ErrorCode::Forbidden, message));
     }
-    let find = |room: &RoomRef| match session.shared().find_room(room, &user.uid) {
+    let find = |room: &RoomRef| match session.shared().access().find_room(room, &user.uid) {
         Ok(RoomKey::Room(name)) => Some(name),
         Ok(RoomKey::Direct(..)) | Err(_) => None,
     };

@@ -16,12 +16,11 @@ use chat_protocol::{Claim, ErrorCode, Re, Refusal, ServerFrame, Ts, Uid, UserNam
 
 use self::token_refusals::unless_revoked;
 use super::accounts::{
-    WRONG_TICKET_PAUSE, app_of_token, check_secure, look_up, make_room_for_device, random_uid,
-    redeem, return_to_guest, returning_guest, second_factor, undo_until, when_queue_has_room,
+    WRONG_TICKET_PAUSE, check_secure, look_up, make_room_for_device, random_uid, redeem,
+    return_to_guest, returning_guest, second_factor, undo_until, when_queue_has_room,
 };
-use crate::accounts::facts::Denial;
-use crate::accounts::facts::KnownFactor;
-use crate::accounts::facts::{Accounts, DeviceSignIn, SignedOut};
+use super::apps::app_of_token;
+use crate::accounts::facts::{Accounts, Denial, DeviceSignIn, KnownFactor, SignedOut};
 use crate::accounts::tokens::TokenUser;
 use crate::online::names::{Stay, UID_CHARS};
 use crate::rooms::ChannelKey;
@@ -384,7 +383,7 @@ fn identify_app(session: &NodeSession, identity: Identity) -> Result<Identity, R
     let rooms = rooms.iter();
     // The app's webhook posts to the first room in this list. If the app has lost access to that room, `map_while`
     // leaves the list empty, so that the webhook does not post to a different room.
-    let rooms = rooms.map_while(|room| session.shared().room_ref(room, &uid));
+    let rooms = rooms.map_while(|room| session.shared().access().room_ref(room, &uid));
     let rooms = rooms.collect();
     Ok(Identity::Verified(VerifiedUser {
         uid,

@@ -89,7 +89,7 @@ pub(super) fn visible_message(
 ) -> Result<(RoomKey, Message), RequestError> {
     let shared = &context.shared;
     let found = message.and_then(|it| Some((RoomKey::try_from(it.room.clone()).ok()?, it)));
-    let found = found.filter(|(room, _)| shared.may_see(room, &context.user.uid));
+    let found = found.filter(|(room, _)| shared.access().may_see(room, &context.user.uid));
     Ok(found.ok_or_else(no_such_message)?)
 }
 

@@ -5,6 +5,12 @@
 //! contains the response or a future of it, or a [`RequestError`], which this module turns into the response.
 
 mod accounts;
+mod actor;
+mod admin;
+mod apps;
+mod audit;
+mod retention;
+
 mod bots;
 mod calls;
 mod extensions;
@@ -12,17 +18,14 @@ pub(crate) mod files;
 mod health;
 mod incoming;
 mod login;
-mod managers;
 mod message_links;
 mod node_status;
-mod own_rooms;
 mod pages;
 mod pins;
 mod priority;
 mod published_changes;
 mod reads;
 mod room_list;
-mod room_removal;
 mod rooms;
 mod search;
 mod team;
@@ -30,6 +33,7 @@ pub(crate) mod team_export;
 #[cfg(test)]
 pub(super) mod tests;
 mod threads;
+mod trial;
 mod unread;
 mod writes;
 
@@ -37,10 +41,11 @@ use std::sync::Arc;
 
 use accounts::deleter;
 pub use accounts::team::owner_link;
-pub(super) use accounts::{Actor, administrate, imported_people, random_uid};
+pub(super) use accounts::{administrate, imported_people, random_uid};
 pub(super) use accounts::{
     end_everybodys, move_issuer, short_id, sign_on, sign_on_links, ssh_key, unlink,
 };
+pub(super) use actor::Actor;
 use chat_protocol::accounts::{AccountRequest, UserRef};
 use chat_protocol::server::{CloseReason, Done};
 use chat_protocol::{
@@ -53,6 +58,7 @@ pub(crate) use incoming::{
 };
 pub(super) use login::sign_in;
 pub(crate) use node_status::pong_frame;
+use rooms::room_removal;
 pub(super) use rooms::{leave_room, resume};
 pub(super) use unread::{
     ReplyEffect, count_calls, is_read_apart, reply_effect, states_for_followers,
@@ -234,7 +240,7 @@ impl RequestContext {
 
     /// Returns the room that the user refers to, if the user may read and write there.
     fn authorize_room(&self, room: &RoomRef) -> Result<RoomKey, RequestError> {
-        match self.shared.find_room(room, &self.user.uid)? {
+        match self.shared.access().find_room(room, &self.user.uid)? {
             RoomKey::Room(name) if !self.user.is_in(&name) => Err(RequestError::NotInRoom(name)),
             key => Ok(key),
         }
@@ -244,7 +250,7 @@ impl RequestContext {
     /// different names.
     fn room_label(&self, room: &RoomKey) -> String {
         self.joined_name(room)
-            .unwrap_or_else(|| self.shared.room_label(room, &self.user.uid))
+            .unwrap_or_else(|| self.shared.access().room_label(room, &self.user.uid))
     }
 
     /// Returns the name by which the session has joined the room, which may be a former one.
@@ -258,7 +264,7 @@ impl RequestContext {
     /// Finds a user who exists for this one.
     fn find_known_user(&self, user: &UserRef) -> Result<(Uid, UserName), Refusal> {
         let found = accounts::find_user(&self.shared, user)?;
-        match self.shared.may_know(&self.user.uid, &found.0) {
+        match self.shared.access().may_know(&self.user.uid, &found.0) {
             true => Ok(found),
             false => Err(accounts::no_such_user(user)),
         }
@@ -267,7 +273,7 @@ impl RequestContext {
     /// Checks once more that the user may see the room. Call it after reading a room for an answer, because meanwhile
     /// somebody may have taken the user out of it.
     fn check_still_visible(&self, room: &RoomKey) -> Result<(), Refusal> {
-        match self.shared.may_see(room, &self.user.uid) {
+        match self.shared.access().may_see(room, &self.user.uid) {
             true => Ok(()),
             false => Err(Refusal::new(
                 ErrorCode::NoSuchRoom,
@@ -279,8 +285,10 @@ impl RequestContext {
     /// Returns what is needed to show the room to this user: the room's name as the user sees it, and which message
     /// authors are the user's former guest accounts.
     fn view(&self, room: &RoomKey) -> RoomView {
-        let joined = self.joined_name(room).map(|it| self.shared.named_view(it));
-        joined.unwrap_or_else(|| self.shared.view(room, &self.user.uid))
+        let joined = self
+            .joined_name(room)
+            .map(|it| self.shared.access().named_view(it));
+        joined.unwrap_or_else(|| self.shared.access().view(room, &self.user.uid))
     }
 
     /// Returns the storage keys of the messages that the user sees in `room`. A direct conversation can have several

@@ -41,7 +41,7 @@ pub(super) async fn unpin(
         RoomKey::Room(name) => Some(name),
         RoomKey::Direct(..) => None,
     };
-    shared.check_may_write(&context.user.uid, &room)?;
+    shared.access().check_may_write(&context.user.uid, &room)?;
     let (rooms, asked) = (context.stored_rooms(&room), id.clone());
     let read = move |reader: &Reader| {
         let message = reader

@@ -28,7 +28,7 @@ impl PublishedChanges {
         let keys = rooms.into_iter().map(|room| match room {
             RoomKey::Room(name) => user
                 .channel(name)
-                .unwrap_or_else(|| shared.channel_of(name, &user.uid)),
+                .unwrap_or_else(|| shared.access().channel_of(name, &user.uid)),
             RoomKey::Direct(..) => ChannelKey::Personal(user.uid.clone()),
         });
         let channels = keys.filter_map(|key| shared.hub.find(&key));

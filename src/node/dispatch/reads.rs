@@ -7,7 +7,8 @@ use chat_protocol::server::{History, Message, MessageUpdate, OtherSide};
 use chat_protocol::{HistoryRange, RoomKey, RoomNameExt, RoomRef, ServerFrame, Uid, VersionVector};
 
 use super::published_changes::PublishedChanges;
-use super::{RequestContext, RequestError, own_rooms, unread};
+use super::rooms::own_rooms;
+use super::{RequestContext, RequestError, unread};
 use crate::session::{Answer, Handling};
 use crate::shared::Shared;
 use crate::store::{HeldLogs, Page, Reader, SoftRow, StoreError};

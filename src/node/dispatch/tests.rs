@@ -2,8 +2,11 @@
 
 mod bookkeeping;
 mod grown_chat;
+mod replies;
 mod request_work;
+mod searching;
 mod small_team;
+mod status;
 mod stories;
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};

@@ -1,11 +1,13 @@
-//! The requests `threads` and `thread`.
+//! The requests `threads`, `thread` and `broadcast_reply`.
 
 use std::collections::BTreeMap;
 
 use chat_protocol::limits::{HISTORY_MAX, THREAD_REPLIES_COUNTED};
+use chat_protocol::register::Register;
 use chat_protocol::requests::{NamedUser, ThreadSummary};
-use chat_protocol::{MessageId, Refusal, RoomRef, Ts, answer};
+use chat_protocol::{ErrorCode, MessageId, Refusal, RoomRef, Ts, answer};
 
+use super::message_links::readable_message;
 use super::{RequestContext, RequestError};
 use crate::store::{HeldLogs, Reader, StoreError, Thread};
 
@@ -23,16 +25,19 @@ pub(super) async fn summaries(
     }
     let rooms = context.stored_rooms(&room);
     let read = move |reader: &Reader| {
-        let (mut roots, mut threads) = (Vec::new(), BTreeMap::new());
+        let (mut roots, mut threads, mut broadcasts) = (Vec::new(), BTreeMap::new(), Vec::new());
         for (id, thread) in reader.threads(&rooms, &ids)? {
+            if id != thread.id && reader.is_broadcast(&rooms, &id)? {
+                broadcasts.push(id.clone());
+            }
             roots.push((id, thread.id.clone()));
             if thread.replies > 0 && !threads.contains_key(&thread.id) {
                 threads.insert(thread.id.clone(), summary(reader, thread)?);
             }
         }
-        Ok((roots, Vec::from_iter(threads.into_values())))
+        Ok((roots, Vec::from_iter(threads.into_values()), broadcasts))
     };
-    let (roots, mut threads) = context.shared.store.read(read).await?;
+    let (roots, mut threads, broadcasts) = context.shared.store.read(read).await?;
     context.check_still_visible(&room)?;
     let people = context.shared.people();
     for thread in &mut threads {
@@ -52,6 +57,7 @@ pub(super) async fn summaries(
         room: context.room_label(&room),
         threads,
         roots: replies.map(|(id, root)| (id.into(), root)).collect(),
+        broadcasts: Some(broadcasts).filter(|it| !it.is_empty()),
     })
 }
 
@@ -93,4 +99,27 @@ pub(super) async fn page(
         id,
         more: page.more,
     })
+}
+
+pub(super) async fn broadcast(
+    context: &RequestContext,
+    id: MessageId,
+) -> Result<answer::Done, RequestError> {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    let forbidden = || {
+        Refusal::new(
+            ErrorCode::Forbidden,
+            "only your own reply can also be sent to the room",
+        )
+    };
+    let (room, reply) = readable_message(context, &id).await?;
+    if id.uid() != *uid || reply.reply_to.is_none() || reply.deleted {
+        return Err(forbidden().into());
+    }
+    shared.access().check_may_write(uid, &room)?;
+    let row = Register::broadcast(room, &id).broadcast_row(reply.ts);
+    shared
+        .show_broadcasts(&shared.store_rows(vec![row]).await?)
+        .await;
+    Ok(answer::Done {})
 }

@@ -109,8 +109,10 @@ fn check_may_change(
     let (shared, uid) = (&context.shared, &context.user.uid);
     match (body, room) {
         (Body::Delete { id }, _) if id.uid() == *uid || claimed.contains(&id.uid()) => Ok(()),
-        (Body::Delete { .. }, RoomKey::Room(name)) => shared.check_not_muted(uid, Some(name)),
-        _ => shared.check_may_write(uid, room),
+        (Body::Delete { .. }, RoomKey::Room(name)) => {
+            shared.access().check_not_muted(uid, Some(name))
+        }
+        _ => shared.access().check_may_write(uid, room),
     }
 }
 
@@ -203,7 +205,7 @@ fn check_recipient(context: &RequestContext, room: &RoomKey) -> Result<(), Refus
     let Some(other) = room.other_side(&context.user.uid) else {
         return Ok(());
     };
-    let is_known = context.shared.may_know(other, &context.user.uid);
+    let is_known = context.shared.access().may_know(other, &context.user.uid);
     let people = context.shared.people();
     let reader = people.names.successor(other, &people.presence);
     let reader = reader.unwrap_or(other);

@@ -132,7 +132,7 @@ fn call_added_people(shared: &Shared, candidate: &Candidate, recent: &mut Recent
     for uid in shared.people_added_by_edit(message, recent) {
         if shared.can_be_called(&uid, room) && !ignores(shared, &uid, &message.uid) {
             let mut message = Box::new(message.clone());
-            shared.view(room, &uid).apply_to(&mut message);
+            shared.access().view(room, &uid).apply_to(&mut message);
             shared.tell_watchers([&uid], ExtensionBody::Mentioned { message });
         }
     }
@@ -153,7 +153,10 @@ fn tell_of_uncalled(shared: &Shared, room: &RoomKey, message: &Message) {
         shared.uncalled_words(text, room, message.ts, &message.uid)
     });
     if !words.is_empty() {
-        let (room, id) = (shared.room_label(room, &message.uid), message.id.clone());
+        let (room, id) = (
+            shared.access().room_label(room, &message.uid),
+            message.id.clone(),
+        );
         shared.tell_watchers([&message.uid], ExtensionBody::Uncalled { room, id, words });
     }
 }
@@ -180,17 +183,20 @@ async fn call_followers(
     let Some((mut states, effect)) = read.await? else {
         return Ok(());
     };
+    if effect.is_broadcast {
+        shared.show_broadcast(room, &reply.id);
+    }
     if !effect.rows.is_empty() {
         // Every node stores the same rows, so they need not travel at once.
         let changed = shared.store.merge_soft(effect.rows).await?;
         shared.replicator().soft_written(&changed);
     }
     for uid in &effect.called {
-        if !shared.watchers.contains(uid) || !shared.may_see(room, uid) {
+        if !shared.watchers.contains(uid) || !shared.access().may_see(room, uid) {
             continue;
         }
         let (thread, mut message) = (effect.thread.clone(), Box::new(reply.clone()));
-        shared.view(room, uid).apply_to(&mut message);
+        shared.access().view(room, uid).apply_to(&mut message);
         let state = states.remove(uid);
         if shared.has_session_in(uid, room) {
             shared.tell_thread_state(uid, state, read_at, |state| ExtensionBody::ThreadCalled {
@@ -232,7 +238,7 @@ async fn call_in_room(shared: &Shared, room: RoomName, message: Message, is_new:
     }
     for uid in &called {
         let mut message = Box::new(message.clone());
-        shared.view(&key, uid).apply_to(&mut message);
+        shared.access().view(&key, uid).apply_to(&mut message);
         shared.watchers.set_called_from(uid, &room, true);
         let notice = match shared.has_session_in(uid, &key) {
             true => ExtensionBody::Called { message },
@@ -249,7 +255,7 @@ async fn call_in_room(shared: &Shared, room: RoomName, message: Message, is_new:
 /// Returns the watchers whom the message calls, and who may see the room but have a session outside of it.
 fn absent_and_called(shared: &Shared, room: &RoomName, message: &Message) -> BTreeSet<Uid> {
     let mut called = match room.is_of_conversation() {
-        true => shared.private_members(room).into_iter().collect(),
+        true => shared.access().private_members(room).into_iter().collect(),
         false => shared.people_named_in(message.text.as_deref().unwrap_or_default(), message.ts),
     };
     let key = RoomKey::Room(room.clone());
@@ -258,7 +264,7 @@ fn absent_and_called(shared: &Shared, room: &RoomName, message: &Message) -> BTr
             && *uid != message.uid
             && (!shared.has_session_in(uid, &key)
                 || shared.people().presence.has_session_outside(uid, room))
-            && shared.may_see(&key, uid)
+            && shared.access().may_see(&key, uid)
             && !ignores(shared, uid, &message.uid)
     });
     called

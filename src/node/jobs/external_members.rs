@@ -38,12 +38,12 @@ fn introduce_people(shared: &Shared, known: &mut HashMap<Uid, BTreeSet<Uid>>) {
         .watchers
         .all()
         .into_iter()
-        .filter(|it| shared.is_external(it))
+        .filter(|it| shared.access().is_external(it))
     {
         let now = BTreeSet::from_iter(
             members
                 .iter()
-                .filter(|it| shared.may_know(&uid, it))
+                .filter(|it| shared.access().may_know(&uid, it))
                 .cloned(),
         );
         let new = &now - &before.remove(&uid).unwrap_or_default();

@@ -111,7 +111,7 @@ fn group_by_channel<'a>(shared: &Shared, batch: &'a [Committed]) -> Vec<ChannelB
         }
         let room = &committed.event.room;
         let channels = channels.entry(room).or_insert_with(|| {
-            let channels = shared.channels_of(room).into_iter();
+            let channels = shared.access().channels_of(room).into_iter();
             channels.map(|(key, view)| (key, Arc::new(view))).collect()
         });
         for (key, view) in channels {

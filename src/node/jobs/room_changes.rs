@@ -39,13 +39,14 @@ pub async fn run(shared: Arc<Shared>) {
         if compared_at.as_ref() != Some(&state) {
             match store.read(Reader::room_names).await {
                 Ok(mut rooms) => {
-                    rooms.retain(|room| !shared.is_private(room));
+                    rooms.retain(|room| !shared.access().is_private(room));
                     shared.metrics.open_rooms.set(rooms.len() as i64);
                     pause *= 1 + (rooms.len() / ROOMS_PER_PAUSE) as u32;
                     if let Some(known) = known.filter(|known| *known != rooms) {
                         let in_use = |rooms: Vec<RoomName>| {
                             let is_listed = |it: &&RoomName| {
-                                !shared.is_archived(it) && shared.open_name(it) == **it
+                                !shared.access().is_archived(it)
+                                    && shared.access().open_name(it) == **it
                             };
                             rooms.iter().filter(is_listed).count()
                         };

@@ -1,4 +1,5 @@
-//! Applies end dates on time, and stores the outcomes that are stricter than the facts say.
+//! Revokes the access of external members whose end date has come. Revocations that only follow from other facts are
+//! stored as facts too: a node of 0.4.0 does not know the rules, and would let these people in.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -51,11 +51,12 @@ pub async fn run(shared: Arc<Shared>) {
             }
         };
         // A private room never counts as unused. It belongs to its members, even if they have not written anything yet.
-        let is_empty =
-            |room: &RoomName| shared.people().presence.total(room) == 0 && !shared.is_private(room);
+        let is_empty = |room: &RoomName| {
+            shared.people().presence.total(room) == 0 && !shared.access().is_private(room)
+        };
         let mut empty: Vec<RoomName> = rooms.into_iter().filter(is_empty).collect();
         let of_team = shared.landing_rooms();
-        empty.retain(|room| !of_team.contains(room) && !shared.is_archived(room));
+        empty.retain(|room| !of_team.contains(room) && !shared.access().is_archived(room));
         let now = shared.now();
         shared.accounts.look(|it| {
             empty.retain(|room| {

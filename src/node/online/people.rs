@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use chat_protocol::limits::ROOM_USERS_LISTED;
+use chat_protocol::requests::NamedUser;
 use chat_protocol::server::{Message, MessageUpdate, UserListUpdate};
 use chat_protocol::{RoomKey, RoomName, ServerFrame, Uid, UserName};
 
@@ -92,6 +93,14 @@ impl People {
         let face = self.presence.face(uid);
         face.map(|face| &face.name)
             .or_else(|| self.names.name_of(uid))
+    }
+
+    pub(crate) fn named_user(&self, uid: &Uid) -> NamedUser {
+        let name = self.name(uid).map(ToString::to_string);
+        NamedUser {
+            name: name.unwrap_or_else(|| format!("={uid}")),
+            uid: uid.clone(),
+        }
     }
 
     /// Returns the name of a direct conversation as the user `uid` sees it, normally `@<partner's name>`. If the

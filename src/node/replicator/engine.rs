@@ -4,22 +4,6 @@
 //! other nodes. The engine also gets a [`NodeHandle`], through which it delivers the data that the other nodes send.
 //! The mesh in [`cluster`](crate::cluster) is the built-in engine; [`Alone`] is for a standalone node. Every engine has
 //! to pass the tests in `tests/it/seam`, which use nothing but this interface.
-//!
-//! An engine has these duties:
-//!
-//! - **Events.** It delivers every event to all nodes that it can reach, and fetches what a node has missed from the
-//!   stores of the others, however long the node was away. Events may arrive late, repeatedly and in any order: a store
-//!   accepts only the next event of each log, and reports what is missing. The engine must not change events: if it
-//!   gives them new sequence numbers, timestamps or signatures, the nodes treat them as different events.
-//! - **Facts** (decisions about people, such as who is in a private room). It delivers them to all nodes. A node's
-//!   facts must arrive before everything that this node sends later (events, users and typing notices). Otherwise, a
-//!   user who was removed from a private room could still read its later messages.
-//! - **Copies.** When it reports on how many nodes an event is stored, it counts only nodes whose
-//!   store has committed the event.
-//! - **Other data.** It exchanges users, typing notices, soft rows, statistics and clock offsets, as [`NodeHandle`]
-//!   describes.
-//!
-//! The engine decides how nodes find each other, and which nodes may take part.
 
 use std::fmt::Display;
 use std::future::{Future, ready};
@@ -29,6 +13,22 @@ use super::node_handle::NodeHandle;
 use crate::shared::replicator_trait::{Alone, Replicator};
 
 /// Replicates data between this node and the other nodes. The engine is passed to the node at startup.
+///
+/// An engine has these duties:
+///
+/// - **Events.** It delivers every event to all nodes that it can reach, and fetches what a node has missed from the
+///   stores of the others, however long the node was away. Events may arrive late, repeatedly and in any order: a store
+///   accepts only the next event of each log, and reports what is missing. The engine must not change events: if it
+///   gives them new sequence numbers, timestamps or signatures, the nodes treat them as different events.
+/// - **Facts** (decisions about people, such as who is in a private room). It delivers them to all nodes. A node's
+///   facts must arrive before everything that this node sends later (events, users and typing notices). Otherwise, a
+///   user who was removed from a private room could still read its later messages.
+/// - **Copies.** When it reports on how many nodes an event is stored, it counts only nodes whose
+///   store has committed the event.
+/// - **Other data.** It exchanges users, typing notices, soft rows, statistics and clock offsets, as [`NodeHandle`]
+///   describes.
+///
+/// The engine decides how nodes find each other, and which nodes may take part.
 pub trait Engine: Send {
     /// Claims resources that another program may already use, such as a port. The node calls this before it opens its
     /// data folder, so a start that fails here has changed nothing.

@@ -132,7 +132,8 @@ impl Rota {
     /// Each turn has this length. Returns `None` if the work is left to fitter nodes.
     pub(crate) fn turns(&self, order: Order<'_>, length: Duration) -> Option<Turns> {
         let mut line = self.line(order);
-        // Beside an older node, the turn of an unfit node passes unused, so that all count alike.
+        // A node of 0.4.0 gives a time slot even to nodes that cannot write. With such a node in the cluster, all must
+        // count these slots; otherwise two nodes would act at the same time.
         if !self.nodes.values().any(|it| it.ignores_fitness) {
             line.retain(|(_, it)| self.is_able(*it));
         }

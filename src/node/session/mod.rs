@@ -308,8 +308,13 @@ impl NodeSession {
             .look(|it| user.check(it))
             .map_err(|denial| denial.kind)?;
         let lost = user.rooms_where(|channel, room| {
-            let is_lost = !self.shared.may_read_channel(channel, &user.uid);
-            is_lost.then(|| LostRoom::new(channel, self.shared.visible_channel(room, &user.uid)))
+            let is_lost = !self.shared.access().may_read_channel(channel, &user.uid);
+            is_lost.then(|| {
+                LostRoom::new(
+                    channel,
+                    self.shared.access().visible_channel(room, &user.uid),
+                )
+            })
         });
         Ok(lost)
     }

@@ -37,8 +37,9 @@ use crate::rooms::ChannelKey;
 const CONVERSATIONS_OPENED: usize = 50;
 
 /// When a guest moves to another account, that account can read the guest's direct conversations only once the guest is
-/// offline. The node waits at most this long for that, and checks every `GUEST_LEAVES_POLL`.
-const GUEST_LEAVES_WITHIN: Duration = Duration::from_secs(30);
+/// offline. The node waits at most this long for that, and checks every `GUEST_LEAVES_POLL`. The session of a closed
+/// page that polled lasts for over a minute.
+const GUEST_LEAVES_WITHIN: Duration = Duration::from_secs(120);
 const GUEST_LEAVES_POLL: Duration = Duration::from_millis(250);
 
 impl Shared {
@@ -224,7 +225,7 @@ impl Shared {
         });
         for name in &rooms {
             let room = RoomKey::Room(name.clone());
-            let members = self.readers_of(&room);
+            let members = self.access().readers_of(&room);
             if members
                 .as_ref()
                 .is_none_or(|members| members.len() > ROOM_USERS_LISTED)
@@ -232,7 +233,7 @@ impl Shared {
                 continue;
             }
             let total = self.people().presence.total(name);
-            for (key, view) in self.channels_of(&room) {
+            for (key, view) in self.access().channels_of(&room) {
                 let frame = ServerFrame::UserListUpdate(UserListUpdate {
                     re: None,
                     room: view.label,
@@ -267,7 +268,8 @@ impl Shared {
                     // or the moderator had already lost the right to mute.
                     return;
                 }
-                let label = |room: &RoomName| self.room_label(&RoomKey::Room(room.clone()), uid);
+                let label =
+                    |room: &RoomName| self.access().room_label(&RoomKey::Room(room.clone()), uid);
                 let notice = AccountAnswer::Muted {
                     room: asked.map(label),
                     until: current,
@@ -309,7 +311,7 @@ impl Shared {
                 if !(is_new || manager) || by == uid {
                     return;
                 }
-                let room = self.room_label(&RoomKey::Room(room.clone()), uid);
+                let room = self.access().room_label(&RoomKey::Room(room.clone()), uid);
                 let by = self.people().name(by).map(ToString::to_string);
                 let by = by.unwrap_or_default();
                 (uid, AccountAnswer::Invited { room, by, manager })

@@ -8,7 +8,7 @@ use super::Shared;
 use crate::rota::{Candidate, Candidates, Rota};
 
 impl Shared {
-    /// Returns the present order, for a job that does no harm if two nodes do it.
+    /// Returns the order in which the nodes try an idempotent job. This does not wait until the node has caught up.
     pub(crate) fn rota(&self) -> Rota {
         let mut rota = Rota::new(&self.config.name, Duration::ZERO, Default::default());
         rota.observe(self.candidates(), Default::default());

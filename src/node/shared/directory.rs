@@ -29,16 +29,15 @@ impl Shared {
         drop(people);
         for person in &mut persons {
             person.dnd_until = self.undisturbed_until(&person.uid);
+            if person.status_at(self.now()).is_none() {
+                (person.status, person.status_until) = (None, None);
+            }
         }
         persons
     }
 
     pub(crate) fn named_user(&self, uid: &Uid) -> NamedUser {
-        let name = self.people().name(uid).map(ToString::to_string);
-        NamedUser {
-            name: name.unwrap_or_else(|| format!("={uid}")),
-            uid: uid.clone(),
-        }
+        self.people().named_user(uid)
     }
 
     /// Returns the names by which others mention the user: the present one, and the one before while it is reserved.
@@ -60,7 +59,7 @@ impl Shared {
         let others: Vec<Uid> = match room {
             RoomKey::Direct(..) => vec![self.people().shown_partner(room, uid)?.clone()],
             RoomKey::Room(name) if name.is_of_conversation() => {
-                let mut members = self.private_members(name);
+                let mut members = self.access().private_members(name);
                 members.retain(|member| member != uid);
                 members
             }
@@ -77,24 +76,12 @@ impl Shared {
             .look(|accounts| Some(accounts.rooms.get(room)?.member(uid)?.since))
     }
 
-    /// Returns the ids of a private room's members.
-    pub(crate) fn private_members(&self, room: &RoomName) -> Vec<Uid> {
-        self.accounts.look(|accounts| {
-            let members = accounts
-                .rooms
-                .get(room)
-                .into_iter()
-                .flat_map(|room| room.members());
-            members.map(|(uid, _)| uid.clone()).collect()
-        })
-    }
-
     /// Sends the watchers the entries of these users.
     pub(crate) fn announce_persons(&self, users: &BTreeSet<Uid>) {
         if users.is_empty() {
             return;
         }
-        if users.iter().any(|uid| self.is_external(uid)) {
+        if users.iter().any(|uid| self.access().is_external(uid)) {
             return self.announce_persons_to(users, self.watchers.all());
         }
         self.show_to_watching(users);
@@ -103,7 +90,7 @@ impl Shared {
 
     /// Every client keeps the external members, also in a large chat, so their changes go to all watchers.
     pub(super) fn announce_persons_to(&self, users: &BTreeSet<Uid>, mut watchers: Vec<Uid>) {
-        watchers.retain(|uid| users.iter().any(|other| self.may_know(uid, other)));
+        watchers.retain(|uid| users.iter().any(|other| self.access().may_know(uid, other)));
         self.show_persons(users, &watchers);
     }
 
@@ -114,7 +101,10 @@ impl Shared {
             let watching = self.watchers.watching(uid);
             let mut entry = self.persons(watching.first().map(|_| uid));
             entry.retain(|person| self.watchers.is_news(person));
-            for watcher in watching.into_iter().filter(|it| self.may_know(it, uid)) {
+            for watcher in watching
+                .into_iter()
+                .filter(|it| self.access().may_know(it, uid))
+            {
                 notices
                     .entry(watcher)
                     .or_default()
@@ -254,7 +244,7 @@ impl Shared {
     pub(crate) fn announce_membership(&self, uid: &Uid, room: &RoomName, member: bool) {
         let key = RoomKey::Room(room.clone());
         let is_crowded = self.people().presence.total(room) as usize > CROWDED_ABOVE;
-        let mut users = BTreeSet::from_iter(match is_crowded && !self.is_external(uid) {
+        let mut users = BTreeSet::from_iter(match is_crowded && !self.access().is_external(uid) {
             true => [
                 self.watchers.of_everybody(),
                 self.watchers.watching(uid),
@@ -263,17 +253,17 @@ impl Shared {
             .concat(),
             false => self.watchers.all(),
         });
-        if users.is_empty() || !self.may_see(&key, uid) {
+        if users.is_empty() || !self.access().may_see(&key, uid) {
             return;
         }
-        let is_listed = !self.is_private(room)
+        let is_listed = !self.access().is_private(room)
             && self.accounts.look(|accounts| accounts.rank(uid)) > Rank::Guest;
         let people = self.people();
         let is_in_room = |user: &Uid| people.presence.rooms_of(user).any(|open| open == room);
         users.retain(|user| user == uid || (is_listed && is_in_room(user)));
         drop(people);
         let notice = ExtensionBody::MemberChanged {
-            room: self.room_label(&key, uid),
+            room: self.access().room_label(&key, uid),
             user: self.named_user(uid),
             member,
         };
@@ -307,6 +297,7 @@ fn person(people: &People, accounts: &Accounts, uid: &Uid) -> Option<Person> {
         external: accounts.is_external(uid),
         full_name: shown(accounts.full_name(uid)),
         status: shown(settings.status),
+        status_until: settings.status_until,
         dnd_until: None,
         picture: settings
             .picture

@@ -1,8 +1,8 @@
 //! Prepares the chat for external members, and keeps the members of their open rooms in memory. `room_access` decides
 //! with these whom an external member knows, and cannot wait for the store.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
-use std::sync::{Arc, Mutex};
+use std::collections::{BTreeSet, HashSet};
+use std::sync::Arc;
 
 use chat_common::lock::lock;
 use chat_protocol::fact::extensions::ExtensionChange;
@@ -13,28 +13,6 @@ use chat_protocol::{AccessExt, ChangeExt, ErrorCode, Refusal, RoomName, Uid};
 use super::Shared;
 use crate::accounts::facts::Accounts;
 use crate::store::{Reader, StoreError, Writers};
-
-#[derive(Default)]
-pub(super) struct SharedRooms {
-    /// The members of the open rooms that have external members.
-    members: Mutex<HashMap<RoomName, HashSet<Uid>>>,
-    /// The people with whom each external member has had direct messages while being external.
-    partners: Mutex<HashMap<Uid, HashSet<Uid>>>,
-}
-
-impl SharedRooms {
-    pub(super) fn has_talked(&self, uid: &Uid, partner: &Uid) -> bool {
-        lock(&self.partners)
-            .get(uid)
-            .is_some_and(|it| it.contains(partner))
-    }
-
-    pub(super) fn has_member(&self, room: &RoomName, uid: &Uid) -> bool {
-        lock(&self.members)
-            .get(room)
-            .is_some_and(|it| it.contains(uid))
-    }
-}
 
 impl Shared {
     /// Checks that the chat can have external members.

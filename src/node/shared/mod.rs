@@ -12,16 +12,17 @@ mod health;
 mod marked;
 mod named_people;
 mod notifications;
+mod open_members;
 pub(super) mod own_messages;
 pub(super) mod own_rooms;
 pub(super) mod replicator_trait;
 mod retention;
-mod room_access;
 mod room_states;
 mod short_vectors;
 mod sign_on_notices;
 mod team;
 mod timekeeping;
+pub(crate) mod trial;
 mod tuning;
 pub(super) mod urgent;
 mod versions;
@@ -71,6 +72,7 @@ use super::monitoring::metrics::Metrics;
 use super::notify::Notifier;
 use super::online::people::People;
 use super::online::presence::{Notice, SessionId};
+use super::room_access::{RoomAccess, SharedRooms};
 use super::rooms::{ChannelKey, Except, Hub};
 use super::store::{Clock, SoftRow, Store, StoreError, WriteReceipt};
 use super::support::warning_limiter::Warnings;
@@ -78,19 +80,8 @@ use super::support::warning_limiter::Warnings;
 /// The name and version of this program, as the node sends them to clients.
 pub const SERVER: &str = concat!("chat/", env!("CARGO_PKG_VERSION"));
 
-/// A client that comes from another node may have seen events that this node lacks. Its request waits at most this long
-/// for them to arrive.
-const CATCH_UP_MAX: Duration = Duration::from_millis(300);
-
 /// How long changed records of users wait in memory, so that several can be stored in one transaction.
 const SAVE_DELAY: Duration = Duration::from_millis(20);
-
-/// After a request has timed out waiting for missing events, other requests skip the wait for the same events for this
-/// long.
-const CATCH_UP_RETRY_AFTER: Duration = Duration::from_secs(10);
-
-/// Pause between two checks while a request waits for missing events.
-const CATCH_UP_POLL: Duration = Duration::from_millis(5);
 
 /// Maximum counts of unread messages at a time: half of the store's readers.
 const COUNTS_AT_ONCE: usize = 2;
@@ -138,7 +129,7 @@ pub struct Shared {
     pub(super) team: team::TeamSetup,
     pub(super) watchers: watchers::Watchers,
     pub(crate) room_index: RoomIndex,
-    shared_rooms: external_members::SharedRooms,
+    shared_rooms: SharedRooms,
     pub(super) notifier: Notifier,
     pub passwords: Passwords,
     pub(super) failed_sign_ins: Mutex<FailedSignIns>,
@@ -223,7 +214,7 @@ impl Shared {
             watchers: watchers::Watchers::default(),
             room_index: RoomIndex::default(),
             awaited_messages: Mutex::default(),
-            shared_rooms: external_members::SharedRooms::default(),
+            shared_rooms: SharedRooms::default(),
             notifier: Notifier::default(),
             passwords: Passwords::default(),
             failed_sign_ins: Mutex::default(),
@@ -284,33 +275,6 @@ impl Shared {
             .map_or(&Alone, |replicator| &**replicator)
     }
 
-    /// Waits briefly until this node has caught up with `since`, the version vector of a client that may have been on
-    /// another node before. Does not wait if no peer is reachable. Without the wait, the response could omit an edit of
-    /// a message that this node does not have yet. The client would still record the edit as received, so no node would
-    /// send it again.
-    pub async fn reach(&self, since: &VersionVector) {
-        let reached = || self.store.held().includes(since);
-        let in_vain = |(at, vain): &(Instant, VersionVector)| {
-            at.elapsed() < CATCH_UP_RETRY_AFTER && vain.includes(since)
-        };
-        if reached()
-            || lock(&self.catch_up_failed).as_ref().is_some_and(in_vain)
-            || !self.replicator().nodes().iter().any(|node| node.up)
-        {
-            return;
-        }
-        let wait = async {
-            while !reached() {
-                tokio::time::sleep(CATCH_UP_POLL).await;
-            }
-        };
-        // The client may have received events that were lost with a broken disk. Those events will never arrive, so
-        // after the timeout the node responds without them. For a while, later requests do not wait for them either.
-        if tokio::time::timeout(CATCH_UP_MAX, wait).await.is_err() {
-            *lock(&self.catch_up_failed) = Some((Instant::now(), since.clone()));
-        }
-    }
-
     /// Returns how many nodes have the event on their disks. First waits until `config.copies` nodes have it, or until
     /// no more copies can be expected.
     pub async fn copies(&self, placed: &WriteReceipt) -> u32 {
@@ -338,6 +302,16 @@ impl Shared {
     /// (which owns the rooms' ring buffers), never after it.
     pub fn people(&self) -> std::sync::MutexGuard<'_, People> {
         lock(&self.people)
+    }
+
+    /// Returns the rules for who may see which room.
+    pub(crate) fn access(&self) -> RoomAccess<'_> {
+        RoomAccess {
+            accounts: &self.accounts,
+            people: &self.people,
+            shared_rooms: &self.shared_rooms,
+            clock: &self.clock,
+        }
     }
 
     /// Runs `change` under the lock on `People`, and sends the resulting presence updates to clients and peers. They
@@ -378,7 +352,7 @@ impl Shared {
     fn send_notice(&self, notice: &Notice) {
         self.watchers.note_presence(notice);
         for room in notice.rooms() {
-            for key in self.channel_keys(room) {
+            for key in self.access().channel_keys(room) {
                 let except = notice.except().cloned().map(Except::User);
                 let frame = notice.to_frame(key.room_label().unwrap_or_default());
                 self.hub.say(&key, &frame, except);
@@ -398,7 +372,7 @@ impl Shared {
 
     /// Sends a typing notice to this node's sessions that read the room.
     pub fn show_typing(&self, typist: &Typist) {
-        for (key, view) in self.channels_of(&typist.room) {
+        for (key, view) in self.access().channels_of(&typist.room) {
             let frame = ServerFrame::Typing(Typing {
                 room: view.label,
                 user: typist.name.as_str().to_owned(),
@@ -554,7 +528,7 @@ impl Shared {
 
     /// Tells the user's sessions on this node that the user has joined a room. Skips `except`, the session that joined.
     pub fn show_joined(&self, uid: &Uid, room: &RoomName, except: Option<SessionId>) {
-        let channel = self.visible_channel(room, uid);
+        let channel = self.access().visible_channel(room, uid);
         if let Some(room) = channel.and_then(|channel| channel.room_label()) {
             self.notify_user(uid, AccountAnswer::Joined { room }, except);
         }
@@ -568,7 +542,7 @@ impl Shared {
         since: VersionVector,
         except: Option<SessionId>,
     ) {
-        let room = self.room_label(room, uid);
+        let room = self.access().room_label(room, uid);
         let frame = ServerFrame::Read(chat_protocol::server::ReadMoved { room, since });
         let key = ChannelKey::Personal(uid.clone());
         self.hub.say(&key, &frame, except.map(Except::Session));
@@ -582,7 +556,7 @@ async fn notify_partners(shared: Arc<Shared>, uid: Uid, frame: ServerFrame) {
     let Ok(rooms) = rooms.await else { return };
     let channels = rooms
         .iter()
-        .flat_map(|room| shared.channels_of(&room.room))
+        .flat_map(|room| shared.access().channels_of(&room.room))
         .map(|(key, _)| key);
     // The set removes duplicates: one user can read several conversations with `uid`, because users also read the
     // conversations of their former guest accounts.

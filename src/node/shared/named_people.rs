@@ -80,14 +80,14 @@ impl Shared {
     }
 
     pub(crate) fn is_public(&self, room: &RoomKey) -> bool {
-        matches!(room, RoomKey::Room(name) if !self.is_private(name))
+        matches!(room, RoomKey::Room(name) if !self.access().is_private(name))
     }
 
     /// Returns whether a mention in the room reaches the user.
     pub(crate) fn can_be_called(&self, uid: &Uid, room: &RoomKey) -> bool {
         self.accounts
             .look(|it| !it.is_app(uid) && !it.is_removed(uid))
-            && self.may_see(room, uid)
+            && self.access().may_see(room, uid)
     }
 
     pub(crate) fn uncalled_words(
@@ -98,7 +98,7 @@ impl Shared {
         author: &Uid,
     ) -> Vec<UncalledWord> {
         let is_bot_here =
-            |uid: &Uid| self.accounts.look(|it| it.is_bot(uid)) && self.may_see(room, uid);
+            |uid: &Uid| self.accounts.look(|it| it.is_bot(uid)) && self.access().may_see(room, uid);
         let calls = |word: &String| {
             group_words().any(|all| all == fold_name(word))
                 || self
@@ -140,7 +140,9 @@ impl Shared {
             let users = accounts.users_with_prefix(start).take(COMPARED_MAX);
             Vec::from_iter(users.map(|uid| (uid.clone(), accounts.full_name(uid))))
         });
-        found.retain(|(uid, _)| self.can_be_called(uid, room) && self.may_know(author, uid));
+        found.retain(|(uid, _)| {
+            self.can_be_called(uid, room) && self.access().may_know(author, uid)
+        });
         let named = found.into_iter().map(|(uid, full_name)| FullName {
             user: self.named_user(&uid).name,
             full_name,
@@ -149,7 +151,7 @@ impl Shared {
     }
 
     fn explain_uncalled(&self, word: &str, room: &RoomKey, ts: Ts, author: &Uid) -> UncalledWord {
-        let is_known = |uid: &Uid| self.may_know(author, uid);
+        let is_known = |uid: &Uid| self.access().may_know(author, uid);
         let (user, mut likely) = (self.user_named(word).filter(is_known), None);
         let not_notified = |why| format!("@{word} was not notified: {why}");
         let text = match user {
@@ -220,8 +222,8 @@ impl Shared {
                 .collect()
         });
         similar.retain(|(.., uid)| match uid {
-            Some(uid) => self.can_be_called(uid, room) && self.may_know(author, uid),
-            None => !self.is_external(author),
+            Some(uid) => self.can_be_called(uid, room) && self.access().may_know(author, uid),
+            None => !self.access().is_external(author),
         });
         let best = similar
             .into_iter()

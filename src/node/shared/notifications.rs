@@ -47,7 +47,7 @@ impl Shared {
             uid: ignored.uid,
         });
         let levels = notifier.preferences.levels(uid).into_iter();
-        let levels = levels.filter(|(room, _)| self.may_see(room, uid));
+        let levels = levels.filter(|(room, _)| self.access().may_see(room, uid));
         let targets = targets.iter().map(|(id, target)| TargetInfo {
             id: id.to_string(),
             kind: target.address.kind(),
@@ -63,7 +63,7 @@ impl Shared {
             ignore: ignore.collect(),
             stored,
             levels: levels
-                .map(|(room, level)| (self.room_label(&room, uid), level))
+                .map(|(room, level)| (self.access().room_label(&room, uid), level))
                 .collect(),
             paused_until: self.paused_until(uid),
             quiet: settings.quiet,
@@ -124,8 +124,8 @@ impl Shared {
         let rooms = |flag| {
             let rooms = self.notifier.preferences.flagged(uid, flag).into_iter();
             let labels = rooms
-                .filter(|room| self.may_see(room, uid))
-                .map(|room| self.room_label(&room, uid));
+                .filter(|room| self.access().may_see(room, uid))
+                .map(|room| self.access().room_label(&room, uid));
             Vec::from_iter(BTreeSet::from_iter(labels))
         };
         let settings = self.accounts.look(|accounts| accounts.settings(uid));

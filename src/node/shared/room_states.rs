@@ -12,21 +12,32 @@ use super::Shared;
 use crate::rooms::{ChannelKey, RingLine};
 
 impl Shared {
+    /// Counts the open rooms for the node's figures, which cannot wait for the store. The number must not tell
+    /// administrators that a private room exists. Keeps the last count if the store fails.
+    pub(crate) async fn count_open_rooms(&self) {
+        let Ok(mut rooms) = self.store.read(|reader| reader.room_names()).await else {
+            return;
+        };
+        rooms.retain(|room| !self.access().is_private(room));
+        let count = i64::try_from(rooms.len()).unwrap_or(i64::MAX);
+        self.metrics.open_rooms.set(count);
+    }
+
     pub(crate) fn room_state(&self, room: &RoomName, uid: &Uid) -> RoomState {
-        let name = self.room_label(&RoomKey::Room(room.clone()), uid);
-        let channels = self.channels_for(room, uid);
+        let name = self.access().room_label(&RoomKey::Room(room.clone()), uid);
+        let channels = self.access().channels_for(room, uid);
         let names = channels.iter().filter_map(ChannelKey::room_label);
         RoomState {
             former: names.filter(|former| *former != name).collect(),
             room: name,
-            archived: self.is_archived(room),
+            archived: self.access().is_archived(room),
         }
     }
 
     /// Tells the user what the answer to `join` has no fields for, if there is anything.
     pub(crate) fn show_state_on_entry(&self, channel: &ChannelKey, uid: &Uid) {
         if let Some(room) = channel.room()
-            && (self.is_archived(room) || *channel != self.channel_of(room, uid))
+            && (self.access().is_archived(room) || *channel != self.access().channel_of(room, uid))
         {
             self.show_room_state(room, uid);
         }
@@ -46,7 +57,11 @@ impl Shared {
                 self.show_room_state(&room, &user.uid);
             }
             let (key, watchers) = (RoomKey::Room(room), self.watchers.all());
-            concerned.extend(watchers.into_iter().filter(|uid| self.may_see(&key, uid)));
+            concerned.extend(
+                watchers
+                    .into_iter()
+                    .filter(|uid| self.access().may_see(&key, uid)),
+            );
         }
         self.show_rooms_changed(&concerned);
         for uid in &concerned {
@@ -59,7 +74,7 @@ impl Shared {
 
     fn show_room_state(&self, room: &RoomName, uid: &Uid) {
         if let Some(channel) = self.hub.find(&ChannelKey::Personal(uid.clone()))
-            && self.visible_channel(room, uid).is_some()
+            && self.access().visible_channel(room, uid).is_some()
         {
             let body = ExtensionBody::RoomState(self.room_state(room, uid));
             let line = ExtensionFrame { body, re: None }.encode();

@@ -7,13 +7,14 @@ use chat_common::dial::is_loopback;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, Rank};
-use chat_protocol::requests::{ExtensionBody, TeamInfo, Trial};
+use chat_protocol::requests::{ExtensionBody, TeamInfo};
 use chat_protocol::{
     AccessExt, ChangeErasure, ChangeExt, ErrorCode, PublicUrlExt, Refusal, RoomName, Uid,
 };
 use tokio::time::timeout;
 
 use super::catching_up::readiness::ALONE_WAIT;
+use super::trial::TrialControl;
 use super::{Shared, own_rooms};
 use crate::accounts::facts::Accounts;
 
@@ -26,7 +27,7 @@ pub(crate) struct TeamSetup {
     name: OnceLock<String>,
     /// True once the node knows of a way in from other machines that its addresses do not show.
     is_reachable: AtomicBool,
-    trial_command: OnceLock<String>,
+    pub(super) trial: OnceLock<Arc<TrialControl>>,
 }
 
 impl Shared {
@@ -48,7 +49,7 @@ impl Shared {
         };
         let team = self.accounts.look(|accounts| accounts.team.clone());
         let kept = self.guests_with_a_name();
-        let closes = !team.has_had_owner()
+        let closes = (team.began_as_trial || !team.has_had_owner())
             && !team.is_access_decided
             && kept.len() <= KEPT_GUESTS_MAX
             && (is_own_log || self.is_chat_unused().await?);
@@ -62,6 +63,11 @@ impl Shared {
         }
         let deciding = async {
             self.check_facts_possible()?;
+            if closes && team.has_had_owner() {
+                // Nodes of all versions void a fact that both starts a team and closes a chat with an owner.
+                self.decide(Author::Machine, "", changes.split_off(1))
+                    .await?;
+            }
             self.decide(Author::Machine, "", changes).await
         };
         match deciding.await {
@@ -103,7 +109,7 @@ impl Shared {
     /// Returns the rooms in which new members land, without those that have become private or are archived.
     pub(crate) fn landing_rooms(&self) -> Vec<RoomName> {
         let mut rooms = self.accounts.look(|accounts| accounts.team.rooms.clone());
-        rooms.retain(|room| !self.is_private(room) && !self.is_archived(room));
+        rooms.retain(|room| !self.access().is_private(room) && !self.access().is_archived(room));
         rooms
     }
 
@@ -115,7 +121,7 @@ impl Shared {
             name: self.team_name(),
             rooms: rooms
                 .iter()
-                .map(|room| self.open_name(room).to_string())
+                .map(|room| self.access().open_name(room).to_string())
                 .collect(),
             welcome: rank == Some(Rank::Owner) && self.accounts.look(is_due),
             exposed: rank >= Some(Rank::Administrator) && self.is_exposed(),
@@ -124,16 +130,7 @@ impl Shared {
         }
     }
 
-    fn trial(&self) -> Option<Trial> {
-        let command = self.team.trial_command.get()?.clone();
-        let is_trial = self.accounts.look(|it| it.access().is_open()) && !self.is_reachable();
-        is_trial.then(|| Trial {
-            command,
-            node: self.listen.to_string(),
-        })
-    }
-
-    fn is_reachable(&self) -> bool {
+    pub(super) fn is_reachable(&self) -> bool {
         let is_far = |address: &str| !address.is_empty() && !is_loopback(address);
         self.team.is_reachable.load(Ordering::Relaxed)
             || !self.listen.ip().is_loopback()
@@ -237,7 +234,7 @@ impl Shared {
     pub(crate) async fn land(&self, uid: &Uid, rooms: &[RoomName]) {
         for room in rooms
             .iter()
-            .filter(|room| self.visible_channel(room, uid).is_some())
+            .filter(|room| self.access().visible_channel(room, uid).is_some())
         {
             if let Err(error) = own_rooms::make_member(self, uid, room, None).await {
                 tracing::warn!(%uid, %room, %error, "cannot add a member to a room of the team");
@@ -253,9 +250,6 @@ pub trait SharedTeam {
     /// Records that other machines can reach the chat.
     fn set_reachable(&self);
 
-    /// Records the command that runs `chat`, for the first steps that the lobby of a trial shows.
-    fn set_trial_command(&self, command: String);
-
     /// Returns whether the chat is open, and other machines can reach it.
     fn is_exposed(&self) -> bool;
 }
@@ -266,11 +260,10 @@ impl SharedTeam for Shared {
             .look(|accounts| accounts.team.name().map(str::to_owned))
     }
 
-    fn set_trial_command(&self, command: String) {
-        self.team.trial_command.get_or_init(|| command);
-    }
-
     fn set_reachable(&self) {
+        if let Some(trial) = self.team.trial.get() {
+            trial.is_reachable.store(true, Ordering::Relaxed);
+        }
         if !self.team.is_reachable.swap(true, Ordering::Relaxed) && self.is_exposed() {
             self.tell_of_team(|_, rank| rank >= Rank::Administrator);
         }

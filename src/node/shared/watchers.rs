@@ -293,10 +293,10 @@ impl Shared {
         let line = encode(&frame);
         for uid in users.into_iter().filter(|uid| self.watchers.contains(uid)) {
             if let Some(channel) = self.hub.find(&ChannelKey::Personal(uid.clone())) {
-                channel.push_passing(match self.is_external(uid) {
+                channel.push_passing(match self.access().is_external(uid) {
                     true => {
                         let mut own = frame.clone();
-                        self.restrict(&mut own.body, uid);
+                        self.access().restrict(&mut own.body, uid);
                         encode(&own)
                     }
                     false => line.clone(),
@@ -330,6 +330,29 @@ impl Shared {
         }
     }
 
+    /// Announces the replies that these newly stored rows also send to their rooms, as far as they have arrived.
+    pub(crate) async fn show_broadcasts(&self, rows: &[SoftRow]) {
+        for (room, at, key) in rows.iter().filter_map(Register::broadcast_in) {
+            let searched = room.clone();
+            if let Ok(Some(id)) = self
+                .store
+                .read(move |it| it.message_with_key(&searched, at, &key))
+                .await
+            {
+                self.show_broadcast(&room, &id);
+            }
+        }
+    }
+
+    pub(crate) fn show_broadcast(&self, room: &RoomKey, reply: &MessageId) {
+        for uid in &self.watchers.all() {
+            if self.has_session_in(uid, room) && self.access().may_see(room, uid) {
+                let (room, id) = (self.access().room_label(room, uid), reply.clone());
+                self.tell_watchers([uid], ExtensionBody::ReplyBroadcast { room, id });
+            }
+        }
+    }
+
     /// Sends a notice with the state of a thread. If the user has read something since `read_at`, the state could undo a
     /// newer one in the client, so it is left out, and the client asks.
     pub(crate) fn tell_thread_state(
@@ -358,8 +381,8 @@ impl Shared {
     }
 
     pub(crate) fn show_count_change(&self, uid: &Uid, room: Option<&RoomKey>, change: CountChange) {
-        if self.watchers.contains(uid) && room.is_none_or(|room| self.may_see(room, uid)) {
-            let room = room.map(|room| self.room_label(room, uid));
+        if self.watchers.contains(uid) && room.is_none_or(|room| self.access().may_see(room, uid)) {
+            let room = room.map(|room| self.access().room_label(room, uid));
             let (reply, only_read) = match change {
                 CountChange::Unknown => (None, None),
                 CountChange::Reply(id) => (Some(id), None),

@@ -86,13 +86,14 @@ pub(crate) use reading::room_index::RoomIndex;
 pub use reading::slow_reader_replay::{Replay, Replayed};
 pub use retirement::Retirement;
 use search::SearchService;
+pub(crate) use search::WideSyntax;
 pub use search::{Query, Scope, SearchHits};
 pub(crate) use soft::mark_lists::SavedOutline;
 pub use soft::read_markers::HeldLogs;
 pub(crate) use soft::unread_logs::UnreadLogs;
 pub use stats::Figures;
 use tables::schema;
-pub(crate) use threads::{Participant, Thread, ThreadMessage};
+pub(crate) use threads::{Broadcasts, Participant, Thread, ThreadMessage};
 use tokio::sync::{Notify, mpsc, oneshot, watch};
 pub use writing::clock::{Clock, ManualClock};
 pub use writing::commit::BeforeCommit;
@@ -389,7 +390,7 @@ impl Store {
 
     /// Returns the newest messages in `scope` that match the query. The result ends after `limit` messages (200 at
     /// most) or about 256 KiB, but includes all matches with the same time as the last one. Before the search, this
-    /// function waits until the index contains all stored events, but for at most 250 ms.
+    /// function waits until the index contains all stored events, but only briefly.
     ///
     /// # Errors
     /// `NoSearch`, and the errors of [`Store::read`].

@@ -1,5 +1,7 @@
 //! Translates between the version vectors of the node, which name every log, and those of clients, in which the entry
 //! [`RETIRED`] stands for the old logs. Each node does this from its own store, so the nodes need not agree on anything.
+//!
+//! A shortened vector must be expanded before the rest of the node sees it.
 
 use std::sync::{Arc, Mutex};
 

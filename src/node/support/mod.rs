@@ -1,4 +1,4 @@
-//! Small tools for all parts of the node. They know nothing about the chat.
+//! Small tools for all parts of the node. They know nothing about rooms or users.
 
 pub(super) mod critical_task;
 pub(super) mod injected_faults;

@@ -190,7 +190,7 @@ impl ReplayTask {
     /// conversations of their former guest account, but only as long as nobody is signed in as that guest.
     fn is_visible(&self, room: &RoomKey) -> bool {
         match &self.channel.key {
-            ChannelKey::Personal(uid) => self.shared.may_see(room, uid),
+            ChannelKey::Personal(uid) => self.shared.access().may_see(room, uid),
             ChannelKey::Room(_) | ChannelKey::Private(_) => true,
         }
     }
@@ -202,7 +202,7 @@ impl ReplayTask {
         to: &Cursor,
         page: &mut ReplayPage,
     ) -> Result<(), StoreError> {
-        let view = self.shared.view_in(&self.channel.key, &room);
+        let view = self.shared.access().view_in(&self.channel.key, &room);
         let (asked, from, up_to) = (room.clone(), held.clone(), Arc::clone(&to.held));
         let read = self.shared.store.read(move |reader| {
             let missed = reader.missed(&asked, &from, &up_to, REPLAY_EVENTS_MAX + 1)?;
@@ -249,7 +249,7 @@ impl ReplayTask {
         }
         rooms.retain(|(room, _)| self.is_visible(room));
         let gaps = rooms.into_iter().map(|(room, held)| {
-            let view = self.shared.view_in(&self.channel.key, &room);
+            let view = self.shared.access().view_in(&self.channel.key, &room);
             self.gap_line(view.label, held)
         });
         let lines = gaps.collect();

@@ -6,12 +6,11 @@
 use std::sync::LazyLock;
 
 use crate::ids::{Origin, Seq, Ts, VersionVector};
+use crate::time_units::DAY_US;
 
 /// The name of the entry. No log has it, because the name of a log contains a hyphen or a colon.
 pub static RETIRED: LazyLock<Origin> =
     LazyLock::new(|| Origin::parse("retired").expect("a constant of the right form"));
-
-const DAY_US: i64 = 24 * 60 * 60 * 1_000_000;
 
 /// Days since the Unix epoch, UTC.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -29,6 +29,8 @@ pub enum ExtensionChange {
         full_name: Option<String>,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         status: Option<String>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        status_until: Option<Ts>,
     },
     NotifySettings {
         uid: Uid,
@@ -66,6 +68,8 @@ pub enum ExtensionChange {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         welcomed: Option<bool>,
     },
+    /// A trial has offered its visitor to become the owner, so having one does not mean that the chat is meant to be open.
+    TrialStarted {},
     /// Whether clients may store messages on their devices.
     OfflineCopies {
         on: bool,
@@ -364,8 +368,11 @@ impl ExtensionChange {
         let mut blank = self.clone();
         match &mut blank {
             ExtensionChange::Profile {
-                full_name, status, ..
-            } => (*full_name, *status) = (None, None),
+                full_name,
+                status,
+                status_until,
+                ..
+            } => (*full_name, *status, *status_until) = (None, None, None),
             ExtensionChange::NotifySettings {
                 words,
                 ignore,

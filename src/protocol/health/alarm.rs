@@ -336,7 +336,7 @@ impl AlarmKind {
             K::TooOld => "upgrade it, or stop it: see \"Upgrade\" in OPERATING.md",
             K::LinkUsedTwice => "chat audit-log",
             K::IssuerChanged => "chat signon",
-            K::UntrustedProxy => "follow \"Use a proxy\" in PROXIES.md",
+            K::UntrustedProxy => "follow \"Use a proxy\" in HTTPS.md",
             K::AppRateLimited => {
                 "slow the sender down, or raise --rate on all nodes\n\
                  chat app revoke NAME     # stops an app that is out of control"

@@ -3,6 +3,8 @@
 //! Each node writes a [`NodeReport`] and sends it to the others in a [`NodeFrame`]. [`judge()`] makes the list of alarms
 //! from all reports. The monitor, `chat status`, `chat doctor`, `/health`, `/metrics`, the page and the messages to the
 //! owners show that list. [`released`] reads the sentences of nodes that send no reports.
+//!
+//! Only `released` may decide by the wording of an alarm.
 
 mod alarm;
 mod backlog;

@@ -1,5 +1,6 @@
-//! The registers that belong to one user and one message: a thread's marks, a saved message, and a message that was
-//! read alone. A register's key has only a user and a room, so its dummy user has a hash of the message's id too.
+//! The registers that belong to one user and one message: a thread's marks, a saved message, a message that was
+//! read alone, and a reply that its author has also sent to the room.
+//! A register's key has only a user and a room, so its dummy user has a hash of the message's id too.
 
 use std::sync::LazyLock;
 
@@ -13,6 +14,7 @@ const THREAD: &str = "0t";
 const READ_ALONE: &str = "0r";
 const SAVED: &str = "0s";
 const PAGED: &str = "0u";
+const BROADCAST: &str = "0b";
 /// This one has the key first, so that a thread's followers can be listed.
 pub const FOLLOWER_PREFIX: &str = "0f";
 const KEY_CHARS: usize = 12;
@@ -33,7 +35,7 @@ static REMIND: LazyLock<[Origin; 2]> = LazyLock::new(|| ["remind-high", "remind-
 static DONE: LazyLock<Origin> = LazyLock::new(|| slot("done"));
 
 /// A hash of a message's id. With the message's room and time, it finds the message.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MessageKey(String);
 
 /// The kinds of registers that belong to a user and a message.
@@ -43,6 +45,7 @@ pub enum MarkKind {
     ReadAlone,
     Saved,
     Paged,
+    Broadcast,
 }
 
 /// The parts of such a register's dummy user.
@@ -90,6 +93,10 @@ pub struct SavedMarks {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ReadAlone(pub bool);
 
+/// Whether the room shows a reply too, and not only its thread. This cannot be undone.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Broadcast(pub bool);
+
 /// How many rounds of an urgent message a target has got.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct PagedRounds(pub u32);
@@ -109,11 +116,12 @@ impl MessageKey {
 }
 
 impl MarkKind {
-    const ALL: [MarkKind; 4] = [
+    const ALL: [MarkKind; 5] = [
         MarkKind::Thread,
         MarkKind::ReadAlone,
         MarkKind::Saved,
         MarkKind::Paged,
+        MarkKind::Broadcast,
     ];
 
     /// Returns how the dummy users of this user's marks begin.
@@ -122,16 +130,24 @@ impl MarkKind {
     }
 
     /// Returns how all dummy users begin that hold a user's marks and preferences.
-    pub fn all_prefixes_of(uid: &Uid) -> [String; 4] {
-        [THREAD, READ_ALONE, SAVED, super::ROOM_FLAGS_PREFIX].map(|prefix| of_user(prefix, uid))
+    pub fn all_prefixes_of(uid: &Uid) -> [String; 5] {
+        [
+            THREAD,
+            READ_ALONE,
+            SAVED,
+            BROADCAST,
+            super::ROOM_FLAGS_PREFIX,
+        ]
+        .map(|prefix| of_user(prefix, uid))
     }
 
-    fn prefix(self) -> &'static str {
+    pub fn prefix(self) -> &'static str {
         match self {
             MarkKind::Thread => THREAD,
             MarkKind::ReadAlone => READ_ALONE,
             MarkKind::Saved => SAVED,
             MarkKind::Paged => PAGED,
+            MarkKind::Broadcast => BROADCAST,
         }
     }
 }
@@ -185,7 +201,7 @@ impl MarkName {
                 )
             }
             MarkKind::ReadAlone => (at, None),
-            MarkKind::Paged => (None, None),
+            MarkKind::Paged | MarkKind::Broadcast => (None, None),
         };
         MarkTimes {
             at,
@@ -330,6 +346,35 @@ impl Register<ReadAlone> {
 
     pub fn alone_row(&self, at: Ts) -> SoftRow {
         self.row_at(&AT, number(at))
+    }
+}
+
+impl Register<Broadcast> {
+    pub fn broadcast(room: RoomKey, reply: &MessageId) -> Register<Broadcast> {
+        Register::new(
+            dummy(BROADCAST, &reply.uid(), &MessageKey::of(reply)),
+            room,
+            None,
+        )
+    }
+
+    pub fn broadcast_row(&self, at: Ts) -> SoftRow {
+        self.row_at(&AT, number(at))
+    }
+
+    /// Returns the room, the time and the key of the reply, if the row broadcasts one.
+    pub fn broadcast_in(row: &SoftRow) -> Option<(RoomKey, Ts, MessageKey)> {
+        let SoftRow::Read { uid, room, seq, .. } = row else {
+            return None;
+        };
+        let (_, key) = user_and_key(uid.as_str().strip_prefix(BROADCAST)?)?;
+        Some((room.clone(), time(*seq), key))
+    }
+}
+
+impl Value for Broadcast {
+    fn from_rows(_: &Register<Broadcast>, rows: VersionVector) -> Broadcast {
+        Broadcast(!rows.is_empty())
     }
 }
 

@@ -204,7 +204,12 @@ extension_frames! {
         threads: Vec<ThreadSummary>,
         /// For each reply among the messages that were asked for, the first message of its thread.
         roots: BTreeMap<String, MessageId>,
+        /// Those of the replies that were also sent to the room.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        broadcasts: Option<Vec<MessageId>>,
     },
+    /// The author of this reply has also sent it to the room.
+    ReplyBroadcast { room: String, id: MessageId },
     /// Answers `thread`: the first message and its replies, the oldest first.
     Thread {
         room: String,
@@ -258,6 +263,9 @@ extension_frames! {
         more: bool,
         /// False while the search index lacks a part of the log.
         indexed: bool,
+        /// Sentences that say what the query leaves out, and how its authors were understood.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        notes: Option<Vec<String>>,
     },
     /// Answers `preferences`, and follows each change.
     Preferences(super::UserPreferences),

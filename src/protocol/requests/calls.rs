@@ -33,6 +33,18 @@ pub struct ThreadState {
     pub unread: u32,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub first_unread: Option<MessageId>,
+    /// Absent if the user ignores its author. Only the list of all followed threads has it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub newest_reply: Option<ReplyExcerpt>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct ReplyExcerpt {
+    pub id: MessageId,
+    pub from: String,
+    /// Its beginning, as plain text.
+    pub text: String,
 }
 
 /// A name such as `@oncall` that calls several people.

@@ -18,6 +18,12 @@ pub struct RoomUnread {
     /// The unread messages, mentions included.
     pub count: u32,
     pub mentions: u32,
+    /// Those of `mentions` that a followed thread counts as unread too. Present if the request had `folded`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub in_threads: Option<u32>,
+    /// True if `folded` has left out replies that the room's read marker does not cover.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub has_folded: Option<bool>,
     /// The oldest unread message.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub first: Option<FirstUnread>,
@@ -86,12 +92,23 @@ pub struct Person {
     pub full_name: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub status: Option<String>,
+    /// From this time on, clients hide the status.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub status_until: Option<Ts>,
     /// The end of the pause or of the quiet hours that are running.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub dnd_until: Option<Ts>,
     /// When the person has set their profile picture; absent without one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub picture: Option<Ts>,
+}
+
+impl Person {
+    pub fn status_at(&self, now: Ts) -> Option<&str> {
+        self.status
+            .as_deref()
+            .filter(|_| self.status_until.is_none_or(|until| now < until))
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

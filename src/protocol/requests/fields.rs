@@ -6,7 +6,7 @@ use serde_json::value::RawValue;
 
 use super::{
     AlertKey, AppDelivery, FactorAction, Firing, Hidden, InvitationAction, RoomCounts,
-    RoomReceipts, TurnState,
+    RoomReceipts, TrialStep, TurnState,
 };
 use crate::accounts::UserRef;
 use crate::admin::{ClientZone, FormValues, ListName};
@@ -76,6 +76,7 @@ fields! {
     FormValues: |name, value| required(name, value);
     ListName: |name, value| required(name, value);
     InvitationAction: |name, value| required(name, value);
+    TrialStep: |name, value| required(name, value);
     FactorAction: |name, value| required(name, value);
     AppDelivery: |name, value| required(name, value);
     AlertKey: |name, value| required(name, value);

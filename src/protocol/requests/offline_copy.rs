@@ -3,6 +3,8 @@
 //! The client sends the `key` of each room that it has, and the `since` of its last answer. The node sends only what has
 //! changed since, or the whole room if the key is out of date.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use super::Page;
@@ -14,6 +16,16 @@ use crate::{MessageId, Ts, Uid, VersionVector};
 pub const ROOMS_MAX: usize = 200;
 /// The newest messages of each room: a few screens.
 pub const NEWEST_MAX: usize = 50;
+/// With `threads`: the newest replies of each room, and of each thread that has a pin.
+pub const REPLIES_MAX: usize = 50;
+
+/// The replies in all pinned threads of a room.
+pub const PIN_REPLIES_MAX: usize = 500;
+
+/// Clients keep the text files of pinned messages: the size of one, and of all together.
+pub const FILE_BYTES_MAX: u64 = 256 * 1024;
+pub const ALL_FILES_BYTES_MAX: u64 = 8 * 1024 * 1024;
+
 /// The newest pinned messages of each room.
 pub const PINS_MAX: usize = 100;
 /// The last saved messages, of all rooms together.
@@ -50,6 +62,21 @@ pub struct CopiedRoom {
     pub reset: Option<CopyScope>,
     /// New, changed and deleted messages. The client keeps those that are pinned or within the scope.
     pub messages: Vec<Message>,
+    /// Present if the request had `threads`, and some of the messages are in one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub threads: Option<CopiedThreads>,
+}
+
+/// Describes the threads of some messages. The client adds this to what it knows.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct CopiedThreads {
+    /// For each thread's first message, the number of all replies, including those that the copy leaves out.
+    pub replies: BTreeMap<String, u32>,
+    /// The thread's first message, for each reply that answers another reply.
+    pub roots: BTreeMap<String, MessageId>,
+    /// The replies that were also sent to the room.
+    pub broadcasts: Vec<MessageId>,
 }
 
 /// Says which messages of a room belong into the copy.
@@ -57,7 +84,7 @@ pub struct CopiedRoom {
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct CopyScope {
     pub key: String,
-    /// The copy has all messages from this time on; 0 if the room has no older ones.
+    /// The copy has all messages from this time on; 0 if the room has no older ones. With `threads`, it may lack replies.
     pub from: Ts,
     pub saved: Vec<SavedMark>,
     /// Messages expire after this many days.

@@ -9,7 +9,8 @@ use super::RoomUse::{Joined, Names, NoRoom};
 use super::fields::{Field, Fields};
 use super::{
     AlertKey, AnyRequest, AppDelivery, Either, FactorAction, Firing, Hidden, InvitationAction,
-    Page, Paged, Rate, Relay, Right, RoomCounts, RoomReceipts, Rule, TurnState, TypedRequest,
+    Page, Paged, Rate, Relay, Right, RoomCounts, RoomReceipts, Rule, TrialStep, TurnState,
+    TypedRequest,
 };
 use crate::accounts::{self, AccountRequest, SessionToken, TicketCode, UserRef};
 use crate::admin::{ClientZone, FormValues, ListName};
@@ -108,9 +109,9 @@ requests! {
         /// Removes a person, and erases their messages, reactions and devices. Without `confirm`, only counts them.
         "erase" Erase { user: UserRef, confirm: Option<bool> } -> Erased => Person, Other, NoRoom, Forward;
         /// Counts the unread messages and mentions in one room, or in all that concern the user. `words` and `ignore`
-        /// count beside those that the node keeps.
+        /// count beside those that the node keeps. With `folded`, a reply counts only if the room shows it, or if it mentions the user.
         #[derive(Default)]
-        "unread" Unread { room: Option<RoomRef>, after: Option<String>, words: Option<Vec<String>>, ignore: Option<Vec<UserRef>> }
+        "unread" Unread { room: Option<RoomRef>, after: Option<String>, words: Option<Vec<String>>, ignore: Option<Vec<UserRef>>, folded: Option<bool> }
             -> Unread, paged by after => Person, Other, NoRoom, Forward;
         /// Makes a message and all later ones unread, until the next `read`.
         "mark_unread" MarkUnread { room: RoomRef, id: MessageId } -> Done => Person, Other, Joined(room), Forward;
@@ -143,13 +144,17 @@ requests! {
         /// Asks for the one invitation for the whole team, after the action if there is one.
         "team_invitation" TeamInvitation { action: Option<InvitationAction> }
             -> TeamInvitation => Person, Other, NoRoom, Forward;
+        /// Uses the owner's link for the member who is signed in.
+        "become_owner" BecomeOwner { ticket: Hidden } -> Done => Internal, Other, NoRoom, Forward;
+        /// Runs a step of the trial's guide. `node` names the node to stop, if that is not the session's.
+        "trial" Trial { step: TrialStep, node: Option<String> } -> Done => Internal, Other, NoRoom, Forward;
         /// Lists the people of the chat, online or not. With `bounded`, a large chat lists only a few. With `prefix`, it
         /// lists the first people who have a word that begins so in their name or full name.
         #[derive(Default)]
         "directory" Directory { after: Option<String>, bounded: Option<bool>, prefix: Option<String> }
             -> Directory, paged by after => AppReads, Other, NoRoom, Forward;
-        /// Sets the user's full name and status text. An empty text removes it.
-        "profile" Profile { full_name: Option<String>, status: Option<String> }
+        /// Sets the user's full name and status text. An empty text removes it. The status ends at `status_until`.
+        "profile" Profile { full_name: Option<String>, status: Option<String>, status_until: Option<Ts> }
             -> Directory => Person, Other, NoRoom, Forward;
         /// Lists the members of a room, online or not. With `bounded`, a large open room lists only some.
         "room_members" RoomMembers { room: RoomRef, after: Option<String>, bounded: Option<bool> }
@@ -182,6 +187,8 @@ requests! {
         /// Reads the thread to which the message belongs.
         "thread" Thread { room: RoomRef, id: MessageId, after: Option<Ts> }
             -> Thread, paged by after => AppReads, Other, Joined(room), Forward;
+        /// Shows the user's own reply in the room too.
+        "broadcast_reply" BroadcastReply { id: MessageId } -> Done => AppSends, Other, NoRoom, Forward;
         /// Asks whether the user follows the thread of this message, and how much of it is unread.
         "thread_state" ThreadState { id: MessageId } -> ThreadState => Person, Other, NoRoom, Forward;
         /// Begins or stops following the thread of this message.
@@ -221,8 +228,8 @@ requests! {
         "urgent_messages" UrgentMessages {} -> UrgentMessages => Person, Other, NoRoom, Forward;
         /// Acknowledges an urgent message that names the user; without `id`, all that are open.
         "acknowledge" Acknowledge { id: Option<MessageId> } -> UrgentMessages => Person, Other, NoRoom, Forward;
-        /// Searches all that the user may read, and finds the longer forms of words too.
-        "find" Find { query: String, room: Option<RoomRef>, before: Option<Ts>, limit: Option<u32> }
+        /// Searches all that the user may read, and finds the longer forms of words too. With `exclude`, a minus leaves out what follows it.
+        "find" Find { query: String, room: Option<RoomRef>, before: Option<Ts>, limit: Option<u32>, exclude: Option<bool> }
             -> Found, paged by before => Person, Other, NoRoom, Forward;
         /// Asks for the user's preferences, and replaces those that it names. `favourite` and `muted` are of `room`.
         #[derive(Default)]
@@ -249,7 +256,8 @@ requests! {
         "linked_message" LinkedMessage { id: MessageId }
             -> LinkedMessage => AppReads, Other, NoRoom, Forward;
         /// Reads the pins and newest messages of these rooms, and the saved messages; with `have` and `since`, their changes.
-        "offline_copy" OfflineCopy { rooms: Vec<String>, have: Option<Vec<String>>, since: Option<VersionVector>, after: Option<String> }
+        /// With `threads`, replies have limits of their own.
+        "offline_copy" OfflineCopy { rooms: Vec<String>, have: Option<Vec<String>>, since: Option<VersionVector>, after: Option<String>, threads: Option<bool> }
             -> OfflineCopy, paged by after => Person, Other, NoRoom, Forward;
         /// Finds a message by its time, and answers as `locate` does. An app that only sends finds only its own.
         "message_at" MessageAt { room: RoomRef, ts: Ts, deleted: Option<bool> } -> Located => AppSends, Other, Joined(room), Forward;

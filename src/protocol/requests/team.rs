@@ -44,6 +44,19 @@ pub struct Trial {
     pub node: String,
 }
 
+/// The steps of the trial's guide, in their order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub enum TrialStep {
+    /// Stops a node for 30 seconds.
+    Stop,
+    /// Pages the user with a sample alert.
+    Alert,
+    /// Pins a sample runbook in the lobby.
+    Runbook,
+}
+
 /// The invitation for the whole team. All fields are absent if there is none.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]

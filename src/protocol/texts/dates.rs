@@ -232,12 +232,15 @@ pub fn parse_reminder(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
         let at = zone.to_timestamp(DateTime::from_parts(date, time)).ok()?;
         Some(Ts(at.as_microsecond())).filter(|at| *at > now)
     };
-    if let Some(time) = parse_time_of_day(&text) {
+    if let Some(time) = parse_time_of_day(text.trim_start_matches("at ")) {
         return later(today, time).or_else(|| later(today.tomorrow().ok()?, time));
     }
     let (day, time) = match next_word(&text) {
         (day, "") => (day, REMINDER_TIME),
-        (day, time) => (day, parse_time_of_day(time.trim_start())?),
+        (day, time) => (
+            day,
+            parse_time_of_day(time.trim_start().trim_start_matches("at "))?,
+        ),
     };
     match day {
         "tomorrow" => later(today.tomorrow().ok()?, time),
@@ -245,11 +248,11 @@ pub fn parse_reminder(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
     }
 }
 
-/// Parses a duration in which each number has the unit `d`, `h` or `m`.
+/// Parses a duration in which each number has the unit `w`, `d`, `h` or `m`.
 fn parse_minutes(text: &str) -> Option<i64> {
-    text.split_inclusive(['d', 'h', 'm'])
+    text.split_inclusive(['w', 'd', 'h', 'm'])
         .try_fold(0, |minutes: i64, part| {
-            let units = [('d', 24 * 60), ('h', 60), ('m', 1)];
+            let units = [('w', 7 * 24 * 60), ('d', 24 * 60), ('h', 60), ('m', 1)];
             let (count, unit) = units
                 .into_iter()
                 .find_map(|(sign, unit)| Some((part.strip_suffix(sign)?, unit)))?;

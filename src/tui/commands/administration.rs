@@ -1,7 +1,9 @@
 //! Commands about people: sign-in codes, invitations, ranks, bans, and access to the chat.
 
 use chat_client::Command;
-use chat_protocol::accounts::{Access, AccountRequest, NewTicket, TicketCode, UserRef};
+use chat_protocol::accounts::{
+    Access, AccountAnswer, AccountRequest, NewTicket, TicketCode, UserRef,
+};
 use chat_protocol::admin::{Action, AppKind};
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::{ExtensionBody, Page, PeopleList, team_request};
@@ -55,6 +57,12 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(crate) fn code_found(state: &mut State, ticket: TicketCode, frame: ServerFrame) -> Vec<Effect> {
+    if matches!(&frame, ServerFrame::Account(AccountAnswer::Ticket(it)) if it.r#for == "owner")
+        && state.requests.are_sent
+    {
+        let outcome = password_prompt::use_owner_code(state, ticket);
+        return state.flash_if_failed(outcome);
+    }
     state.ticket = Some(ticket);
     answered(state, frame)
 }
@@ -84,7 +92,9 @@ pub(super) fn codes(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn nick(state: &mut State, arguments: &str) -> Outcome {
-    let name = UserName::parse(arguments).map_err(|refusal| refusal.message)?;
+    let proposed = team::accept_full_name(state, arguments);
+    let name = UserName::parse(proposed.as_deref().unwrap_or(arguments))
+        .map_err(|refusal| refusal.message)?;
     let request = AccountRequest::Nick {
         name: name.clone(),
         user: None,

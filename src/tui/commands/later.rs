@@ -1,7 +1,6 @@
 //! The commands that keep messages for later.
 
-use chat_protocol::dates::parse_reminder;
-
+use super::support::split_time;
 use super::target::picked_or_newest;
 use crate::dialogs::message_list;
 use crate::model::outcome::Outcome;
@@ -13,9 +12,12 @@ pub(super) fn save(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn remind(state: &mut State, arguments: &str) -> Outcome {
-    let at = parse_reminder(arguments, &state.zone, state.now)
+    let (at, text) = split_time(state, arguments)
         .ok_or("when? /remind 30m, 2h, 3d, 14:00, tomorrow, or a later date")?;
-    saved::remind(state, picked_or_newest(state)?, at)
+    match text {
+        "" => saved::remind(state, picked_or_newest(state)?, at),
+        text => saved::remind_of_text(state, text, at),
+    }
 }
 
 pub(super) fn list(state: &mut State, _: &str) -> Outcome {

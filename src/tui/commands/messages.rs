@@ -9,6 +9,7 @@ use super::target::{self, picked, picked_or, picked_or_newest};
 use crate::dialogs::message_list;
 use crate::files::{attaching, forwarding};
 use crate::input::keys::Action;
+use crate::model::device_settings::{FollowUp, FollowUpKind};
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::intent::TargetKind;
@@ -52,6 +53,61 @@ pub(super) fn reply(state: &mut State, arguments: &str) -> Outcome {
     }
     let id = picked_or(state, TargetKind::OfOthers)?;
     sending::send(state, arguments, Some(id))
+}
+
+/// Handles `/also`, which sends a reply to the room too.
+pub(super) fn also(state: &mut State, text: &str) -> Outcome {
+    state.check_has_calls()?;
+    if text.is_empty() {
+        return broadcast_own_reply(state);
+    }
+    let answered = picked(state)?;
+    if answered.is_none() && state.thread.is_none() {
+        return reject("/also replies in a thread: open one first");
+    }
+    // Only one message goes to the room, so the text must not be split.
+    sending::parse(text)?;
+    let effects = attaching::send(state, text, answered)?;
+    outbox::follow_last_with(state, FollowUpKind::Broadcast);
+    Ok(effects)
+}
+
+fn broadcast_own_reply(state: &mut State) -> Outcome {
+    sending::check_none_pending(state)?;
+    let picked = picked(state)?;
+    if picked.is_none() {
+        // The room hides the replies, so the user would not see which one is sent.
+        if state.thread.is_none() {
+            return reject("/also sends a reply to the room: open its thread, or mark it");
+        }
+        // Further back in the history, the last loaded reply may not be the user's last one.
+        sending::newest_first(state).map(drop)?;
+    }
+    let room = state
+        .room()
+        .ok_or("no room is open: /join ROOM opens one")?;
+    let missing = match picked {
+        Some(_) => "only a reply of yours can also be sent to the room",
+        None => "there is no reply of yours here: /also TEXT sends one",
+    };
+    let reply = room
+        .timeline
+        .messages_newest_first()
+        .filter(|it| it.reply_to.is_some() && !it.deleted && state.is_me(&it.uid))
+        .find(|it| picked.as_ref().is_none_or(|id| it.id == *id))
+        .ok_or(missing)?;
+    let wish = FollowUp {
+        kind: FollowUpKind::Broadcast,
+        nonce: reply.nonce.clone(),
+        room: room.name.clone(),
+        is_stored: true,
+        refusals: 0,
+    };
+    state.device.follow_ups.push(wish);
+    if !state.has_node() {
+        state.show_flash("the reply will be sent to the room when the connection is back");
+    }
+    Ok(Vec::new())
 }
 
 pub(super) fn edit(state: &mut State, arguments: &str) -> Outcome {

@@ -1,8 +1,9 @@
 //! The commands for the user's full name, status and picture.
 
-use chat_protocol::request;
 use chat_protocol::requests::Person;
+use chat_protocol::{Ts, request};
 
+use super::support::{reject, split_time, split_word};
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::people::directory;
@@ -10,15 +11,23 @@ use crate::personal::picture;
 
 pub(super) fn full_name(state: &mut State, arguments: &str) -> Outcome {
     match new_text(arguments) {
-        None => show_own(state, "full name", "fullname", |me| &me.full_name),
-        full_name => save(state, full_name, None),
+        None => show_own(state, "full name", "fullname", |_, me| me.full_name.clone()),
+        full_name => save(state, full_name, None, None),
     }
 }
 
 pub(super) fn status(state: &mut State, arguments: &str) -> Outcome {
+    if let ("--for", rest) = split_word(arguments) {
+        return match split_time(state, rest) {
+            None | Some((_, "" | "-")) => {
+                reject("use /status --for WHEN TEXT, with 30m, 2h, 3d, 14:00 or tomorrow")
+            }
+            Some((until, text)) => save(state, None, Some(text.to_owned()), Some(until)),
+        };
+    }
     match new_text(arguments) {
-        None => show_own(state, "status", "status", |me| &me.status),
-        status => save(state, None, status),
+        None => show_own(state, "status", "status", State::status_of),
+        status => save(state, None, status, None),
     }
 }
 
@@ -42,13 +51,13 @@ fn show_own(
     state: &mut State,
     what: &str,
     command: &str,
-    field: fn(&Person) -> &Option<String>,
+    field: fn(&State, &Person) -> Option<String>,
 ) -> Outcome {
     let me = state
         .me
         .as_ref()
         .and_then(|me| state.directory.people.get(&me.uid));
-    let text = match me.and_then(|me| field(me).as_ref()) {
+    let text = match me.and_then(|me| field(state, me)) {
         Some(text) => format!("your {what}: {text}; /{command} - clears it"),
         None => format!("you have no {what}: /{command} TEXT sets one"),
     };
@@ -56,10 +65,28 @@ fn show_own(
     Ok(Vec::new())
 }
 
-fn save(state: &mut State, full_name: Option<String>, status: Option<String>) -> Outcome {
-    let asking = state.ask_node(request::Profile { full_name, status });
-    asking.then(|state, changed| {
-        state.show_flash("saved");
+fn save(
+    state: &mut State,
+    full_name: Option<String>,
+    status: Option<String>,
+    status_until: Option<Ts>,
+) -> Outcome {
+    let asking = state.ask_node(request::Profile {
+        full_name,
+        status,
+        status_until,
+    });
+    asking.then(move |state, changed| {
+        match changed.people.first().filter(|_| status_until.is_some()) {
+            Some(me) if me.status_until.is_none() => state.flash_error(
+                "saved, but this node is too old to let it expire: /status - clears it",
+            ),
+            Some(me) => state.show_flash(format!(
+                "your status: {}",
+                state.status_of(me).unwrap_or_default()
+            )),
+            None => state.show_flash("saved"),
+        }
         directory::update(state, changed.people)
     })
 }

@@ -11,9 +11,9 @@ use crate::reading::refresh;
 use crate::reading::selection;
 use crate::rooms::links;
 use crate::text::message_links;
-use crate::threads::following;
+use crate::threads::next_unread;
 use crate::threads::pane;
-use crate::unread::marks;
+use crate::unread::{counts, marks};
 use crate::writing::{pins, sending};
 
 pub(super) fn mentions(state: &mut State, _: &str) -> Outcome {
@@ -21,7 +21,7 @@ pub(super) fn mentions(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn next(state: &mut State, _: &str) -> Outcome {
-    Ok(following::show_next_unread(state))
+    Ok(next_unread::show(state))
 }
 
 pub(super) fn read(state: &mut State, arguments: &str) -> Outcome {
@@ -43,12 +43,16 @@ pub(super) fn thread(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn replies(state: &mut State, arguments: &str) -> Outcome {
+    let before = state.device.shows_replies;
     state.device.shows_replies = match arguments {
         "" => state.device.shows_replies,
         "fold" => false,
         "show" => true,
         _ => return reject("use /replies fold or /replies show"),
     };
+    if state.device.shows_replies != before {
+        counts::changed(state, None);
+    }
     for at in 0..state.rooms.len() {
         if state.device.shows_replies && state.rooms[at].timeline.folded.has_dropped {
             refresh::reload(state, at);

@@ -4,6 +4,7 @@
 use chat_protocol::MessageId;
 use chat_protocol::server::Message;
 
+use super::support::split_time;
 use crate::model::selection::SelectedMessage;
 use crate::model::state::State;
 use crate::model::state::intent::{CommandTargets, TargetKind};
@@ -53,6 +54,9 @@ fn capture(state: &State) -> Option<CommandTargets> {
 
 fn kind_for(state: &State, command: &str, arguments: &str) -> Option<TargetKind> {
     Some(match command {
+        "remind" if split_time(state, arguments).is_some_and(|(_, text)| !text.is_empty()) => {
+            return None;
+        }
         "react" | "forward" | "pin" | "save" | "remind" | "link" | "unread" => TargetKind::Any,
         "follow" | "unfollow" if state.thread.is_none() => TargetKind::Any,
         "reply" => TargetKind::OfOthers,

@@ -1,7 +1,7 @@
 //! Performs the actions that keys trigger in the chat, while no dialog is open.
 
 use super::submit::submit;
-use super::{completion, message_actions, switcher_list};
+use super::{back, completion, message_actions, switcher_list};
 use crate::commands;
 use crate::dialogs::{message_list, search};
 use crate::files::{attaching, opening, reading};
@@ -15,7 +15,7 @@ use crate::monitor;
 use crate::reading::{folding, jump, navigation, reader, selection};
 use crate::rooms::list;
 use crate::rows::screen;
-use crate::threads::following;
+use crate::threads::next_unread;
 use crate::urgent::alerts;
 use crate::writing::{editor, sending};
 
@@ -38,6 +38,7 @@ fn perform_feature(state: &mut State, action: FeatureAction) -> Vec<Effect> {
         }
         // Only a deletion that has asked for it takes this key.
         FeatureAction::Confirm => Ok(Vec::new()),
+        FeatureAction::Back => back::go(state),
         FeatureAction::Mentions => message_list::open_mentions(state),
         FeatureAction::Pins => message_list::open_pins(state),
         FeatureAction::MarkRead => commands::run(state, "read"),
@@ -120,7 +121,7 @@ fn perform_released(state: &mut State, action: Action) -> Vec<Effect> {
         Action::Select => selection::begin(state),
         Action::PreviousRoom => return navigation::show_adjacent(state, -1),
         Action::NextRoom => return navigation::show_adjacent(state, 1),
-        Action::ActiveRoom => return following::show_next_unread(state),
+        Action::ActiveRoom => return next_unread::show(state),
         Action::LastRoom => return navigation::show_previous(state),
         Action::Room(number) => return list::show_numbered(state, number),
         Action::Monitor => return monitor::toggle(state),

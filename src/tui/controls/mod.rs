@@ -2,6 +2,7 @@
 //! a panel and in the switcher.
 
 pub(super) mod actions;
+pub(super) mod back;
 pub(super) mod completion;
 pub(super) mod help;
 pub(super) mod message_actions;

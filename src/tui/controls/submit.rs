@@ -25,7 +25,7 @@ const WIDE_MENTIONS_MAX: usize = 50;
 
 /// The commands that write in the shown room or change it, and so may be meant for one that has not opened.
 #[rustfmt::skip]
-const ROOM_COMMANDS: [&str; 11] = ["me", "urgent", "reply", "file", "topic", "add", "invite", "hook", "retain", "room", "private"];
+const ROOM_COMMANDS: [&str; 12] = ["me", "also", "urgent", "reply", "file", "topic", "add", "invite", "hook", "retain", "room", "private"];
 
 /// Handles Enter: sends the composer's text or runs its command. If that fails, the text stays in the composer and the
 /// user sees the reason.

@@ -47,6 +47,7 @@ fn show(state: &mut State, uid: Uid) -> Outcome {
         room: None,
         before: None,
         limit: Some(1),
+        exclude: None,
     };
     if shows_picture {
         let user = UserRef::Uid(uid.clone());

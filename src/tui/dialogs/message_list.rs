@@ -16,10 +16,14 @@ use crate::model::panel::{Panel, PanelInput};
 use crate::model::picker::Picker;
 use crate::model::state::State;
 use crate::model::state::intent::Removal;
+use crate::model::timeline::position_of;
 use crate::people::notify;
 use crate::personal::saved;
 use crate::rooms::links;
 use crate::rows::list_rows;
+use crate::rows::scrolling::position_at;
+use crate::text::file_lines;
+use crate::threads::pane;
 use crate::writing::pins;
 
 pub fn open_mentions(state: &mut State) -> Outcome {
@@ -222,7 +226,7 @@ pub fn message_changed(state: &mut State, update: &MessageUpdate) {
         let belongs = match list.kind {
             ListKind::Mentions | ListKind::Saved | ListKind::Lost => true,
             ListKind::Pins(_) => pins::is_pinned(message),
-            ListKind::Files(_) => !reading::files_of(message).is_empty(),
+            ListKind::Files(_) => !file_lines::files_of(message).is_empty(),
         };
         belongs && !message.deleted
     });
@@ -311,6 +315,15 @@ fn show_text(state: &mut State) {
 }
 
 fn accept(state: &mut State) -> Vec<Effect> {
+    if let Some(Panel::Messages(list)) = &state.panel
+        && let Some(pin) = list.list.chosen()
+        && let Some((_, root)) = state.copied_thread(list, pin)
+    {
+        let (root, position) = (root.clone(), position_at(&position_of(pin), 0));
+        state.panel = None;
+        let outcome = pane::open_at(state, root, position);
+        return state.flash_if_failed(outcome);
+    }
     // The copy lacks the messages around an old one.
     if shown(state).is_some_and(|list| list.is_copy) {
         show_text(state);

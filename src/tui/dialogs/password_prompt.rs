@@ -13,9 +13,11 @@ use crate::dialogs::answers;
 use crate::input::keys::{Action, TextEdit};
 use crate::model::event::Effect;
 use crate::model::factor_prompt::FactorPurpose;
+use crate::model::outcome::Outcome;
 use crate::model::password_prompt::{PasswordPrompt, PasswordPurpose};
 use crate::model::state::asking::Failure;
 use crate::model::state::{Overlay, State};
+use crate::people::team;
 use crate::unread::counts;
 
 const NOT_SECURE: &str = "others could read a password on the way to this node; \
@@ -100,6 +102,21 @@ pub(crate) fn ask_to_sign_in(state: &mut State, name: UserName) -> Result<(), St
         why,
     ));
     Ok(())
+}
+
+/// Makes the present user the owner. A guest chooses a password first.
+pub(crate) fn use_owner_code(state: &mut State, code: TicketCode) -> Outcome {
+    if state.me.as_ref().is_some_and(|me| me.member) {
+        return team::become_owner(state, code);
+    }
+    ask_for_new(state)?;
+    state.account.owner_code = Some(code);
+    if let Overlay::Password(prompt) = &mut state.overlay {
+        prompt.why = format!(
+            "Choose a password to become the owner. It has {PASSWORD_CHARS_MIN} characters at least; Tab shows them."
+        );
+    }
+    Ok(Vec::new())
 }
 
 /// Handles `/signout all`: ends everything but this device, after a new password if the member has one.
@@ -189,6 +206,7 @@ pub fn use_code_at_start(state: &mut State, ticket: TicketCode, name: UserName) 
 /// The reason why the user cannot choose a password now.
 pub fn ask_for_new(state: &mut State) -> Result<(), String> {
     state.account.is_securing_account = false;
+    state.account.owner_code = None;
     state.check_online()?;
     if !state.is_secure {
         return Err(NOT_SECURE.to_owned());
@@ -385,6 +403,12 @@ pub fn stored(state: &mut State, session: &Session) {
     if std::mem::take(&mut state.account.is_securing_account) {
         end_access(state);
     }
+    team::keep_full_name(state);
+    if let Some(code) = state.account.owner_code.take()
+        && let Err(why) = team::become_owner(state, code)
+    {
+        state.flash_error(why);
+    }
     counts::session_started(state);
 }
 
@@ -394,9 +418,11 @@ pub fn refused(state: &mut State, error: &ErrorFrame) {
         return;
     }
     let is_securing_account = state.account.is_securing_account;
+    let owner_code = state.account.owner_code.take();
     match ask_for_new(state) {
         Ok(()) => {
             state.account.is_securing_account = is_securing_account;
+            state.account.owner_code = owner_code;
             if let Overlay::Password(prompt) = &mut state.overlay {
                 prompt.why.clone_from(&error.message);
             }

@@ -20,6 +20,7 @@ use crate::model::state::asking::Failure;
 use crate::model::state::{Overlay, State};
 use crate::reading::jump;
 use crate::rooms::links;
+use crate::rows::list_rows::{search_layout, visible_search_results};
 use crate::text::search_prefixes::as_prefixes;
 
 /// The number of results that the client requests at once.
@@ -44,6 +45,7 @@ pub fn open(state: &mut State, words: &str) -> Vec<Effect> {
 }
 
 pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+    let in_sight = visible_search_results(state);
     let list = &mut state.search.list;
     let pressed = match state.keys.action(key) {
         Some(Action::Search) => PickerAction::Close,
@@ -51,13 +53,13 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
             list.input.reset();
             PickerAction::Typed
         }
-        _ => list.press(&state.keys, key, layout::visible_results(state.size)),
+        _ => list.press(&state.keys, key, in_sight),
     };
     perform(state, pressed)
 }
 
 pub fn click(state: &mut State, at: Position) -> Vec<Effect> {
-    let (parts, rows) = (layout::search(state.size), layout::result_rows(state.size));
+    let (parts, rows) = (search_layout(state).1, layout::result_rows(state.size));
     match state.search.list.click(at, &parts, rows) {
         PickerAction::Accept => open_selected(state),
         pressed => perform(state, pressed),
@@ -77,7 +79,7 @@ fn perform(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
 
 /// Moves the selection, and requests older results before the user reaches the end of the list.
 pub fn go(state: &mut State, by: isize) -> Vec<Effect> {
-    let in_sight = layout::visible_results(state.size);
+    let in_sight = visible_search_results(state);
     let search = &mut state.search;
     search.list.move_by(by, in_sight);
     let found = &search.list.found;
@@ -113,18 +115,21 @@ fn open_selected(state: &mut State) -> Vec<Effect> {
         return Vec::new();
     };
     let (room, id) = (message.room.clone(), message.id.clone());
-    state.overlay = Overlay::None;
     state.monitor.open = false;
-    match state.has_calls() {
+    // The search closes after the jump, so that going back returns to its results.
+    let effects = match state.has_calls() {
         true => links::go_to(state, &room, &id),
         false => jump::to(state, &room, &id),
-    }
+    };
+    state.overlay = Overlay::None;
+    effects
 }
 
 fn start_search(state: &mut State) -> Vec<Effect> {
     let search = &mut state.search;
     search.query = search.list.input.text().trim().to_owned();
     search.list.set_items(Vec::new());
+    search.notes.clear();
     (search.more, search.partial, search.by_prefix) = (false, false, false);
     search.phase = Phase::Idle;
     if search.query.is_empty() {
@@ -151,11 +156,16 @@ fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
             room: None,
             before,
             limit: Some(PAGE_SIZE as u32),
+            exclude: Some(true),
         };
         let asking = state
             .ask_node(request)
             .on_failure(move |state, it| failed(state, serial, it));
-        let _ = asking.then(move |state, found| {
+        let _ = asking.then(move |state, mut found| {
+            if serial == state.search.request_id && before.is_none() {
+                let notes = found.notes.take();
+                state.search.notes = notes.unwrap_or_else(|| old_node_notes(&state.search.query));
+            }
             apply_results(state, serial, found.into_released());
         });
         return Vec::new();
@@ -173,6 +183,17 @@ fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
         .on_failure(move |state, it| failed(state, serial, it))
         .then(move |state, it| answered(state, serial, it))
         .unwrap_or_default()
+}
+
+/// A node that excludes words always says so. One that says nothing has ignored the minus.
+fn old_node_notes(query: &str) -> Vec<String> {
+    let unquoted = query.split(['"', '“', '”', '„']).step_by(2);
+    let has_minus = unquoted
+        .flat_map(str::split_whitespace)
+        .filter_map(|word| word.strip_prefix('-'))
+        .any(|word| word.starts_with(char::is_alphanumeric));
+    let note = "This node is too old to leave words out, and has searched for them instead.";
+    Vec::from_iter(has_minus.then(|| note.to_owned()))
 }
 
 pub(crate) fn failed(state: &mut State, serial: u32, failure: Failure) {

@@ -11,6 +11,7 @@ use crate::model::outcome::Outcome;
 use crate::model::panel::{Panel, PanelInput, ThreadList};
 use crate::model::picker::PickerAction;
 use crate::model::state::State;
+use crate::model::state::asking::Topic;
 use crate::threads::{following, pane};
 
 pub fn open(state: &mut State) -> Outcome {
@@ -31,6 +32,51 @@ fn request(state: &mut State, before: Option<Ts>) -> Outcome {
         .ask_node(request::FollowedThreads { before, unread })
         .on_failure(move |state, failure| failed(state, before, failure.why))
         .then(move |state, page| apply_page(state, before, page.threads, page.next))
+}
+
+/// Keeps the open list current. The client calls this after each event.
+pub fn refresh(state: &mut State) {
+    let can_ask = state.has_node() && !state.is_asking(Topic::ThreadList);
+    let Some(threads) = shown(state).filter(|it| can_ask && it.is_stale && !it.is_loading) else {
+        return;
+    };
+    threads.is_stale = false;
+    let asking = state.ask_in_background(request::FollowedThreads {
+        before: None,
+        unread: None,
+    });
+    let _ = asking
+        .about(Topic::ThreadList)
+        .quietly()
+        .then(|state, page| apply_newest(state, page.threads, page.next));
+}
+
+/// Applies the first page again. The listed threads keep their order, so that the selection stays on its thread.
+fn apply_newest(state: &mut State, mut page: Vec<ThreadState>, next: Option<Ts>) {
+    let Some(Panel::Threads(threads)) = &mut state.panel else {
+        return;
+    };
+    let (list, unread) = (&mut threads.list, &state.calls.unread_threads);
+    let chosen = list.chosen().map(|it| it.id.clone());
+    list.found.retain_mut(|known| {
+        if let Some(at) = page.iter().position(|it| it.id == known.id) {
+            *known = page.remove(at);
+            return true;
+        }
+        known.unread = unread
+            .iter()
+            .find(|it| it.id == known.id)
+            .map_or(0, |it| it.unread);
+        // A thread that the user has unfollowed here stays, so that they can undo that.
+        !known.following || Some(known.last) <= next
+    });
+    list.found.splice(..0, page);
+    list.at = list
+        .found
+        .iter()
+        .position(|it| Some(&it.id) == chosen.as_ref())
+        .unwrap_or(list.at);
+    move_by(state, 0);
 }
 
 fn shown(state: &mut State) -> Option<&mut ThreadList> {

@@ -3,7 +3,7 @@
 use chat_protocol::files::{MESSAGE_FILES_MAX, forwarded_text};
 use chat_protocol::server::Message;
 
-use super::{attaching, reading};
+use super::attaching;
 use crate::input::composer::Purpose;
 use crate::model::files::uploads::Attachment;
 use crate::model::state::State;
@@ -14,7 +14,7 @@ pub(crate) fn check(state: &State, message: &Message) -> Result<(), &'static str
     let can_copy = state.requests.are_sent;
     match (
         message.text.is_some(),
-        reading::files_of(message).is_empty(),
+        file_lines::files_of(message).is_empty(),
     ) {
         (false, _) => Err("this message was deleted"),
         (true, false) if !can_copy => {
@@ -27,7 +27,7 @@ pub(crate) fn check(state: &State, message: &Message) -> Result<(), &'static str
 /// Adds the message to the shown composer, behind what that has.
 pub(crate) fn put_into_composer(state: &mut State, message: &Message) {
     let (words, _) = file_lines::split(&message.id, message.text.as_deref().unwrap_or_default());
-    let files = reading::files_of(message);
+    let files = file_lines::files_of(message);
     let attached = state.attached().map_or(0, |message| message.files.len());
     let draft = state.composer().text();
     let text = file_lines::join(&draft, [&*forwarded_text(&message.from, words)]);

@@ -16,6 +16,7 @@ use crate::layout;
 use crate::model::event::Effect;
 use crate::model::files::text_view::{READ_BYTES_MAX, TextView};
 use crate::model::files::{FileJob, Launch, TransferId};
+use crate::model::offline_copy::files::NOT_COPIED;
 use crate::model::outcome::Outcome;
 use crate::model::panel::{LinkList, Openable, Panel, PanelInput};
 use crate::model::picker::PickerAction;
@@ -165,19 +166,28 @@ pub(crate) fn show_text(state: &mut State, title: String, text: &str) {
 }
 
 fn read(state: &mut State, link: FileLink) -> Outcome {
-    state.check_online()?;
+    let copied = state.offline.copy.file(&link.key).cloned();
+    if copied.is_none() && !state.has_node() {
+        return Err(format!("not connected, and {} is {NOT_COPIED}", link.name));
+    }
     let size = link.key.file.size;
     let part = match size > READ_BYTES_MAX as u64 {
         true => format!("only the first {} of ", ByteSize(READ_BYTES_MAX as u64)),
         false => String::new(),
     };
-    show_text(state, format!("{part}{}", link.name), "loading …");
+    show_text(
+        state,
+        format!("{part}{}", link.name),
+        copied.as_deref().unwrap_or("loading …"),
+    );
     if let Some(Panel::Text(view, _)) = &mut state.panel {
         view.file = Some(link.clone());
     }
-    let id = state.files.next_id();
-    state.files.reading = Some(id);
-    state.files.jobs.push_back(FileJob::Read(id, link));
+    state.files.reading = copied.is_none().then(|| state.files.next_id());
+    state
+        .files
+        .jobs
+        .extend(state.files.reading.map(|id| FileJob::Read(id, link)));
     Ok(Vec::new())
 }
 

@@ -1,7 +1,7 @@
 //! What the user does with the files of a stored message: previews, the viewer, and saving.
 
-use chat_protocol::files::{FileKey, FileLink, FileMessage};
-use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::files::{FileKey, FileLink};
+use chat_protocol::server::MessageUpdate;
 use crossterm::event::KeyCode;
 
 use crate::input::bindings::FeatureAction;
@@ -17,6 +17,7 @@ use crate::model::panel::{Panel, PanelInput};
 use crate::model::selection::SelectedMessage;
 use crate::model::state::State;
 use crate::reading::selection::chosen;
+use crate::text::file_lines::files_of;
 
 /// Maximum previews that are being fetched at a time.
 const LOADING_MAX: usize = 3;
@@ -26,13 +27,6 @@ const PREVIEW_RETRY_US: i64 = 30_000_000;
 
 /// Maximum files that wait to be saved.
 const SAVING_MAX: usize = 100;
-
-pub(crate) fn files_of(message: &Message) -> Vec<FileLink> {
-    match (FileMessage::parse(message.id.as_str()), &message.text) {
-        (Some(id), Some(text)) => id.attachments(text),
-        _ => Vec::new(),
-    }
-}
 
 /// Returns the files of the message that the user has chosen, in a panel or in the timeline.
 pub(super) fn chosen_files(state: &State) -> Result<Vec<FileLink>, &'static str> {

@@ -2,6 +2,7 @@
 
 use chat_client::file_transfer::{TransferError, Uploaded};
 use chat_protocol::server::Message;
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{ClientFrame, MessageId, Nonce};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
@@ -17,7 +18,6 @@ use crate::test_support::{TestClient, message, uid};
 
 const IMAGE: &str = "9f2c4e0a7d3b92c68e15f0a4b7d6c392-48213-1280x720";
 const OTHER: &str = "0000000a7d3b92c68e15f0a4b7d6c392-3000";
-const DAY_US: i64 = 86_400_000_000;
 
 fn line(id: &MessageId, file: &str, name: &str) -> String {
     let id = id.as_str();

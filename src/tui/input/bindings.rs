@@ -22,6 +22,7 @@ pub(crate) enum KeyAction {
 pub(crate) enum FeatureAction {
     Unfold,
     Confirm,
+    Back,
     Mentions,
     Pins,
     MarkRead,
@@ -76,6 +77,7 @@ const FEATURE_BINDINGS: &[(HelpSection, &str, &[Key], FeatureAction, &str)] = &[
     (HelpSection::Selecting, "message-later", &[plain(KeyCode::Char('b'))], FeatureAction::SaveForLater, "save it for later, or unsave it"),
     (HelpSection::Selecting, "message-remind", &[plain(KeyCode::Char('m'))], FeatureAction::Remind, "set a reminder for it"),
     (HelpSection::Selecting, "message-author", &[plain(KeyCode::Char('w'))], FeatureAction::Card, "show its author's card"),
+    (HelpSection::Rooms, "previous-place", &[alt(KeyCode::Left)], FeatureAction::Back, "return to where you were reading"),
     (HelpSection::Rooms, "fold-rooms", &[alt(KeyCode::Char('o'))], FeatureAction::FoldRooms, "fold this room's section of the list, or unfold it"),
     (HelpSection::Rooms, "only-unread", &[alt(KeyCode::Char('n'))], FeatureAction::OnlyUnread, "list only favourites and unread rooms; again: all"),
     (HelpSection::Writing, "file-attach", &[ctrl('v')], FeatureAction::Attach, "attach a dragged file, a long paste, or the clipboard's image"),

@@ -36,8 +36,9 @@ pub(crate) struct DeviceSettings {
     pub lists_only_unread: bool,
     /// The shown room, while the user has marked it as unread.
     pub marked_unread: Option<String>,
-    /// The user's messages that have yet to be made urgent.
-    pub unsent_urgency: Vec<UnsentUrgency>,
+    /// Version 0.5.0 must not find these under its own name, because it would make all their messages urgent.
+    #[serde(alias = "unsent_urgency")]
+    pub follow_ups: Vec<FollowUp>,
     /// The choices of `/theme` and `/plain` over SSH, where there is no `config.toml`.
     pub theme: Option<String>,
     pub plain: bool,
@@ -52,14 +53,26 @@ pub(crate) enum RoomSection {
     Rooms,
 }
 
+/// A request about one of the user's messages, which has to wait until a node has stored that message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct UnsentUrgency {
+pub(crate) struct FollowUp {
+    #[serde(default)]
+    pub kind: FollowUpKind,
     pub nonce: Nonce,
     /// The room in which the client reports a refusal.
     pub room: String,
     /// Whether a node has acknowledged the message.
     pub is_stored: bool,
     pub refusals: u8,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum FollowUpKind {
+    #[default]
+    Urgent,
+    Broadcast,
+    Reminder(Ts),
 }
 
 impl RoomSection {

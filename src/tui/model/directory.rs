@@ -28,7 +28,7 @@ pub(crate) struct Directory {
     pub team: TeamInfo,
     /// Notes about the team that wait until a room is loaded.
     pub team_notes: Vec<String>,
-    /// The name that the client has proposed to an invited person, and the full name that the person had typed.
+    /// The name that the client has made of a typed full name, and that full name, until the user has a password.
     pub typed_full_name: Option<(UserName, String)>,
 }
 
@@ -95,11 +95,17 @@ impl Directory {
 
     /// Returns a person's full name and status, as in `Bob Berg · on call`, behind the mark of an external member. The
     /// text is not sanitized.
-    pub fn profile(&self, uid: &Uid) -> String {
+    pub fn profile(&self, uid: &Uid, now: Ts) -> String {
         let person = self.people.get(uid).into_iter();
-        let parts = person.flat_map(|person| person.full_name.iter().chain(&person.status));
+        let parts = person.flat_map(|person| {
+            person
+                .full_name
+                .as_deref()
+                .into_iter()
+                .chain(person.status_at(now))
+        });
         let mark = self.is_external(uid).then_some("external").into_iter();
-        Vec::from_iter(mark.chain(parts.map(String::as_str))).join(" · ")
+        Vec::from_iter(mark.chain(parts)).join(" · ")
     }
 }
 

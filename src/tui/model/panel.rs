@@ -56,6 +56,8 @@ pub(crate) struct ThreadList {
     /// The time before which further threads may follow.
     pub next: Option<Ts>,
     pub is_loading: bool,
+    /// Whether a thread has changed since the last request.
+    pub is_stale: bool,
     /// Why the last request has failed.
     pub failure: Option<String>,
 }

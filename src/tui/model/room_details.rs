@@ -33,6 +33,8 @@ pub(crate) struct Threads {
     pub summaries: HashMap<MessageId, ThreadSummary>,
     /// The first message of each reply's thread, as the node has named it: the reply itself if the node knows none.
     pub roots: HashMap<MessageId, MessageId>,
+    /// The replies that were also sent to the room.
+    pub broadcasts: HashSet<MessageId>,
     /// The messages whose threads the client has to ask for, the most urgent last.
     pub due: Vec<MessageId>,
     /// False if the client has to ask for all loaded messages.

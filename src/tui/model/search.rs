@@ -16,6 +16,8 @@ pub struct Search {
     pub partial: bool,
     /// Whether the query has found nothing, so that the results are for the words that begin with its words.
     pub(crate) by_prefix: bool,
+    /// The node's sentences on how it has understood the query.
+    pub(crate) notes: Vec<String>,
     /// The id of the latest request. Responses to earlier ones are ignored.
     pub(crate) request_id: u32,
 }

@@ -16,6 +16,10 @@ pub(crate) const RECENT_CALLS_MAX: usize = 256;
 pub(crate) struct UnreadCount {
     pub unread: u32,
     pub mentions: u32,
+    /// Those of `mentions` that a followed thread counts too.
+    pub in_threads: u32,
+    /// Whether unread replies were left to their threads. An edit can turn one into a mention.
+    pub has_folded: bool,
     /// The oldest message of the node's count. Nodes of version 0.2.0 do not name it.
     pub first: Option<FirstUnread>,
     /// The events that the node's count includes.
@@ -45,6 +49,8 @@ pub(crate) struct LiveUnread {
     pub origin: Origin,
     pub seq: Seq,
     pub is_mention: bool,
+    /// Whether a followed thread counts it too.
+    pub is_in_thread: bool,
 }
 
 /// Whether the view has gone to the room's first unread message. Before that, the room is not marked as read.
@@ -61,6 +67,8 @@ pub(crate) enum Opening {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Counting {
     pub source: CountSource,
+    /// Whether the node understands `folded`. An older one counts every reply for its room.
+    pub separates_replies: bool,
     pub are_all_stale: bool,
     /// Rooms that are not open, and that the answer may open.
     pub stale_rooms: BTreeSet<String>,
@@ -104,6 +112,10 @@ impl RecentIds {
 }
 
 impl UnreadCount {
+    pub fn mentions_in_threads(&self) -> u32 {
+        self.in_threads + self.live.iter().filter(|it| it.is_in_thread).count() as u32
+    }
+
     /// Returns the oldest unread message, if the client knows it.
     pub fn oldest(&self) -> Option<FirstUnread> {
         let live = self.live.iter().min_by_key(|live| live.ts);

@@ -2,6 +2,7 @@
 //! the node cannot: all of them at a node of version 0.2.0, and a guest's quiet hours.
 
 use chat_protocol::notify::{NotifyLevel, NotifySettings};
+use chat_protocol::time_units::MINUTE_US;
 use chat_protocol::{RoomRef, Ts, request};
 use jiff::tz::{Offset, TimeZone};
 
@@ -11,8 +12,6 @@ use crate::model::quiet::Quiet;
 use crate::model::state::State;
 use crate::model::state::notifications::default_level;
 use crate::people::notify;
-
-const MINUTE_US: i64 = 60_000_000;
 
 /// Asks for the settings, and gives the node those that it lacks.
 pub fn request(state: &mut State) {

@@ -7,15 +7,17 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use chat_protocol::Ts;
+use chat_protocol::requests::ThreadSummary;
 
 use crate::conversation::{self, OtherUser};
 use crate::dialogs::message_list;
-use crate::model::offline_copy::Unsaved;
+use crate::model::offline_copy::{RoomCopy, Unsaved};
 use crate::model::room::{JoinPlan, ScrollPosition};
+use crate::model::room_details::Threads;
 use crate::model::state::{ConnectionState, Me, State};
 use crate::model::timeline::HistoryEdge;
 use crate::model::unread::Opening;
-use crate::reading::reader;
+use crate::reading::{reader, replies};
 use crate::threads::pane;
 
 /// The copy appears after this many microseconds without a node, so that a usual start or failover does not flicker.
@@ -141,12 +143,43 @@ fn fill_shown_room(state: &mut State) {
     let pins = copy.pins().map(|message| message.id.clone()).collect();
     let room = &mut state.rooms[state.active];
     room.details.pins = pins;
+    if !missing.is_empty() {
+        describe_threads(
+            &state.offline.copy.rooms[&room.name],
+            &mut room.details.threads,
+        );
+    }
     if room.fresh {
         room.topic = topic;
     }
     for message in missing {
         room.details.copied_until = Some(message.ts);
         room.timeline.insert(message);
+    }
+}
+
+/// Takes the place of the node's answer to `threads`.
+fn describe_threads(copy: &RoomCopy, threads: &mut Threads) {
+    threads
+        .broadcasts
+        .extend(copy.threads.broadcasts.iter().cloned());
+    for message in &copy.messages {
+        let (id, root) = (message.id.clone(), copy.root_of(message));
+        if *root != id {
+            threads.roots.entry(id).or_insert_with(|| root.clone());
+        } else if let replies @ 1.. = copy.reply_count(root) {
+            let last = copy.replies_to(root).last().unwrap_or(message).ts;
+            let people = replies::authors(copy.replies_to(root));
+            threads.summaries.insert(
+                id.clone(),
+                ThreadSummary {
+                    id,
+                    replies,
+                    people,
+                    last,
+                },
+            );
+        }
     }
 }
 

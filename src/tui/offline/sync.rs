@@ -7,14 +7,17 @@ use std::sync::Arc;
 use chat_client::ClientEvent;
 use chat_client::extensions::Priority;
 use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::files::FileLink;
 use chat_protocol::health::Fitness;
 use chat_protocol::requests::offline_copy::{CopyPage, ROOMS_MAX};
 use chat_protocol::requests::{ExtensionBody, PIN};
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{ServerFrame, Ts, Uid, request};
 
 use super::{lost_messages, showing};
 use crate::dialogs::message_list;
-use crate::model::offline_copy::{DAY_US, RoomHeading, Stamp, Unsaved};
+use crate::model::offline_copy::{RoomHeading, Stamp, Unsaved};
+use crate::model::panel::Panel;
 use crate::model::room::{JoinPlan, Membership, TuiRoom};
 use crate::model::state::State;
 use crate::model::state::asking::{Failure, Topic};
@@ -91,6 +94,10 @@ pub(crate) fn observe_notice(state: &mut State, body: &ExtensionBody) {
                 before: *before,
             },
         ),
+        ExtensionBody::ReplyBroadcast { room, id } => {
+            let (room, id) = (room.clone(), id.clone());
+            change(state, CopyChange::Broadcast { room, id });
+        }
         ExtensionBody::Restored(restore) => lost_messages::on_restore(state, restore),
         ExtensionBody::ServesBackup(coverage) => {
             lost_messages::on_backup(state, coverage);
@@ -193,6 +200,10 @@ pub(crate) fn delete(state: &mut State) {
 }
 
 pub(super) fn forget(state: &mut State) {
+    let is_copied = |link: &FileLink| state.offline.copy.file(&link.key).is_some();
+    state.panel.take_if(
+        |it| matches!(it, Panel::Text(view, _) if view.file.as_ref().is_some_and(is_copied)),
+    );
     state.offline.copy.clear();
     state.offline.sync = CopySync::default();
     state.links.quoted.clear();
@@ -202,7 +213,13 @@ pub(super) fn forget(state: &mut State) {
 fn change(state: &mut State, change: CopyChange) {
     let copy = &mut state.offline.copy;
     match &change {
-        CopyChange::Message(message) if state.offline.sync.is_current => copy.add(message),
+        CopyChange::Message(message) if state.offline.sync.is_current => {
+            copy.add(message);
+            // Everybody in the room gets this reply, so the thread's first message waits for a later request.
+            if copy.lacks_parent_of(message) {
+                schedule(state, POLL_US);
+            }
+        }
         CopyChange::Message(message) => copy.drop_lost(|it| it.id == message.id),
         CopyChange::Update(update) => {
             if !copy.update(update)
@@ -222,6 +239,11 @@ fn change(state: &mut State, change: CopyChange) {
             });
         }
         CopyChange::RoomLost(room) => copy.drop_room(room),
+        CopyChange::Broadcast { room, id } => {
+            if !copy.broadcast(room, id) {
+                schedule(state, DELAY_US);
+            }
+        }
     }
     let overlapped = &mut state.offline.sync.overlapped;
     match overlapped {
@@ -281,6 +303,7 @@ fn ask(state: &mut State) {
     let have = Some(
         copy.rooms
             .values()
+            .filter(|room| !room.is_outdated)
             .chain(dropped)
             .map(|room| room.scope.key.clone())
             .collect(),
@@ -290,6 +313,7 @@ fn ask(state: &mut State) {
         have,
         since: copy.since.clone(),
         after: None,
+        threads: Some(true),
     };
     let sync = &mut state.offline.sync;
     (sync.due_at, sync.rooms, sync.overlapped) = (None, open, Some(Vec::new()));

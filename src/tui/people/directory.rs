@@ -153,6 +153,7 @@ pub fn came_online(state: &mut State, user: &UserInfo) {
             external: false,
             full_name: None,
             status: None,
+            status_until: None,
             dnd_until: None,
             picture: None,
         });

@@ -1,9 +1,12 @@
 //! The team's name and settings, the owner's welcome, and the warning of an open chat.
 
+use chat_protocol::accounts::TicketCode;
 use chat_protocol::fact::Rank;
 use chat_protocol::request;
-use chat_protocol::requests::{OPEN_WARNING, TeamInfo, TeamInvitation};
+use chat_protocol::requests::{Hidden, OPEN_WARNING, TeamInfo, TeamInvitation};
+use chat_protocol::{NameProposal, UserName};
 
+use crate::model::outcome::Outcome;
 use crate::model::state::{NewLink, Overlay, State};
 use crate::text::sanitize::sanitize_text;
 
@@ -72,17 +75,55 @@ pub fn show_invitation(state: &mut State, invitation: &TeamInvitation) {
     show(state, text);
 }
 
+/// In an open chat, returns the user name for a typed full name, and remembers the full name.
+pub fn accept_full_name(state: &mut State, typed: &str) -> Option<String> {
+    let full_name = UserName::full_name_in(typed).filter(|it| {
+        state.shell.is_chat_open && !it.contains(|c: char| c == '/' || c.is_numeric())
+    })?;
+    let name = UserName::propose(typed)?;
+    state.directory.typed_full_name = Some((name.clone(), full_name));
+    Some(name.to_string())
+}
+
 /// Saves the full name that the user has typed into the prompt for a name, if the user is now a member under the proposal.
 pub fn keep_full_name(state: &mut State) {
-    let typed = state.directory.typed_full_name.take();
+    // A guest has no profile, so the full name waits for a password.
+    let is_member = state.me.as_ref().is_some_and(|me| me.member);
+    let typed = state.directory.typed_full_name.take_if(|_| is_member);
     if let (Some((proposal, full_name)), Some(me)) = (typed, &state.me)
-        && me.member
         && me.name == proposal.as_str()
     {
         let (full_name, status) = (Some(full_name), None);
-        let asking = state.ask_node(request::Profile { full_name, status });
+        let asking = state.ask_node(request::Profile {
+            full_name,
+            status,
+            status_until: None,
+        });
         let _ = asking.then(|state, changed| super::directory::update(state, changed.people));
     }
+}
+
+/// Uses the code of the owner's link for the member who is signed in.
+pub fn become_owner(state: &mut State, code: TicketCode) -> Outcome {
+    let ticket = Hidden(code.as_str().to_owned());
+    let asking = state
+        .ask_node(request::BecomeOwner { ticket })
+        .on_failure(|state, failure| {
+            if !failure.is_too_old() {
+                return state.flash_news(failure.why);
+            }
+            state.ticket = Some(code);
+            state.flash_news(
+                "this older node needs a new account for the owner: type the same /code again",
+            );
+        });
+    asking.then(|state, _| {
+        state.rank = Rank::Owner;
+        state.show_flash(match state.directory.team.trial {
+            Some(_) => "you are the owner now: /trial shows the next steps, /nick renames you",
+            None => "you are the owner now",
+        });
+    })
 }
 
 fn show(state: &mut State, text: String) {

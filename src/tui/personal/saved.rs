@@ -3,9 +3,12 @@
 use chat_protocol::requests::Paged;
 use chat_protocol::{MessageId, Ts, request};
 
+use crate::model::device_settings::FollowUpKind;
+use crate::model::event::OutboxContent;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::model::state::intent::Removal;
+use crate::writing::{outbox, sending};
 
 /// Saves a message, or forgets it if it is saved. Only the node's list tells which.
 pub fn toggle(state: &mut State, id: MessageId) -> Outcome {
@@ -38,11 +41,34 @@ pub fn forget(state: &mut State, id: MessageId) -> Outcome {
 }
 
 pub fn remind(state: &mut State, id: MessageId, at: Ts) -> Outcome {
-    let text = format!(
+    save(state, id, true, Some(at), reminder_text(state, at))
+}
+
+/// Sends a text as a note to oneself, and sets a reminder for that note.
+pub fn remind_of_text(state: &mut State, text: &str, at: Ts) -> Outcome {
+    state.check_has_calls()?;
+    let me = state.reader().ok_or("you are not connected")?;
+    if !me.member {
+        return Err("reminders need an account: /password sets a password".to_owned());
+    }
+    let room = format!("@{}", me.name);
+    let note = OutboxContent::Message {
+        text: sending::parse(text)?,
+        reply_to: None,
+    };
+    let effects = outbox::submit_in(state, room, note);
+    outbox::follow_last_with(state, FollowUpKind::Reminder(at));
+    if !state.has_node() {
+        state.show_flash("the reminder will be set when the connection is back");
+    }
+    Ok(effects)
+}
+
+pub fn reminder_text(state: &State, at: Ts) -> String {
+    format!(
         "saved, with a reminder on {}",
         state.format_time(at, "%a %-d %b at %H:%M")
-    );
-    save(state, id, true, Some(at), text)
+    )
 }
 
 fn save(

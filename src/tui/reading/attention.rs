@@ -8,7 +8,6 @@ use super::visibility;
 use crate::model::event::{DesktopNotification, Effect};
 pub use crate::model::held_back::HeldBack;
 pub use crate::model::quiet::Quiet;
-use crate::model::room::total_attention;
 use crate::model::state::State;
 use crate::model::unread::RECENT_CALLS_MAX;
 use crate::text::file_lines;
@@ -142,7 +141,7 @@ fn rang_recently(state: &State) -> bool {
 /// Returns the effect that sets the window's title to the shown room and the unread count, or `None` if the title is
 /// unchanged.
 pub fn title(state: &mut State) -> Option<Effect> {
-    let (unread, urgent) = total_attention(&state.rooms);
+    let (unread, urgent) = state.total_unread();
     let counts = unread_label(unread, urgent, false);
     let room = state.room().map(crate::model::room::TuiRoom::title);
     let team = state.directory.team.name.as_deref().unwrap_or("chat");

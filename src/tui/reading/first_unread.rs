@@ -7,7 +7,7 @@ use super::replies;
 use super::{paging, reader, visibility};
 use crate::model::event::Effect;
 use crate::model::room::{ScrollPosition, TuiRoom};
-use crate::model::state::State;
+use crate::model::state::{Destination, State};
 use crate::model::timeline::{HistoryEdge, ItemPosition, WINDOW_ITEMS_MAX};
 use crate::model::unread::{CountSource, Opening};
 
@@ -44,7 +44,9 @@ pub fn open_room(state: &mut State) -> Vec<Effect> {
         return Vec::new();
     }
     let is_ready = room.is_entered() && room.caught_up && !room.is_loading();
-    let waits = (awaits_count && !room.count.is_known) || (is_online && !is_ready);
+    // Until the page of a jump arrives, the view is at the newest message, which would read the whole room.
+    let awaits_jump = room.unread > 0 && matches!(state.destination, Some(Destination::Message(_)));
+    let waits = awaits_jump || (awaits_count && !room.count.is_known) || (is_online && !is_ready);
     let is_at_mark =
         room.found.is_some() && (room.count.has_jumped || room.unread_not_loaded() == 0);
     let has_moved = room.position != ScrollPosition::Newest || is_at_mark;
@@ -175,7 +177,8 @@ pub fn count_after(state: &State, room: &TuiRoom, last: &ItemPosition) -> u32 {
     let loaded = room
         .timeline
         .messages_newest_first()
-        .filter(|message| message.ts >= from && can_be_unread(state, message));
+        .filter(|message| message.ts >= from && can_be_unread(state, message))
+        .filter(|message| state.thread.is_some() || !state.is_left_to_thread(room, message, true));
     let (after, others): (Vec<_>, Vec<_>) = loaded.partition(|message| message.ts > last.ts);
     match room.timeline.newer {
         HistoryEdge::End => after.len() as u32,

@@ -16,6 +16,12 @@ use crate::model::state::{Destination, State};
 
 /// Shows the message with this id.
 pub fn to(state: &mut State, room: &str, id: &MessageId) -> Vec<Effect> {
+    navigation::remember_place(state);
+    resume(state, room, id)
+}
+
+/// Like [`to`], for a jump that has waited for its room, and so is no further step for going back.
+pub fn resume(state: &mut State, room: &str, id: &MessageId) -> Vec<Effect> {
     let direct = room.starts_with('@');
     let found = match direct {
         true => Some(conversation::open(state, room, None)),
@@ -101,6 +107,7 @@ fn show_if_loaded(state: &mut State, at: usize, id: &MessageId) -> bool {
 
 /// Scrolls to the first unread message, or to the one that was so when the user opened the room.
 pub fn to_first_unread(state: &mut State) -> Vec<Effect> {
+    navigation::remember_place(state);
     state.close_thread();
     let Some(room) = state.room() else {
         return Vec::new();
@@ -114,7 +121,7 @@ pub fn to_first_unread(state: &mut State) -> Vec<Effect> {
         {
             reader::scroll_to(state, &place)
         }
-        (_, Some(first)) => return to(state, &room.name.clone(), &first.id),
+        (_, Some(first)) => return resume(state, &room.name.clone(), &first.id),
         (Some(place), None) => reader::scroll_to(state, &place),
         (None, None) => state.show_flash("nothing is unread here"),
     }

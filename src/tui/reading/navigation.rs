@@ -3,22 +3,28 @@
 use super::reader;
 use super::selection;
 use crate::model::event::Effect;
-use crate::model::state::State;
+use crate::model::state::personal::Visit;
+use crate::model::state::{Overlay, State};
 use crate::model::timeline::HistoryEdge;
 use crate::model::unread::Opening;
+
+/// The user can go back this many steps.
+const VISITS_MAX: usize = 50;
 
 pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
     if at >= state.rooms.len() {
         return Vec::new();
     }
+    let is_other = at != state.active;
+    if is_other {
+        remember_place(state);
+    }
     state.close_thread();
     let mut effects = Vec::new();
-    if at != state.active {
+    if is_other {
         effects.extend(selection::leave(state));
     }
-    if at != state.active
-        && let Some(left) = state.room_mut()
-    {
+    if is_other && let Some(left) = state.room_mut() {
         left.first_unread = None;
         left.jump_after_join = None;
         left.details.threads.opens_after_join = None;
@@ -39,6 +45,9 @@ pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
         state.links.quoted.clear();
     }
     state.active = at;
+    if is_other && state.rooms[at].unread > 0 {
+        reopen_at_unread(state);
+    }
     reader::stop_seeking(state);
     state.completion = None;
     state.sent_lines.stop_browsing();
@@ -47,6 +56,52 @@ pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
         room.timeline.reset_skipped();
     }
     effects
+}
+
+/// Lets the shown room open at its first unread message, wherever it was scrolled to. Returns false if that would need a
+/// node, and none answers.
+pub fn reopen_at_unread(state: &mut State) -> bool {
+    let has_node = state.has_node();
+    let room = &mut state.rooms[state.active];
+    if !has_node && room.timeline.newer != HistoryEdge::End {
+        return false;
+    }
+    room.to_newest();
+    (
+        room.count.opening,
+        room.count.has_jumped,
+        room.count.read_up_to,
+    ) = (Opening::Due, false, None);
+    true
+}
+
+/// Notes the place on the screen, so that the user can go back to it.
+pub fn remember_place(state: &mut State) {
+    let Some(room) = state.rooms.get(state.active) else {
+        return;
+    };
+    let below = room
+        .top_item()
+        .into_iter()
+        .flat_map(|top| room.timeline.from(top));
+    let mut ids = below.filter_map(|(_, item)| Some(&item.post()?.message.id));
+    let visit = Visit {
+        room: room.name.clone(),
+        position: room.position.clone(),
+        anchor: ids.find(|id| !room.timeline.is_folded(id)).cloned(),
+        jumped_to: room.found.clone().filter(|_| room.count.has_jumped),
+        thread: state
+            .thread
+            .as_ref()
+            .map(|it| (it.root.clone(), it.room.position.clone())),
+        search: matches!(state.overlay, Overlay::Search).then(|| state.search.query.clone()),
+    };
+    let visits = &mut state.personal.visits;
+    if visits.last() != Some(&visit) {
+        visits.push(visit);
+        visits.drain(..visits.len().saturating_sub(VISITS_MAX));
+    }
+    state.personal.returning = None;
 }
 
 /// Shows the room at the given offset from the shown one in the room list, wrapping around.
@@ -75,18 +130,29 @@ pub fn show_previous(state: &mut State) -> Vec<Effect> {
 
 /// Shows the next room with unread messages. Prefers direct conversations and rooms with mentions.
 pub fn show_next_unread(state: &mut State) -> Vec<Effect> {
+    match state
+        .room()
+        .filter(|_| !state.has_node())
+        .map(|room| room.name.clone())
+    {
+        Some(name) => _ = state.offline.passed_rooms.insert(name),
+        None => state.offline.passed_rooms.clear(),
+    }
     let order = state.ordered_rooms();
     let place = order.iter().position(|at| *at == state.active).unwrap_or(0);
     let after = (1..order.len()).map(|by| order[(place + by) % order.len()]);
     let unread: Vec<usize> = after
         .filter(|at| state.rooms[*at].attention_count() > 0)
+        .filter(|at| !state.offline.passed_rooms.contains(&state.rooms[*at].name))
         .collect();
     let urgent = |at: &&usize| state.rooms[**at].personal_unread() > 0;
     match unread.iter().find(urgent).or(unread.first()) {
         Some(at) => show_room(state, *at),
         None => {
             let is_unread = state.room().is_some_and(|room| room.unread > 0);
-            state.show_flash(if is_unread {
+            state.show_flash(if state.offline.passed_rooms.len() > 1 {
+                "you have seen all unread rooms"
+            } else if is_unread {
                 "nothing is unread in other rooms"
             } else {
                 "nothing is unread"

@@ -102,7 +102,9 @@ pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
         send_folded(state, at);
         return None;
     }
-    state.read_threads_in(&name);
+    if !state.folds_replies_in(&state.rooms[at]) {
+        state.read_threads_in(&name);
+    }
     let priority = priority_in(state, at);
     state
         .ask_node(request)

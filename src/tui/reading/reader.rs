@@ -85,6 +85,12 @@ pub(crate) fn put_row_at_top(room: &mut TuiRoom, place: &ItemPosition, row: usiz
     room.position = position_at(place, row);
 }
 
+/// Returns to a position that the room had before.
+pub(crate) fn restore(room: &mut TuiRoom, position: ScrollPosition) {
+    room.to_newest();
+    room.position = position;
+}
+
 /// Scrolls only as far as necessary to show this message.
 pub fn scroll_into_view(state: &mut State, target: &MessageTarget) {
     move_view(state, |view| view.position_to_show(target));
@@ -152,6 +158,13 @@ pub fn is_seeking(state: &State, at: usize, destination: &Destination) -> bool {
 /// Forgets the destination, so that the view does not move when a page of history arrives.
 pub fn stop_seeking(state: &mut State) {
     state.destination = None;
+}
+
+/// Like [`stop_seeking`], if the destination is this message.
+pub(crate) fn stop_seeking_message(state: &mut State, id: &MessageId) {
+    if state.destination == Some(Destination::Message(id.clone())) {
+        stop_seeking(state);
+    }
 }
 
 /// Moves the view of the shown room to the position that `compute` returns, if any. Returns that position.

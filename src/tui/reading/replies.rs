@@ -1,7 +1,7 @@
 //! Folds the shown room's replies into their threads.
 //!
-//! The node counts replies as unread messages of the room. So that a count always leads to something visible, a thread
-//! gets one pointer line, in the place of its last reply, unless its first message is among the new ones anyway.
+//! A thread with unread replies or a new mention gets one pointer line, in the place of its last reply. Without a mention,
+//! it needs none if its first message is new too, or stands right above.
 
 use std::collections::HashMap;
 
@@ -21,6 +21,7 @@ const PEOPLE_MAX: usize = 5;
 
 /// Folds again if anything has changed. The client calls this after each event, and before it scrolls to a new page.
 pub(crate) fn fold(state: &mut State) {
+    note_read_threads(state);
     let Some(room) = state.rooms.get(state.active) else {
         return;
     };
@@ -29,7 +30,13 @@ pub(crate) fn fold(state: &mut State) {
         .as_ref()
         .filter(|_| layout::has_thread_column(state.size));
     let open_thread = beside.map(|pane| &pane.root);
+    let unread = state
+        .calls
+        .unread_threads
+        .iter()
+        .filter(|it| it.room == room.name);
     let inputs = FoldInputs {
+        unread_threads: unread.map(|it| (it.id.clone(), it.unread)).collect(),
         open_thread: open_thread.cloned(),
         is_on: state.folds_replies_in(room),
         first_unread: room.first_unread.clone(),
@@ -79,6 +86,28 @@ pub(crate) fn fold(state: &mut State) {
     }
 }
 
+/// A thread that is no longer unread may have been read on another device. Its mentions then need no pointer either.
+fn note_read_threads(state: &mut State) {
+    let Some(room) = state.rooms.get_mut(state.active) else {
+        return;
+    };
+    for (last, pointer) in &room.timeline.folded.pointers {
+        if pointer.new_replies > 0
+            && state
+                .calls
+                .unread_threads
+                .iter()
+                .all(|it| it.id != pointer.root)
+            && let Some(last) = room.timeline.position(last)
+        {
+            room.details
+                .threads
+                .seen
+                .insert(pointer.root.clone(), last.ts);
+        }
+    }
+}
+
 /// Groups the replies among `messages` by their thread's first message, the oldest first. Until the node has named that
 /// message, the oldest known ancestor stands for it.
 pub(crate) fn by_thread<'a>(
@@ -117,6 +146,7 @@ pub(crate) fn root_of(room: &TuiRoom, id: &MessageId) -> MessageId {
 
 fn is_always_shown(state: &State, reply: &Message) -> bool {
     reply.uid.as_str() == ALARMS_APP_UID
+        || state.is_broadcast(&reply.id)
         || reply.reactions.contains_key(URGENT_SIGN)
         || state.urgent_message(&reply.id).is_some()
 }
@@ -132,8 +162,14 @@ fn pointer(
             .as_ref()
             .is_some_and(|line| position_of(message) >= *line)
     };
-    let from = replies.iter().position(|reply| {
-        is_unread(reply) || room.details.threads.live_mentions.contains(&reply.id)
+    let (unread, threads) = (state.unread_thread(root), &room.details.threads);
+    let first_unread = unread.and_then(|it| room.timeline.position(it.first_unread.as_ref()?));
+    let from = replies.iter().position(|reply| match first_unread {
+        Some(first) => reply.ts >= first.ts,
+        None => {
+            (is_unread(reply) || threads.live_mentions.contains(&reply.id))
+                && threads.seen.get(root) < Some(&reply.ts)
+        }
     });
     let new = Vec::from_iter(
         replies[from.unwrap_or(replies.len())..]
@@ -143,11 +179,22 @@ fn pointer(
     let mentions = new.iter().filter(|reply| state.is_named_in(reply, true));
     let mentions = Vec::from_iter(mentions.map(|reply| reply.id.clone()));
     let first = room.timeline.post(root).filter(|post| !post.ignored);
+    let last = replies.last()?.ts;
+    let is_apart = |first: &Message| {
+        room.timeline
+            .messages_newest_first()
+            .any(|it| it.reply_to.is_none() && first.ts < it.ts && it.ts < last)
+    };
+    // An older node counts all replies for the room, and a count has to lead to something visible.
+    let is_counted = !state.counting.separates_replies && !new.is_empty();
     let is_needed = !mentions.is_empty()
-        || first.is_none_or(|first| !new.is_empty() && !is_unread(&first.message));
+        || first.is_none_or(|first| {
+            !is_unread(&first.message)
+                && (is_counted || (unread.is_some() && is_apart(&first.message)))
+        });
     is_needed.then(|| ThreadPointer {
         root: root.clone(),
-        new_replies: new.len() as u32,
+        new_replies: unread.map_or(0, |it| it.unread),
         first_new: new.first().map(|reply| reply.id.clone()),
         mentions,
     })
@@ -170,6 +217,16 @@ fn missing_summary(
     {
         return None;
     }
+    Some(ThreadSummary {
+        id: root.clone(),
+        replies: count,
+        people: authors(replies.into_iter().copied()),
+        last,
+    })
+}
+
+/// Returns the people whom the summary of these replies names.
+pub(crate) fn authors<'a>(replies: impl Iterator<Item = &'a Message>) -> Vec<NamedUser> {
     let mut people: Vec<NamedUser> = Vec::new();
     for reply in replies {
         if people.len() < PEOPLE_MAX && people.iter().all(|person| person.uid != reply.uid) {
@@ -179,10 +236,5 @@ fn missing_summary(
             });
         }
     }
-    Some(ThreadSummary {
-        id: root.clone(),
-        replies: count,
-        people,
-        last,
-    })
+    people
 }

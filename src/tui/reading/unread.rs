@@ -27,6 +27,7 @@ pub fn add(room: &mut TuiRoom, message: &Message, is_mention: bool) {
         for live in count.live.drain(..LIVE_MAX / 2) {
             count.unread += 1;
             count.mentions += u32::from(live.is_mention);
+            count.in_threads += u32::from(live.is_in_thread);
         }
     }
     count.live.push(LiveUnread {
@@ -36,6 +37,7 @@ pub fn add(room: &mut TuiRoom, message: &Message, is_mention: bool) {
         origin: message.origin.clone(),
         seq: message.seq,
         is_mention,
+        is_in_thread: false,
     });
     add_up(room);
 }
@@ -49,6 +51,7 @@ pub fn set(
 ) {
     let count = &mut room.count;
     (count.unread, count.mentions, count.first) = (unread, mentions, first);
+    count.in_threads = count.in_threads.min(mentions);
     // The node counts the replies in followed threads as mentions, and these may not be loaded.
     room.timeline.may_have_unread_replies |= mentions > 0;
     remove_live(room, includes);
@@ -72,12 +75,12 @@ pub fn apply_listed(state: &mut State, at: usize, info: &RoomInfo) {
     set(room, (info.unread, mentions), None, includes);
 }
 
-/// Makes a live message count as a mention. Returns false if it is not among them.
+/// Makes a live reply in a followed thread count as a mention. Returns false if the room does not count it live.
 pub(crate) fn make_mention(room: &mut TuiRoom, id: &MessageId) -> bool {
     let Some(live) = room.count.live.iter_mut().find(|it| it.id == *id) else {
         return false;
     };
-    live.is_mention = true;
+    (live.is_mention, live.is_in_thread) = (true, true);
     add_up(room);
     true
 }
@@ -97,7 +100,7 @@ fn add_up(room: &mut TuiRoom) {
 
 /// Sets the counts to zero, because the user has read everything.
 pub fn clear(room: &mut TuiRoom) {
-    room.count.is_marked = false;
+    (room.count.is_marked, room.count.has_folded) = (false, false);
     room.count.was_read_since_asked |= room.unread > 0;
     set(room, (0, 0), None, |_| true);
 }
@@ -114,8 +117,13 @@ pub fn message_changes(state: &mut State, at: usize, update: &MessageUpdate) {
             None => room.mentions > 0 || state.calls_in(text) != Calls::default(),
         }
     };
-    let is_stale =
-        room.unread > 0 && (update.deleted || update.text.as_deref().is_some_and(changes_mention));
+    let is_stale = match update.deleted {
+        true => room.unread > 0,
+        false => {
+            (room.unread > 0 || room.count.has_folded)
+                && update.text.as_deref().is_some_and(changes_mention)
+        }
+    };
     let room = &mut state.rooms[at];
     room.count.is_stale |= is_stale;
     if update.deleted {
@@ -131,7 +139,7 @@ pub fn expired(room: &mut TuiRoom, before: Ts) {
 
 /// Applies a read marker that the user has moved in another session.
 pub fn read_in_other_session(state: &mut State, read: &ReadMoved) {
-    state.recount_threads_in(Some(&read.room));
+    state.threads_may_have_fallen(Some(&read.room));
     let has_current_node = state.has_current_node();
     let Some(room) = state.find(&read.room) else {
         return;

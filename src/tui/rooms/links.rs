@@ -67,7 +67,7 @@ pub fn follow_waiting(state: &mut State) -> Vec<Effect> {
     }
     let room = state.room_mut().filter(|room| room.is_entered());
     match room.and_then(|room| Some((room.jump_after_join.take()?, room.name.clone()))) {
-        Some((id, room)) => jump::to(state, &room, &id),
+        Some((id, room)) => jump::resume(state, &room, &id),
         None => Vec::new(),
     }
 }

@@ -99,12 +99,29 @@ pub fn forget_all(state: &mut State) -> Vec<Effect> {
     effects.collect()
 }
 
+/// Closes an open text or image, if it may be from this room: the room is shown, or the list below has one of its messages.
+fn close_viewer_of(state: &mut State, room: &str) {
+    let Some(viewer @ (Panel::Text(..) | Panel::Image(_))) = &state.panel else {
+        return;
+    };
+    let below = viewer.clone().below();
+    let is_listed = matches!(&below, Some(Panel::Messages(shown)) if shown.list.found.iter().any(|it| it.room == room));
+    if is_listed || state.index_of(room) == Some(state.active) {
+        state.panel = below;
+    }
+}
+
 /// Closes a room that the user may not see any more, and drops its loaded messages. If a public room has become private
 /// and the user is one of its members, the parameter `now` holds the room's new name. The client then opens the room
 /// under that name and keeps the user's draft.
 pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect> {
     if let Some(now) = now.filter(|now| now.starts_with('&') == room.starts_with('&')) {
         return room_states::renamed(state, room, now);
+    }
+    state.threads_may_have_fallen(Some(room));
+    state.calls.unread_threads.retain(|it| it.room != room);
+    if now.is_none() {
+        close_viewer_of(state, room);
     }
     if let Some(Panel::Messages(shown)) = &mut state.panel {
         let kept = shown

@@ -7,6 +7,7 @@ use ratatui::text::{Line, Span};
 
 use crate::model::files::previews::{Graphics, Preview, Shape};
 use crate::model::files::uploads::{Attachment, Upload};
+use crate::model::offline_copy::files::NOT_COPIED;
 use crate::model::state::State;
 use crate::text::sanitize::{expand_tabs, truncate};
 use crate::text::wrap::wrap;
@@ -44,6 +45,14 @@ pub(super) fn stored(
         Preview::Rows(_) if previews.graphics == Graphics::Kitty && state.has_dialog() => {}
         Preview::Rows(image) => rows.extend(image.iter().cloned()),
         Preview::Lines(lines) => rows.extend(lines.iter().map(|line| quiet(line))),
+        Preview::Loading | Preview::Failed { .. } if state.offline.is_shown => {
+            let text = state
+                .offline
+                .copy
+                .file(&link.key)
+                .map_or(NOT_COPIED, |text| text);
+            rows.extend(text.lines().take(usize::from(height)).map(quiet));
+        }
         Preview::Failed { why, .. } => rows.push(quiet(&format!("no preview: {why}"))),
         Preview::Loading | Preview::Sequence(_) => {}
     }

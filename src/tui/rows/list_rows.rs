@@ -4,10 +4,13 @@ use ratatui::text::{Line, Span};
 
 use super::text_renderer::TextRenderer;
 use crate::input::bindings::{FeatureAction, KeyAction};
-use crate::layout;
+use crate::layout::{self, PickerParts};
 use crate::model::message_list::{ListKind, MessageList};
+use crate::model::offline_copy::files::NOT_COPIED;
 use crate::model::state::State;
 use crate::text::file_lines;
+use crate::text::sanitize::{sanitize_text, truncate};
+use crate::text::wrap::wrap;
 
 pub(crate) struct ListRows {
     /// For each row from the top down, the index of its message.
@@ -52,6 +55,12 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
         None,
         &[],
     );
+    for link in file_lines::files_of(message) {
+        if shown.is_copy && state.offline.copy.file(&link.key).is_none() {
+            let text = truncate(&format!("{} is {NOT_COPIED}", link.name), renderer.cells);
+            rows.push(Line::from(Span::styled(text, theme.warning())));
+        }
+    }
     if rows.len() >= usize::from(area.height) {
         let key = state
             .keys
@@ -67,4 +76,24 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
     }
     rows.push(Line::default());
     Some(rows)
+}
+
+/// Returns the rows of the node's notes on a search, and the parts of the dialog with the results below those rows.
+pub(crate) fn search_layout(state: &State) -> (Vec<Line<'static>>, PickerParts) {
+    let mut parts = layout::search(state.size);
+    let rows_of = |note: &String| {
+        wrap(
+            &[(&sanitize_text(note, false), state.theme.warning())],
+            usize::from(parts.list.width),
+        )
+    };
+    let rows = state.search.notes.iter().flat_map(rows_of);
+    let notes = Vec::from_iter(rows.take(usize::from(parts.list.height / 2)));
+    parts.list.y += notes.len() as u16;
+    parts.list.height -= notes.len() as u16;
+    (notes, parts)
+}
+
+pub(crate) fn visible_search_results(state: &State) -> usize {
+    (usize::from(search_layout(state).1.list.height) / layout::result_rows(state.size)).max(1)
 }

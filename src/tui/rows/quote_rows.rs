@@ -74,15 +74,12 @@ pub(super) fn pointer(
 ) -> Vec<Line<'static>> {
     let (theme, threads) = (state.theme, &room.details.threads);
     let is_new = pointer.new_replies > 0
-        && threads
-            .seen
-            .get(&pointer.root)
-            .is_none_or(|seen| *seen < last);
+        || (pointer.first_new.is_some() && threads.seen.get(&pointer.root) < Some(&last));
     let all = threads
         .summaries
         .get(&pointer.root)
         .map_or(1, |summary| summary.replies);
-    let (count, new) = if is_new {
+    let (count, new) = if pointer.new_replies > 0 {
         (pointer.new_replies, "new ")
     } else {
         (all, "")

@@ -260,6 +260,9 @@ impl<'a> TimelineView<'a> {
         if message.edited.is_some() {
             tail.push((" (edited)", theme.quiet()));
         }
+        if self.state.is_broadcast(&message.id) {
+            tail.push((" (also sent to the room)", theme.quiet()));
+        }
         if message.late {
             tail.push((" (came late)", theme.warning()));
         }

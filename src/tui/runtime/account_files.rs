@@ -13,7 +13,7 @@ use chat_protocol::Uid;
 
 use super::KeptFiles;
 use super::state_files::{Lock, SavedItems, sibling_path};
-use crate::model::device_settings::DeviceSettings;
+use crate::model::device_settings::{DeviceSettings, FollowUpKind};
 use crate::model::event::OutboxEntry;
 
 /// The kinds of file that have texts which exist nowhere else.
@@ -105,9 +105,10 @@ impl AccountFiles {
     /// The settings say which unsent messages are urgent. Without them, those would leave and page nobody.
     fn hold_urgent_messages(&self) -> io::Result<()> {
         let settings = fs::read_to_string(self.0.settings()).unwrap_or_default();
-        let urgent = serde_json::from_str::<DeviceSettings>(&settings)
+        let mut urgent = serde_json::from_str::<DeviceSettings>(&settings)
             .unwrap_or_default()
-            .unsent_urgency;
+            .follow_ups;
+        urgent.retain(|it| it.kind == FollowUpKind::Urgent);
         if urgent.is_empty() {
             return Ok(());
         }

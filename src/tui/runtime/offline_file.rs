@@ -215,11 +215,13 @@ impl Job {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::time_units::DAY_US;
+
     use std::fs;
     use std::os::unix::fs::MetadataExt;
 
     use super::*;
-    use crate::model::offline_copy::{DAY_US, Stamp};
+    use crate::model::offline_copy::Stamp;
     use crate::test_support::{TestClient, message, uid};
 
     fn job(folder: &Path, user: &str, days_old: i64, may_create: bool) -> Job {

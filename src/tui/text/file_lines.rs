@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use chat_protocol::MessageId;
-use chat_protocol::files::{FileLink, MESSAGE_FILES_MAX};
+use chat_protocol::files::{FileLink, FileMessage, MESSAGE_FILES_MAX};
 use chat_protocol::server::Message;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,6 +42,13 @@ pub(crate) fn with_names(message: &Message) -> Option<Cow<'_, str>> {
         true => Cow::Borrowed(words),
         false => Cow::Owned(join(words, names)),
     })
+}
+
+pub(crate) fn files_of(message: &Message) -> Vec<FileLink> {
+    match (FileMessage::parse(message.id.as_str()), &message.text) {
+        (Some(id), Some(text)) => id.attachments(text),
+        _ => Vec::new(),
+    }
 }
 
 pub(crate) fn parse(line: &str) -> Option<FileLink> {

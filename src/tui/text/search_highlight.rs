@@ -14,21 +14,25 @@ const FILTER_PREFIXES: [&str; 7] = ["has:", "on:", "from:", "room:", "in:", "bef
 const LEADING_CHARS: usize = 12;
 
 /// Returns the words of a query in lower case and without accents. A quoted phrase counts as one word, and a trailing
-/// `*` is dropped.
+/// `*` is dropped. Filters, and what a minus excludes, are left out.
 pub fn query_words(query: &str) -> Vec<String> {
     let query = query.replace(['“', '”', '„'], "\"");
     let mut words = Vec::new();
+    let mut skips_phrase = false;
     // The text is split at the quotation marks, so the pieces at odd indices are quoted phrases.
     for (at, piece) in query.split('"').enumerate() {
         if at % 2 == 1 {
-            words.push(folded(piece.trim()));
+            words.extend((!skips_phrase).then(|| folded(piece.trim())));
             continue;
         }
-        let is_where = |word: &str| {
+        let is_skipped = |word: &str| {
             let lower = word.to_lowercase();
             FILTER_PREFIXES.iter().any(|begin| lower.starts_with(begin))
+                || (word.starts_with('-') && !word.starts_with("--"))
         };
-        let plain = piece.split_whitespace().filter(|word| !is_where(word));
+        skips_phrase = piece.ends_with(['-', ':'])
+            && piece.split_whitespace().next_back().is_some_and(is_skipped);
+        let plain = piece.split_whitespace().filter(|word| !is_skipped(word));
         words.extend(plain.map(|word| folded(word.trim_start_matches('-').trim_end_matches('*'))));
     }
     words.retain(|word| !word.is_empty());
@@ -133,7 +137,11 @@ mod tests {
     fn the_words_to_highlight_exclude_the_filters_of_a_query() {
         assert_eq!(
             query_words("disk \"full up\" from:alice in:ops dep* -not"),
-            ["disk", "full up", "dep", "not"]
+            ["disk", "full up", "dep"]
+        );
+        assert_eq!(
+            query_words(r#"-"dry run" from:"Anna Berg" "-rf" --force"#),
+            ["-rf", "force"]
         );
         assert_eq!(query_words("“disk full” before:2026-01-01"), ["disk full"]);
     }
@@ -146,6 +154,10 @@ mod tests {
         );
         assert_eq!(hits("Café, 負荷分散", "cafe 分散"), ["Café", "分散"]);
         assert_eq!(hits("the disk\n is  full", "\"disk is\""), ["disk is"]);
+        assert_eq!(
+            hits("서버가 9fceb02d0ae5", "서버 9fceb02"),
+            ["서버", "9fceb02"]
+        );
         assert!(hits("anything", "from:x").is_empty());
         for odd in ["(", "[a-", "\\", "*", "\"", "a{2", "$^|", "\u{301}"] {
             hits("a text (", odd);

@@ -4,14 +4,12 @@ use chat_protocol::requests::ThreadState;
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, request};
 
-use super::pane;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::panel::Panel;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
 use crate::model::state::intent::Removal;
-use crate::reading::navigation;
 use crate::reading::{attention, visibility};
 
 /// Begins or stops following the thread of a message.
@@ -60,15 +58,22 @@ pub fn request_unread(state: &mut State) {
     };
     let asking = state.ask_in_background(request).about(Topic::UnreadThreads);
     let _ = asking
-        .on_failure(|state, it| state.calls.unread_threads.retain(|_| !it.is_too_old()))
-        .then(|state, page| {
-            state.calls.has_more_unread_threads = page.next.is_some();
-            state.calls.unread_threads = page.threads;
+        .on_failure(|state, it| {
+            state.calls.unread_threads.retain(|_| !it.is_too_old());
+            // The rooms' counts lack these replies, so the request has to be repeated.
+            if it.code.is_some() && it.is_passing() {
+                state.calls.refused_at = Some(state.now);
+            }
+        })
+        .then_all_pages(|state, all| {
+            state.calls.unread_threads = all.threads;
+            state.refresh_thread_list();
         });
 }
 
 /// Applies a notice about a thread. Without a state that is sure to be current, the client asks for the list.
 pub fn changed(state: &mut State, thread: Option<&ThreadState>) {
+    state.refresh_thread_list();
     let Some(thread) = thread else {
         state.calls.are_threads_stale = true;
         return;
@@ -76,7 +81,7 @@ pub fn changed(state: &mut State, thread: Option<&ThreadState>) {
     state.calls.are_threads_stale |= state.is_asking(Topic::UnreadThreads);
     let mut thread = thread.clone();
     if state.has_pending_read(&thread.room) && thread.unread > 0 {
-        match state.has_read_past(&thread) {
+        match thread.unread == 1 && state.has_read_past(&thread) {
             true => thread.unread = 0,
             false => state.calls.are_threads_stale = true,
         }
@@ -86,6 +91,7 @@ pub fn changed(state: &mut State, thread: Option<&ThreadState>) {
 
 /// Handles a reply in a followed thread. The same message also arrives in its room, where it may ring.
 pub fn called(state: &mut State, root: &MessageId, message: &Message) -> Vec<Effect> {
+    state.calls.fresh_reply = Some(message.id.clone());
     let is_open = state.thread.as_ref().is_some_and(|pane| pane.root == *root);
     if state.ignored.hides(&message.uid, &message.from)
         || (is_open && visibility::is_watching(state))
@@ -100,26 +106,4 @@ pub fn called(state: &mut State, root: &MessageId, message: &Message) -> Vec<Eff
         None => drop(state.counting.stale_rooms.insert(message.room.clone())),
     }
     attention::announce(state, message.clone())
-}
-
-/// Goes to the next thing to read: mentions and direct messages, then followed threads, then other rooms.
-pub fn show_next_unread(state: &mut State) -> Vec<Effect> {
-    let mut rooms = state.rooms.iter().enumerate();
-    let has_mention = rooms.any(|(at, room)| at != state.active && room.personal_unread() > 0);
-    let open = state.thread.as_ref().map(|pane| &pane.root);
-    let thread = state
-        .calls
-        .unread_threads
-        .iter()
-        .find(|thread| Some(&thread.id) != open);
-    match thread.filter(|_| !has_mention && state.has_node()).cloned() {
-        Some(thread) => pane::open_in(state, &thread.room, thread.id),
-        None if open.is_some()
-            && !has_mention
-            && state.rooms[state.active].attention_count() > 0 =>
-        {
-            navigation::show_room(state, state.active)
-        }
-        None => navigation::show_next_unread(state),
-    }
 }

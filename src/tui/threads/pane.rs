@@ -5,6 +5,7 @@ use chat_protocol::{MessageId, RoomRef, Ts, request};
 
 use crate::conversation;
 use crate::model::event::Effect;
+use crate::model::offline_copy::files::NOT_COPIED;
 use crate::model::outcome::Outcome;
 use crate::model::room::{Membership, ScrollPosition, TuiRoom};
 use crate::model::state::State;
@@ -49,6 +50,7 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
         room: shown,
         is_followed: None,
         jump_to: None,
+        resume_at: None,
         first_new,
         reload_at: Some(state.now),
     }));
@@ -58,8 +60,23 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
     Ok(effects)
 }
 
+/// Like [`open`], at this position.
+pub fn open_at(state: &mut State, id: MessageId, position: ScrollPosition) -> Outcome {
+    state.close_thread();
+    let effects = open(state, id)?;
+    if let Some(pane) = state.thread.as_deref_mut() {
+        pane.resume_at = Some(position).filter(|it| *it != ScrollPosition::Newest);
+    }
+    if !state.has_node() {
+        show_start(state);
+        reader::snap_to_newest(state);
+    }
+    Ok(effects)
+}
+
 /// Like [`open`], in any room. The room's other messages stay unread.
 pub fn open_in(state: &mut State, room: &str, id: MessageId) -> Vec<Effect> {
+    navigation::remember_place(state);
     let effects = match RoomRef::parse(room) {
         Ok(reference) if reference.is_direct() => {
             let at = conversation::open(state, room, None);
@@ -110,10 +127,8 @@ pub fn refresh_copied(state: &mut State) {
     let (Some(pane), Some(room)) = (pane, state.rooms.get(state.active)) else {
         return;
     };
-    let copied = state
-        .copy_of(room)
-        .into_iter()
-        .flat_map(|copy| &copy.messages);
+    let copy = state.copy_of(room);
+    let copied = copy.into_iter().flat_map(|copy| &copy.messages);
     let known = Vec::from_iter(copied.chain(room.timeline.messages_newest_first()));
     let replies = replies::by_thread(room, known.iter().copied())
         .remove(&pane.root)
@@ -122,9 +137,16 @@ pub fn refresh_copied(state: &mut State) {
         known
             .into_iter()
             .filter(|message| message.id == pane.root)
+            .chain(copy.into_iter().flat_map(|it| it.replies_to(&pane.root)))
             .chain(replies)
             .cloned(),
     );
+    let (root, now) = (pane.root.clone(), state.now);
+    let summary = room.details.threads.summaries.get(&root);
+    let all = copy
+        .map_or(0, |it| it.reply_count(&root))
+        .max(summary.map_or(0, |it| it.replies));
+    let has_first = messages.iter().any(|it| it.id == root);
     let Some(shown) = state.room_mut() else {
         return;
     };
@@ -132,6 +154,17 @@ pub fn refresh_copied(state: &mut State) {
     for message in messages {
         shown.timeline.insert(message);
     }
+    let replies = shown
+        .timeline
+        .messages_newest_first()
+        .filter(|it| it.id != root && !it.deleted);
+    let note = match all.saturating_sub(replies.count() as u32) {
+        0 if has_first => return,
+        0 => format!("the thread's earlier messages are {NOT_COPIED}"),
+        1 => format!("1 older reply is {NOT_COPIED}"),
+        count => format!("{count} older replies are {NOT_COPIED}"),
+    };
+    shown.timeline.add_note(now, note, false);
 }
 
 fn load_if_due(state: &mut State) {
@@ -231,9 +264,14 @@ fn apply_page(
     }
 }
 
-/// Scrolls to the reply to which the user has jumped, or else to the first unread one.
+/// Scrolls to where the user has gone back or jumped, or else to the first unread reply.
 fn show_start(state: &mut State) {
     state.personal.screen_checked_at = None;
+    if let Some(pane) = state.thread.as_deref_mut()
+        && let Some(position) = pane.resume_at.take()
+    {
+        return reader::restore(&mut pane.room, position);
+    }
     if let Some(pane) = state.thread.as_deref_mut()
         && let Some(id) = pane.jump_to.clone()
         && let Some(place) = pane.room.timeline.position(&id).cloned()

@@ -52,6 +52,14 @@ pub fn message_deleted(state: &mut State, at: usize, id: &MessageId) {
     }
 }
 
+/// Notes that a reply was also sent to its room.
+pub fn broadcast(state: &mut State, room: &str, id: MessageId) {
+    if let Some(room) = state.find(room) {
+        room.details.threads.broadcasts.insert(id);
+        room.timeline.folded.inputs = None;
+    }
+}
+
 /// Requests the summaries that are due in the shown room. The client calls this after each event.
 pub fn request(state: &mut State) {
     let can_ask = state.has_node() && state.has_current_node() && !state.is_asking(Topic::Threads);
@@ -85,7 +93,12 @@ pub fn request(state: &mut State) {
             .ask_in_background(request::Threads { room, ids })
             .about(Topic::Threads)
             .quietly()
-            .then(move |state, it| apply(state, &name, &asked, it.threads, it.roots));
+            .then(move |state, it| {
+                for id in it.broadcasts.into_iter().flatten() {
+                    broadcast(state, &name, id);
+                }
+                apply(state, &name, &asked, it.threads, it.roots);
+            });
     }
 }
 
@@ -122,6 +135,7 @@ fn apply(
     threads
         .live_mentions
         .retain(|id| timeline.post(id).is_some());
+    threads.broadcasts.retain(|id| timeline.post(id).is_some());
     let with_replies: HashSet<&MessageId> = threads.roots.values().collect();
     threads.summaries.retain(|id, summary| {
         summary.replies > 0 && (timeline.post(id).is_some() || with_replies.contains(id))

@@ -66,19 +66,24 @@ pub fn changed(state: &mut State, room: Option<String>) {
 
 /// Notes that the counts of a room can only have fallen.
 pub fn fallen(state: &mut State, name: String) {
+    state.calls.fresh_reply = None;
     // An answer that is under way may still have the higher counts.
     if state.is_asking(Topic::Unread) || state.find(&name).is_some_and(|room| room.unread > 0) {
         changed(state, Some(name));
     }
 }
 
-/// Counts a reply in a followed thread as a mention. Its `new_message` may come before or after this.
+/// Counts a reply in a followed thread as a mention, unless it is left to its thread. Its `new_message` may come
+/// before or after this.
 pub fn reply_called(state: &mut State, name: String, id: MessageId) {
     let is_current = state.is_in_room(&name) && !state.is_asking(Topic::Unread);
+    let is_folded = state.counting.separates_replies && !state.device.shows_replies;
     // Only the node can correct a count of its own that may include the reply.
-    let is_settled = state
-        .find(&name)
-        .is_some_and(|room| unread::make_mention(room, &id) || room.count.unread == 0);
+    let is_settled = state.find(&name).is_some_and(|room| {
+        unread::make_mention(room, &id)
+            || room.count.unread == 0
+            || (is_folded && room.count.mentions == 0)
+    });
     state.counting.calling_replies.push(id);
     if !(is_current && is_settled) {
         changed(state, Some(name));
@@ -160,6 +165,7 @@ fn ask(state: &mut State, room: Option<RoomRef>, after: Option<String>, mut so_f
         after,
         words,
         ignore,
+        folded: Some(!state.device.shows_replies),
     };
     let (same, asking) = (
         name.clone(),
@@ -197,6 +203,7 @@ fn apply(
     let saved = state.save_rooms();
     let (mut effects, mut listed) = (Vec::new(), HashSet::new());
     for (mut entry, since) in entries {
+        state.counting.separates_replies = entry.in_threads.is_some();
         // The node may have counted before the client moved to the room's present name.
         let present = state.directory.renamed_rooms.get(&entry.room);
         if let Some(present) = present.filter(|_| state.index_of(&entry.room).is_none()) {
@@ -208,6 +215,7 @@ fn apply(
             store(state, at, Some(entry), &since);
         }
     }
+    effects.extend(attention::ring_for_calls(state));
     for at in (0..state.rooms.len()).rev() {
         let room = &state.rooms[at];
         if asked.is_none() && !room.count.is_stale && !listed.contains(&room.name) {
@@ -222,7 +230,6 @@ fn apply(
         room.count.is_known = true;
     }
     effects.extend(Some(state.save_rooms()).filter(|now| *now != saved));
-    effects.extend(attention::ring_for_calls(state));
     // A call whose room this answer has not listed was read elsewhere, and must not ring when the room opens later.
     let counting = &mut state.counting;
     counting
@@ -263,9 +270,12 @@ fn place(
         state.opens_own_rooms || state.is_new_device || (is_asked_alone && name.starts_with('&'));
     let is_own = entry.membership == Membership::Member && opens_own;
     let known = state.index_of(name);
+    // A folded reply leaves no count here, but its room is listed until it has rung.
+    let rings =
+        entry.has_folded == Some(true) && state.counting.calls.iter().any(|it| it.room == name);
     if is_leaving
         || RoomRef::parse(name).is_err()
-        || (known.is_none() && !is_own && entry.mentions == 0)
+        || (known.is_none() && !is_own && entry.mentions == 0 && !rings)
     {
         return None;
     }
@@ -287,10 +297,14 @@ fn store(state: &mut State, at: usize, entry: Option<RoomUnread>, since: &Arc<Ve
     let is_reading = visibility::is_reading(state, at);
     let room = &mut state.rooms[at];
     let was_known = std::mem::replace(&mut room.count.is_known, true);
+    let has_folded = entry.as_ref().is_some_and(|it| it.has_folded == Some(true));
+    room.count.has_folded |= has_folded;
+    room.timeline.may_have_unread_replies |= has_folded;
     if room.count.was_read_since_asked || room.read_lost {
         room.count.is_stale = true;
         return;
     }
+    room.count.in_threads = entry.as_ref().and_then(|it| it.in_threads).unwrap_or(0);
     let (counts, first) = entry.map_or(((0, 0), None), |entry| {
         ((entry.count, entry.mentions), entry.first)
     });

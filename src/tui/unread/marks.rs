@@ -55,6 +55,9 @@ pub fn mark_read(state: &mut State, only: Option<usize>) -> Outcome {
 fn clear(state: &mut State, at: usize) -> Vec<Effect> {
     let needs_marker = !state.has_current_node() && state.rooms[at].unread > 0;
     let room = &mut state.rooms[at];
+    if room.unread > 0 {
+        room.to_newest();
+    }
     room.first_unread = None;
     unread::clear(room);
     if room.join_plan == JoinPlan::WhenShown {
@@ -82,5 +85,5 @@ fn mark(state: &mut State, request: impl TypedRequest) -> Outcome {
         state.flash_news(failure.why);
         super::counts::changed(state, None);
     });
-    asking.then(|_, _| ())
+    asking.then(|state, _| state.calls.are_threads_stale = true)
 }

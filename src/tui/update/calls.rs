@@ -4,12 +4,14 @@ use chat_client::extensions::Priority;
 use chat_protocol::request;
 use chat_protocol::requests::{ExtensionBody as Body, UncalledWord};
 
+use super::follow_ups;
+use crate::dialogs::thread_list;
 use crate::model::event::Effect;
 use crate::model::state::State;
 use crate::personal::preferences;
 use crate::text::sanitize::sanitize_text;
 use crate::threads::following;
-use crate::urgent::{alerts, sending};
+use crate::urgent::alerts;
 
 /// After a busy node has refused the first requests, the client repeats them after this many microseconds.
 const RETRY_US: i64 = 5_000_000;
@@ -37,7 +39,8 @@ pub(super) fn request(state: &mut State) {
             .then(|state, all| alerts::replace(state, all.messages));
     }
     following::request(state);
-    sending::request(state);
+    thread_list::refresh(state);
+    follow_ups::request(state);
     preferences::send_muting(state);
 }
 

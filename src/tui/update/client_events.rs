@@ -93,6 +93,8 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
 
 fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     let first = state.me.is_none();
+    state.offline.passed_rooms.clear();
+
     state.link = ConnectionState::Online {
         node: session.node.clone(),
         round_trip_us: None,
@@ -236,6 +238,10 @@ fn disconnected(state: &mut State, link: ConnectionState) {
 
 fn name_refused(state: &mut State, name: &UserName, error: ErrorFrame) -> Vec<Effect> {
     state.refused_name = Some(name.clone());
+    // Without an invitation, the name may be that of an account which has a full name already.
+    if state.ticket.is_none() {
+        state.directory.typed_full_name = None;
+    }
     let effects = match error.code == ErrorCode::Forbidden && state.me.is_some() {
         // An administrator has removed the user from the chat, so drop the messages of private rooms.
         true => private_rooms::forget_all(state),
@@ -360,6 +366,7 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
         ServerFrame::Typing(typing) => user_activity::user_typing(state, typing),
         ServerFrame::Read(read) => unread::read_in_other_session(state, &read),
         ServerFrame::Gap(gap) => {
+            state.threads_may_have_fallen(Some(&gap.room));
             if let Some(room) = state.find(&gap.room) {
                 (room.caught_up, room.holes, room.count.is_stale) = (false, true, true);
             }

@@ -18,6 +18,7 @@ use crate::offline::sync;
 use crate::people::{directory, members, notify, team};
 use crate::reading::refresh;
 use crate::rooms::room_states;
+use crate::threads::summaries;
 use crate::unread::counts;
 
 /// The node repeats `sign_on_due` whenever one of the user's devices connects. The client shows it again only after this
@@ -43,7 +44,10 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
     sync::observe_notice(state, &body);
     match body {
         Body::Fitness { state: fitness } => state.server_notice = fitness_notice(fitness),
-        Body::Expired { room, before } => retention::drop_expired(state, room.as_deref(), before),
+        Body::Expired { room, before } => {
+            state.threads_may_have_fallen(room.as_deref());
+            retention::drop_expired(state, room.as_deref(), before);
+        }
         Body::SignOnDue { until, .. } => remind_of_sign_on(state, &body, until.is_some()),
         Body::UnreadChanged {
             room: Some(room),
@@ -56,8 +60,12 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
             ..
         } => counts::fallen(state, room),
         Body::UnreadChanged { room, .. } => {
-            state.recount_threads_in(room.as_deref());
+            state.threads_may_have_fallen(room.as_deref());
             counts::changed(state, room);
+        }
+        Body::ReplyBroadcast { room, id } => {
+            summaries::broadcast(state, &room, id);
+            counts::changed(state, Some(room));
         }
         Body::HistoryChanged {} => {
             (0..state.rooms.len()).for_each(|at| refresh::reload(state, at));
@@ -65,6 +73,7 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
                 pane.reload_at = Some(state.now);
             }
             state.links.quoted.clear();
+            state.threads_may_have_fallen(None);
             counts::changed(state, None);
         }
         Body::Mentioned { message } => return counts::mentioned(state, *message),

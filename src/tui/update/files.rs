@@ -6,6 +6,7 @@ use crate::files::{attaching, opening, reading, uploading};
 use crate::model::event::Effect;
 use crate::model::files::FileEvent;
 use crate::model::state::State;
+use crate::offline::pinned_files;
 use crate::personal::picture;
 use crate::writing::editor;
 
@@ -19,6 +20,9 @@ pub(super) fn handle(state: &mut State, event: FileEvent) -> Vec<Effect> {
         FileEvent::OwnPicture(jpeg) => picture::scaled(state, jpeg),
         FileEvent::Portrait(uid, preview) => card::picture_encoded(state, &uid, preview),
         FileEvent::Saved(id, result) => reading::saved(state, id, result),
+        FileEvent::Read(id, result) if state.files.is_copying(id) => {
+            pinned_files::arrived(state, result)
+        }
         FileEvent::Read(id, result) => opening::text_arrived(state, id, result),
         FileEvent::Launched(what, result) => opening::launched(state, what, result),
         FileEvent::Edited(result) => editor::finish(state, result),

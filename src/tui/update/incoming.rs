@@ -155,6 +155,7 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
     let mine = state.is_me(&message.uid);
     let reading = visibility::is_reading(state, at);
     let is_mention = is_for_me(state, at, &message, !missed);
+    let is_folded = state.is_left_to_thread(&state.rooms[at], &message, !missed);
     let ignored = state.ignored.hides(&message.uid, &message.from);
     if mine {
         outbox::remove(state, &message.nonce);
@@ -197,9 +198,16 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
     {
         return false;
     }
+    if is_folded {
+        room.count.has_folded = true;
+        return !is_seen_in_thread;
+    }
     reader::count_new_message(room);
     if !reading {
         unread::add(room, &message, is_mention);
+        if state.counting.calling_replies.contains(&message.id) {
+            unread::make_mention(room, &message.id);
+        }
     }
     !is_seen_in_thread
 }
@@ -224,6 +232,7 @@ pub(super) fn message_update(state: &mut State, update: &MessageUpdate) {
 fn apply_update(state: &mut State, at: usize, update: &MessageUpdate) {
     if update.deleted {
         summaries::message_deleted(state, at, &update.id);
+        state.threads_may_have_fallen(Some(&update.room));
         sending::stop_editing_deleted(state, &update.id);
     }
     unread::message_changes(state, at, update);

@@ -6,6 +6,7 @@ mod calls;
 pub(super) mod client_events;
 mod extensions;
 mod files;
+mod follow_ups;
 pub(super) mod incoming;
 pub(super) mod mouse;
 
@@ -33,7 +34,7 @@ use super::input::keys::{Action, ListAction, typed};
 use super::model::event::{Effect, TuiEvent};
 use crate::commands;
 use crate::controls::typing;
-use crate::controls::{completion, message_actions, panel, removing, selection, switcher};
+use crate::controls::{back, completion, message_actions, panel, removing, selection, switcher};
 pub use crate::deprecated_aliases::tui::update::*;
 use crate::dialogs::{password_prompt, reaction_picker, search};
 use crate::files::{attaching, opening, uploading};
@@ -43,7 +44,7 @@ use crate::model::files::FileEvent;
 use crate::model::panel::PanelInput;
 use crate::model::state::{ConnectionState, Destination, Overlay, State, flash};
 use crate::notifications::seen;
-use crate::offline::{other_server, showing, sync};
+use crate::offline::{other_server, pinned_files, showing, sync};
 use crate::people::{members, on_demand};
 use crate::reading::replies;
 use crate::reading::{attention, first_unread, on_screen, paging, read_marker, reader, refresh};
@@ -59,6 +60,9 @@ const PING_INTERVAL_US: i64 = 5_000_000;
 
 /// If no clock tick comes for this many microseconds, the machine or the program was suspended.
 const ASLEEP_US: i64 = 20_000_000;
+
+/// The screen is redrawn for this many microseconds after a status has expired, which spans a clock tick.
+const STATUS_END_US: i64 = 2_000_000;
 
 /// Changed drafts are saved after this many microseconds, so that they survive a crash.
 const SAVE_DRAFTS_AFTER_US: i64 = 2_000_000;
@@ -194,9 +198,11 @@ fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     effects.extend(places::join_due(state));
     effects.extend(crate::rooms::room_states::close_archived(state));
     sync::follow_up(state);
+    pinned_files::follow_up(state);
     showing::follow_up(state);
     replies::fold(state);
     effects.extend(links::follow_waiting(state));
+    effects.extend(back::follow_up(state));
     effects.extend(pane::follow_up(state));
     effects.extend(uploading::follow_up(state));
     opening::follow_up(state);
@@ -301,6 +307,11 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
             password_prompt::press(state, action, typed(key), is_taken)
         }
         Overlay::Switcher(_) => switcher::press(state, key),
+        Overlay::Search
+            if bound == Some(Feature(FeatureAction::Back)) && state.keys.choice(key).is_none() =>
+        {
+            perform(state, Feature(FeatureAction::Back))
+        }
         Overlay::Search => search::press(state, key),
         Overlay::Reactions(_) => reaction_picker::press(state, key),
         Overlay::None if state.panel.is_some() => panel::handle(state, PanelInput::Key(key)),
@@ -414,7 +425,7 @@ fn press_at_link(state: &mut State, action: Option<Action>) -> Vec<Effect> {
 /// Submits the typed user name. Instead of a name, the user may have typed a line like `/code K7QF2M4Z` to sign in with
 /// a one-time code.
 fn submit_name(state: &mut State) -> Vec<Effect> {
-    let Overlay::Name { input, why, .. } = &mut state.overlay else {
+    let Overlay::Name { input, .. } = &state.overlay else {
         return Vec::new();
     };
     let text = input.text();
@@ -425,6 +436,7 @@ fn submit_name(state: &mut State) -> Vec<Effect> {
         let name = name.unwrap_or_else(|| UserName::parse("guest").expect("a valid name"));
         return password_prompt::use_code(state, code, name);
     }
+    let text = crate::people::team::accept_full_name(state, &text).unwrap_or(text);
     if let Some(ticket) = state.ticket.clone()
         && let Ok(name) = UserName::parse(text.trim())
     {
@@ -447,7 +459,9 @@ fn submit_name(state: &mut State) -> Vec<Effect> {
             vec![Effect::Net(Command::Name(name))]
         }
         Err(refusal) => {
-            *why = refusal.message;
+            if let Overlay::Name { why, .. } = &mut state.overlay {
+                *why = refusal.message;
+            }
             propose_name(state, name.trim());
             Vec::new()
         }
@@ -545,7 +559,13 @@ fn paste(state: &mut State, text: &str) -> Vec<Effect> {
 /// Returns whether the screen changes as time passes, even without other events.
 pub fn changes_with_time(state: &State) -> bool {
     let writers = state.room().is_some_and(|room| !room.typing.is_empty());
+    let mut status_ends = state
+        .directory
+        .people
+        .values()
+        .filter_map(|it| it.status_until);
     flash::is_timed(state)
+        || status_ends.any(|end| end.is_within(STATUS_END_US, state.now))
         || state.monitor.open
         || writers
         || state.offline.is_shown

@@ -13,7 +13,7 @@ use crate::model::state::requests::ListPurpose;
 use crate::model::state::{RoomRequest, State};
 use crate::model::timeline::HistoryEdge;
 use crate::model::unread::Opening;
-use crate::reading::refresh;
+use crate::reading::{reader, refresh};
 use crate::rooms::{membership, unknown_user};
 
 /// `frame` is `None` if the answer was lost with the connection.
@@ -64,7 +64,8 @@ fn lost(state: &mut State, room: &str, about: &RoomRequest) {
         }
         (RoomRequest::Newer, Some(room)) => room.timeline.newer = HistoryEdge::More,
         (RoomRequest::Read, Some(room)) => room.read_lost = true,
-        (RoomRequest::Around { .. }, _) => {
+        (RoomRequest::Around { id, .. }, _) => {
+            reader::stop_seeking_message(state, id);
             state.flash_news("the connection was lost before the message came")
         }
         (
@@ -150,12 +151,12 @@ fn room_request_failed(
             state.flash_news(error.message);
         }
         (RoomRequest::AddMember, _) => state.add_note(name, error.message),
-        (RoomRequest::Around { .. }, room) => {
-            if let Some(room) = room {
+        (RoomRequest::Around { id, .. }, room) => {
+            if let Some(room) = room.filter(|it| matches!(it.count.opening, Opening::Loading(_))) {
                 // The unread messages were not shown, so they stay unread.
-                room.count.is_marked |= matches!(room.count.opening, Opening::Loading(_));
-                room.count.opening = Opening::Done;
+                (room.count.is_marked, room.count.opening) = (true, Opening::Done);
             }
+            reader::stop_seeking_message(state, id);
             state.flash_news(error.message);
         }
         (

@@ -138,6 +138,7 @@ pub(crate) fn user_renamed(state: &mut State, renamed: &Renamed) -> Vec<Effect> 
             "you are called {to} now{}",
             rename_reason(from, to)
         ));
+        crate::people::team::keep_full_name(state);
     }
     directory::renamed(state, uid, from, to)
 }

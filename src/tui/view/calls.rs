@@ -35,18 +35,12 @@ pub fn draw_urgent(state: &State, area: Rect, buffer: &mut Buffer) {
     );
 }
 
-/// Returns the number of threads with unread replies, for the right end of the heading.
+/// Returns the number of unread replies in followed threads, for the right end of the heading.
 pub fn thread_count(state: &State) -> String {
-    let more = if state.calls.has_more_unread_threads {
-        "+"
-    } else {
-        ""
-    };
     let key = key_of(state, FeatureAction::Threads).unwrap_or_else(|| "/threads".to_owned());
-    match state.calls.unread_threads.len() {
+    match state.unread_replies() {
         0 => String::new(),
-        1 => format!(" !1 thread ({key}) "),
-        count => format!(" !{count}{more} threads ({key}) "),
+        count => format!(" !{count} in threads ({key}) "),
     }
 }
 
@@ -163,6 +157,11 @@ fn thread_rows(
     } else {
         &thread.text
     };
+    let newest = thread
+        .newest_reply
+        .as_ref()
+        .filter(|it| !state.ignored.hides(&it.id.uid(), &it.from));
+    let newest = newest.map_or(String::new(), |it| format!("  ↳ {}: {}", it.from, it.text));
     vec![
         if is_chosen {
             heading.style(theme.chosen())
@@ -170,6 +169,7 @@ fn thread_rows(
             heading
         },
         Line::from(truncate(&format!("  {text}"), cells)),
+        Line::from(Span::styled(truncate(&newest, cells), theme.quiet())),
     ]
 }
 

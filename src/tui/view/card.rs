@@ -77,8 +77,12 @@ fn facts(state: &State, card: &Card, person: &Person) -> Vec<(String, Style)> {
         format!("@{}", person.name),
         theme.name(&person.uid).add_modifier(Modifier::BOLD),
     )];
-    let profile = person.full_name.iter().chain(&person.status);
-    facts.extend(profile.map(|text| (text.clone(), theme.plain())));
+    let profile = person
+        .full_name
+        .iter()
+        .cloned()
+        .chain(state.status_of(person));
+    facts.extend(profile.map(|text| (text, theme.plain())));
     facts.push(match person.presence {
         _ if state.is_not_to_be_disturbed(&person.uid) => {
             ("⊖ do not disturb".to_owned(), theme.warning())

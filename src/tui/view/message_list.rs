@@ -8,7 +8,6 @@ use ratatui::widgets::{Clear, Widget};
 
 use super::drawing::{draw_lines, draw_panel, key_hint};
 use crate::files::attaching::key_of;
-use crate::files::reading::files_of;
 use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::{Action, ListAction};
 use crate::layout;
@@ -94,13 +93,25 @@ pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
         let label = match shown.reminders.get(&message.id) {
             Some(at) => state.format_time(*at, " reminder %a %-d %b %H:%M ·"),
             None if shown.unread.contains(&message.id) => " new".to_owned(),
-            None => String::new(),
+            None => copied_replies(state, shown, message).unwrap_or_default(),
         };
         let heading = heading(state, message, label, at == shown.list.at, cells);
         let whole = whole.take_if(|_| at == shown.list.at);
         std::iter::once(heading).chain(whole.unwrap_or_else(|| text(state, message, cells)))
     });
     draw_lines(rows, parts.list, buffer);
+}
+
+/// Points out the replies to a pin in the offline copy, because they may correct it.
+fn copied_replies(state: &State, shown: &MessageList, pin: &Message) -> Option<String> {
+    let (copy, root) = state.copied_thread(shown, pin)?;
+    Some(
+        match (copy.reply_count(root), copy.replies_left_out(root)) {
+            (1, 0) => " 1 reply ·".to_owned(),
+            (count, 0) => format!(" {count} replies ·"),
+            (count, left_out) => format!(" {} of {count} replies ·", count - left_out),
+        },
+    )
 }
 
 fn summary(state: &State, shown: &MessageList) -> String {
@@ -184,7 +195,7 @@ fn heading(
 fn text(state: &State, message: &Message, cells: usize) -> Vec<Line<'static>> {
     let (rows, cells) = (layout::result_rows(state.size) - 1, cells.saturating_sub(3));
     let (words, _) = file_lines::split(&message.id, message.text.as_deref().unwrap_or_default());
-    let files = files_of(message).into_iter();
+    let files = file_lines::files_of(message).into_iter();
     let files = files.map(|link| format!("{FILE_SIGN}{}{} ", link.name, file_rows::details(&link)));
     let plain = files.collect::<String>() + &state.memo.plain_text(words);
     let plain = plain.split_whitespace().collect::<Vec<_>>().join(" ");

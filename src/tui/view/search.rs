@@ -10,19 +10,21 @@ use ratatui::widgets::{Block, Clear, Widget};
 
 use super::drawing::draw_lines;
 use crate::input::keys::{Action, ListAction};
-use crate::layout::{result_rows, search as regions, visible_results};
+use crate::layout::{result_rows, search as regions};
 use crate::model::search::Phase;
 use crate::model::state::State;
+use crate::rows::list_rows::{search_layout, visible_search_results};
 use crate::text::file_lines;
 use crate::text::sanitize::{truncate, width};
 use crate::text::search_highlight::{highlight, query_words};
 use crate::text::wrap::wrap;
 
 /// Example queries, and what they find.
-const EXAMPLES: [(&str, &str); 9] = [
+const EXAMPLES: [(&str, &str); 10] = [
     ("disk full", "both words"),
     ("\"disk full\"", "one phrase"),
     ("deploy*", "words with this prefix"),
+    ("disk -staging", "without that word"),
     ("from:alice", "who wrote it; from:me"),
     ("in:ops", "where; in:@bob"),
     ("has:link", "with a link; has:file"),
@@ -52,7 +54,8 @@ pub fn draw(state: &State, buffer: &mut Buffer) -> Option<Position> {
         .render(parts.frame, buffer);
     let cursor =
         super::picker::draw_input(state, &state.search.list.input, "", parts.input, buffer);
-    let lines = result_lines(state, parts.list);
+    let (mut lines, _) = search_layout(state);
+    lines.extend(result_lines(state, parts.list));
     draw_lines(lines, parts.list, buffer);
     cursor
 }
@@ -132,7 +135,7 @@ fn result_lines(state: &State, area: Rect) -> Vec<Line<'static>> {
 fn results(state: &State, cells: usize) -> Vec<Line<'static>> {
     let search = &state.search;
     let words = query_words(&search.query);
-    let count = visible_results(state.size);
+    let count = visible_search_results(state);
     let first = search.list.visible_start(count);
     let in_sight = search.list.found.iter().enumerate().skip(first).take(count);
     let rows = in_sight.flat_map(|(at, message)| {

@@ -4,7 +4,6 @@ use chat_protocol::Ts;
 use ratatui::text::{Line, Span};
 
 use crate::files::opening::openables;
-use crate::files::reading::files_of;
 use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::ListAction;
 use crate::input::keys::{Action, MessageAction};
@@ -15,6 +14,7 @@ use crate::model::timeline::Post;
 use crate::reading::selection::chosen;
 use crate::reading::selection::chosen_pointer;
 use crate::rows::screen::screen_regions;
+use crate::text::file_lines::files_of;
 use crate::text::file_lines::with_names;
 use crate::text::sanitize::{sanitize_text, truncate, width};
 use crate::writing::pins;
@@ -74,7 +74,8 @@ fn post_details(state: &State, post: &Post) -> Vec<String> {
         parts.push("came late".to_owned());
     }
     parts.extend(
-        Some(state.directory.profile(&message.uid)).filter(|profile| !mine && !profile.is_empty()),
+        Some(state.directory.profile(&message.uid, state.now))
+            .filter(|profile| !mine && !profile.is_empty()),
     );
     for (emoji, names) in &message.reactions {
         parts.push(format!("{emoji} {}", names.join(", ")));

@@ -5,6 +5,7 @@
 use chat_client::Command;
 use chat_protocol::{ClientFrame, Nonce, RoomRef, Text, Ts};
 
+use crate::model::device_settings::{FollowUp, FollowUpKind};
 use crate::model::event::OutboxChange;
 use crate::model::event::{Effect, OutboxContent, OutboxEntry};
 use crate::model::files::Files;
@@ -49,10 +50,23 @@ pub fn remove(state: &mut State, nonce: &Nonce) -> Option<OutboxEntry> {
     let mut unsent = state.unsent.iter();
     let at = unsent.position(|own| own.nonce == *nonce)?;
     let own = state.unsent.remove(at);
-    for urgency in &mut state.device.unsent_urgency {
-        urgency.is_stored |= urgency.nonce == *nonce && own.failed.is_none();
+    for follow_up in &mut state.device.follow_ups {
+        follow_up.is_stored |= follow_up.nonce == *nonce && own.failed.is_none();
     }
     Some(own)
+}
+
+/// Plans a request about the message that was submitted last.
+pub(crate) fn follow_last_with(state: &mut State, kind: FollowUpKind) {
+    if let Some(own) = state.unsent.last() {
+        state.device.follow_ups.push(FollowUp {
+            kind,
+            nonce: own.nonce.clone(),
+            room: own.room.clone(),
+            is_stored: false,
+            refusals: 0,
+        });
+    }
 }
 
 /// Submits a message or a change in the shown room.

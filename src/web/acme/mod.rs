@@ -3,6 +3,8 @@
 //! This file decides when to order. `order` talks to the authority through `http`, `pause` is the wait after a failure,
 //! `folder` has the files, and `turns` shares the name with other bridges. `super::tls` serves the certificate, and
 //! answers the authority's check.
+//!
+//! The pause between two orders is stored, and no order may begin before it is over.
 
 mod folder;
 mod http;

@@ -8,6 +8,8 @@
 //! Another name wins only by signing the page's nonce and its own configured origin. The HTML has the public key, and a
 //! proof lasts a minute. Other names get no cookie, so the page fetches files there with its token. An open page asks
 //! for the names after each new connection and every five minutes, and reloads at a safe moment if one is new.
+//!
+//! The bridge never signs an origin merely because a request names it.
 
 pub mod challenge;
 mod former;

@@ -4,6 +4,8 @@
 //! - `routes` has the steps, and `cookie` carries a sign-on from one to the next.
 //! - `provider` asks the provider, with `discovery`, `keys` and `id_token`. `proxy` reads a proxy's headers instead.
 //! - `claims` decides who gets in, `limits` bounds the requests, and `failure` has the words for what goes wrong.
+//!
+//! The bridge never stores a provider's token, and never puts a token into a URL.
 
 mod claims;
 mod cookie;

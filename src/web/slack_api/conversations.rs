@@ -13,6 +13,7 @@ use super::bot::{Bot, Channel};
 use super::channels::readable_channel;
 use super::error::ApiError;
 use super::messages::MessageView;
+use super::posting::BROADCAST_SUBTYPE;
 use super::{Call, ids};
 
 /// One call reads at most this many of the node's pages, even if they hold only replies. Its cursor leads on.
@@ -29,9 +30,11 @@ struct Range {
 struct Threads {
     by_root: HashMap<MessageId, ThreadSummary>,
     roots_of_replies: BTreeMap<String, MessageId>,
+    /// The replies that were also sent to the room, each with the time of its thread's first message.
+    broadcasts: HashMap<MessageId, Ts>,
 }
 
-/// Lists the messages that are no replies, the newest first. As at Slack, `oldest` without `latest` begins with the
+/// Lists the messages that the room shows, the newest first. As at Slack, `oldest` without `latest` begins with the
 /// page that is closest to `oldest`, and the cursor leads to newer pages.
 pub(super) async fn history(call: &Call) -> Result<Value, ApiError> {
     let (bot, channel) = (&call.bot, readable_channel(call).await?);
@@ -66,7 +69,10 @@ pub(super) async fn history(call: &Call) -> Result<Value, ApiError> {
             }
             reached = Some(message.ts);
             let is_shown = !message.deleted || threads.by_root.contains_key(&message.id);
-            if is_shown && !threads.roots_of_replies.contains_key(message.id.as_str()) {
+            if is_shown
+                && (!threads.roots_of_replies.contains_key(message.id.as_str())
+                    || threads.broadcasts.contains_key(&message.id))
+            {
                 found.push(message);
             }
         }
@@ -173,16 +179,41 @@ impl Threads {
         channel: &Channel,
         messages: &[Message],
     ) -> Result<(), ApiError> {
+        let mut first_times: HashMap<MessageId, Ts> =
+            messages.iter().map(|it| (it.id.clone(), it.ts)).collect();
         for messages in messages.chunks(HISTORY_MAX) {
             let ids = Vec::from_iter(messages.iter().map(|message| message.id.clone()));
             let room = channel.room.clone();
-            let answer::Threads { threads, roots, .. } =
-                bot.ask(request::Threads { room, ids }).await?;
+            let answer::Threads {
+                threads,
+                roots,
+                broadcasts,
+                ..
+            } = bot.ask(request::Threads { room, ids }).await?;
             self.by_root.extend(
                 threads
                     .into_iter()
                     .map(|thread| (thread.id.clone(), thread)),
             );
+            for reply in broadcasts.into_iter().flatten() {
+                let Some(id) = roots.get(reply.as_str()) else {
+                    continue;
+                };
+                if !first_times.contains_key(id) {
+                    // Unlike `linked_message`, this also finds a deleted first message.
+                    let (room, id) = (channel.room.clone(), id.clone());
+                    let thread = bot
+                        .ask(request::Thread {
+                            room,
+                            id: id.clone(),
+                            after: None,
+                        })
+                        .await?;
+                    first_times.extend(thread.messages.first().map(|it| (id, it.ts)));
+                }
+                self.broadcasts
+                    .extend(first_times.get(id).map(|ts| (reply, *ts)));
+            }
             self.roots_of_replies.extend(roots);
         }
         Ok(())
@@ -191,6 +222,10 @@ impl Threads {
     fn first_message(&self, view: &MessageView<'_>, message: &Message) -> Value {
         let thread = self.by_root.get(&message.id);
         let mut shown = view.message(message, thread.map(|_| message.ts));
+        if let Some(first) = self.broadcasts.get(&message.id) {
+            (shown["subtype"], shown["thread_ts"]) =
+                (BROADCAST_SUBTYPE.into(), ids::ts(*first).into());
+        }
         if let Some(thread) = thread {
             shown["reply_count"] = thread.replies.into();
             shown["latest_reply"] = ids::ts(thread.last).into();

@@ -7,7 +7,8 @@ use super::Call;
 use super::bot::{Bot, Channel};
 use super::error::ApiError;
 use super::posting::{
-    COUNT_MARK, NONCE_PREFIX, PARTS_MAX, own_message, part_nonces, send_parts, texts,
+    COUNT_MARK, NONCE_PREFIX, PARTS_MAX, broadcast_if_asked, own_message, part_nonces, send_parts,
+    texts,
 };
 
 /// Deleted messages count too, because their ids cannot be used again.
@@ -33,8 +34,9 @@ pub(super) async fn update(call: &Call) -> Result<Value, ApiError> {
             "this post has grown too often, and shows only the start of the text: post it again",
         ));
     }
+    let mut shown = ids[..used].to_vec();
     for (at, text) in (ids.len()..).zip(rest) {
-        send_parts(
+        let sent = send_parts(
             bot,
             &channel,
             &added_nonce(&ids[0], at),
@@ -42,9 +44,17 @@ pub(super) async fn update(call: &Call) -> Result<Value, ApiError> {
             Some(&ids[0]),
         )
         .await?;
+        shown.push(sent.id);
     }
     delete_all(bot, &channel, &ids[used..]).await?;
-    let (ts, message) = (call.arguments.required("ts")?, own_message(call));
+    let (ts, mut message) = (call.arguments.required("ts")?, own_message(call));
+    for id in shown {
+        broadcast_if_asked(call, id, &mut message).await?;
+        // A post that is no reply cannot be broadcast, and the rest of its text stays in its thread.
+        if message.get("subtype").is_none() {
+            break;
+        }
+    }
     Ok(json!({"channel": channel.id, "ts": ts, "text": message["text"], "message": message}))
 }
 

@@ -7,6 +7,8 @@
 //! A socket does not translate live frames. They only make it read the node's log again (`src/node/dispatch/bots/`),
 //! so a backlog and a failover take the same path. The nodes keep unfinished uploads and the app's confirmations, so
 //! any bridge can continue.
+//!
+//! The bridge stores no events or files, and encrypts a token before it puts it into an address.
 
 mod arguments;
 mod bot;

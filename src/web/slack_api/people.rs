@@ -180,6 +180,8 @@ fn person(person: &Person, roles: Option<&answer::Roles>) -> Value {
         .into();
     user["is_restricted"] = (person.external || person.guest).into();
     user["profile"]["status_text"] = person.status.as_deref().unwrap_or_default().into();
+    user["profile"]["status_expiration"] =
+        person.status_until.map_or(0, |it| it.0 / 1_000_000).into();
     user
 }
 

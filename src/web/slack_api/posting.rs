@@ -30,6 +30,8 @@ pub(super) const NONCE_PREFIX: &str = "api";
 /// In the nonce of a post's first message, the number of its messages follows this mark, if there are several.
 pub(super) const COUNT_MARK: &str = "~parts";
 
+pub(super) const BROADCAST_SUBTYPE: &str = "thread_broadcast";
+
 /// How long after a failed post the same call counts as its retry.
 const RETRY_WITHIN: Duration = Duration::from_secs(60);
 
@@ -62,13 +64,39 @@ pub(super) async fn post(call: &Call) -> Result<Value, ApiError> {
         .unconfirmed
         .begin(arguments.hash(&bot.token));
     let sent = send_parts(bot, &channel, &attempt.nonce, &parts, reply_to.as_ref()).await?;
-    attempt.is_confirmed = true;
     let mut message = own_message(call);
+    if reply_to.is_some() {
+        for nonce in part_nonces(&attempt.nonce, parts.len()) {
+            broadcast_if_asked(
+                call,
+                MessageId::new(bot.uid(), &Nonce::parse(&nonce)?),
+                &mut message,
+            )
+            .await?;
+        }
+    }
+    attempt.is_confirmed = true;
     message["ts"] = ids::ts(sent.ts).into();
     if let Some(thread) = thread {
         message["thread_ts"] = ids::ts(thread).into();
     }
     Ok(json!({"channel": channel.id, "ts": message["ts"], "message": message}))
+}
+
+/// Applies `reply_broadcast`, and marks the answer's `message` if that has worked. Otherwise the caller gets a warning.
+pub(super) async fn broadcast_if_asked(
+    call: &Call,
+    id: MessageId,
+    message: &mut Value,
+) -> Result<(), ApiError> {
+    if call.arguments.flag("reply_broadcast") == Some(true) {
+        match call.bot.ask(request::BroadcastReply { id }).await {
+            Ok(_) => message["subtype"] = BROADCAST_SUBTYPE.into(),
+            Err(error) if error.refusal.code.is_passing() => return Err(error),
+            Err(_) => {}
+        }
+    }
+    Ok(())
 }
 
 /// Returns the acknowledgement of the first part.

@@ -4,6 +4,7 @@ use chat_markup::slack_markup::has_controls;
 use serde_json::{Value, json};
 
 use super::arguments::Arguments;
+use super::posting::BROADCAST_SUBTYPE;
 
 pub(super) fn add(arguments: &Arguments, answer: &mut Value) {
     let parts = ["blocks", "attachments"].map(|name| arguments.list(name).unwrap_or_default());
@@ -19,9 +20,10 @@ pub(super) fn add(arguments: &Arguments, answer: &mut Value) {
             "the metadata was not stored",
         ),
         (
-            arguments.flag("reply_broadcast") == Some(true),
+            arguments.flag("reply_broadcast") == Some(true)
+                && answer["message"]["subtype"] != BROADCAST_SUBTYPE,
             "reply_broadcast_not_supported",
-            "the reply is shown only in its thread",
+            "only a reply can also be sent to the room, and that needs nodes of version 0.6.0",
         ),
     ];
     let found = warnings.into_iter().filter(|(applies, ..)| *applies);

@@ -1,4 +1,4 @@
-// Runs Traefik with the configuration of docs/PROXIES.md. `./test traefik` starts it in namespaces with only loopback.
+// Runs Traefik with the configuration of docs/HTTPS.md. `./test traefik` starts it in namespaces with only loopback.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -26,7 +26,7 @@ test("the chat behind Traefik", async ({ browser, on_end }) => {
   await output("sh", "-c", `openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=chat ${extensions} -keyout privkey.pem -out fullchain.pem`);
   writeFileSync(path("hosts"), "127.0.0.1 localhost chat.example.org\n");
   execFileSync("mount", ["--bind", path("hosts"), "/etc/hosts"]);
-  const blocks = [...readFileSync(`${root}/docs/PROXIES.md`, "utf8").matchAll(/```yaml\n(.*?)```/gs)];
+  const blocks = [...readFileSync(`${root}/docs/HTTPS.md`, "utf8").matchAll(/```yaml\n(.*?)```/gs)];
   for (const [at, name] of ["traefik.yml", "chat.yml"].entries()) writeFileSync(path(name), blocks[at][1].replaceAll("/etc/traefik", space.folder));
   run(["traefik", "--configFile", path("traefik.yml")]);
 

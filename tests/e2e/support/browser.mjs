@@ -42,25 +42,33 @@ export async function join_as(browser, url, name, options = {}) {
 /** Opens the page in an existing browser context and logs in as `name`. */
 export async function join_in(context, url, name) {
   const page = await context.newPage();
-  await page.goto(url);
-  await page.getByRole("textbox", { name: "Your name" }).fill(name);
-  await page.getByRole("button", { name: "Join" }).click();
+  await submit_name(page, url, name);
   await open_or_create_room(page);
   return page;
 }
 
+/** Opens the address and submits the sign-in form, without waiting for a connection. */
+export async function submit_name(page, url, name) {
+  await page.goto(url);
+  await page.getByRole("textbox", { name: "Your name" }).fill(name);
+  await page.getByRole("button", { name: "Join" }).click();
+}
+
 /** Waits for the room that the address names, and creates it if the page asks. */
-export async function open_or_create_room(page) {
+export async function open_or_create_room(page, state) {
   const create = page.getByRole("button", { name: "Create the public room" });
   await create.or(page.locator("[role=log]")).first().waitFor();
   if (await create.isVisible()) await create.click();
-  await room_is_open(page);
+  await room_is_open(page, state);
 }
 
-/** Waits until the page is connected and has the messages of its room. */
-export async function room_is_open(page) {
-  const is_up = page.locator('[data-state="online"], [data-state="polling"]');
-  await page.getByRole("status", { name: "Connection" }).and(is_up).waitFor();
+/**
+ * Waits until the page has its lasting connection and the messages of its room. On a busy machine it polls at first, and
+ * would reconnect in the middle of the story. It tries a WebSocket at least every 30 seconds.
+ */
+export async function room_is_open(page, state = page.url().includes("transport=poll") ? "polling" : "online") {
+  const is_up = page.locator(`[data-state=${state}]`);
+  await page.getByRole("status", { name: "Connection" }).and(is_up).waitFor({ timeout: 45_000 });
   await page.locator("[role=log][aria-busy=false]").waitFor();
 }
 

@@ -54,9 +54,9 @@ export async function enter(page, room) {
   await type_room(page, room);
   await page.keyboard.press("Enter");
   // The page asks again if the name is similar to another room's.
-const heading = page.getByRole("heading", { name: room, level: 1 });
-await heading.or(page.getByRole("button", { name: "Create the public room" })).waitFor();
-await open_or_create_room(page);
+  const heading = page.getByRole("heading", { name: room, level: 1 });
+  await heading.or(page.getByRole("button", { name: "Create the public room" })).waitFor();
+  await open_or_create_room(page);
 }
 
 /** Opens the menu for the user's account, and chooses an item. */

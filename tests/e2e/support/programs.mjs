@@ -52,7 +52,8 @@ process.on("exit", () => children.forEach((child) => child.kill("SIGKILL")));
  */
 export async function lasting_address() {
   for (;;) {
-    const port = 10_000 + Math.floor(Math.random() * 22_000);
+    // Browsers and `fetch` block some ports, of which 10080 is the highest.
+    const port = 10_081 + Math.floor(Math.random() * 22_000);
     const server = createServer();
     const is_free = await new Promise((resolve) => {
       server.once("error", () => resolve(false));

@@ -159,3 +159,19 @@ export function svg(captured, { columns, rows, title }) {
     "",
   ].join("\n");
 }
+
+/** Returns an SVG that plays the screens in a loop. Each of `frames` has a `screen` and its `ms`. */
+export function animated_svg(frames, options) {
+  const total = frames.reduce((sum, { ms }) => sum + ms, 0);
+  const pictures = frames.map(({ screen }) => svg(screen, options).trimEnd().split("\n"));
+  let elapsed = 0;
+  const percent = (ms) => `${((100 * ms) / total).toFixed(2)}%`;
+  const rules = frames.map(({ ms }, n) => {
+    const steps = `${percent(elapsed)}{opacity:1}${percent((elapsed += ms))}{opacity:0}`;
+    return `#f${n}{opacity:0;animation:f${n} ${total}ms step-end infinite}@keyframes f${n}{${steps}}`;
+  });
+  // Without the animation, the last screen covers the others.
+  const style = `<style>@media (prefers-reduced-motion:no-preference){${rules.join("\n")}}</style>`;
+  const groups = pictures.map((lines, n) => `<g id="f${n}">${lines.slice(2, -1).join("")}</g>`);
+  return [...pictures[0].slice(0, 3), style, ...groups, "</svg>", ""].join("\n");
+}

@@ -26,6 +26,7 @@ export function terminals(space) {
       all: () => tmux("capture-pane", "-p", "-S", "-", "-t", name),
       /** Returns the screen with colours and styles, as escape sequences. */
       coloured: () => tmux("capture-pane", "-e", "-p", "-t", name),
+      title: () => tmux("display-message", "-p", "-t", name, "#{pane_title}").trim(),
       type: (text) => tmux("send-keys", "-t", name, "-l", "--", text),
       press: (...keys) => tmux("send-keys", "-t", name, ...keys),
       say: (text) => {

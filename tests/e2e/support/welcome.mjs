@@ -52,7 +52,7 @@ export async function each_welcome_view(team, device, look) {
   const owner = await team.open(team.owner_link, device);
   await owner.getByText("the owner of Acme").waitFor();
   await owner.getByLabel("Your name").fill("Olga Berg");
-  await button(owner, "Use olga.berg").waitFor();
+  await owner.getByText("olga.berg").waitFor();
   await look(owner, "owner link");
   await accept(owner, "olga");
   await button(owner, "Create the link").waitFor();

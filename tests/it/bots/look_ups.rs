@@ -176,3 +176,30 @@ async fn a_bot_finds_its_question_from_oldest_on_and_sees_who_has_approved_it() 
         json!([found["message"]["user"]])
     );
 }
+
+#[tokio::test]
+async fn a_broadcast_reply_is_in_the_history_of_its_room() {
+    let team = Team::start().await;
+    let post = async |arguments| team.robot.call("chat.postMessage", arguments).await;
+    let first = post(json!({"channel": "ops", "text": "deploying"})).await["ts"].take();
+    for (text, on) in [("halfway", false), ("deployed", true)] {
+        let posted = post(
+            json!({"channel": "ops", "text": text, "thread_ts": first, "reply_broadcast": on}),
+        )
+        .await;
+        assert_eq!(posted.get("warning"), None);
+    }
+    let page = team
+        .robot
+        .call(
+            "conversations.history",
+            json!({"channel": "ops", "limit": 2}),
+        )
+        .await;
+    assert_eq!(
+        column(&page["messages"], "text"),
+        json!(["deployed", "deploying"])
+    );
+    assert_eq!(page["messages"][0]["subtype"], "thread_broadcast");
+    assert_eq!(page["messages"][0]["thread_ts"], first);
+}

@@ -56,14 +56,14 @@ async fn a_reminder_that_became_due_while_the_node_was_down_is_pushed_once() {
     let waits = format!("{AT_ONCE},reminders=100");
     let mut scene = Scene::new(&waits).await;
     let task = scene.bob.say("ops", "please review").await;
-    let soon = jiff::Timestamp::now().as_microsecond() + 2_000_000;
+    let soon = jiff::Timestamp::now().as_microsecond() + 5_000_000;
     accepted(
         &mut scene.ann,
         json!({"type": "save", "id": task["id"], "remind_at": soon}),
     )
     .await;
     scene.node.signal("-KILL");
-    tokio::time::sleep(std::time::Duration::from_secs(2)).await;
+    tokio::time::sleep(std::time::Duration::from_secs(5)).await;
     scene.start_again(&super::options(&waits)).await;
     let pushed = scene.service.take().await.text;
     assert!(

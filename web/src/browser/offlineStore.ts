@@ -1,5 +1,5 @@
 /**
- * Stores the offline copy in IndexedDB: a record for each room, one for the people, and one that describes the whole.
+ * Stores the offline copy in IndexedDB: a record for each room, one each for the people and the files, and one that describes the whole.
  * The page works without it, so each failure only deletes what is stored.
  */
 import { Directory } from "../machine/model/directory";
@@ -14,10 +14,12 @@ const DATABASE = `${NAMESPACE}offline`;
 const DELETED_AT = "copy-deleted";
 const RECORDS = "records";
 /** No room's name has a space. */
-const [HEAD, PEOPLE] = [" head", " people"];
+const [FILES, HEAD, PEOPLE] = [" files", " head", " people"];
 
 /** `writer` names the tab that has written all records. */
-type Head = Omit<StoredCopy, "rooms" | "directory"> & { writer: string };
+type Head = Omit<StoredCopy, "rooms" | "directory" | "files"> & { writer: string };
+
+const areFiles = check.recordOf((text) => text === null || typeof text === "string");
 
 const isHead = check.objectOf({
   uid: check.text,
@@ -74,23 +76,27 @@ export function storeCopy(copy: StoredCopy | null, onDone: (hasWorked: boolean) 
 }
 
 async function read(records: IDBObjectStore): Promise<StoredCopy | undefined> {
-  const [head, people, ...rooms] = (await result(records.getAll())).map((text: string): unknown =>
-    JSON.parse(text),
-  );
+  const hasFiles = (await result(records.count(FILES))) > 0;
+  const all = (await result(records.getAll())).map((text: string): unknown => JSON.parse(text));
+  const [files, head, people, ...rooms] = hasFiles ? all : [{}, ...all];
   if (head === undefined) return undefined;
   const page = parseFrame({ type: "offline_copy", persist: true, since: {}, rooms });
   const hasRooms = page?.type === "offline_copy" && page.rooms.every(({ reset }) => reset);
   const listed = parseFrame({ ...(people as object), type: "directory" });
-  if (!isHead(head) || !hasRooms || listed?.type !== "directory")
+  if (!isHead(head) || !areFiles(files) || !hasRooms || listed?.type !== "directory")
     throw new Error("the offline copy is damaged");
   return {
     ...(head as Head),
     directory: Directory.empty().updated(listed.people, listed.apps, listed.partial),
     rooms,
+    ...(hasFiles && { files }),
   } as StoredCopy;
 }
 
-async function write(records: IDBObjectStore, { rooms, directory, ...head }: StoredCopy): Promise<void> {
+async function write(
+  records: IDBObjectStore,
+  { rooms, directory, files = {}, ...head }: StoredCopy,
+): Promise<void> {
   const stored = JSON.parse((await result(records.get(HEAD))) ?? "null") as Head | null;
   // Another tab may just have signed out, or have deleted a newer copy.
   const deletedAt = loadObject<number>(DELETED_AT, check.number) ?? 0;
@@ -102,6 +108,7 @@ async function write(records: IDBObjectStore, { rooms, directory, ...head }: Sto
   }
   const all = new Map<string, unknown>(rooms.map((room) => [room.room, room]));
   all.set(HEAD, { ...head, writer }).set(PEOPLE, directory);
+  if (Object.keys(files).length > 0) all.set(FILES, files);
   for (const key of written.keys()) if (!all.has(key)) records.delete(key);
   for (const [key, value] of all)
     if (written.get(key) !== value)

@@ -5,6 +5,7 @@
 import { batch } from "solid-js";
 import { createStore, produce } from "solid-js/store";
 import type { Effect, Action, Run } from "../machine/model/actionTypes";
+import { onPinnedFile, onPinnedFileFailed } from "../machine/offline/pinnedFiles";
 import { onCopyLoaded, onCopyStored, onPersistenceDecided } from "../machine/offline/storing";
 import { goToRoom } from "../machine/rooms/typedNames";
 import { findRoom, initialState, type State } from "../machine/model/state";
@@ -17,6 +18,7 @@ import { probeWebSocket } from "../transport/websocket";
 import { copyText } from "./clipboard";
 import { connect, connectedBridge, lookForBridge } from "./connect";
 import { saveFilesFromOtherBridges } from "./files/fetchFile";
+import { fetchWholeText } from "./files/firstLines";
 import { newNonce } from "./nonce";
 import { askForPersistence, loadCopy, storeCopy } from "./offlineStore";
 import { loadCode, saveCode } from "./savedCode";
@@ -124,6 +126,13 @@ export function startChat(): Chat {
       case "store_copy":
         if (effect.copy) persistence ??= askForPersistence().then((on) => run(onPersistenceDecided, on));
         return storeCopy(effect.copy, (hasWorked) => run(onCopyStored, hasWorked));
+      case "fetch_pinned_file":
+        return void fetchWholeText(state, effect.path).then(
+          (text) => run(onPinnedFile, effect.path, text),
+          () => run(onPinnedFileFailed, effect.path),
+        );
+      case "page_down":
+        return pageDown(effect.inThread);
       case "forget_token":
         return storage.forgetToken(effect.token);
       case "save_draft":
@@ -191,10 +200,12 @@ function listenToBrowser(dispatch: Dispatch, run: Run, state: State, tab: string
   addEventListener("offline", () => dispatch({ type: "network", on: false }));
   addEventListener("hashchange", () => {
     const room = readHash(run, state);
+    // Back has restored the place in this room already.
+    if (room === state.current) return;
     if (room) run(goToRoom, room);
     // The address names the room again, so that the same link works a second time.
     else if (linkedMessage(location.hash) !== null && state.current !== "")
-      history.replaceState(null, "", `#${encodeURIComponent(state.current)}`);
+      history.replaceState(history.state, "", `#${encodeURIComponent(state.current)}`);
   });
 }
 
@@ -224,12 +235,12 @@ function watchInput(dispatch: Dispatch, state: State): void {
 function readHash(run: Run, state: State): string | null {
   const { hash, pathname, search } = location;
   if (hash.startsWith("#code=")) {
-    history.replaceState(null, "", pathname + search);
+    history.replaceState(history.state, "", pathname + search);
     openCode(run, hash.slice(6));
     return null;
   }
   if (/^#(signon|terminal)$/.test(hash) && !findRoom(state, hash.slice(1))) {
-    history.replaceState(null, "", pathname + search);
+    history.replaceState(history.state, "", pathname + search);
     void followLink({ state, run }, hash.slice(1));
     return null;
   }
@@ -262,4 +273,10 @@ function focusComposer(evenOnPhones = false, inThread = false): void {
   if (!evenOnPhones && !matchMedia("(hover: hover)").matches) return;
   const composer = inThread ? "[data-thread-composer]" : "[data-composer]";
   queueMicrotask(() => document.querySelector<HTMLElement>(composer)?.focus());
+}
+
+/** Scrolls by a little less than a screen, so that no line is cut off on both. */
+function pageDown(inThread: boolean): void {
+  const view = document.querySelector(inThread ? "aside [data-messages]" : "[role=log]");
+  view?.scrollBy(0, view.clientHeight * 0.85);
 }

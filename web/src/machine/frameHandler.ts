@@ -77,6 +77,7 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
     case "sent":
       return onSent(context, frame);
     case "ok":
+    case "done":
       if (request?.kind === "outbox_entry") confirmEntry(context, request.nonce);
       return;
     case "error":

@@ -15,7 +15,7 @@ import type { UpdateContext } from "./model/updateContext";
 import { onPreferences } from "./attention/preferences";
 import { onUncalled } from "./messages/messages";
 import { onRoomState } from "./rooms/roomStates";
-import { loadThread } from "./threads/threads";
+import { loadThread, onReplyBroadcast } from "./threads/threads";
 
 export function onRareFrame(context: UpdateContext, frame: ServerFrame): void {
   switch (frame.type) {
@@ -31,6 +31,8 @@ export function onRareFrame(context: UpdateContext, frame: ServerFrame): void {
       return;
     case "uncalled":
       return onUncalled(context, frame);
+    case "reply_broadcast":
+      return onReplyBroadcast(context, frame);
     case "saved_changed":
       context.state.calls.savedChanges++;
       return;

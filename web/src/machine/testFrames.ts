@@ -61,7 +61,7 @@ export function wireMessage(n: number, overrides: Partial<WireMessage> = {}): Wi
   };
 }
 
-export function newMessageFrame(n: number, overrides: Partial<WireMessage> = {}): ServerFrame {
+export function newMessageFrame(n: number, overrides: Partial<WireMessage> = {}): Frame<"new_message"> {
   return { type: "new_message", ...wireMessage(n, overrides), room: overrides.room ?? "lobby" };
 }
 
@@ -70,7 +70,7 @@ export function wireMessages(from: number, to: number): WireMessage[] {
 }
 
 /** Returns the `n`th event, which changes the message `id` in the lobby. */
-export function updateFrame(n: number, id: string, change: Partial<WireUpdate>): ServerFrame {
+export function updateFrame(n: number, id: string, change: Partial<WireUpdate>): Frame<"message_update"> {
   return { type: "message_update", room: "lobby", id, ts: n * 1000, origin: ORIGIN, seq: n, ...change };
 }
 

@@ -243,9 +243,10 @@ export class TestNode {
       const own = [...this.rooms.values()].filter(({ membership }) => membership !== "outside");
       const all = new Set([...this.counts.map(({ room }) => room), ...own.map(({ name }) => name)]);
       const names = request.room === undefined ? [...all] : [this.label(request.room)];
-      const rooms = names.map(
-        (name) => this.counts.find(({ room }) => room === name) ?? this.count(name, request),
-      );
+      const rooms = names.map((name) => ({
+        ...(request.folded !== undefined && { in_threads: 0 }),
+        ...(this.counts.find(({ room }) => room === name) ?? this.count(name, request)),
+      }));
       return [{ type: "unread", rooms, since: this.since, origin: this.origin }];
     },
     read: ({ room, since }) => {
@@ -402,20 +403,22 @@ export class TestNode {
     };
   }
 
-  private count(room: string, { words = [], ignore = [] }: RequestOf<"unread">): RoomUnread {
+  private count(room: string, { words = [], ignore = [], folded }: RequestOf<"unread">): RoomUnread {
     const { membership, readSeq } = this.room(room);
     const all = this.messagesIn(room);
-    const unread = all
+    const uncovered = all
       .filter(({ id, seq, deleted }) => seq > readSeq && !deleted && !this.readAlone.has(id))
       .filter(({ uid }) => uid !== MY_UID && !ignore.includes(`=${uid}`));
-    const calls = unread.filter(
+    const calls = uncovered.filter(
       ({ text }) => isDirect(room) || [ME.name, ...words].some((word) => text?.includes(word)),
     );
+    const unread = uncovered.filter((message) => !folded || !message.reply_to || calls.includes(message));
     return {
       room,
       membership,
       count: unread.length,
       mentions: calls.length,
+      ...(unread.length < uncovered.length && { has_folded: true }),
       last: all.at(-1)?.ts ?? 0,
       ...(unread[0] && { first: { id: unread[0].id, ts: unread[0].ts } }),
       ...(isDirect(room) && { people: [this.named(room.slice(1))] }),

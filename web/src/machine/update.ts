@@ -32,7 +32,7 @@ import { expireTyping } from "./people/presence";
 import { noticeSleep, onWatchedChanged, tickReadMarkers } from "./attention/unread";
 import { onPressed, tickSeen } from "./attention/alerts";
 import { tickRooms } from "./rooms/rooms";
-import type { State } from "./model/state";
+import { nodeTime, type State } from "./model/state";
 import { UpdateContext } from "./model/updateContext";
 import { followVisibility } from "./session/hiddenPage";
 import { startPage } from "./session/startPage";
@@ -89,7 +89,9 @@ function handleAction(context: UpdateContext, action: Action): void {
       onConnectionData(context);
       return onFrame(context, action.frame);
     case "connection_closed":
-      return onConnectionLost(context);
+      onConnectionLost(context);
+      // People reload as soon as they see the outage.
+      return tickStoring(context);
     case "look_ended":
       return onLookEnded(context, action.found);
     case "retry_due":
@@ -112,6 +114,7 @@ function tick(context: UpdateContext): void {
   expireTyping(context);
   expireToasts(context);
   tickTabs(context);
+  context.state.directory = context.state.directory.withoutEndedStatuses(nodeTime(context.state));
   tickStoring(context);
   if (context.state.connection.phase !== "up") return;
   expireRequests(context);

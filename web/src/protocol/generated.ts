@@ -441,7 +441,28 @@ reset?: CopyScope,
 /**
  * New, changed and deleted messages. The client keeps those that are pinned or within the scope.
  */
-messages: Array<Message>, };
+messages: Array<Message>, 
+/**
+ * Present if the request had `threads`, and some of the messages are in one.
+ */
+threads?: CopiedThreads, };
+
+/**
+ * Describes the threads of some messages. The client adds this to what it knows.
+ */
+export type CopiedThreads = { 
+/**
+ * For each thread's first message, the number of all replies, including those that the copy leaves out.
+ */
+replies: { [key in string]: number }, 
+/**
+ * The thread's first message, for each reply that answers another reply.
+ */
+roots: { [key in string]: MessageId }, 
+/**
+ * The replies that were also sent to the room.
+ */
+broadcasts: Array<MessageId>, };
 
 export type CopyPage = { 
 /**
@@ -471,7 +492,7 @@ erased?: Array<Uid>, };
  */
 export type CopyScope = { key: string, 
 /**
- * The copy has all messages from this time on; 0 if the room has no older ones.
+ * The copy has all messages from this time on; 0 if the room has no older ones. With `threads`, it may lack replies.
  */
 from: Ts, saved: Array<SavedMark>, 
 /**
@@ -670,7 +691,11 @@ people: Array<NamedUser>, } | { "type": "threads", room: string, threads: Array<
 /**
  * For each reply among the messages that were asked for, the first message of its thread.
  */
-roots: { [key in string]: MessageId }, } | { "type": "thread", room: string, 
+roots: { [key in string]: MessageId }, 
+/**
+ * Those of the replies that were also sent to the room.
+ */
+broadcasts?: Array<MessageId>, } | { "type": "reply_broadcast", room: string, id: MessageId, } | { "type": "thread", room: string, 
 /**
  * The first message of the thread.
  */
@@ -698,7 +723,11 @@ warning?: string, } | { "type": "uncalled", room: string, id: MessageId, words: 
 /**
  * False while the search index lacks a part of the log.
  */
-indexed: boolean, } | { "type": "preferences" } & UserPreferences | { "type": "saved", entries: Array<SavedMessage>, 
+indexed: boolean, 
+/**
+ * Sentences that say what the query leaves out, and how its authors were understood.
+ */
+notes?: Array<string>, } | { "type": "preferences" } & UserPreferences | { "type": "saved", entries: Array<SavedMessage>, 
 /**
  * The `before` of the next page; absent on the last page.
  */
@@ -739,7 +768,7 @@ url?: string, };
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "unsubscribe", room: RoomRef, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, only_urgent?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, continued?: boolean, } | { "type": "unpageable", room: RoomRef, names: Array<string>, } | { "type": "open_alerts", room: RoomRef, group: AlertKey, } | { "type": "record_alerts", room: RoomRef, group: AlertKey, message: Nonce, alerts: Array<Firing>, on: boolean, } | { "type": "end_alerts", room: RoomRef, group: AlertKey, message: Nonce, text: string, nonce: Nonce, continued: boolean, } | { "type": "alive", } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "linked_message", id: MessageId, } | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, } | { "type": "message_at", room: RoomRef, ts: Ts, deleted?: boolean, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "app_turn", connection: Nonce, state: TurnState, done: VersionVector, deliveries: Array<AppDelivery>, } | { "type": "app_conversations", after?: string, } | { "type": "find_roles", users: Array<UserRef>, } | { "type": "bots", } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "unsubscribe", room: RoomRef, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, folded?: boolean, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, only_urgent?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "become_owner", ticket: Hidden, } | { "type": "trial", step: TrialStep, node?: string, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, status_until?: Ts, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "broadcast_reply", id: MessageId, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, continued?: boolean, } | { "type": "unpageable", room: RoomRef, names: Array<string>, } | { "type": "open_alerts", room: RoomRef, group: AlertKey, } | { "type": "record_alerts", room: RoomRef, group: AlertKey, message: Nonce, alerts: Array<Firing>, on: boolean, } | { "type": "end_alerts", room: RoomRef, group: AlertKey, message: Nonce, text: string, nonce: Nonce, continued: boolean, } | { "type": "alive", } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, exclude?: boolean, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "linked_message", id: MessageId, } | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, threads?: boolean, } | { "type": "message_at", room: RoomRef, ts: Ts, deleted?: boolean, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "app_turn", connection: Nonce, state: TurnState, done: VersionVector, deliveries: Array<AppDelivery>, } | { "type": "app_conversations", after?: string, } | { "type": "find_roles", users: Array<UserRef>, } | { "type": "bots", } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
 
 export type ExternalInvitation = { ticket: TicketInfo, rooms: Array<string>, until?: Ts, };
 
@@ -1284,6 +1313,10 @@ export type Person = { name: string, uid: Uid, presence: PersonPresence, guest?:
  */
 external?: boolean, full_name?: string, status?: string, 
 /**
+ * From this time on, clients hide the status.
+ */
+status_until?: Ts, 
+/**
  * The end of the pause or of the quiet hours that are running.
  */
 dnd_until?: Ts, 
@@ -1356,6 +1389,12 @@ export type Re = number | string;
 export type ReadMoved = { room: string, since: VersionVector, };
 
 export type Renamed = { uid: Uid, from: string, to: string, };
+
+export type ReplyExcerpt = { id: MessageId, from: string, 
+/**
+ * Its beginning, as plain text.
+ */
+text: string, };
 
 export type Restore = { backup_at: Ts, 
 /**
@@ -1520,6 +1559,14 @@ export type RoomUnread = { room: string, membership: Membership,
  * The unread messages, mentions included.
  */
 count: number, mentions: number, 
+/**
+ * Those of `mentions` that a followed thread counts as unread too. Present if the request had `folded`.
+ */
+in_threads?: number, 
+/**
+ * True if `folded` has left out replies that the room's read marker does not cover.
+ */
+has_folded?: boolean, 
 /**
  * The oldest unread message.
  */
@@ -1713,7 +1760,11 @@ last: Ts, following: boolean,
 /**
  * The replies that have called the user, and are unread.
  */
-unread: number, first_unread?: MessageId, };
+unread: number, first_unread?: MessageId, 
+/**
+ * Absent if the user ignores its author. Only the list of all followed threads has it.
+ */
+newest_reply?: ReplyExcerpt, };
 
 /**
  * The replies to a message, with the replies to those.
@@ -1781,6 +1832,11 @@ command: string,
  * This node's address for clients.
  */
 node: string, };
+
+/**
+ * The steps of the trial's guide, in their order.
+ */
+export type TrialStep = "stop" | "alert" | "runbook";
 
 /**
  * Microseconds since the Unix epoch, UTC.
@@ -1971,7 +2027,9 @@ export type AnswerTypes = {
   audit_log: "audit_log";
   away: "ok";
   ban: "banned";
+  become_owner: "done";
   bots: "bots";
+  broadcast_reply: "done";
   browse_rooms: "rooms_page";
   conversation: "conversation";
   create: "room";
@@ -2063,6 +2121,7 @@ export type AnswerTypes = {
   ticket: "ticket";
   tickets: "tickets";
   topic: "topic";
+  trial: "done";
   typing: "error";
   uncalled: "uncalled";
   unpageable: "unpageable";
@@ -2095,14 +2154,15 @@ const isExternalMember = check.objectOf({ name: check.text, uid: check.text, roo
 const isEndedInvitations = check.objectOf({ team_link: check.boolean, others: check.number });
 const isFirstUnread = check.objectOf({ id: check.text, ts: check.number });
 const isNamedUser = check.objectOf({ name: check.text, uid: check.text });
-const isRoomUnread = check.objectOf({ room: check.text, membership: check.text, count: check.number, mentions: check.number, first: check.optional(isFirstUnread), last: check.number, people: check.optional(check.arrayOf(isNamedUser)) });
+const isRoomUnread = check.objectOf({ room: check.text, membership: check.text, count: check.number, mentions: check.number, in_threads: check.optional(check.number), has_folded: check.optional(check.boolean), first: check.optional(isFirstUnread), last: check.number, people: check.optional(check.arrayOf(isNamedUser)) });
 const isIgnoredUser = check.objectOf({ name: check.text, uid: check.text, by_name: check.optional(check.boolean) });
 const isTargetInfo = check.objectOf({ id: check.text, kind: check.text, name: check.text, text: check.text, only_urgent: check.optional(check.boolean), this_device: check.optional(check.boolean), unconfirmed: check.optional(check.boolean), problem: check.optional(check.text) });
 const isTestResult = check.objectOf({ id: check.text, ok: check.boolean, answer: check.text });
 const isTrial = check.objectOf({ command: check.text, node: check.text });
-const isPerson = check.objectOf({ name: check.text, uid: check.text, presence: check.text, guest: check.optional(check.boolean), external: check.optional(check.boolean), full_name: check.optional(check.text), status: check.optional(check.text), dnd_until: check.optional(check.number), picture: check.optional(check.number) });
+const isPerson = check.objectOf({ name: check.text, uid: check.text, presence: check.text, guest: check.optional(check.boolean), external: check.optional(check.boolean), full_name: check.optional(check.text), status: check.optional(check.text), status_until: check.optional(check.number), dnd_until: check.optional(check.number), picture: check.optional(check.number) });
 const isThreadSummary = check.objectOf({ id: check.text, replies: check.number, people: check.arrayOf(isNamedUser), last: check.number });
-const isThreadState = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text) });
+const isReplyExcerpt = check.objectOf({ id: check.text, from: check.text, text: check.text });
+const isThreadState = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text), newest_reply: check.optional(isReplyExcerpt) });
 const isGroup = check.objectOf({ name: check.text, members: check.arrayOf(isNamedUser) });
 const isUncalledWord = check.objectOf({ word: check.text, likely: check.optional(check.text), text: check.text });
 const isUrgentMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, people: check.arrayOf(isNamedUser), since: check.number, state: check.text, round: check.number, acknowledged_by: check.optional(isNamedUser), alert: check.optional(check.text), may_acknowledge: check.optional(check.boolean) });
@@ -2137,7 +2197,8 @@ const isAppDelivery = check.objectOf({ position: isEventPosition, id: check.text
 const isAppEvent = check.objectOf({ id: check.text, kind: check.text, ts: check.number, uid: check.text, room_id: check.text, message: isMessage, thread: check.optional(check.number), emoji: check.optional(check.text), thread_uid: check.optional(check.text), position: check.optional(isEventPosition), deliveries: check.optional(check.arrayOf(isAppDelivery)) });
 const isSavedMark = check.objectOf({ id: check.text, saved_at: check.number });
 const isCopyScope = check.objectOf({ key: check.text, from: check.number, saved: check.arrayOf(isSavedMark), retention: check.optional(check.number) });
-const isCopiedRoom = check.objectOf({ room: check.text, reset: check.optional(isCopyScope), messages: check.arrayOf(isMessage) });
+const isCopiedThreads = check.objectOf({ replies: check.recordOf(check.number), roots: check.recordOf(check.text), broadcasts: check.arrayOf(check.text) });
+const isCopiedRoom = check.objectOf({ room: check.text, reset: check.optional(isCopyScope), messages: check.arrayOf(isMessage), threads: check.optional(isCopiedThreads) });
 const isRestore = check.objectOf({ backup_at: check.number, restored_at: check.number, had_survivor: check.boolean, from: check.number, kept: isVersionVector });
 
 /** The check of each frame from a node, by its type. */
@@ -2210,9 +2271,10 @@ export const FRAME_CHECKS = {
   room_members: check.objectOf({ room: check.text, members: check.arrayOf(isMemberInfo), next: check.optional(check.text), partial: check.optional(check.boolean), re: check.optional(isRe) }),
   member_changed: check.objectOf({ room: check.text, user: isNamedUser, member: check.boolean, re: check.optional(isRe) }),
   conversation: check.objectOf({ room: check.text, people: check.arrayOf(isNamedUser), re: check.optional(isRe) }),
-  threads: check.objectOf({ room: check.text, threads: check.arrayOf(isThreadSummary), roots: check.recordOf(check.text), re: check.optional(isRe) }),
+  threads: check.objectOf({ room: check.text, threads: check.arrayOf(isThreadSummary), roots: check.recordOf(check.text), broadcasts: check.optional(check.arrayOf(check.text)), re: check.optional(isRe) }),
+  reply_broadcast: check.objectOf({ room: check.text, id: check.text, re: check.optional(isRe) }),
   thread: check.objectOf({ room: check.text, id: check.text, messages: check.arrayOf(isMessage), more: check.boolean, re: check.optional(isRe) }),
-  thread_state: check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text), re: check.optional(isRe) }),
+  thread_state: check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text), newest_reply: check.optional(isReplyExcerpt), re: check.optional(isRe) }),
   followed_threads: check.objectOf({ threads: check.arrayOf(isThreadState), next: check.optional(check.number), re: check.optional(isRe) }),
   thread_called: check.objectOf({ thread: check.text, message: isMessage, state: check.optional(isThreadState), re: check.optional(isRe) }),
   threads_changed: check.objectOf({ state: check.optional(isThreadState), re: check.optional(isRe) }),
@@ -2221,7 +2283,7 @@ export const FRAME_CHECKS = {
   urgent_messages: check.objectOf({ messages: check.arrayOf(isUrgentMessage), re: check.optional(isRe) }),
   unpageable: check.objectOf({ names: check.arrayOf(check.text), re: check.optional(isRe) }),
   open_alerts: check.objectOf({ messages: check.arrayOf(isAlertMessage), re: check.optional(isRe) }),
-  found: check.objectOf({ messages: check.arrayOf(isMessage), more: check.boolean, indexed: check.boolean, re: check.optional(isRe) }),
+  found: check.objectOf({ messages: check.arrayOf(isMessage), more: check.boolean, indexed: check.boolean, notes: check.optional(check.arrayOf(check.text)), re: check.optional(isRe) }),
   preferences: check.objectOf({ favourites: check.arrayOf(check.text), muted: check.arrayOf(check.text), bare_names: check.boolean, urgent_when_quiet: check.boolean, alarms_when_quiet: check.optional(check.boolean), re: check.optional(isRe) }),
   saved: check.objectOf({ entries: check.arrayOf(isSavedMessage), next: check.optional(check.number), re: check.optional(isRe) }),
   saved_changed: check.objectOf({ re: check.optional(isRe) }),

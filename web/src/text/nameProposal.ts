@@ -28,6 +28,11 @@ export function fullNameIn(typed: string): string | null {
   return words.length > 1 && !typed.includes("@") ? words.join(" ") : null;
 }
 
+/** Returns the user name for a typed full name, such as `noor.haddad` for "Noor Haddad". */
+export function userNameFor(typed: string, charsMax: number): string | undefined {
+  return fullNameIn(typed) ? proposeUserName(typed, charsMax)?.name : undefined;
+}
+
 function proposal(text: string, name: string, charsMax: number): Proposal | null {
   const wrong = [...text].find((char) => ![...normalize(char)].every(isNameChar));
   if (wrong === undefined || countScalars(name) > charsMax || !/[\p{Alpha}\p{N}]/u.test(name)) return null;

@@ -173,12 +173,7 @@ test("`findEmoji` finds emoji by name and by tag", () => {
 
 describe("highlighting search results", () => {
   test("`searchTerms` returns the words of a query without its filters", () => {
-    expect(searchTerms('disk "full up" from:alice room:ops dep* -not')).toEqual([
-      "disk",
-      "full up",
-      "dep",
-      "not",
-    ]);
+    expect(searchTerms('disk "full up" from:alice room:ops dep* -not')).toEqual(["disk", "full up", "dep"]);
   });
 
   test("`highlightMatches` marks the terms at the start of words, even if they contain special characters", () => {
@@ -254,4 +249,9 @@ describe("highlighting code", () => {
       expect(cpuTimeMs() - began, language).toBeLessThan(3000);
     }
   });
+});
+
+test("a search result keeps Korean syllables whole", () => {
+  const texts = highlightMatches("배포를 배폰", "배포").map(({ text }) => text);
+  expect(texts).toEqual(["배포", "를 ", "배폰"]);
 });

@@ -11,12 +11,12 @@ const EXCERPT_CHARS_MAX = 280;
 /** How many characters an excerpt of a message keeps before the first match. */
 const LEAD_CHARS = 60;
 
-/** Returns the search terms of a query. A quoted phrase is one term, and a trailing `*` is removed. */
+/** Returns the search terms of a query. A quoted phrase is one term, and a trailing `*` is removed. Excluded words are none. */
 export function searchTerms(query: string): string[] {
   const words: string[] = [];
-  for (const match of query.replace(/[“”„]/g, '"').matchAll(/"([^"]*)"|(\S+)/g)) {
+  for (const match of query.replace(/[“”„]/g, '"').matchAll(/"([^"]*)"|((?:-|-?\w+:)"[^"]*"|\S+)/g)) {
     const word = match[1] ?? match[2] ?? "";
-    if (match[2] !== undefined && FILTER.test(word)) continue;
+    if (match[2] !== undefined && (FILTER.test(word) || /^-[^-]/.test(word))) continue;
     const plain = word.replace(/^[-"]+|["*]+$/g, "").trim();
     if (plain !== "") words.push(plain);
   }
@@ -29,13 +29,16 @@ export function searchTerms(query: string): string[] {
  */
 const UNSPACED = /[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{scx=Thai}\p{scx=Laoo}\p{scx=Khmr}\p{scx=Mymr}]/u;
 
+/** Matches the last consonant of a Korean syllable, so that a highlight does not end within one. */
+const HANGUL_FINAL = "[\\u11a8-\\u11ff]";
+
 /** Returns the text on one line, cut to an excerpt around the first match. */
 export function highlightMatches(message: string, query: string): Segment[] {
   // Separates letters from their accents, so that a query without accents also matches words with accents.
   const text = message.normalize("NFD").replace(/\s+/g, " ");
   const words = searchTerms(query).map(termPattern);
-  if (words.length === 0) return [{ text: excerptFrom(text, 0), isMatch: false }];
-  const pattern = new RegExp(words.join("|"), "giu");
+  if (words.length === 0) return [{ text: excerptFrom(text, 0).normalize(), isMatch: false }];
+  const pattern = new RegExp(`(?:${words.join("|")})${HANGUL_FINAL}?`, "giu");
   const first = text.search(pattern);
   const from = first > EXCERPT_CHARS_MAX - LEAD_CHARS ? first - LEAD_CHARS : 0;
   const excerpt = excerptFrom(text, from);
@@ -47,7 +50,8 @@ export function highlightMatches(message: string, query: string): Segment[] {
     at = match.index + match[0].length;
   }
   if (at < excerpt.length) segments.push({ text: excerpt.slice(at), isMatch: false });
-  return segments;
+  // Some fonts show the separated letters of a Korean syllable side by side.
+  return segments.map((segment) => ({ ...segment, text: segment.text.normalize() }));
 }
 
 function excerptFrom(whole: string, from: number): string {

@@ -83,6 +83,39 @@ describe("a session", () => {
     expect(events.closed).toHaveBeenCalledOnce();
   });
 
+  test.each(["during", "after"])(
+    "is ended at the bridge if the page closes it %s the sign-in",
+    async (when) => {
+      const { browser, connection, requests } = signIn();
+      if (when === "after") await browser.pass();
+      connection.close();
+      await browser.pass(9000);
+      // The next connection may still be joining its rooms.
+      expect(requests("POST")).toHaveLength(1);
+      await browser.pass(1000);
+      expect(requests("POST").slice(1)).toMatchObject([
+        { body: [{ type: "quit" }], headers: { Authorization: "Bearer secret" } },
+      ]);
+    },
+  );
+
+  test("that the page has ended itself is not ended twice", async () => {
+    const { browser, connection, requests } = signIn();
+    await browser.pass();
+    browser.routes["/send"] = () =>
+      Response.json({ frames: [{ type: "disconnect", reason: "quit", message: "good-bye" }] });
+    connection.send({ type: "quit" });
+    connection.close();
+    await browser.pass(10_000);
+    expect(requests("POST").slice(1)).toMatchObject([{ body: [{ type: "quit" }] }]);
+  });
+
+  test("whose polls have failed is ended at the bridge too", async () => {
+    const { browser, requests } = signIn();
+    await browser.pass(12_000);
+    expect(requests("POST").slice(1)).toMatchObject([{ body: [{ type: "quit" }] }]);
+  });
+
   test("that is refused gets the error as the answer to its sign-in", async () => {
     const { browser, events } = signIn();
     browser.routes["/send"] = () => Response.json({ ...FRAME, re: 1 }, { status: 403 });

@@ -32,6 +32,13 @@ const BATCH_CHARS_MAX = 12_000;
 const POLL_FAILURES_MAX = 5;
 const POLL_FAILURES_WITH_OTHERS_MAX = 2;
 const POLL_PAUSE_MS = 200;
+/** How long the remaining frames of a closed connection may take. Later, they could overtake those of the next one. */
+const CLOSE_WAIT_MS = 500;
+/**
+ * The page ends a session this long after it has left it. Meanwhile the next connection signs in and joins the rooms, so
+ * that nobody sees the user leave.
+ */
+const QUIT_AFTER_MS = 10_000;
 
 export class PollingConnection implements ServerConnection {
   private readonly abort = new AbortController();
@@ -41,6 +48,8 @@ export class PollingConnection implements ServerConnection {
   private sending = false;
   private session: string | null = null;
   private isClosed = false;
+  /** Whether the bridge has ended the session. */
+  private hasEnded = false;
 
   constructor(
     private readonly bridge: Bridge,
@@ -57,30 +66,42 @@ export class PollingConnection implements ServerConnection {
   }
 
   close(): void {
-    // Sends the remaining frames, such as `quit`, before the connection ends.
-    if (this.queue.length > 0) void this.flush();
+    if (this.isClosed) return;
     this.isClosed = true;
-    setTimeout(() => this.abort.abort(), 500);
+    setTimeout(() => this.abort.abort(), CLOSE_WAIT_MS);
+    setTimeout(() => this.quit(), QUIT_AFTER_MS);
+  }
+
+  /** The bridge cannot see that a client has stopped polling, and would show the user as online for another minute. */
+  private quit(): void {
+    if (this.session === null || this.hasEnded) return;
+    void this.request(
+      "send",
+      SEND_TIMEOUT_MS,
+      JSON.stringify([{ type: "quit" }]),
+      new AbortController().signal,
+    );
   }
 
   private fail(): void {
     if (this.isClosed) return;
-    this.isClosed = true;
+    this.close();
     this.abort.abort();
     this.events.closed();
   }
 
   private receive(frames: unknown): void {
-    if (!Array.isArray(frames) || this.isClosed) return;
-    this.events.received();
+    if (!Array.isArray(frames)) return;
+    if (!this.isClosed) this.events.received();
     for (const value of frames) {
       const frame: ServerFrame | null = parseFrame(value);
-      if (!frame || this.isClosed) continue;
+      if (!frame) continue;
       if (frame.type === "session" && frame.poll !== undefined && this.session === null) {
         this.session = frame.poll;
         void this.poll(frame.poll);
       }
-      this.events.frame(frame);
+      if (frame.type === "disconnect") this.hasEnded = true;
+      if (!this.isClosed) this.events.frame(frame);
     }
   }
 
@@ -116,7 +137,6 @@ export class PollingConnection implements ServerConnection {
     while (!this.isClosed && this.session === session) {
       const [wait, timeoutMs] = failures === 0 ? [POLL_WAIT_S, POLL_TIMEOUT_MS] : [0, RETRY_TIMEOUT_MS];
       const answer = await this.request(`poll?after=${after}&wait=${wait}`, timeoutMs);
-      if (this.isClosed) return;
       if (answer) {
         failures = 0;
         if (typeof answer["next"] === "number") after = answer["next"];
@@ -131,6 +151,7 @@ export class PollingConnection implements ServerConnection {
     path: string,
     timeoutMs: number,
     body?: string,
+    stop: AbortSignal = this.abort.signal,
   ): Promise<Record<string, unknown> | null> {
     const headers: Record<string, string> = {};
     if (this.session !== null) headers["Authorization"] = `Bearer ${this.session}`;
@@ -149,12 +170,13 @@ export class PollingConnection implements ServerConnection {
         method: body === undefined ? "GET" : "POST",
         headers,
         cache: "no-store",
-        signal: AbortSignal.any([this.abort.signal, silence.signal]),
+        signal: AbortSignal.any([stop, silence.signal]),
         ...(body !== undefined ? { body } : {}),
       });
       restartTimeout();
       const answer = JSON.parse(await this.readBody(response)) as Record<string, unknown>;
       if (response.status === 401 && this.session !== null) {
+        this.hasEnded = true;
         this.fail();
         return null;
       }

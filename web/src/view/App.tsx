@@ -1,5 +1,6 @@
 /** Shows the sign-in page until the user has signed in, and then the chat. */
 import { createEffect, createSignal, on, onCleanup, Show, type JSX } from "solid-js";
+import { saveFullNameWithPassword } from "../browser/fullName";
 import type { Chat } from "../browser/runtime";
 import { unseenCount } from "../machine/attention/mentions";
 import { findRoom, isDirect, titleOf, unreadCount, type State } from "../machine/model/state";
@@ -43,6 +44,7 @@ export function App(props: { chat: Chat }): JSX.Element {
   );
   createEffect(() => showAppName(state.teamName));
   keepHistory(props.chat);
+  saveFullNameWithPassword(props.chat);
   return (
     <ChatContext.Provider value={{ ...props.chat, systemDark }}>
       <Show

@@ -3,7 +3,7 @@ import { onCleanup, onMount } from "solid-js";
 import { stepRoom } from "../machine/rooms/rooms";
 import type { Overlay } from "../machine/model/state";
 import { setOverlay, setPanel } from "../machine/panels/ui";
-import { openNextUnread } from "../machine/threads/following";
+import { openNextUnread } from "../machine/threads/nextUnread";
 import type { ViewContext } from "./context";
 import { markAsRead } from "../machine/rooms/catchingUp";
 import { useStrayTyping } from "./strayTyping";

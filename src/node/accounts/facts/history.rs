@@ -231,6 +231,7 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         E::TeamStarted { .. }
         | E::Team { .. }
         | E::OfflineCopies { .. }
+        | E::TrialStarted {}
         | E::Restored(_)
         | E::TeamInvitation { .. }
         | E::RoomCreated { .. } => Subject::Team,

@@ -4,15 +4,13 @@
 use chat_protocol::fact::extensions::ChangeExt;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Rank};
+use chat_protocol::time_units::{DAY_US, HOUR_US};
 use chat_protocol::{ChangeErasure, Ts, Uid};
 
 use super::accounts::Accounts;
 use super::decide::Decision;
 use super::sign_ons::is_same_issuer;
 use super::sign_outs::SignedOut;
-
-const HOUR_US: i64 = 3600 * 1_000_000;
-const DAY_US: i64 = 24 * HOUR_US;
 
 /// A longer limit counts as this one, so that it still has a date.
 const DAYS_MAX: u32 = 36_500;

@@ -6,13 +6,12 @@
 use std::collections::HashMap;
 
 use chat_protocol::fact::Change;
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{Ts, Uid};
 
 use super::accounts::Accounts;
 use super::decide::{Decisions, Register};
 use super::sign_outs::DeviceSignIn;
-
-const DAY_US: i64 = 24 * 3600 * 1_000_000;
 
 /// How long a device must have been signed in before it can replace a lost password, in microseconds.
 const TRUSTED_AFTER_US: i64 = DAY_US;

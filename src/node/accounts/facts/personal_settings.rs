@@ -20,6 +20,7 @@ pub(crate) struct PersonalSettings {
     pub full_name: Option<String>,
     /// Empty if the user has none.
     pub status: String,
+    pub status_until: Option<Ts>,
     /// When it was set, and a JPEG in base64.
     pub picture: Option<(Ts, Arc<str>)>,
     /// Whether the user's name within a sentence calls them only with `@`.
@@ -44,10 +45,15 @@ impl PersonalSettings {
         for decision in &decisions.additions {
             match decision.change().extension() {
                 Some(ExtensionChange::Profile {
-                    full_name, status, ..
+                    full_name,
+                    status,
+                    status_until,
+                    ..
                 }) => {
                     settings.full_name = full_name.or(settings.full_name);
-                    settings.status = status.unwrap_or(settings.status);
+                    if let Some(status) = status {
+                        (settings.status, settings.status_until) = (status, status_until);
+                    }
                 }
                 Some(ExtensionChange::NotifySettings {
                     words,

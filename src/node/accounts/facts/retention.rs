@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use chat_protocol::fact::{Change, Fact};
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{RoomName, Ts};
 
 use super::decide::Decisions;
-
-const DAY_US: i64 = 24 * 3600 * 1_000_000;
 
 /// Microseconds between setting a limit and the first deletion. In this time, a mistake can be undone.
 const DELAY_US: i64 = 3600 * 1_000_000;

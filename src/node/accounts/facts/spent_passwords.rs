@@ -7,13 +7,12 @@ use std::sync::Arc;
 
 use chat_protocol::fact::index::IndexedFact;
 use chat_protocol::fact::{Change, PasswordHash};
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{Ts, Uid};
 
 use super::decide::{Decision, author_of, is_undone, undone_passwords};
 use super::history::{Subject, subjects_of};
 use super::{Facts, place_of};
-
-const DAY_US: i64 = 24 * 3600 * 1_000_000;
 
 /// How long a hash stays after a reset by a code. The reset turns out void, and the former password counts again, if
 /// another node had demoted the code's author.

@@ -21,6 +21,7 @@ pub(crate) struct Team {
     /// Whether an owner has finished setting the team up.
     pub is_welcomed: bool,
     pub forbids_offline_copies: bool,
+    pub began_as_trial: bool,
     /// The oldest comes first.
     pub restores: Vec<Restore>,
     /// The ticket and the salt of each invitation for the whole team, the oldest first.
@@ -60,6 +61,7 @@ impl Team {
                 (_, Some(ExtensionChange::TeamInvitation { id, salt })) => {
                     team.invitations.push((id, salt));
                 }
+                (_, Some(ExtensionChange::TrialStarted {})) => team.began_as_trial = true,
                 (_, Some(ExtensionChange::OfflineCopies { on })) => {
                     team.forbids_offline_copies = !on
                 }

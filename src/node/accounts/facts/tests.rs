@@ -19,12 +19,11 @@ mod tickets;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::index::ask_for_short_form;
 use chat_protocol::fact::{PasswordHash, Rank, RoomRole, TicketId, TicketPurpose};
+use chat_protocol::time_units::HOUR_US;
 use chat_protocol::{Uid, UserName};
 use proptest::prelude::*;
 
 use super::*;
-
-const HOUR_US: i64 = 3600 * 1_000_000;
 
 /// A node with its facts.
 struct Node {

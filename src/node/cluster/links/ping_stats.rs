@@ -72,6 +72,8 @@ impl PingStats {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::time_units::HOUR_US;
+
     use super::*;
 
     #[test]
@@ -99,7 +101,6 @@ mod tests {
 
     #[test]
     fn a_step_of_either_clock_shows_at_once() {
-        const HOUR_US: i64 = 3_600_000_000;
         let (pings, clock) = (PingStats::default(), Arc::new(NodeClock::start()));
         let hours = || (pings.clock_offset_us().unwrap() as f64 / HOUR_US as f64).round() as i64;
         pings.measure(0, 100, clock.own(), &clock);

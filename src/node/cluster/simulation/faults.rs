@@ -3,11 +3,10 @@
 
 use std::time::Duration;
 
+use chat_protocol::time_units::{DAY_US, HOUR_US};
+
 use super::Rng;
 use crate::cluster::replication::Moment;
-
-const HOUR_US: i64 = 3_600_000_000;
-pub const DAY_US: i64 = 24 * HOUR_US;
 
 /// A restore from a backup that lasts longer than this has late peers.
 const LATE_FROM: Duration = Duration::from_secs(3);

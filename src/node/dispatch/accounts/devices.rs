@@ -12,8 +12,9 @@ use chat_protocol::{ErrorCode, Refusal, Ts, Uid, answer};
 
 use super::moderation::end_access;
 use super::password::undo_until;
-use super::{AccountOutcome, forbidden, ssh_keys};
+use super::{AccountOutcome, ssh_keys};
 use crate::accounts::facts::Occasion;
+use crate::dispatch::actor::forbidden;
 use crate::dispatch::pages::{self, Page};
 use crate::dispatch::{RequestContext, RequestError};
 use crate::session::{Answer, Effect};
@@ -62,7 +63,7 @@ pub(in crate::dispatch) async fn make_room_for_device(
     Ok(sign_outs)
 }
 
-pub(super) fn is_signed_in(shared: &Shared, device: &DeviceRecord) -> bool {
+pub(crate) fn is_signed_in(shared: &Shared, device: &DeviceRecord) -> bool {
     shared.accounts.look(|accounts| {
         let sign_in = accounts.probable_sign_in(&device.uid, device.signed_in_at);
         accounts.check_device(&device.uid, sign_in).is_ok()
@@ -174,7 +175,7 @@ pub(super) async fn sign_out(
 }
 
 /// Returns the changes that sign out all devices of the user but `kept`.
-pub(super) async fn signing_out(
+pub(crate) async fn signing_out(
     shared: &Shared,
     uid: &Uid,
     kept: Option<Ts>,

@@ -13,10 +13,12 @@ use chat_protocol::{
 
 use super::moderation::wait_for_confirmations;
 use super::ways_in::removal_endings;
-use super::{Actor, find_person, forbidden, room_states, tickets};
+use super::{find_person, tickets};
 use crate::accounts::facts::{External, Occasion};
-use crate::dispatch::managers::appoint_in_rooms_of;
+use crate::dispatch::actor::{Actor, forbidden};
 use crate::dispatch::pages::{self, Page};
+use crate::dispatch::rooms::managers::appoint_in_rooms_of;
+use crate::dispatch::rooms::room_states;
 use crate::shared::Shared;
 
 pub(in crate::dispatch) async fn invite(
@@ -43,7 +45,7 @@ pub(in crate::dispatch) async fn invite(
         .collect();
     let private = rooms
         .iter()
-        .filter(|room| shared.is_private(room))
+        .filter(|room| shared.access().is_private(room))
         .cloned()
         .collect();
     let invitation = NewTicket::Invite {
@@ -154,8 +156,9 @@ pub(in crate::dispatch) async fn set(
         .map(|it| (it, true))
         .chain(remove.iter().map(|it| (it, false)))
     {
-        let is_open = !shared.is_private(room);
-        let sees = (before.is_some() || !is_open) && shared.visible_channel(room, &uid).is_some();
+        let is_open = !shared.access().is_private(room);
+        let sees =
+            (before.is_some() || !is_open) && shared.access().visible_channel(room, &uid).is_some();
         if sees != on {
             changes.push(shared.external_room_change(&uid, room, on));
         }
@@ -195,7 +198,7 @@ async fn make_full_member(
 
 /// Checks that the user may change who is in a room.
 pub(in crate::dispatch) fn check_internal(shared: &Shared, uid: &Uid) -> Result<(), Refusal> {
-    match shared.is_external(uid) {
+    match shared.access().is_external(uid) {
         true => Err(forbidden(
             "an external member cannot add or remove people: ask a team member".to_owned(),
         )),
@@ -209,7 +212,7 @@ pub(super) async fn check_may_return(
     uid: &Uid,
     name: &UserName,
 ) -> Result<(), Refusal> {
-    if shared.is_external(uid) {
+    if shared.access().is_external(uid) {
         shared.check_external_possible().await?;
     }
     match shared.accounts.look(|it| it.external(uid)?.until) {
@@ -221,7 +224,7 @@ pub(super) async fn check_may_return(
 }
 
 /// Checks that no external member would gain by an open chat.
-pub(super) fn check_none(shared: &Shared) -> Result<(), Refusal> {
+pub(crate) fn check_none(shared: &Shared) -> Result<(), Refusal> {
     let now = shared.now();
     let has_some = shared.accounts.look(|it| {
         it.externals().any(|(uid, _)| !it.is_banned(uid))
@@ -238,7 +241,7 @@ pub(super) fn check_none(shared: &Shared) -> Result<(), Refusal> {
 }
 
 /// Finds a member whom the actor may make external, or who is.
-pub(super) fn find_member(
+pub(crate) fn find_member(
     shared: &Shared,
     actor: &Actor,
     user: &UserRef,
@@ -270,7 +273,7 @@ fn check_end_date(shared: &Shared, until: Option<Ts>) -> Result<(), Refusal> {
 }
 
 /// Returns the names in the log of rooms to which the actor may add people.
-pub(super) async fn find_rooms(
+pub(crate) async fn find_rooms(
     shared: &Shared,
     actor: &Actor,
     asked: &[RoomRef],
@@ -292,7 +295,7 @@ pub(super) async fn find_rooms(
     Ok(rooms)
 }
 
-pub(super) fn describe(shared: &Shared, actor: &Actor, uid: &Uid) -> Option<ExternalMember> {
+pub(crate) fn describe(shared: &Shared, actor: &Actor, uid: &Uid) -> Option<ExternalMember> {
     let (rooms, until, removed) = shared.accounts.look(|it| {
         let rooms = Vec::from_iter(it.rooms_of_external(uid).cloned());
         Some((rooms, it.external(uid)?.until, it.is_removed(uid)))
@@ -367,7 +370,7 @@ impl Holdings {
 /// Returns `None` if the actor may not know of the room.
 fn room_name(shared: &Shared, actor: &Actor, room: &RoomName) -> Option<String> {
     match actor.uid() {
-        Some(own) => shared.visible_channel(room, own)?.room_label(),
+        Some(own) => shared.access().visible_channel(room, own)?.room_label(),
         None => Some(room_states::state(shared, actor, room).room),
     }
 }

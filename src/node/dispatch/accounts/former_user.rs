@@ -6,10 +6,11 @@ use chat_protocol::accounts::SessionToken;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::{Refusal, Uid};
 
-use super::{AccountOutcome, forbidden};
+use super::AccountOutcome;
 use crate::accounts::facts::Accounts;
 use crate::accounts::tokens::TokenUser;
 use crate::dispatch::RequestContext;
+use crate::dispatch::actor::forbidden;
 use crate::dispatch::login::check_device;
 use crate::online::names::Stay;
 use crate::session::Identity;

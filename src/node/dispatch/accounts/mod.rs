@@ -1,33 +1,27 @@
 //! Handles the requests about accounts: passwords, tickets, ranks, removing a user, and closing the chat to strangers.
 
-pub(super) mod admin;
-mod apps;
-pub(super) mod audit;
-mod devices;
-mod erasing;
+pub(super) mod devices;
+pub(super) mod erasing;
 pub(super) mod external_members;
+pub(super) mod first_owner;
 mod former_user;
 pub(crate) mod imported_people;
-mod moderation;
-mod muting;
-mod names;
+pub(super) mod moderation;
+pub(super) mod muting;
+pub(super) mod names;
 mod new_secret;
 mod password;
-mod retention;
-pub(super) mod room_states;
-mod rooms;
 pub(super) mod second_factor;
 mod sign_on;
 mod ssh_keys;
 pub(super) mod team;
-mod tickets;
+pub(super) mod tickets;
 pub(super) mod ways_in;
 
 use std::sync::Arc;
 
-pub(super) use apps::app_of_token;
 use chat_protocol::accounts::{AccountAnswer, AccountRequest, NewTicket, UserRef};
-use chat_protocol::fact::{Author, Rank};
+use chat_protocol::fact::Rank;
 use chat_protocol::server::Done;
 use chat_protocol::{ErrorCode, Re, Refusal, ServerFrame, Uid, UserName};
 pub(super) use devices::{devices_page, make_room_for_device};
@@ -40,98 +34,16 @@ pub(super) use muting::deleter;
 pub(super) use names::rename;
 pub(crate) use new_secret::end_everybodys;
 pub(super) use password::{check_secure, not_secure, undo_until, when_queue_has_room};
-pub(super) use rooms::set_member;
 pub(crate) use sign_on::{move_issuer, sign_on, sign_on_links, unlink};
 pub(crate) use ssh_keys::ssh_key;
 pub(super) use tickets::{WRONG_TICKET_PAUSE, look_up, redeem};
 pub(crate) use tickets::{random_uid, short_id};
 
-use super::{RequestContext, RequestError};
+use super::actor::{Actor, forbidden};
+use super::rooms::private_rooms;
+use super::{RequestContext, RequestError, apps, audit, retention};
 use crate::session::{Answer, Handling, NodeSession};
 use crate::shared::Shared;
-
-/// The person who requests a change: a user with a rank, or somebody at a shell on the node's machine.
-#[derive(Clone, Debug)]
-pub struct Actor {
-    /// `None` for somebody at a shell on the node's machine, who may do everything.
-    user: Option<(Uid, Rank)>,
-}
-
-impl Actor {
-    /// Returns the actor for a request from a shell on the node's machine.
-    pub fn at_machine() -> Actor {
-        Actor { user: None }
-    }
-
-    /// Returns the actor for a request of a signed-in user.
-    pub(super) fn of(context: &RequestContext) -> Actor {
-        let uid = context.user.uid.clone();
-        let rank = context.shared.accounts.look(|accounts| accounts.rank(&uid));
-        Actor {
-            user: Some((uid, rank)),
-        }
-    }
-
-    pub(super) fn uid(&self) -> Option<&Uid> {
-        self.user.as_ref().map(|(uid, _)| uid)
-    }
-
-    /// A shell may do what an owner may.
-    fn rank(&self) -> Rank {
-        self.user.as_ref().map_or(Rank::Owner, |(_, rank)| *rank)
-    }
-
-    pub(super) fn author(&self) -> Author {
-        match self.user.clone() {
-            Some((uid, rank)) => Author::Rank { uid, rank },
-            None => Author::Machine,
-        }
-    }
-
-    /// Checks that the person has at least this rank.
-    ///
-    /// # Errors
-    /// `forbidden`.
-    pub(super) fn require(&self, least: Rank, what: &str) -> Result<(), Refusal> {
-        match &self.user {
-            Some((_, rank)) if *rank < least => {
-                let who = match least {
-                    Rank::Owner => "an owner",
-                    _ => "an administrator",
-                };
-                Err(forbidden(format!("only {who} can {what}")))
-            }
-            Some(_) | None => Ok(()),
-        }
-    }
-
-    /// Checks that the person has a password, or uses a shell on the node's machine.
-    ///
-    /// # Errors
-    /// `forbidden`.
-    fn require_password(&self, what: &str) -> Result<(), Refusal> {
-        match &self.user {
-            Some((_, Rank::Guest)) => Err(forbidden(format!(
-                "only people with a password can {what}: choose one first"
-            ))),
-            Some(_) | None => Ok(()),
-        }
-    }
-
-    /// Checks that the actor outranks the request's target user. `other` is the target's rank, and `name` is the
-    /// target's name.
-    ///
-    /// # Errors
-    /// `forbidden`.
-    fn require_above(&self, other: Rank, name: &str) -> Result<(), Refusal> {
-        match &self.user {
-            Some((_, rank)) if *rank <= other => Err(forbidden(format!(
-                "you can do this only to people with a lower role than yours, so not to {name}"
-            ))),
-            Some(_) | None => Ok(()),
-        }
-    }
-}
 
 pub(super) fn handle(
     session: &NodeSession,
@@ -149,7 +61,7 @@ pub(super) fn handle(
         AccountRequest::SignOut { device, others } => {
             return Ok(context.run_alone(|context| devices::sign_out(context, device, others)));
         }
-        AccountRequest::Create { room } => return rooms::create(context, room),
+        AccountRequest::Create { room } => return private_rooms::create(context, room),
         request => request,
     };
     let actor = Actor::of(context);
@@ -168,7 +80,7 @@ pub(super) fn handle(
                 user,
                 on,
                 manager,
-            } => rooms::set_member(&context, &room, &user, on, manager).await,
+            } => private_rooms::set_member(&context, &room, &user, on, manager).await,
             AccountRequest::FormerUser { token } => former_user::claim(&context, &token).await,
             request => administrate(&context.shared, &actor, request).await,
         };
@@ -242,7 +154,7 @@ pub async fn administrate(
             room,
         } => audit::entries(shared, actor, before, limit, room.as_ref()),
         AccountRequest::CloseRoom { room, close, keep } => {
-            rooms::close(shared, actor, &room, close, &keep).await
+            private_rooms::close(shared, actor, &room, close, &keep).await
         }
         AccountRequest::Mute {
             user,
@@ -334,8 +246,4 @@ pub(super) fn find_person(shared: &Shared, user: &UserRef) -> Result<(Uid, UserN
             format!("{name} is now {now}: use that name"),
         )),
     }
-}
-
-fn forbidden(message: String) -> Refusal {
-    Refusal::new(ErrorCode::Forbidden, message)
 }

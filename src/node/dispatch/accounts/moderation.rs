@@ -13,11 +13,12 @@ use chat_protocol::requests::{Banned, sort_people};
 use chat_protocol::{Refusal, Ts, Uid, UserName, answer};
 
 use super::ways_in::removal_endings;
-use super::{AccountOutcome, Actor, external_members, find_person, find_user, forbidden, tickets};
+use super::{AccountOutcome, external_members, find_person, find_user, tickets};
 use crate::AccountsExt;
 use crate::accounts::facts::{Accounts, DeviceSignIn, Occasion};
-use crate::dispatch::managers::appoint_in_rooms_of;
+use crate::dispatch::actor::{Actor, forbidden};
 use crate::dispatch::pages::{self, PAGE_ITEMS_MAX, Page};
+use crate::dispatch::rooms::managers::appoint_in_rooms_of;
 use crate::shared::Shared;
 
 /// Microseconds for which a guest who has left stays in the list of people.
@@ -72,7 +73,7 @@ pub(in crate::dispatch) fn people_page(
 
 /// Returns the matching people, the highest rank first. Within a rank, the people who were online most recently come
 /// first.
-pub(super) fn listed(shared: &Shared, matches: impl Fn(&PersonInfo) -> bool) -> Vec<PersonInfo> {
+pub(crate) fn listed(shared: &Shared, matches: impl Fn(&PersonInfo) -> bool) -> Vec<PersonInfo> {
     let members = shared
         .accounts
         .look(|it| Vec::from_iter(it.members().cloned()));
@@ -136,7 +137,7 @@ fn listed_with(
     found
 }
 
-pub(super) async fn set_rank(
+pub(crate) async fn set_rank(
     shared: &Arc<Shared>,
     actor: &Actor,
     user: &UserRef,
@@ -164,7 +165,7 @@ pub(super) async fn set_rank(
     }
     if rank > current {
         check_not_removed(shared, &uid, &name)?;
-        if shared.is_external(&uid) {
+        if shared.access().is_external(&uid) {
             return Err(forbidden(format!(
                 "{name} is an external member, and has to become a full member first"
             )));
@@ -194,7 +195,7 @@ pub(super) async fn set_rank(
 }
 
 /// Checks that the user was not removed from the chat, before a decision that would be of no use to a removed person.
-pub(super) fn check_not_removed(
+pub(crate) fn check_not_removed(
     shared: &Shared,
     uid: &Uid,
     name: &UserName,
@@ -274,7 +275,7 @@ pub(super) fn access(shared: &Shared, actor: &Actor) -> Result<AccountOutcome, R
     Ok(access_answer(shared, guests(shared), Vec::new()))
 }
 
-pub(super) async fn set_access(
+pub(crate) async fn set_access(
     shared: &Arc<Shared>,
     actor: &Actor,
     access: Access,
@@ -319,7 +320,7 @@ pub(super) async fn set_access(
 }
 
 /// Returns whether the chat is invite-only, and all these people may stay.
-pub(super) fn is_closed_with(shared: &Shared, kept: &[Uid]) -> bool {
+pub(crate) fn is_closed_with(shared: &Shared, kept: &[Uid]) -> bool {
     shared.accounts.look(|it| {
         let known: HashSet<&Uid> = it.kept().collect();
         it.access() == Access::Closed
@@ -330,7 +331,7 @@ pub(super) fn is_closed_with(shared: &Shared, kept: &[Uid]) -> bool {
 }
 
 /// Returns the guests who can sign in.
-pub(super) fn guests(shared: &Shared) -> Vec<PersonInfo> {
+pub(crate) fn guests(shared: &Shared) -> Vec<PersonInfo> {
     listed(shared, |person| {
         let check =
             |accounts: &Accounts| accounts.check_device(&person.uid, DeviceSignIn::default());
@@ -354,7 +355,7 @@ fn access_answer(
 }
 
 /// Stores a decision that ends somebody's access. It must outlast the loss of this node, so the other nodes get it first.
-pub(super) async fn end_access(
+pub(crate) async fn end_access(
     shared: &Shared,
     by: Author,
     changes: Vec<Change>,

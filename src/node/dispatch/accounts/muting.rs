@@ -5,15 +5,15 @@ use std::sync::Arc;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::MUTE_MINUTES_MAX;
+use chat_protocol::time_units::MINUTE_US;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid};
 
-use super::{AccountOutcome, Actor, find_person, find_user, forbidden};
+use super::{AccountOutcome, find_person, find_user};
 use crate::accounts::facts::Accounts;
+use crate::dispatch::actor::{Actor, forbidden};
 use crate::shared::Shared;
 
-const MINUTE_US: i64 = 60 * 1_000_000;
-
-pub(super) async fn mute(
+pub(crate) async fn mute(
     shared: &Arc<Shared>,
     actor: &Actor,
     user: &UserRef,
@@ -35,8 +35,12 @@ pub(super) async fn mute(
         None => None,
         Some(room) => Some(room_of(shared, actor, room)?),
     };
-    if let Some(private) = room.as_ref().filter(|room| shared.is_private(room))
-        && !shared.may_see(&RoomKey::Room(private.clone()), &uid)
+    if let Some(private) = room
+        .as_ref()
+        .filter(|room| shared.access().is_private(room))
+        && !shared
+            .access()
+            .may_see(&RoomKey::Room(private.clone()), &uid)
     {
         return Err(forbidden(format!(
             "{name} is not in this private room: to silence them in the whole chat, do it from a public room"
@@ -65,10 +69,10 @@ pub(super) async fn mute(
     Ok(AccountOutcome::Done)
 }
 
-pub(super) fn room_of(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, Refusal> {
+pub(crate) fn room_of(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, Refusal> {
     let found = match (&actor.user, room) {
-        (Some((uid, _)), _) => shared.find_room(room, uid)?,
-        (None, RoomRef::Room(name)) => RoomKey::Room(shared.log_name(name)),
+        (Some((uid, _)), _) => shared.access().find_room(room, uid)?,
+        (None, RoomRef::Room(name)) => RoomKey::Room(shared.access().log_name(name)),
         (None, _) => {
             return Err(forbidden(
                 "only a member can name a private room".to_owned(),

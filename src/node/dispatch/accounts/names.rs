@@ -8,7 +8,8 @@ use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::soft::SoftRow;
 use chat_protocol::{ErrorCode, Refusal, UserName};
 
-use super::{AccountOutcome, Actor, find_user};
+use super::{AccountOutcome, find_user};
+use crate::dispatch::actor::Actor;
 use crate::shared::Shared;
 
 /// Gives a user another name. If `user` is `None`, renames the person who sent the request. A member who renames
@@ -29,7 +30,7 @@ pub(in crate::dispatch) async fn rename(
     let is_self = own.as_ref() == Some(&uid);
     let rank = shared.accounts.look(|accounts| accounts.rank(&uid));
     if is_self {
-        shared.check_not_muted(&uid, None)?;
+        shared.access().check_not_muted(&uid, None)?;
     } else {
         actor.require(Rank::Administrator, "rename other people")?;
         actor.require_above(rank, current.as_str())?;

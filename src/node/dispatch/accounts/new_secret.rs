@@ -9,10 +9,10 @@ use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::version::FOR_SECOND_FACTOR;
 use chat_protocol::{Refusal, Ts, Uid};
 
-use super::forbidden;
 use super::moderation::wait_for_confirmations;
 use crate::accounts::admin::since_secret_changed;
 use crate::accounts::facts::{Accounts, Occasion, app_ending};
+use crate::dispatch::actor::forbidden;
 use crate::shared::Shared;
 
 /// Maximum members in one fact, which has to fit into a frame between nodes.

@@ -6,20 +6,19 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::{INVITATION_USES_MAX, TEAM_ROOMS_MAX};
 use chat_protocol::requests::{InvitationAction, TeamInvitation, parse_team_name};
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomName, RoomRef, TicketIdExt, Ts, answer};
 
 use super::moderation::wait_for_confirmations;
-use super::tickets::{
-    CLICKED_CHARS, DAY_US, check_invitation_rooms, describe, hash, hash_of, random_code,
-};
-use super::{Actor, forbidden};
+use super::tickets::{CLICKED_CHARS, check_invitation_rooms, describe, hash, hash_of, random_code};
 use crate::AccountsExt;
 use crate::accounts::facts::Accounts;
+use crate::dispatch::actor::{Actor, forbidden};
 use crate::dispatch::rooms::create_room;
 use crate::shared::Shared;
 
 /// Days for which the invitation for the whole team is valid.
-pub(super) const TEAM_INVITATION_DAYS: i64 = 30;
+pub(crate) const TEAM_INVITATION_DAYS: i64 = 30;
 
 pub(in crate::dispatch) fn show(shared: &Shared, actor: &Actor) -> answer::Team {
     let mut team = shared.team_info(Some(actor.rank()));
@@ -72,7 +71,7 @@ fn open_rooms(shared: &Shared, rooms: Vec<RoomRef>) -> Result<Vec<RoomName>, Ref
                 format!("new members can join only public rooms automatically, not {room}");
             return Err(Refusal::new(ErrorCode::BadRoom, message));
         };
-        let name = shared.log_name(&name);
+        let name = shared.access().log_name(&name);
         if name.as_str() != FIRST_ROOM && !names.contains(&name) {
             names.push(name);
         }
@@ -132,7 +131,7 @@ pub(in crate::dispatch) async fn invitation(
 }
 
 /// There are several only if nodes have made one without knowing of each other.
-pub(super) fn valid_invitations(shared: &Shared) -> Vec<(TicketId, TicketCode, Ts)> {
+pub(crate) fn valid_invitations(shared: &Shared) -> Vec<(TicketId, TicketCode, Ts)> {
     let (secret, now) = (&shared.config.secret, shared.now());
     shared.accounts.look(|accounts| {
         let valid = accounts.team.invitations.iter().filter_map(|(id, salt)| {
@@ -178,6 +177,15 @@ pub async fn owner_link(shared: &Shared) -> Result<TicketInfo, Refusal> {
         expires,
         uses: 1,
     };
-    shared.decide(Author::Machine, "", vec![change]).await?;
+    let trial = shared
+        .trial_control()
+        .map(|_| ExtensionChange::TrialStarted {}.into_change());
+    shared
+        .decide(
+            Author::Machine,
+            "",
+            [change].into_iter().chain(trial).collect(),
+        )
+        .await?;
     Ok(info)
 }

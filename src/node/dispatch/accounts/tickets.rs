@@ -10,6 +10,7 @@ use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
 use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::{INVITATION_DAYS_MAX, INVITATION_ROOMS_MAX, INVITATION_USES_MAX};
 use chat_protocol::password::Password;
+use chat_protocol::time_units::{DAY_US, MINUTE_US};
 use chat_protocol::{
     ErrorCode, PasswordExt, Refusal, RoomName, RoomRef, TicketIdExt, Ts, Uid, UserName,
 };
@@ -20,15 +21,13 @@ use super::imported_people::first_channel;
 use super::moderation::{check_not_removed, end_access, wait_for_confirmations};
 use super::password::when_queue_has_room;
 use super::ways_in::tell_of_team_link;
-use super::{AccountOutcome, Actor, find_user, forbidden, second_factor};
+use super::{AccountOutcome, find_user, second_factor};
 use crate::SharedTeam;
 use crate::accounts::facts::{Accounts, Occasion, Ticket};
+use crate::dispatch::actor::{Actor, forbidden};
 use crate::online::names::new_uid;
 use crate::session::{CodeExchange, VerifiedUser};
 use crate::shared::Shared;
-
-pub(super) const MINUTE_US: i64 = 60 * 1_000_000;
-pub(super) const DAY_US: i64 = 24 * 60 * MINUTE_US;
 
 /// Length of a ticket in characters: `TYPED_CHARS` if people may have to type it, `CLICKED_CHARS` if it appears only in
 /// a link.
@@ -40,7 +39,7 @@ pub(super) const CLICKED_CHARS: usize = 20;
 pub(in crate::dispatch) const WRONG_TICKET_PAUSE: Duration = Duration::from_secs(1);
 
 /// Days for which an invitation is valid, unless its maker names another number.
-pub(super) const INVITATION_DAYS: u32 = 7;
+pub(crate) const INVITATION_DAYS: u32 = 7;
 
 /// Number of characters of a ticket's id in the lists that people see. The id is not the secret code.
 const SHORT_ID_CHARS: usize = 8;
@@ -55,7 +54,7 @@ pub(super) async fn make(
 }
 
 /// With `external`, the ticket is an invitation for external members, which ends at their end date at the latest.
-pub(super) async fn make_with_terms(
+pub(crate) async fn make_with_terms(
     shared: &Arc<Shared>,
     actor: &Actor,
     ticket: NewTicket,
@@ -74,7 +73,7 @@ pub(super) async fn make_with_terms(
             actor.require(Rank::Administrator, "invite people")?;
             let days = from_one_to("days", days.unwrap_or(INVITATION_DAYS), INVITATION_DAYS_MAX)?;
             let uses = from_one_to("uses", uses.unwrap_or(1), INVITATION_USES_MAX)?;
-            let rooms = Vec::from_iter(rooms.iter().map(|room| shared.log_name(room)));
+            let rooms = Vec::from_iter(rooms.iter().map(|room| shared.access().log_name(room)));
             check_invitation_rooms(shared, &rooms)?;
             let purpose = TicketPurpose::Invite { rooms };
             (purpose, i64::from(days) * DAY_US, uses, CLICKED_CHARS)
@@ -182,17 +181,17 @@ pub(super) fn check_invitation_rooms(shared: &Shared, rooms: &[RoomName]) -> Res
         let message = format!("has more than {INVITATION_ROOMS_MAX} rooms");
         return Err(Refusal::field("rooms", message));
     }
-    match rooms.iter().find(|room| shared.is_private(room)) {
+    match rooms.iter().find(|room| shared.access().is_private(room)) {
         Some(room) => Err(forbidden(format!(
             "the room {} is private now: only its moderators can add people",
-            shared.open_name(room)
+            shared.access().open_name(room)
         ))),
         None => Ok(()),
     }
 }
 
 /// Lists the valid tickets that the actor may revoke. If `revoke` holds a ticket's id, revokes that ticket first.
-pub(super) async fn list(
+pub(crate) async fn list(
     shared: &Arc<Shared>,
     actor: &Actor,
     revoke: Option<String>,
@@ -235,7 +234,7 @@ pub(super) async fn list(
 }
 
 /// Finds a ticket by its id in the list, or by its code or link.
-pub(super) fn revocable_ticket(
+pub(crate) fn revocable_ticket(
     shared: &Shared,
     actor: &Actor,
     id: &str,
@@ -257,7 +256,7 @@ pub(super) fn revocable_ticket(
         .find(|(known, _)| short_id(known) == id || Some(known) == of_code.as_ref())
 }
 
-pub(super) fn listed_tickets(shared: &Shared, actor: &Actor) -> Vec<(TicketId, Ticket)> {
+pub(crate) fn listed_tickets(shared: &Shared, actor: &Actor) -> Vec<(TicketId, Ticket)> {
     let is_listed = |ticket: &Ticket| match &actor.user {
         None => true,
         Some((uid, _)) if ticket.by.as_ref() == Some(uid) => true,
@@ -386,10 +385,10 @@ pub(in crate::dispatch) async fn redeem(
             terms
                 .rooms
                 .iter()
-                .filter_map(|room| shared.room_ref(room, &uid)),
+                .filter_map(|room| shared.access().room_ref(room, &uid)),
         );
     }
-    if shared.is_external(&uid) {
+    if shared.access().is_external(&uid) {
         // The job of external members repeats this within seconds if it fails.
         let _ = shared.read_shared_rooms(Some(&uid)).await;
     }
@@ -409,7 +408,7 @@ pub(in crate::dispatch) async fn redeem(
 
 /// Adds the use of the ticket and the rights that it gives to the changes, and returns their author. People cannot give
 /// themselves a rank or a room, so the node does it.
-fn grant(
+pub(super) fn grant(
     shared: &Shared,
     id: &TicketId,
     uid: &Uid,
@@ -454,9 +453,9 @@ fn first_rooms(shared: &Shared, invited: &[RoomName]) -> Vec<RoomRef> {
     let mut of_team = shared.landing_rooms();
     of_team.retain(|room| !invited.contains(room));
     let rooms = invited.iter().cloned().chain(of_team);
-    let in_use = rooms.filter(|room| !shared.is_archived(room));
+    let in_use = rooms.filter(|room| !shared.access().is_archived(room));
     in_use
-        .map(|room| RoomRef::Room(shared.open_name(&room)))
+        .map(|room| RoomRef::Room(shared.access().open_name(&room)))
         .collect()
 }
 
@@ -517,7 +516,7 @@ async fn new_password(
 }
 
 /// Returns the valid ticket that has this code, and the ticket's id.
-fn find(shared: &Shared, code: &TicketCode) -> Result<(TicketId, Ticket), Refusal> {
+pub(super) fn find(shared: &Shared, code: &TicketCode) -> Result<(TicketId, Ticket), Refusal> {
     let now = shared.now();
     let mut ids =
         hashes_of(shared, code).flat_map(|hash| [TicketId::of_owner_link(&hash), TicketId(hash)]);
@@ -538,13 +537,13 @@ fn id_of(shared: &Shared, code: &TicketCode) -> TicketId {
 }
 
 /// Returns the hash of a ticket or an app's token. The nodes store this hash and not the secret itself.
-pub(super) fn hash_of(shared: &Shared, code: &TicketCode) -> String {
+pub(crate) fn hash_of(shared: &Shared, code: &TicketCode) -> String {
     hash(&shared.config.secret, code)
 }
 
 /// Returns the hashes under which the nodes may have stored a ticket code or an app's token. The hash is keyed with the
 /// cluster's secret, so there is a second hash if the cluster's secret has been changed.
-pub(super) fn hashes_of<'a>(
+pub(crate) fn hashes_of<'a>(
     shared: &'a Shared,
     code: &'a TicketCode,
 ) -> impl Iterator<Item = String> + 'a {
@@ -558,7 +557,7 @@ pub(super) fn hash(secret: &Secret, code: &TicketCode) -> String {
     hash.to_hex().to_string()
 }
 
-pub(super) fn random_code(chars: usize) -> Result<TicketCode, Refusal> {
+pub(crate) fn random_code(chars: usize) -> Result<TicketCode, Refusal> {
     let mut random = vec![0; chars];
     getrandom::fill(&mut random).map_err(|error| {
         Refusal::new(ErrorCode::Internal, format!("no random numbers: {error}"))

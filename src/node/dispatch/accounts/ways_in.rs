@@ -4,13 +4,14 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, TicketId, TicketPurpose};
 use chat_protocol::notify::TargetKind;
 use chat_protocol::requests::{EndedInvitations, WayIn};
+use chat_protocol::time_units::MINUTE_US;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, Uid, answer};
 
 use super::moderation::wait_for_confirmations;
-use super::tickets::{MINUTE_US, short_id};
-use super::{Actor, forbidden};
+use super::tickets::short_id;
 use crate::accounts::facts::{Accounts, Occasion, Ticket, Way, app_ending, link_ending};
 use crate::dispatch::RequestContext;
+use crate::dispatch::actor::{Actor, forbidden};
 use crate::dispatch::pages::{self, Page};
 use crate::shared::Shared;
 
@@ -119,7 +120,7 @@ fn entries(context: &RequestContext) -> Result<Vec<Entry>, Refusal> {
     });
     for (id, name, app) in apps {
         let rooms = app.rooms.into_iter().map(RoomKey::Room);
-        let rooms = rooms.map(|room| match shared.may_see(&room, uid) {
+        let rooms = rooms.map(|room| match shared.access().may_see(&room, uid) {
             true => context.room_label(&room),
             false => "a room that you have left".to_owned(),
         });

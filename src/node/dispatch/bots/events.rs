@@ -87,7 +87,7 @@ pub(in crate::dispatch) async fn events(
     let now = shared.steady();
     let shown = events
         .into_iter()
-        .filter(|(room, _)| shared.may_see(room, uid));
+        .filter(|(room, _)| shared.access().may_see(room, uid));
     let events = shown.map(|(room, mut event)| {
         context.view(&room).apply_to(&mut event.message);
         if let Some(position) = &event.position {
@@ -129,7 +129,7 @@ impl EventPage {
             if bytes > PAGE_BYTES_MAX || held_up.contains(&&event.origin) {
                 continue;
             }
-            let may_see = || self.shared.may_see(&event.room, &self.app);
+            let may_see = || self.shared.access().may_see(&event.room, &self.app);
             if *visible.entry(&event.room).or_insert_with(may_see)
                 && !self.is_before_joining(event)
                 && let Some(id) = message_of(event)

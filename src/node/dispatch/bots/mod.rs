@@ -29,8 +29,8 @@ pub(super) async fn rooms(context: &RequestContext) -> Result<answer::AppRooms, 
             .collect::<Result<Vec<_>, StoreError>>()
     });
     let rooms = with_topics.await?.into_iter().filter_map(|(topic, name)| {
-        let room = shared.visible_channel(&name, uid)?.room_label()?;
-        let labels = shared.channels_for(&name, uid).into_iter();
+        let room = shared.access().visible_channel(&name, uid)?.room_label()?;
+        let labels = shared.access().channels_for(&name, uid).into_iter();
         Some(AppRoom {
             id: room_id(&name),
             former: labels
@@ -41,7 +41,7 @@ pub(super) async fn rooms(context: &RequestContext) -> Result<answer::AppRooms, 
                 .filter(|_| read)
                 .map(|it| it.topic)
                 .unwrap_or_default(),
-            archived: shared.is_archived(&name),
+            archived: shared.access().is_archived(&name),
             room,
         })
     });

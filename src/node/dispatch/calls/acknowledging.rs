@@ -29,7 +29,7 @@ pub(in crate::dispatch) async fn acknowledge(
         }
         None => !it.is_resolved() && context.shared.responders(it).pages(&context.user.uid),
     });
-    own.retain(|it| context.shared.may_see(&it.room, &context.user.uid));
+    own.retain(|it| context.shared.access().may_see(&it.room, &context.user.uid));
     // With an `id`, nothing is read first, so that the repeats stop even if the disk cannot be read.
     if id.is_none() {
         let states = Arc::clone(&context.shared)

@@ -93,7 +93,7 @@ pub(in crate::dispatch) async fn end_alerts(
         alert_group(context, &asked.room, &asked.group)?,
         Text::parse(&asked.text)?,
     );
-    shared.check_may_write(uid, &group.room)?;
+    shared.access().check_may_write(uid, &group.room)?;
     let id = count_write(context, &asked.message)?;
     let edit = NewEvent {
         room: group.room.clone(),

@@ -8,6 +8,7 @@ use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::PageCause;
 use chat_protocol::requests::{URGENT_SIGN, Urgency};
 use chat_protocol::server::Message;
+use chat_protocol::time_units::HOUR_US;
 use chat_protocol::{
     Body, ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid, UserName, answer, request,
 };
@@ -20,8 +21,6 @@ use crate::dispatch::{RequestContext, RequestError};
 use crate::shared::Shared;
 use crate::shared::urgent::{Addressees, LISTED_MAX, UrgentState, forgotten_alerts};
 use crate::store::NewEvent;
-
-const HOUR_US: i64 = 3_600_000_000;
 
 pub(super) const PEOPLE_MAX: usize = 50;
 
@@ -175,7 +174,7 @@ async fn states(
     mut all: Vec<Urgent>,
 ) -> Result<Vec<UrgentState>, RequestError> {
     let uid = &context.user.uid;
-    all.retain(|it| context.shared.may_see(&it.room, uid));
+    all.retain(|it| context.shared.access().may_see(&it.room, uid));
     let newest = all.split_off(all.len().saturating_sub(LISTED_MAX));
     all.retain(|it| !it.is_resolved());
     let mut states = Arc::clone(&context.shared)

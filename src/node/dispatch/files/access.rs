@@ -8,8 +8,8 @@ use http::header;
 use super::FileRequest;
 use crate::accounts::facts::DeviceSignIn;
 use crate::accounts::tokens::{TokenUser, Tokens};
-use crate::dispatch::accounts::second_factor;
-use crate::dispatch::accounts::{app_of_token, not_secure};
+use crate::dispatch::accounts::{not_secure, second_factor};
+use crate::dispatch::apps::app_of_token;
 use crate::dispatch::login::check_device;
 use crate::session::no_direct_messages;
 use crate::shared::Shared;
@@ -65,7 +65,7 @@ pub(super) fn no_token() -> Refusal {
 /// Checks that the user may send to the room.
 pub(super) fn check_may_send(shared: &Shared, uid: &Uid, room: &RoomRef) -> Result<(), Refusal> {
     let (key, is_app) = (
-        shared.find_room(room, uid),
+        shared.access().find_room(room, uid),
         shared.accounts.look(|it| it.is_app(uid)),
     );
     let key = match key {
@@ -82,16 +82,16 @@ pub(super) fn check_may_send(shared: &Shared, uid: &Uid, room: &RoomRef) -> Resu
         }
         key => key?,
     };
-    shared.check_may_write(uid, &key)
+    shared.access().check_may_write(uid, &key)
 }
 
 /// Returns whether the user may read the room. The open rooms of an open chat need no user, since anybody could join.
 pub(super) fn may_read(shared: &Shared, uid: Option<&Uid>, room: &RoomKey) -> bool {
     match (uid, room) {
-        (Some(uid), _) => shared.may_see(room, uid) && !only_sends(shared, uid),
+        (Some(uid), _) => shared.access().may_see(room, uid) && !only_sends(shared, uid),
         (None, RoomKey::Room(name)) => {
             let access = shared.accounts.look(|accounts| accounts.access());
-            access == Access::Open && !shared.is_private(name)
+            access == Access::Open && !shared.access().is_private(name)
         }
         (None, RoomKey::Direct(..)) => false,
     }

@@ -98,19 +98,25 @@ fn check_readers(
     room: &RoomKey,
     other: &str,
 ) -> Result<FileResponse, Refusal> {
-    let other = shared.find_room(&RoomRef::parse(other)?, uid)?;
-    let may_all = match (&other, shared.members_of(&other)) {
+    let other = shared.access().find_room(&RoomRef::parse(other)?, uid)?;
+    let may_all = match (&other, shared.access().members_of(&other)) {
         _ if other == *room => true,
-        (RoomKey::Direct(one, two), _) => shared.may_see(room, one) && shared.may_see(room, two),
-        (_, Some(members)) => members.iter().all(|it| shared.may_see(room, &it.uid)),
+        (RoomKey::Direct(one, two), _) => {
+            shared.access().may_see(room, one) && shared.access().may_see(room, two)
+        }
+        (_, Some(members)) => members
+            .iter()
+            .all(|it| shared.access().may_see(room, &it.uid)),
         (RoomKey::Room(_), None) => {
             let externals: Vec<Uid> = shared.accounts.look(|accounts| {
                 let all = accounts.externals().map(|(uid, _)| uid.clone());
                 all.filter(|uid| !accounts.is_removed(uid)).collect()
             });
-            let mut externals = externals.iter().filter(|uid| shared.may_see(&other, uid));
-            matches!(room, RoomKey::Room(name) if !shared.is_private(name))
-                && externals.all(|uid| shared.may_see(room, uid))
+            let mut externals = externals
+                .iter()
+                .filter(|uid| shared.access().may_see(&other, uid));
+            matches!(room, RoomKey::Room(name) if !shared.access().is_private(name))
+                && externals.all(|uid| shared.access().may_see(room, uid))
         }
     };
     if !may_all {

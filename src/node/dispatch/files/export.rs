@@ -12,7 +12,7 @@ pub(crate) async fn open_rooms(shared: &Shared) -> Result<ControlAnswer, Refusal
     let open = all.into_iter().filter_map(|summary| match summary.room {
         RoomKey::Room(name) if is_open(shared, &name) => {
             let info = RoomInfo {
-                room: shared.open_name(&name).to_string(),
+                room: shared.access().open_name(&name).to_string(),
                 topic: summary.topic,
                 total: 0,
                 private: false,
@@ -47,7 +47,7 @@ pub(crate) async fn messages(
             "that is not a public room",
         ));
     }
-    let name = shared.open_name(&room).to_string();
+    let name = shared.access().open_name(&room).to_string();
     for message in &mut page.messages {
         message.room.clone_from(&name);
     }
@@ -58,5 +58,5 @@ pub(crate) async fn messages(
 }
 
 fn is_open(shared: &Shared, room: &RoomName) -> bool {
-    !room.is_of_private_room() && !shared.is_private(room)
+    !room.is_of_private_room() && !shared.access().is_private(room)
 }

@@ -106,14 +106,15 @@ pub(super) async fn archived(
     };
     let all: Vec<RoomSummary> = shared.store.read(read).await?;
     let info = |summary: RoomSummary| {
-        let name = room_name(&summary.room).filter(|it| shared.is_archived(it))?;
+        let name = room_name(&summary.room).filter(|it| shared.access().is_archived(it))?;
         let room = match uid {
-            Some(uid) => shared.visible_channel(name, uid)?.room_label()?,
-            None => (!shared.is_private(name)).then(|| shared.open_name(name).to_string())?,
+            Some(uid) => shared.access().visible_channel(name, uid)?.room_label()?,
+            None => (!shared.access().is_private(name))
+                .then(|| shared.access().open_name(name).to_string())?,
         };
         Some(RoomInfo {
             room,
-            private: shared.is_private(name),
+            private: shared.access().is_private(name),
             topic: summary.topic,
             last: summary.last,
             total: 0,
@@ -145,7 +146,12 @@ async fn describe(
     let ((mut found, end), _) = with_counter(context, MessageFilter::of(context), list).await?;
     // Somebody may have taken the user out of a private room while the store read the list.
     let user = &context.user;
-    found.retain(|listed| context.shared.may_see(&listed.room.room, &user.uid));
+    found.retain(|listed| {
+        context
+            .shared
+            .access()
+            .may_see(&listed.room.room, &user.uid)
+    });
     let people = context.shared.people();
     let info = |ListedRoom {
                     room,
@@ -158,10 +164,11 @@ async fn describe(
         room: context.joined_name(&room.room).unwrap_or_else(|| {
             context
                 .shared
+                .access()
                 .room_label_with(&people, &room.room, &user.uid)
         }),
         topic: room.topic,
-        private: room_name(&room.room).is_none_or(|name| context.shared.is_private(name)),
+        private: room_name(&room.room).is_none_or(|name| context.shared.access().is_private(name)),
         last: room.last,
         unread,
         visited: is_visited,
@@ -191,7 +198,7 @@ fn listed_rooms(
         let (marker, own) = reader.read_marker_and_own_room(uid, &room.room)?;
         let (name, is_visited) = (room_name(&room.room), own.has_joined(&marker));
         let is_own = own.is_on() && name.is_some_and(|name| name.as_str() != FIRST_ROOM);
-        let unread = if is_own || name.is_some_and(|name| shared.is_private(name)) {
+        let unread = if is_own || name.is_some_and(|name| shared.access().is_private(name)) {
             counter.count_after_marker(room.room.clone())?
         } else if (counts.is_none() && rank < COUNTED_ROOMS_MAX)
             || is_visited

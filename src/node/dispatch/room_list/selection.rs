@@ -78,7 +78,7 @@ fn in_order(
     limit: usize,
 ) -> Result<Vec<RoomSummary>, StoreError> {
     let (shared, mut rooms) = (counter.shared, Vec::new());
-    while rooms.len() < limit && !shared.is_external(counter.uid) {
+    while rooms.len() < limit && !shared.access().is_external(counter.uid) {
         let mut names = shared.room_index.names(
             counter.reader,
             start.as_ref().map(String::as_str),
@@ -113,9 +113,10 @@ fn out_of_order(counter: &Counter<'_>) -> BTreeSet<RoomKey> {
 
 fn summary(counter: &Counter<'_>, room: &RoomKey) -> Result<Option<RoomSummary>, StoreError> {
     let shared = counter.shared;
-    let is_listed =
-        room_name(room).is_some_and(|it| !shared.is_shown_elsewhere(it) && !shared.is_archived(it));
-    match is_listed && shared.may_see(room, counter.uid) {
+    let is_listed = room_name(room).is_some_and(|it| {
+        !shared.access().is_shown_elsewhere(it) && !shared.access().is_archived(it)
+    });
+    match is_listed && shared.access().may_see(room, counter.uid) {
         true => counter
             .reader
             .room_summary(room, || online_count(&shared.people(), room) > 0),

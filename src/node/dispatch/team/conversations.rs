@@ -38,6 +38,7 @@ pub(in crate::dispatch) async fn open(
     // A conversation that exists stays readable when one of its people is banned.
     let exists = people.len() > 2
         && shared
+            .access()
             .private_members(&RoomName::of_conversation(&people))
             .len()
             == people.len();
@@ -72,7 +73,7 @@ async fn find_or_begin(
     rooms::check_knows_private_rooms(context)?;
     let room = RoomName::of_conversation(people);
     let _alone = shared.redeeming.lock().await;
-    let mut members = shared.private_members(&room);
+    let mut members = shared.access().private_members(&room);
     if members.iter().any(|member| !people.contains(member)) {
         let message = "an older node has added somebody else to this conversation: create a private room instead";
         return Err(Refusal::new(ErrorCode::Forbidden, message));
@@ -83,8 +84,10 @@ async fn find_or_begin(
     people
         .iter()
         .try_for_each(|other| check_may_add(context, other))?;
-    shared.check_not_muted(own, None)?;
-    shared.check_may_talk(&Vec::from_iter(people.iter().cloned()))?;
+    shared.access().check_not_muted(own, None)?;
+    shared
+        .access()
+        .check_may_talk(&Vec::from_iter(people.iter().cloned()))?;
     // An older node would let the longest member add people.
     shared.check_all_nodes_upgraded("a conversation of three or more")?;
     // Nodes of all versions let a user create a private room only alone. That fact counts towards the user's daily limit,

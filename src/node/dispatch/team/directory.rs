@@ -68,7 +68,7 @@ fn first_of_many(shared: &Shared, uid: &Uid) -> Vec<Uid> {
     let mut users = shared
         .accounts
         .look(|it| Vec::from_iter(externals(it).cloned()));
-    users.retain(|other| other != uid && shared.may_know(uid, other));
+    users.retain(|other| other != uid && shared.access().may_know(uid, other));
     users.push(uid.clone());
     users.sort_unstable();
     users
@@ -111,7 +111,7 @@ fn known_users(shared: &Shared, uid: &Uid, after: Option<&str>, limit: usize) ->
     users.dedup();
     let known = users
         .into_iter()
-        .filter(|other| !is_restricted || shared.may_know(uid, other));
+        .filter(|other| !is_restricted || shared.access().may_know(uid, other));
     known.take(limit).collect()
 }
 
@@ -146,7 +146,7 @@ fn matches(shared: &Shared, uid: &Uid, prefix: &str) -> answer::Directory {
         )
     });
     drop(people);
-    users.retain(|other| shared.may_know(uid, other));
+    users.retain(|other| shared.access().may_know(uid, other));
     answer::Directory {
         people: shared.persons(users.iter().take(MATCHES_MAX)),
         apps: Vec::new(),

@@ -1,5 +1,7 @@
 //! The people of the team, online or not: the directory, each person's own settings and notification targets, the
 //! members of rooms, and conversations of three or more.
+//!
+//! No answer may name an app of a room that the user cannot see.
 
 pub(super) mod conversations;
 pub(super) mod directory;

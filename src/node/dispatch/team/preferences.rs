@@ -79,7 +79,7 @@ pub(in crate::dispatch) async fn set_picture(
     }
     let stored = shared.accounts.look(|it| it.settings(uid).picture);
     if data.as_deref() != stored.as_ref().map(|(_, data)| &**data) {
-        shared.check_not_muted(uid, None)?;
+        shared.access().check_not_muted(uid, None)?;
         decide(
             context,
             ExtensionChange::Picture {

@@ -7,9 +7,11 @@ use chat_protocol::server::MemberInfo;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Uid, answer, request};
 
 use super::{check_may_add, find_recipient};
-use crate::dispatch::accounts::{check_internal, set_member};
+use crate::dispatch::accounts::check_internal;
 use crate::dispatch::pages::{self, PAGE_ITEMS_MAX, Page};
-use crate::dispatch::{RequestContext, RequestError, own_rooms};
+use crate::dispatch::rooms::own_rooms;
+use crate::dispatch::rooms::private_rooms::set_member;
+use crate::dispatch::{RequestContext, RequestError};
 use crate::shared::Shared;
 
 pub(in crate::dispatch) async fn page(
@@ -30,7 +32,7 @@ pub(in crate::dispatch) async fn page(
             manager: false,
         }
     };
-    let members = match (shared.readers_of(&key), &key) {
+    let members = match (shared.access().readers_of(&key), &key) {
         (Some(members), _) => members,
         (None, RoomKey::Room(name)) => {
             let is_bounded = bounded == Some(true) && after.is_none();
@@ -85,7 +87,7 @@ pub(in crate::dispatch) async fn add(
     match other.filter(|other| other != own) {
         Some(other) => add_other(context, room, &name, other).await?,
         // Clients ask for this whenever somebody opens a room, and an archived one keeps the members that it had.
-        None if shared.is_archived(&name) => {}
+        None if shared.access().is_archived(&name) => {}
         None if own_rooms::has_own_rooms(context) => {
             own_rooms::make_member(shared, own, &name, Some(context.user.session)).await?;
         }
@@ -107,9 +109,14 @@ async fn add_other(
     other: Uid,
 ) -> Result<(), RequestError> {
     let (shared, own) = (&context.shared, &context.user.uid);
-    shared.check_may_write(own, &RoomKey::Room(name.clone()))?;
+    shared
+        .access()
+        .check_may_write(own, &RoomKey::Room(name.clone()))?;
     check_internal(shared, own)?;
-    if !shared.may_see(&RoomKey::Room(name.clone()), &other) {
+    if !shared
+        .access()
+        .may_see(&RoomKey::Room(name.clone()), &other)
+    {
         set_member(context, room, &UserRef::Uid(other), true, false).await?;
         return Ok(());
     }

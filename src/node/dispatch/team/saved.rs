@@ -100,7 +100,7 @@ fn entries(
         uid,
         before.unwrap_or(Ts(i64::MAX)),
         |room, key| {
-            if !shared.may_see(&room, uid) {
+            if !shared.access().may_see(&room, uid) {
                 return Ok(true);
             }
             let entry = entry(reader, uid, &room, &key)?;

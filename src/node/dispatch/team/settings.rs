@@ -21,9 +21,18 @@ use crate::store::StoreError;
 
 pub(in crate::dispatch) async fn profile(
     context: &RequestContext,
-    full_name: Option<String>,
-    status: Option<String>,
+    request::Profile {
+        full_name,
+        status,
+        status_until,
+    }: request::Profile,
 ) -> Result<answer::Directory, Refusal> {
+    if status_until.is_some_and(|until| status.is_none() || until <= context.shared.now()) {
+        return Err(Refusal::field(
+            "status_until",
+            "needs a status, and a time in the future",
+        ));
+    }
     let (shared, uid) = (&context.shared, &context.user.uid);
     let stored = shared.accounts.look(|accounts| accounts.settings(uid));
     let full_name =
@@ -32,13 +41,16 @@ pub(in crate::dispatch) async fn profile(
     let full_name = full_name
         .transpose()?
         .filter(|new| *new != shared.accounts.look(|it| it.full_name(uid)));
-    let status = status.transpose()?.filter(|new| *new != stored.status);
+    let status = status
+        .transpose()?
+        .filter(|new| *new != stored.status || status_until != stored.status_until);
     if full_name.is_some() || status.is_some() {
-        shared.check_not_muted(uid, None)?;
+        shared.access().check_not_muted(uid, None)?;
         let change = ExtensionChange::Profile {
             uid: uid.clone(),
             full_name,
             status,
+            status_until,
         };
         decide(context, change, "a full name and a status").await?;
     }

@@ -71,7 +71,7 @@ pub(super) async fn all(shared: &Shared) -> Result<Vec<ExportedRoom>, StoreError
                     shared
                         .accounts
                         .look(|it| it.is_member(uid) || it.external(uid).is_some())
-                        && !shared.may_see(&key, uid)
+                        && !shared.access().may_see(&key, uid)
                 };
                 room.hidden_from = room.members.iter().filter(is_shut_out).cloned().collect();
             }
@@ -87,14 +87,17 @@ async fn describe(
     place: Option<ImportedPlace>,
     room: &mut ExportedRoom,
 ) -> Result<(), StoreError> {
-    (room.is_archived, room.name) = (shared.is_archived(name), shared.open_name(name).to_string());
+    (room.is_archived, room.name) = (
+        shared.access().is_archived(name),
+        shared.access().open_name(name).to_string(),
+    );
     if let Some(place) = place {
         (room.members, room.moderators) = (place.people, place.moderators);
         if name.is_of_private_room() {
             room.name = place.name.to_string();
         }
     }
-    if !shared.is_private(name) {
+    if !shared.access().is_private(name) {
         room.kind = ExportedKind::Public;
         room.members.extend(shared.open_room_members(name).await?);
         return Ok(());

@@ -42,6 +42,16 @@ pub(super) struct Peer {
     pub was_awaited: AtomicBool,
 }
 
+pub(super) fn texts(page: &Value) -> Vec<&str> {
+    let messages = page["messages"]
+        .as_array()
+        .unwrap_or_else(|| panic!("{page}"));
+    messages
+        .iter()
+        .filter_map(|it| it["text"].as_str())
+        .collect()
+}
+
 pub(super) fn uid(name: &str) -> Uid {
     Uid::parse(&format!("{name}id")).unwrap()
 }
@@ -80,6 +90,17 @@ impl SmallTeam {
 
     pub(super) async fn ask(&mut self, who: &str, request: &str) -> Value {
         self.ask_over(who, request, true).await
+    }
+
+    /// Writes in `ops`, and returns the message's id. `reply_to` may be null.
+    pub(super) async fn say(&mut self, who: &str, text: &str, reply_to: &Value) -> Value {
+        let request = format!(
+            r#"send "room":"ops","text":{},"reply_to":{reply_to}"#,
+            json!(text)
+        );
+        let mut sent = self.ask(who, &request).await;
+        assert_eq!(sent["type"], "sent", "{sent}");
+        sent["id"].take()
     }
 
     /// Takes a request's type and fields, and returns the last frame of the answer.

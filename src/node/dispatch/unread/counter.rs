@@ -16,8 +16,8 @@ use chat_protocol::{
     FIRST_ROOM, MessageId, Origin, OriginExt, RoomKey, RoomName, RoomNameExt, Seq, Ts, Uid,
 };
 
+use super::MessageFilter;
 use super::following::{UserThread, following_since};
-use super::{MessageFilter, is_listed};
 use crate::shared::Shared;
 use crate::store::{HeldLogs, Reader, ScannedMessage, StoreError, Thread, UnreadLogs};
 
@@ -57,6 +57,10 @@ pub(in crate::dispatch) struct Counted {
     pub membership: Membership,
     pub count: u32,
     pub mentions: u32,
+    /// The mentions that a followed thread counts as unread too.
+    pub in_threads: u32,
+    /// Whether replies were left to their threads.
+    pub has_folded: bool,
     pub first: Option<FirstUnread>,
     pub last: Ts,
 }
@@ -116,7 +120,8 @@ impl Counter<'_> {
             .chain(self.direct_conversations()?)
         {
             let counted = self.count(room)?;
-            if is_listed(counted.membership, counted.count) {
+            if counted.membership != Membership::Outside || counted.count > 0 || counted.has_folded
+            {
                 all.push(counted);
             }
         }
@@ -142,8 +147,8 @@ impl Counter<'_> {
         rooms.extend(reader.rooms_that_mention(&self.filter.signed_words(), mentioned_since)?);
         let mut found = Vec::new();
         for room in rooms {
-            if matches!(&room, RoomKey::Room(name) if !self.shared.is_archived(name) && !self.shared.is_shown_elsewhere(name))
-                && self.shared.may_see(&room, uid)
+            if matches!(&room, RoomKey::Room(name) if !self.shared.access().is_archived(name) && !self.shared.access().is_shown_elsewhere(name))
+                && self.shared.access().may_see(&room, uid)
                 && reader.room_exists(&room)?
             {
                 found.push(room);
@@ -163,7 +168,7 @@ impl Counter<'_> {
                 found.extend(partner.map(|partner| RoomKey::direct(uid, &partner)));
             }
         }
-        found.retain(|room| self.shared.may_see(room, uid));
+        found.retain(|room| self.shared.access().may_see(room, uid));
         Ok(found)
     }
 
@@ -364,22 +369,27 @@ impl Counter<'_> {
                         .is_none_or(|own| own.marks.read < *ts))))
     }
 
+    /// Returns whether a message would call the user even if it were no reply.
+    pub(super) fn mentions(&self, state: &ReadState, message: &ScannedMessage<'_>) -> bool {
+        if state.is_conversation() {
+            return true;
+        }
+        let calls = self.filter.calls_in(message.text, message.ts);
+        let is_of_room =
+            calls.word || calls.room || (calls.here && state.marks.was_here_at(message.ts));
+        calls.signed_name || (message.ts >= state.member_since && is_of_room)
+    }
+
     /// Returns whether a message that the filter accepts calls the user.
     pub(super) fn calls(
         &self,
         state: &ReadState,
         message: &ScannedMessage<'_>,
     ) -> Result<bool, StoreError> {
-        if state.is_conversation() {
+        if self.mentions(state, message) {
             return Ok(true);
         }
-        let calls = self.filter.calls_in(message.text, message.ts);
         let is_member = message.ts >= state.member_since;
-        let is_of_room =
-            calls.word || calls.room || (calls.here && state.marks.was_here_at(message.ts));
-        if calls.signed_name || (is_member && is_of_room) {
-            return Ok(true);
-        }
         let own = match message.reply_to.is_some() && message.ts >= self.following_since()? {
             true => self.thread_of(state, message)?,
             false => None,
@@ -420,11 +430,18 @@ impl Counter<'_> {
                     end = message.ts;
                     return Ok(ControlFlow::Break(()));
                 }
-                let is_accepted = self.filter.accepts(message);
                 // The marked message counts even if it is the user's own, so that the room shows the mark.
-                if (is_accepted || marked == Some(message.ts)) && self.is_unread(state, message)? {
-                    let may_call = is_accepted && state.counts_mentions;
-                    counted.add(message, may_call && self.calls(state, message)?)?;
+                let (is_accepted, is_marked) =
+                    (self.filter.accepts(message), marked == Some(message.ts));
+                if !is_marked && self.is_left_to_thread(state, message)? {
+                    counted.has_folded = true;
+                } else if (is_accepted || is_marked) && self.is_unread(state, message)? {
+                    let is_mention = is_accepted
+                        && state.counts_mentions
+                        && self.calls_in_room(state, message)?;
+                    counted.add(message, is_mention)?;
+                    counted.in_threads +=
+                        u32::from(is_mention && self.counts_in_thread(state, message)?);
                 }
                 Ok(ControlFlow::Continue(()))
             })?;
@@ -463,10 +480,13 @@ impl Counter<'_> {
         counted: &mut Counted,
     ) -> Result<(), StoreError> {
         let is_news = self.filter.accepts(message) && self.is_unread(state, message)?;
-        match is_news && self.calls(state, message)? {
-            true => counted.add(message, true),
-            false => Ok(()),
+        if is_news && self.calls_in_room(state, message)? {
+            counted.add(message, true)?;
+            counted.in_threads += u32::from(self.counts_in_thread(state, message)?);
+        } else if is_news && self.calls(state, message)? {
+            counted.has_folded = true;
         }
+        Ok(())
     }
 }
 
@@ -477,6 +497,8 @@ impl Counted {
             membership: Membership::Member,
             count: 0,
             mentions: 0,
+            in_threads: 0,
+            has_folded: false,
             first: None,
             last: Ts(0),
         }

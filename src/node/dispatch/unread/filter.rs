@@ -22,6 +22,8 @@ pub(in crate::dispatch) struct MessageFilter {
     keywords: Vec<String>,
     ignored: Vec<Uid>,
     ignored_names: Vec<NameKey>,
+    /// Whether the client shows replies only in their threads.
+    pub(super) folds_replies: bool,
 }
 
 impl MessageFilter {
@@ -37,6 +39,7 @@ impl MessageFilter {
         let identities = shared.people().identities(uid);
         MessageFilter {
             identities,
+            folds_replies: false,
             names: shared.mention_names(uid),
             groups: shared
                 .accounts

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use chat_markup::excerpt;
-use chat_protocol::requests::{ExtensionBody, ThreadState};
+use chat_protocol::requests::{ExtensionBody, ReplyExcerpt, ThreadState};
 use chat_protocol::{MessageId, RoomKey, Ts, Uid, answer};
 
 use super::counter::{Cache, NEVER, ReadState};
@@ -124,8 +124,11 @@ pub(in crate::dispatch) async fn followed_threads(
     let list = move |counter: &Counter<'_>| {
         let (mut threads, mut next) = (Vec::new(), None);
         counter.visit_threads(before.unwrap_or(NEVER), only_unread, |own, state| {
-            let found = counter.thread_state(own, state)?;
+            let mut found = counter.thread_state(own, state)?;
             if found.following && found.replies > 0 && (found.unread > 0 || !only_unread) {
+                if !only_unread {
+                    found.newest_reply = counter.newest_reply(own)?;
+                }
                 threads.push((own.thread.room.clone(), found));
             }
             next = (threads.len() == PAGE_THREADS).then_some(own.thread.last);
@@ -191,7 +194,7 @@ impl Counter<'_> {
             .message(&thread.id)?
             .ok_or(StoreError::NoSuchMessage)?;
         Ok(ThreadState {
-            room: self.shared.room_label(&thread.room, self.uid),
+            room: self.shared.access().room_label(&thread.room, self.uid),
             id: thread.id.clone(),
             from: first.from,
             text: excerpt(first.text.as_deref().unwrap_or_default()),
@@ -200,7 +203,23 @@ impl Counter<'_> {
             following: own.follows_at(NEVER) == Some(true),
             unread: unread.len() as u32,
             first_unread: unread.first().map(|reply| reply.id.clone()),
+            newest_reply: None,
         })
+    }
+
+    fn newest_reply(&self, own: &UserThread) -> Result<Option<ReplyExcerpt>, StoreError> {
+        let Some((_, id)) = self.reader.newest_replies(&own.thread, 1)?.pop() else {
+            return Ok(None);
+        };
+        let reply = self.reader.message(&id)?.filter(|it| {
+            self.filter.identities.contains(&it.uid)
+                || self.filter.accepts_author(it.uid.as_str(), &it.from)
+        });
+        Ok(reply.map(|it| ReplyExcerpt {
+            id,
+            from: it.from,
+            text: excerpt(it.text.as_deref().unwrap_or_default()),
+        }))
     }
 
     /// Returns the rows that keep the replies up to this time unread in their threads, when the room's marker passes them.

@@ -27,6 +27,8 @@ pub(super) struct UserThread {
 pub(crate) struct ReplyEffect {
     /// The thread's first message.
     pub thread: MessageId,
+    /// Whether the mark that also sends it to the room has arrived before it.
+    pub is_broadcast: bool,
     /// They may read the reply, but need not be members of its room.
     pub called: Vec<Uid>,
     /// Those among them whom it calls even if they are no members.
@@ -129,6 +131,7 @@ pub(crate) fn reply_effect(
     };
     let mut effect = ReplyEffect {
         thread: thread.id.clone(),
+        is_broadcast: reader.is_broadcast(std::slice::from_ref(room), id)?,
         called: Vec::new(),
         called_outside: Vec::new(),
         stopped: Vec::new(),
@@ -196,6 +199,6 @@ fn possible_followers(
             .accounts
             .look(|it| !it.is_app(uid) && !it.is_removed(uid))
     };
-    users.retain(|uid| is_person(uid) && shared.may_see(&thread.room, uid));
+    users.retain(|uid| is_person(uid) && shared.access().may_see(&thread.room, uid));
     Ok(users)
 }

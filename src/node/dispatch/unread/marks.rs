@@ -89,7 +89,10 @@ pub(in crate::dispatch) async fn mark_read(
     .await?;
     shared.show_marks(&shared.store_rows(rows).await?);
     let since = shared.retirement().shorten(&held);
-    for room in read.iter().filter(|room| shared.may_see(room, uid)) {
+    for room in read
+        .iter()
+        .filter(|room| shared.access().may_see(room, uid))
+    {
         shared.show_read(uid, room, since.clone(), None);
     }
     shared.show_unread_changed(uid, room.as_ref());

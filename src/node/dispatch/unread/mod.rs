@@ -1,12 +1,15 @@
 //! Unread messages and mentions. The node alone counts them; a client adds only the messages that arrive afterwards.
 //!
 //! - `filter` says whose messages a user sees, and which of them call the user.
-//! - `counter` counts in one room.
+//! - `counter` counts in one room, and `folding` says which replies count there.
 //! - `following` says who follows a thread, `thread_lists` finds a user's threads, and `followed_threads` has the requests about that.
 //! - `marks` has the requests that mark messages as unread or read, and `mentions` the list of mentions.
+//!
+//! No count is stored: each request reads the log, and only the rooms that concern the user.
 
 mod counter;
 mod filter;
+mod folding;
 mod followed_threads;
 mod following;
 mod marks;
@@ -16,7 +19,7 @@ mod thread_lists;
 use std::sync::Arc;
 
 use chat_protocol::register::{MessageKey, Register};
-use chat_protocol::requests::{Membership, RoomUnread};
+use chat_protocol::requests::RoomUnread;
 use chat_protocol::server::Message;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Uid, VersionVector, answer};
 
@@ -38,8 +41,10 @@ pub(super) async fn counts(
     context: &RequestContext,
     room: Option<RoomRef>,
     after: Option<String>,
-    filter: MessageFilter,
+    folded: Option<bool>,
+    mut filter: MessageFilter,
 ) -> Result<answer::Unread, RequestError> {
+    filter.folds_replies = folded == Some(true);
     let (shared, uid) = (&context.shared, &context.user.uid);
     let room = existing_room(context, room).await?;
     // The user watches before the count begins, so that no change falls between the two.
@@ -53,15 +58,14 @@ pub(super) async fn counts(
     // Somebody may have taken the user out of a private room meanwhile.
     for counted in counted
         .into_iter()
-        .filter(|counted| shared.may_see(&counted.room, uid))
+        .filter(|counted| shared.access().may_see(&counted.room, uid))
     {
+        let is_called = counted.mentions > 0 || counted.has_folded;
         // A session in the room must not end the notices for one outside.
         if let RoomKey::Room(name) = &counted.room
-            && (counted.mentions == 0 || !context.user.is_in(name))
+            && (!is_called || !context.user.is_in(name))
         {
-            shared
-                .watchers
-                .set_called_from(uid, name, counted.mentions > 0);
+            shared.watchers.set_called_from(uid, name, is_called);
         }
         rooms.push(RoomUnread {
             room: context.room_label(&counted.room),
@@ -69,6 +73,8 @@ pub(super) async fn counts(
             membership: counted.membership,
             count: counted.count,
             mentions: counted.mentions,
+            in_threads: folded.map(|_| counted.in_threads.min(counted.mentions)),
+            has_folded: counted.has_folded.then_some(true),
             first: counted.first,
             last: counted.last,
         });
@@ -140,10 +146,13 @@ pub(super) async fn existing_room(
     room: Option<RoomRef>,
 ) -> Result<Option<RoomKey>, RequestError> {
     let Some(room) = room else { return Ok(None) };
-    let key = context.shared.find_room(&room, &context.user.uid)?;
+    let key = context
+        .shared
+        .access()
+        .find_room(&room, &context.user.uid)?;
     if let RoomKey::Room(name) = &key
         && !context.user.is_in(name)
-        && !context.shared.is_private(name)
+        && !context.shared.access().is_private(name)
         && !context.shared.room_exists(name).await?
     {
         return Err(Refusal::new(ErrorCode::NoSuchRoom, format!("there is no room {room}")).into());
@@ -174,9 +183,4 @@ pub(super) async fn with_counter<T: Send + 'static>(
         })
     });
     Ok((read.await?, held))
-}
-
-/// Returns whether the list of all counts has an entry for such a room.
-fn is_listed(membership: Membership, count: u32) -> bool {
-    membership != Membership::Outside || count > 0
 }

@@ -77,7 +77,7 @@ impl Counter<'_> {
     fn rooms_to_visit(&self, may_be_unread: bool) -> Result<Rooms<'_>, StoreError> {
         let mut rooms = Rooms::new();
         for (room, end) in self.rooms_with_threads()? {
-            if self.shared.may_see(room, self.uid) {
+            if self.shared.access().may_see(room, self.uid) {
                 let state = self.read_state(room, room.clone())?;
                 let start = if may_be_unread {
                     self.calls_unread_from(&state)?
@@ -101,7 +101,7 @@ impl Counter<'_> {
         let mut threads = Vec::new();
         self.reader
             .visit_marks(MarkKind::Thread, self.uid, NEVER, |room, key| {
-                if self.shared.may_see(&room, self.uid) {
+                if self.shared.access().may_see(&room, self.uid) {
                     threads.extend(self.reader.thread_with_key(&room, &key)?);
                 }
                 Ok(true)

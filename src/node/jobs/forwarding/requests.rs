@@ -42,8 +42,8 @@ pub async fn create(
     {
         return Err(Refusal::field("word", "is one word, without spaces"));
     }
-    let (asked, room) = (room.clone(), shared.log_name(&room));
-    if !shared.room_exists(&room).await? || shared.is_private(&room) {
+    let (asked, room) = (room.clone(), shared.access().log_name(&room));
+    if !shared.room_exists(&room).await? || shared.access().is_private(&room) {
         let message = format!("there is no public room {asked}");
         return Err(Refusal::new(ErrorCode::NoSuchRoom, message));
     }
@@ -95,7 +95,7 @@ pub fn list(shared: &Shared, problems: &Problems) -> Vec<ForwardInfo> {
             .map(|destination| destination.url.origin().ascii_serialization())
             .unwrap_or_default(),
         problem: problems.get(&webhook.id),
-        room: shared.open_name(&webhook.room),
+        room: shared.access().open_name(&webhook.room),
         word: webhook.word,
         node: webhook.node,
     };

@@ -86,7 +86,7 @@ impl Worker {
         };
         loop {
             self.shared.up_to_date(Need::CaughtUp).await;
-            if self.shared.is_private(&self.webhook.room) {
+            if self.shared.access().is_private(&self.webhook.room) {
                 return self.report("the room is private now", RETRY_AFTER_MAX);
             }
             if !self.is_my_turn(&destination) {
@@ -181,7 +181,7 @@ impl Worker {
         // The room may have become private while the log was read.
         if let Outcome::Message(mut message) = next.outcome
             && self.is_wanted(&message)
-            && !self.shared.is_private(&self.webhook.room)
+            && !self.shared.access().is_private(&self.webhook.room)
         {
             message.room = self.room_name().to_string();
             match post(destination, &self.keys(), message, self.shared.now()).await {

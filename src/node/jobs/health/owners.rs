@@ -179,7 +179,9 @@ async fn store(
     if let AlarmRoom::Room(wanted) = &shared.health.options().room {
         match find_room(shared, wanted, owners).await? {
             Some(room) => {
-                let readers = owners.iter().filter(|(uid, _)| shared.may_see(&room, uid));
+                let readers = owners
+                    .iter()
+                    .filter(|(uid, _)| shared.access().may_see(&room, uid));
                 let mentions = readers
                     .take(MENTIONED_MAX)
                     .map(|(_, name)| format!("@{name}"));
@@ -211,14 +213,14 @@ async fn find_room(
     owners: &[(Uid, UserName)],
 ) -> Result<Option<RoomKey>, Refusal> {
     let mut found = owners.iter().filter_map(|(uid, _)| {
-        let room = shared.find_room(wanted, uid).ok()?;
-        shared.may_see(&room, uid).then_some(room)
+        let room = shared.access().find_room(wanted, uid).ok()?;
+        shared.access().may_see(&room, uid).then_some(room)
     });
     let Some(RoomKey::Room(name)) = found.next() else {
         return Ok(None);
     };
-    let exists = shared.is_private(&name) || shared.room_exists(&name).await?;
-    Ok((exists && !shared.is_archived(&name)).then_some(RoomKey::Room(name)))
+    let exists = shared.access().is_private(&name) || shared.room_exists(&name).await?;
+    Ok((exists && !shared.access().is_archived(&name)).then_some(RoomKey::Room(name)))
 }
 
 /// The texts of alarms quote other services and members, so they stand as code, where they mention and link nothing.

@@ -4,6 +4,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{Ts, TsExt, Uid};
 use jiff::tz::TimeZone;
 use tokio::time::sleep;
@@ -11,8 +12,6 @@ use tokio::time::sleep;
 use crate::accounts::facts::Accounts;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
-
-const DAY_US: i64 = 86_400_000_000;
 
 /// A second factor is asked for again after this many days.
 const FACTOR_DAYS: i64 = 3;

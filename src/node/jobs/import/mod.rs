@@ -143,8 +143,8 @@ impl ImportState {
         report.overruled += selected.overruled;
         for (room, author, ts) in &selected.unpinned {
             let place = match room {
-                RoomKey::Room(room) if !shared.is_private(room) => {
-                    shared.open_name(room).to_string()
+                RoomKey::Room(room) if !shared.access().is_private(room) => {
+                    shared.access().open_name(room).to_string()
                 }
                 _ => "private".to_owned(),
             };

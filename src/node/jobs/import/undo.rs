@@ -131,7 +131,7 @@ pub(crate) async fn proceed(shared: &Shared) -> Result<bool, Refusal> {
 }
 
 fn is_open(shared: &Shared, room: &RoomName) -> bool {
-    !room.is_of_private_room() && !shared.is_private(room)
+    !room.is_of_private_room() && !shared.access().is_private(room)
 }
 
 fn check_possible(shared: &Shared) -> Result<(), Refusal> {

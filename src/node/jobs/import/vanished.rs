@@ -112,7 +112,7 @@ fn describe(
             .look(|it| Some(it.imported.room(name.as_str())?.state.name.clone()))
         {
             Some(label) => format!("&{label}"),
-            None => format!("#{}", shared.open_name(name)),
+            None => format!("#{}", shared.access().open_name(name)),
         },
     };
     if matches!(room, RoomKey::Room(name) if !run.rooms.contains(name)) {

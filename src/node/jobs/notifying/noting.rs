@@ -214,7 +214,9 @@ impl Noting {
                 users.extend([one.clone(), other.clone()]);
                 users
             }
-            RoomKey::Room(name) if name.is_of_conversation() => self.shared.private_members(name),
+            RoomKey::Room(name) if name.is_of_conversation() => {
+                self.shared.access().private_members(name)
+            }
             RoomKey::Room(_) => self.shared.notifier.preferences.followers(room),
         }
     }
@@ -290,7 +292,11 @@ impl Noting {
     /// Returns the room in which the user sees the messages of `stored`; `None` if the user may not see them.
     fn shown_room(&self, stored: &RoomKey, uid: &Uid) -> Option<RoomKey> {
         match stored {
-            RoomKey::Room(_) => self.shared.may_see(stored, uid).then(|| stored.clone()),
+            RoomKey::Room(_) => self
+                .shared
+                .access()
+                .may_see(stored, uid)
+                .then(|| stored.clone()),
             RoomKey::Direct(..) => {
                 let people = self.shared.people();
                 let partner = people.shown_partner(stored, uid)?;

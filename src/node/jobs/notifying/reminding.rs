@@ -64,15 +64,18 @@ async fn remind(shared: &Shared, (name, room): (MarkName, RoomKey)) -> Result<()
     if !shared.accounts.look(|it| it.is_banned(&uid)) {
         // Push services may read these messages, so a private room is not named. No text is copied, as it may be deleted.
         let text = match id {
-            Some(Some(id)) if shared.is_public(&room) && shared.may_see(&room, &uid) => {
+            Some(Some(id)) if shared.is_public(&room) && shared.access().may_see(&room, &uid) => {
                 let (author, room) = (
                     shared.named_user(&id.uid()).name,
-                    shared.room_label(&room, &uid),
+                    shared.access().room_label(&room, &uid),
                 );
                 format!(
                     "Reminder of the message of `{author}` in `{room}`: {}",
                     shared.link_to(&id)
                 )
+            }
+            Some(Some(id)) if room == RoomKey::direct(&uid, &uid) => {
+                format!("Reminder of your note: {}", shared.link_to(&id))
             }
             Some(Some(id)) => format!(
                 "Reminder of a message that you have saved: {}",

@@ -146,7 +146,7 @@ async fn send(
     if excerpts.is_empty()
         || excerpts
             .iter()
-            .any(|excerpt| !shared.may_see(&excerpt.room, &uid))
+            .any(|excerpt| !shared.access().may_see(&excerpt.room, &uid))
     {
         return Ok(Vec::new());
     }
@@ -240,7 +240,7 @@ fn check(
             id: note.id.clone(),
             author: message.from,
             author_uid: message.uid,
-            label: shared.room_label(&note.room, &uid),
+            label: shared.access().room_label(&note.room, &uid),
             is_in_open_room: shared.is_public(&note.room),
             room: note.room.clone(),
             text: message.text?,
@@ -256,7 +256,7 @@ fn position(
     uid: &Uid,
     room: &RoomKey,
 ) -> Result<Option<Position>, StoreError> {
-    if !shared.may_see(room, uid)
+    if !shared.access().may_see(room, uid)
         || shared.notifier.preferences.level(uid, room) == NotifyLevel::None
     {
         return Ok(None);

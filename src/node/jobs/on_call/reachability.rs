@@ -5,11 +5,11 @@ use std::collections::HashMap;
 
 use chat_protocol::fact::targets::TargetId;
 use chat_protocol::health::{Alarm, AlarmKind};
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{Ts, Uid};
 
 use crate::on_call::{NEVER, Schedule};
 use crate::shared::Shared;
-use crate::shared::urgent::DAY_US;
 
 const ADVICE: &str = "Type `/notify` to add a device, and `/notify test` to try it.";
 
@@ -59,7 +59,7 @@ impl Reachability {
         let shut_out = shifts
             .iter()
             .flat_map(|it| &it.person)
-            .find(|uid| rooms.iter().any(|room| !shared.may_see(room, uid)));
+            .find(|uid| rooms.iter().any(|room| !shared.access().may_see(room, uid)));
         problems.extend(shut_out.map(|uid| {
             format!(
                 "{} is on call for @{group} within a day, but cannot read a room of its alerts",

@@ -3,7 +3,10 @@
 //! Two pure parts decide: `readiness` when a starting node may let people in, and `progress` how far the node is behind
 //! its peers. This file gathers what the first needs, tells people why the node waits, and keeps the data folder's
 //! record. `needs` does the gathering for the second.
+//!
+//! A job that sends may wait for seconds at most. A machine that has had a chat never begins a new one.
 
+mod client_ahead;
 mod earlier_chat;
 mod needs;
 mod progress;

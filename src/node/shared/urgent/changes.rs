@@ -16,7 +16,7 @@ impl Shared {
     });
         match obstacle {
             Some(why) => Err(Refusal::new(ErrorCode::Forbidden, why)),
-            None => self.check_may_write(uid, room),
+            None => self.access().check_may_write(uid, room),
         }
     }
 

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use chat_common::lock::lock;
 use chat_markup::excerpt;
 use chat_protocol::requests::{ACKNOWLEDGED, Urgency, UrgentAlert, UrgentMessage};
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{RoomKey, Uid};
 
 pub(crate) use self::responders::{Addressees, Responders};
@@ -17,8 +18,6 @@ use super::Shared;
 use crate::accounts::facts::Urgent;
 use crate::notify::round_at;
 use crate::store::{Reader, StoreError};
-
-pub(crate) const DAY_US: i64 = 86_400_000_000;
 
 /// An unreadable message pages with this text, because its fact says who is needed, and where.
 const UNREADABLE: &str = "(This server cannot read the message, because its database is damaged.)";
@@ -123,27 +122,29 @@ impl Shared {
 
     /// Returns `None` if the user may not read the message.
     pub(crate) fn show_urgent(&self, it: &UrgentState, uid: &Uid) -> Option<UrgentMessage> {
-        self.may_see(&it.urgent.room, uid).then(|| UrgentMessage {
-            room: self.room_label(&it.urgent.room, uid),
-            id: it.urgent.id.clone(),
-            from: it.author.clone(),
-            text: excerpt(&it.text),
-            people: it
-                .people()
-                .into_iter()
-                .take(NAMED_MAX)
-                .map(|uid| self.named_user(uid))
-                .collect(),
-            since: it.urgent.since,
-            state: it.state,
-            round: it.round,
-            alert: Some(self.urgent_alert(it, uid)),
-            may_acknowledge: (it.state.waits()
-                && it.responders.may_acknowledge.contains(uid)
-                && !it.responders.pages(uid))
-            .then_some(true),
-            acknowledged_by: it.acknowledged_by.as_ref().map(|uid| self.named_user(uid)),
-        })
+        self.access()
+            .may_see(&it.urgent.room, uid)
+            .then(|| UrgentMessage {
+                room: self.access().room_label(&it.urgent.room, uid),
+                id: it.urgent.id.clone(),
+                from: it.author.clone(),
+                text: excerpt(&it.text),
+                people: it
+                    .people()
+                    .into_iter()
+                    .take(NAMED_MAX)
+                    .map(|uid| self.named_user(uid))
+                    .collect(),
+                since: it.urgent.since,
+                state: it.state,
+                round: it.round,
+                alert: Some(self.urgent_alert(it, uid)),
+                may_acknowledge: (it.state.waits()
+                    && it.responders.may_acknowledge.contains(uid)
+                    && !it.responders.pages(uid))
+                .then_some(true),
+                acknowledged_by: it.acknowledged_by.as_ref().map(|uid| self.named_user(uid)),
+            })
     }
 
     /// Decides how the message alerts the user, in all clients and on all devices.

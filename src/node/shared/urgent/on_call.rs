@@ -73,7 +73,9 @@ impl Shared {
         };
         let mut pages = self.recent_urgent();
         pages.retain(|it| {
-            !it.is_resolved() && it.cause.groups.contains(&key) && self.may_see(&it.room, person)
+            !it.is_resolved()
+                && it.cause.groups.contains(&key)
+                && self.access().may_see(&it.room, person)
         });
         let mut pages = Arc::clone(self).urgent_states(pages).await?;
         pages.retain(|it| it.state.waits());

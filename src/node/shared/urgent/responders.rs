@@ -4,9 +4,9 @@ use std::collections::{BTreeSet, HashSet};
 
 use chat_markup::fold_name;
 use chat_protocol::requests::UrgentAlert;
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{RoomKey, Ts, Uid};
 
-use super::DAY_US;
 use crate::accounts::facts::Urgent;
 use crate::on_call::NEVER;
 use crate::shared::Shared;

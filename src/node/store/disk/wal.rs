@@ -273,9 +273,10 @@ impl Checkpointer {
                 .read(true)
                 .write(true)
                 .open(wal_path(&self.path))?;
-            let mut part = vec![0; bytes.end.saturating_sub(bytes.start) as usize];
-            let length = file.read_at(&mut part, bytes.start)?;
-            file.write_all_at(&part[..length], bytes.start)
+            let end = bytes.end.min(file.metadata()?.len());
+            let mut part = vec![0; end.saturating_sub(bytes.start) as usize];
+            file.read_exact_at(&mut part, bytes.start)?;
+            file.write_all_at(&part, bytes.start)
         };
         copy().map_err(|error| StoreError::Unavailable(error.to_string()))
     }

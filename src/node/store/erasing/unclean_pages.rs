@@ -31,6 +31,8 @@ pub(in crate::store) struct UncleanPages {
     salt: [u8; 8],
     frames_read: usize,
     frames_synced: usize,
+    /// Whether the last commit could not be read, so that the two numbers may be of an earlier state of the file.
+    has_lost_track: bool,
     pages: BTreeSet<u32>,
 }
 
@@ -45,6 +47,7 @@ impl UncleanPages {
             salt: [0; 8],
             frames_read: 0,
             frames_synced: 0,
+            has_lost_track: false,
             pages: BTreeSet::new(),
         })
     }
@@ -64,10 +67,13 @@ impl UncleanPages {
             // Some of them have no new frame: they were cut off the file, or only looked unclean.
             self.pages.clear();
         }
+        self.has_lost_track = true;
         match frame_count(conn)? {
-            0 => Ok(()),
-            frames => self.read_frames(frames).map_err(unavailable),
+            0 => {}
+            frames => self.read_frames(frames).map_err(unavailable)?,
         }
+        self.has_lost_track = false;
+        Ok(())
     }
 
     pub(in crate::store) fn note_sync(&mut self) {
@@ -76,7 +82,10 @@ impl UncleanPages {
 
     /// Returns where the commits since [`UncleanPages::note_sync`] are in the write-ahead log.
     pub(in crate::store) fn unsynced_bytes(&self) -> Range<u64> {
-        self.position_of(self.frames_synced)..self.position_of(self.frames_read)
+        match self.has_lost_track {
+            true => 0..u64::MAX,
+            false => self.position_of(self.frames_synced)..self.position_of(self.frames_read),
+        }
     }
 
     fn position_of(&self, frame: usize) -> u64 {

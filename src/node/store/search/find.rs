@@ -55,12 +55,13 @@ pub(super) fn find(
     let Some(mut all) = conditions(index, query)? else {
         return Ok(Page::default());
     };
+    let without = exclusions(index, query)?;
     let search = |all: &[String], dropped_max| {
         read_matches(
             index,
             log,
             query,
-            &all.join(" AND "),
+            &format!("({}){without}", all.join(" AND ")),
             |rid| is_in_scope(log, scope, &rids, rid),
             dropped_max,
             limit,
@@ -112,7 +113,10 @@ fn read_matches(
         let found = found.filter(|(rid, message)| {
             let is_visible = is_in_scope(*rid);
             dropped.set(dropped.get() + usize::from(!is_visible));
-            is_visible && has_author(query, message) && matches_query(query, message)
+            is_visible
+                && has_author(query, message)
+                && matches_query(query, message)
+                && !is_excluded(query, message)
         });
         Ok::<_, IndexError>(found.map(|(_, message)| message))
     })?;
@@ -157,6 +161,32 @@ fn conditions(index: &Connection, query: &Query) -> Result<Option<Vec<String>>, 
         all.push(any_of(writers.map(|word| phrase(&[word]))));
     }
     Ok(Some(all))
+}
+
+/// Lets the index leave out the excluded words and authors, so that their messages need not be read. It keeps those with files,
+/// because it also has the words of their addresses.
+fn exclusions(index: &Connection, query: &Query) -> Result<String, IndexError> {
+    let is_exact = |it: &&Query| {
+        !it.needs_files && !it.needs_links && it.literals.is_empty() && it.from_imported.is_empty()
+    };
+    let mut without = String::new();
+    for excluded in query.excluded.iter().filter(is_exact) {
+        without.extend(
+            conditions(index, excluded)?
+                .into_iter()
+                .flatten()
+                .map(|it| format!(" NOT ({it} NOT {FILE_LINK_WORD})")),
+        );
+    }
+    Ok(without)
+}
+
+fn is_excluded(query: &Query, message: &Message) -> bool {
+    query.excluded_rooms.contains(&message.room)
+        || query
+            .excluded
+            .iter()
+            .any(|it| it.rooms.is_empty() && has_author(it, message) && matches_query(it, message))
 }
 
 /// Returns `None` for an empty scope.
@@ -235,7 +265,7 @@ fn is_in_scope(log: &Reader, scope: &Scope, rids: &HashSet<Rid>, rid: Rid) -> bo
 
 /// The index knows only the names of authors.
 fn has_author(query: &Query, message: &Message) -> bool {
-    query.from_imported.is_empty()
+    query.from.is_empty()
         || query
             .from_imported
             .iter()
@@ -252,7 +282,12 @@ fn matches_query(query: &Query, message: &Message) -> bool {
                 .iter()
                 .any(|address| address.starts_with("http"))
         };
-        query.matches(&words(text)) && (!query.needs_links || has_link())
+        query.matches(&words(text))
+            && query
+                .literals
+                .iter()
+                .all(|it| text.to_lowercase().contains(it))
+            && (!query.needs_links || has_link())
     };
     let Some(id) = FileMessage::parse(message.id.as_str()) else {
         return !query.needs_files && matches(text);

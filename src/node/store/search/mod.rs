@@ -39,6 +39,7 @@ use index_file::IndexError;
 use indexer::{Index, Step};
 use pacing::Backlog;
 pub use query::Query;
+pub(crate) use query::WideSyntax;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
 use super::error::StoreError;
@@ -66,8 +67,9 @@ const RETRY_AFTER: Duration = Duration::from_secs(5);
 const WIPE_RETRY_AFTER: Duration = Duration::from_secs(120);
 
 /// The longest time that a search waits for the index to contain all events that were stored before the search began.
-/// After this time, the search uses the index as it is.
-const INDEX_WAIT_MAX: Duration = Duration::from_millis(250);
+/// After this time, the search uses the index as it is. An unoptimised build, such as the trial, indexes far more slowly.
+const INDEX_WAIT_MAX: Duration =
+    Duration::from_millis(if cfg!(debug_assertions) { 3000 } else { 250 });
 
 /// At most this many searches run at once. The number is small, so that other reads of the log need not wait for
 /// searches.
@@ -173,8 +175,8 @@ impl SearchService {
         })
     }
 
-    /// Waits until the index contains all events that the version vector `held` covers, but for at most 250 ms. Returns
-    /// whether the index contains them.
+    /// Waits until the index contains all events that the version vector `held` covers, but for at most
+    /// [`INDEX_WAIT_MAX`]. Returns whether the index contains them.
     pub(super) async fn wait_until_indexed(
         &self,
         held: &VersionVector,

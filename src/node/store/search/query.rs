@@ -2,6 +2,7 @@
 
 use chat_protocol::limits::{QUERY_CHARS_MAX, QUERY_PREFIX_CHARS_MIN, QUERY_TERMS_MAX};
 use chat_protocol::names::RoomRef;
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{NameKey, Refusal, Ts, Uid, UserName};
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
@@ -26,6 +27,23 @@ pub struct Query {
     pub(super) needs_files: bool,
     /// Only messages with a web address match.
     pub(super) needs_links: bool,
+    /// A message must match none of these, each of which has one term or filter.
+    pub(crate) excluded: Vec<Query>,
+    /// The stored names of the rooms whose messages are left out.
+    pub(crate) excluded_rooms: Vec<String>,
+    /// Words with their minus, in lower case. The index has no punctuation.
+    pub(super) literals: Vec<String>,
+    /// The authors of `find` as they were typed, until [`Query::resolve_authors`].
+    typed_authors: Vec<String>,
+    /// The excluded parts as they were typed, without the minus.
+    pub(crate) typed_exclusions: Vec<String>,
+}
+
+/// The syntax of `find`, which has more filters than `search`, and finds the longer forms of words.
+pub(crate) struct WideSyntax<'a> {
+    /// Whether a minus excludes the word, phrase or filter behind it.
+    pub excludes: bool,
+    pub is_full_name: &'a dyn Fn(&str) -> bool,
 }
 
 impl Query {
@@ -73,6 +91,8 @@ struct QueryPart {
     filter: Option<Filter>,
     text: String,
     quoted: bool,
+    /// The part as it was typed, if a minus excludes it.
+    excluded: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -105,7 +125,11 @@ const WIDE_FILTERS: [(&str, Filter); 2] = [("has:", Filter::Has), ("on:", Filter
 /// From this length on, `find` takes a word for the beginning of longer ones too.
 const LONGER_FORMS_CHARS_MIN: usize = 3;
 
-const DAY_US: i64 = 86_400_000_000;
+/// Git abbreviates a hash to this many digits.
+const HASH_CHARS_MIN: usize = 7;
+
+/// `from:` looks for a full name of up to this many words, unless it is in quotes.
+const NAME_WORDS_MAX: usize = 4;
 
 impl Query {
     /// Parses what the user typed.
@@ -113,36 +137,36 @@ impl Query {
     /// # Errors
     /// `bad_frame`, when the query is too long, has nothing to search for, or has an invalid filter.
     pub fn parse(text: &str) -> Result<Query, Refusal> {
-        Query::parse_as(text, false)
+        Query::parse_as(text, None)
     }
 
-    /// Does the same for `find`, which has more filters and finds the longer forms of words.
-    pub(crate) fn parse_wide(text: &str) -> Result<Query, Refusal> {
-        Query::parse_as(text, true)
+    pub(crate) fn parse_wide(text: &str, syntax: &WideSyntax<'_>) -> Result<Query, Refusal> {
+        Query::parse_as(text, Some(syntax))
     }
 
-    /// Replaces each author in the `from:` filter by the names that the callback returns.
-    pub(crate) fn replace_authors(&mut self, names: impl Fn(&NameKey) -> Vec<NameKey>) {
-        self.from = self.from.iter().flat_map(names).collect();
+    /// Replaces each typed author by the names that the callback returns, which must be one at least.
+    pub(crate) fn resolve_authors(
+        &mut self,
+        mut names: impl FnMut(&str) -> Result<Vec<NameKey>, Refusal>,
+    ) -> Result<(), Refusal> {
+        for typed in std::mem::take(&mut self.typed_authors) {
+            self.from.extend(names(&typed)?);
+        }
+        Ok(())
     }
 
-    fn parse_as(text: &str, is_wide: bool) -> Result<Query, Refusal> {
+    fn parse_as(text: &str, wide: Option<&WideSyntax<'_>>) -> Result<Query, Refusal> {
         if text.chars().count() > QUERY_CHARS_MAX {
             let wrong = format!("a search can have {QUERY_CHARS_MAX} characters at most");
             return Err(Refusal::field("query", wrong));
         }
         let mut query = Query::default();
         let mut parts = 0;
-        for piece in split_parts(text, is_wide) {
-            match piece.filter {
-                Some(filter) => query.add_filter(filter, &piece.text)?,
-                None => match parse_term(&piece, is_wide)? {
-                    Some(term) if query.terms.contains(&term) => continue,
-                    Some(term) => query.terms.push(term),
-                    None => continue,
-                },
-            }
-            parts += 1;
+        for piece in split_parts(text, wide) {
+            parts += usize::from(match &piece.excluded {
+                Some(typed) => query.exclude(&piece, typed, wide)?,
+                None => query.add(&piece, wide)?,
+            });
             if parts > QUERY_TERMS_MAX {
                 let wrong = format!(
                     "a search can have {QUERY_TERMS_MAX} words, phrases and filters at most"
@@ -154,7 +178,57 @@ impl Query {
             let wrong = "there is nothing to search for: type a word";
             return Err(Refusal::field("query", wrong));
         }
+        if parts == query.excluded.len() {
+            let wrong = "a minus leaves out what follows it: add a word to search for, or put the minus in quotes";
+            return Err(Refusal::field("query", wrong));
+        }
         Ok(query)
+    }
+
+    /// Returns false if the part adds nothing.
+    fn add(&mut self, piece: &QueryPart, wide: Option<&WideSyntax<'_>>) -> Result<bool, Refusal> {
+        match piece.filter {
+            Some(Filter::From) if wide.is_some() => self
+                .typed_authors
+                .push(piece.text.trim_start_matches('@').to_owned()),
+            Some(filter) => self.add_filter(filter, &piece.text)?,
+            None => match parse_term(piece, wide.is_some())? {
+                Some(term) if !self.terms.contains(&term) => self.terms.push(term),
+                _ => return Ok(false),
+            },
+        }
+        if piece.quoted && piece.filter.is_none() && wide.is_some_and(|it| it.excludes) {
+            let options = piece
+                .text
+                .split_whitespace()
+                .filter(|it| it.starts_with('-'));
+            self.literals.extend(options.map(str::to_lowercase));
+        }
+        Ok(true)
+    }
+
+    fn exclude(
+        &mut self,
+        piece: &QueryPart,
+        typed: &str,
+        wide: Option<&WideSyntax<'_>>,
+    ) -> Result<bool, Refusal> {
+        if matches!(
+            piece.filter,
+            Some(Filter::Before | Filter::After | Filter::On)
+        ) {
+            return Err(Refusal::field(
+                "query",
+                "a date cannot be left out: use before: or after: without a minus",
+            ));
+        }
+        let mut excluded = Query::default();
+        let is_added = excluded.add(piece, wide)?;
+        if is_added {
+            self.excluded.push(excluded);
+            self.typed_exclusions.push(typed.to_owned());
+        }
+        Ok(is_added)
     }
 
     fn add_filter(&mut self, filter: Filter, value: &str) -> Result<(), Refusal> {
@@ -223,15 +297,20 @@ impl Term {
 }
 
 /// Splits the query at spaces outside quotes. An unclosed quote extends to the end of the query.
-fn split_parts(text: &str, is_wide: bool) -> Vec<QueryPart> {
+fn split_parts(text: &str, wide: Option<&WideSyntax<'_>>) -> Vec<QueryPart> {
     let mut pieces = Vec::new();
     // Curly quotes count as straight ones, because some keyboards insert them automatically.
     let text = text.replace(['“', '”', '„'], "\"");
     let mut rest = text.trim_start();
     while !rest.is_empty() {
+        // Two minus signs begin an option, such as `--force`.
+        let excluded = rest
+            .strip_prefix('-')
+            .filter(|it| wide.is_some_and(|it| it.excludes) && !it.starts_with('-'));
+        rest = excluded.unwrap_or(rest);
         let mut filters = FILTERS
             .iter()
-            .chain(WIDE_FILTERS.iter().filter(|_| is_wide));
+            .chain(WIDE_FILTERS.iter().filter(|_| wide.is_some()));
         let named = filters.find_map(|(name, filter)| {
             let head = rest.get(..name.len())?;
             head.eq_ignore_ascii_case(name)
@@ -242,6 +321,10 @@ fn split_parts(text: &str, is_wide: bool) -> Vec<QueryPart> {
         let quoted = rest.starts_with('"');
         let (piece, after) = if quoted {
             rest[1..].split_once('"').unwrap_or((&rest[1..], ""))
+        } else if filter == Some(Filter::From)
+            && let Some(end) = wide.and_then(|it| end_of_full_name(rest, it))
+        {
+            rest.split_at(end)
         } else {
             let ends = |c: char| c.is_whitespace() || (c == '"' && filter.is_none());
             rest.split_at(rest.find(ends).unwrap_or(rest.len()))
@@ -250,10 +333,32 @@ fn split_parts(text: &str, is_wide: bool) -> Vec<QueryPart> {
             filter,
             text: piece.to_owned(),
             quoted,
+            excluded: excluded.map(|it| it[..it.len() - after.len()].to_owned()),
         });
         rest = after.trim_start();
     }
     pieces
+}
+
+/// Finds the longest full name of several words at the start of the text.
+fn end_of_full_name(text: &str, syntax: &WideSyntax<'_>) -> Option<usize> {
+    let ends = text
+        .match_indices(' ')
+        .map(|(at, _)| at)
+        .chain([text.len()]);
+    ends.take(NAME_WORDS_MAX)
+        .skip(1)
+        .filter(|end| (syntax.is_full_name)(text[..*end].trim_start_matches('@')))
+        .last()
+}
+
+/// A word that ends in a digit stays exact, so that `db1` does not find `db12`, unless it may be a short hash. Many Korean
+/// nouns have two syllables, and take their particles without a space.
+fn has_longer_forms(word: &str) -> bool {
+    let length = word.chars().count();
+    (length >= LONGER_FORMS_CHARS_MIN && !word.ends_with(char::is_numeric))
+        || (length >= HASH_CHARS_MIN && word.chars().all(|c| c.is_ascii_hexdigit()))
+        || (length >= QUERY_PREFIX_CHARS_MIN && word.ends_with(|c| matches!(c, '가'..='힣')))
 }
 
 /// Parses a part of the query that is a word or a phrase; `None` if it contains no words.
@@ -263,10 +368,9 @@ fn parse_term(piece: &QueryPart, is_wide: bool) -> Result<Option<Term>, Refusal>
         return Ok(None);
     };
     let is_word = last.chars().next().is_some_and(char::is_alphanumeric);
-    let has_longer_forms = is_wide
-        && last.chars().count() >= LONGER_FORMS_CHARS_MIN
-        && !last.ends_with(char::is_numeric);
-    let prefix = !piece.quoted && (piece.text.ends_with('*') || has_longer_forms) && is_word;
+    let prefix = !piece.quoted
+        && (piece.text.ends_with('*') || (is_wide && has_longer_forms(last)))
+        && is_word;
     // In writing systems without spaces, such as Chinese, each character is indexed as a word, so `*` has no effect.
     let alone = last.chars().all(is_unspaced);
     if prefix && !alone && last.chars().count() < QUERY_PREFIX_CHARS_MIN {

@@ -489,14 +489,15 @@ async fn storing_does_not_wait_for_the_index() {
     // Another connection locks the index, so that the indexer's thread must wait.
     let holder = rusqlite::Connection::open(node.dir.path().join(index_file::INDEX_FILE)).unwrap();
     holder.execute_batch("BEGIN IMMEDIATE").unwrap();
-    let began = Instant::now();
-    for n in 0..100 {
-        node.send(&format!("second {n}")).await;
-        assert!(began.elapsed() < DEADLINE);
-    }
+    node.send("second 0").await;
     let query = Query::parse("second").unwrap();
     let found = node.store.search(query, lobby(), 10).await.unwrap();
     assert_eq!((found.indexed, found.messages.len()), (false, 0));
+    let began = Instant::now();
+    for n in 1..100 {
+        node.send(&format!("second {n}")).await;
+        assert!(began.elapsed() < DEADLINE);
+    }
     holder.execute_batch("ROLLBACK").unwrap();
     assert_eq!(node.find("second").await.len(), 100);
 }

@@ -1,8 +1,8 @@
 //! Tests that the mention index follows the messages, and can be rebuilt from the log.
 
-use super::*;
+use chat_protocol::time_units::DAY_US;
 
-const DAY_US: i64 = 24 * 3600 * 1_000_000;
+use super::*;
 
 impl TestStore {
     /// Returns the texts in the lobby that the index offers for a name.

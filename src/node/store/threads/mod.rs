@@ -5,6 +5,8 @@
 //!
 //! - `indexer` changes the index together with the messages, and `rows` writes its rows.
 //! - `replies` reads one thread, and `participants` says who takes part in which threads.
+//!
+//! The index is never replicated, and knows nothing of accounts.
 
 mod indexer;
 mod participants;
@@ -13,13 +15,11 @@ mod rows;
 
 pub(super) use self::indexer::{CURSOR, ThreadIndexer};
 pub(crate) use self::participants::Participant;
-pub(crate) use self::replies::{Thread, ThreadMessage};
+pub(crate) use self::replies::{Broadcasts, Thread, ThreadMessage};
 pub(super) use self::rows::add_followers;
 
 /// The number of a thread in this node's index.
 type Tid = i64;
-
-const HOUR_US: i64 = 3_600_000_000;
 
 /// - `threads`: `root` is the id of the first message, and `key` its hash, by which marks name the thread. `shown` counts
 ///   the messages that are not deleted, the first one too, and `last` is the time of the newest. `native` counts those

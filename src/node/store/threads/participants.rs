@@ -5,11 +5,12 @@ use std::ops::Range;
 
 use chat_markup::fold_name;
 use chat_protocol::register::Register;
+use chat_protocol::time_units::HOUR_US;
 use chat_protocol::{RoomKey, Ts, Uid};
 use rusqlite::OptionalExtension;
 
 use super::replies::THREAD_COLUMNS;
-use super::{HOUR_US, Thread, ThreadMessage};
+use super::{Thread, ThreadMessage};
 use crate::store::tables::interner::Rid;
 use crate::store::{Reader, StoreError};
 

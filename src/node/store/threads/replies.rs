@@ -1,10 +1,11 @@
 //! Finds the thread of a message, and reads its replies.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::names::name_from_stored;
-use chat_protocol::register::MessageKey;
+use chat_protocol::register::{MarkKind, MarkName, MessageKey, Register};
 use chat_protocol::{MessageId, Origin, RoomKey, Seq, Ts};
 use rusqlite::{Params, Row};
 
@@ -16,6 +17,9 @@ use crate::store::{Page, Reader, StoreError};
 pub(super) const THREAD_COLUMNS: &str =
     "t.tid, t.rid, t.root, t.first, t.last, t.native > 0, t.shown,
     (SELECT is_shown FROM thread_messages f WHERE f.tid = t.tid ORDER BY f.ts LIMIT 1)";
+
+/// The replies that were also sent to each room.
+pub(crate) type Broadcasts = BTreeMap<RoomKey, BTreeSet<MessageKey>>;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Thread {
@@ -129,6 +133,56 @@ impl Reader {
         replies.sort_by(|one, other| (one.ts, &one.id).cmp(&(other.ts, &other.id)));
         replies.truncate(limit);
         Ok(replies)
+    }
+
+    /// Returns the times and ids of the newest `limit` replies, the newest first.
+    pub(crate) fn newest_replies(
+        &self,
+        thread: &Thread,
+        limit: usize,
+    ) -> Result<Vec<(Ts, MessageId)>, StoreError> {
+        let mut select = self.conn().prepare_cached(
+"SELECT ts, id FROM thread_messages WHERE tid = ?1 AND ts > ?2 AND is_shown ORDER BY ts DESC LIMIT ?3",
+)?;
+        let mut replies = Vec::new();
+        for tid in &thread.parts {
+            let mut rows = select.query((tid, thread.first.0, limit as i64))?;
+            while let Some(row) = rows.next()? {
+                replies.push((Ts(row.get(0)?), parse_id(row.get(1)?)?));
+            }
+        }
+        replies.sort_by(|one, other| other.cmp(one));
+        replies.truncate(limit);
+        Ok(replies)
+    }
+
+    /// Reads the whole chat, because the rows are in the order of their authors.
+    pub(crate) fn all_broadcasts(&self) -> Result<Broadcasts, StoreError> {
+        let mut select = self
+            .conn()
+            .prepare_cached("SELECT uid, rid FROM soft_reads WHERE uid > ?1 AND uid < ?1 || '~'")?;
+        let mut rows = select.query([MarkKind::Broadcast.prefix()])?;
+        let mut all = Broadcasts::new();
+        while let Some(row) = rows.next()? {
+            let name = MarkName::parse(&row.get::<_, String>(0)?);
+            let keys = all.entry(self.room(row.get(1)?)?).or_default();
+            keys.extend(name.map(|it| it.key));
+        }
+        Ok(all)
+    }
+
+    /// Returns whether the author of a reply has also sent it to the room.
+    pub(crate) fn is_broadcast(
+        &self,
+        rooms: &[RoomKey],
+        reply: &MessageId,
+    ) -> Result<bool, StoreError> {
+        for room in rooms {
+            if self.register(&Register::broadcast(room.clone(), reply))?.0 {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Returns the first message of a thread and its replies, as far as they are later than `after`.

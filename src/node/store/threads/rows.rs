@@ -3,9 +3,10 @@
 use chat_markup::fold_name;
 use chat_protocol::MessageId;
 use chat_protocol::register::{FOLLOWER_PREFIX, MessageKey};
+use chat_protocol::time_units::HOUR_US;
 use rusqlite::{Connection, OptionalExtension};
 
-use super::{HOUR_US, Tid};
+use super::Tid;
 use crate::store::error::StoreError;
 use crate::store::tables::event_rows::StoredPosition;
 use crate::store::tables::interner::Rid;

@@ -129,7 +129,7 @@ impl Mode {
         let mode = TextMode::new(TimeZone::system(), shared.now());
         let accounts = Arc::clone(shared);
         let mode = mode
-            .with_external_check(move |uid| accounts.is_external(uid))
+            .with_external_check(move |uid| accounts.access().is_external(uid))
             .with_access(shared.announced_access(), team)
             .with_extensions();
         Mode::Text(Box::new(mode))

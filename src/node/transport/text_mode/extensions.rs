@@ -40,6 +40,7 @@ impl TextMode {
                 room: None,
                 before: None,
                 limit: None,
+                exclude: None,
             },
         );
     }
@@ -102,7 +103,9 @@ impl TextMode {
                 messages,
                 more,
                 indexed,
+                notes,
             } => {
+                notes.iter().flatten().for_each(|it| write_notice(out, it));
                 let results = Results {
                     re: frame.re,
                     messages,

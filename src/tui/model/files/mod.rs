@@ -29,6 +29,8 @@ pub(crate) struct Files {
     pub opening: Vec<FileKey>,
     /// The download of the text that the user waits for.
     pub reading: Option<TransferId>,
+    /// The download of a pinned file for the offline copy.
+    pub copying: Option<(TransferId, FileKey)>,
     /// Whether the user sits at this machine's desktop. It permits nothing: the runtime's `Confinement` does.
     pub has_desktop: bool,
     /// The composer whose text is in the user's editor.
@@ -151,6 +153,11 @@ impl Files {
         files.any(|file| file.upload == Upload::Running(id))
             || self.saving.front().is_some_and(|(first, _)| *first == id)
             || self.reading == Some(id)
+            || self.is_copying(id)
+    }
+
+    pub(crate) fn is_copying(&self, id: TransferId) -> bool {
+        self.copying.as_ref().is_some_and(|it| it.0 == id)
     }
 
     /// Returns the files of a message in the outbox.

@@ -9,6 +9,8 @@ use crate::text::sanitize::{expand_tabs, grapheme_width, sanitize_text};
 /// The client reads this much of a file, and says so if there is more. Over SSH, the server's memory holds it.
 pub(crate) const READ_BYTES_MAX: usize = 4 << 20;
 
+pub(crate) const NOT_TEXT: &str = "the file is not text";
+
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TextView {
     /// It is not sanitized.

@@ -3,9 +3,8 @@
 use chat_protocol::Ts;
 use chat_protocol::requests::offline_copy::EXPIRY_DAYS;
 use chat_protocol::server::Message;
+use chat_protocol::time_units::DAY_US;
 use serde::{Deserialize, Serialize};
-
-use super::DAY_US;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct LostMessages {

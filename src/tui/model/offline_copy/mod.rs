@@ -1,24 +1,24 @@
 //! The offline copy: the pinned, saved and newest messages of the user's rooms, for reading without a server.
 
+pub(crate) mod files;
 mod lost;
+mod threads;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use chat_protocol::files::FileKey;
 use chat_protocol::requests::Group;
-use chat_protocol::requests::offline_copy::{
-    CopyPage, CopyScope, EXPIRY_DAYS, NEWEST_MAX, PINS_MAX,
-};
+use chat_protocol::requests::offline_copy::{CopiedThreads, CopyPage, CopyScope, EXPIRY_DAYS};
 use chat_protocol::requests::{NamedUser, PIN};
 use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{MessageId, Ts, Uid, VersionVector};
 use serde::{Deserialize, Serialize};
 
 use self::lost::LostMessages;
 use super::timeline::position_of;
-
-pub(crate) const DAY_US: i64 = 86_400_000_000;
 
 /// A clone shares the rooms, so that another thread can write it to the disk.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -39,6 +39,9 @@ pub(crate) struct OfflineCopy {
     pub dropped: Vec<Arc<RoomCopy>>,
     #[serde(skip)]
     pub unsaved: Unsaved,
+    /// False if the pins may have changed since the client has looked for missing files.
+    #[serde(skip)]
+    pub has_checked_files: bool,
 }
 
 /// The user of a copy, and the last time at which it was up to date.
@@ -65,6 +68,14 @@ pub(crate) struct RoomCopy {
     /// The oldest comes first.
     pub messages: Vec<Message>,
     pub heading: RoomHeading,
+    #[serde(default)]
+    pub threads: CopiedThreads,
+    /// The files of pinned messages; `None` for one that is not text. They are saved with their room, and so go with it.
+    #[serde(default)]
+    pub files: BTreeMap<FileKey, Option<Arc<str>>>,
+    /// Whether the room lacks a message that no event would bring, so that the node has to send it whole.
+    #[serde(default)]
+    pub is_outdated: bool,
 }
 
 /// The fields of a `TuiRoom` that a client cannot know if it starts without a server.
@@ -84,6 +95,7 @@ impl Stamp {
 impl OfflineCopy {
     pub fn mark(&mut self, change: Unsaved) {
         self.unsaved = self.unsaved.max(change);
+        self.has_checked_files &= change != Unsaved::Urgent;
     }
 
     pub fn clear(&mut self) {
@@ -104,10 +116,10 @@ impl OfflineCopy {
             self.lost
                 .remove(|lost| entry.messages.iter().any(|it| it.id == lost.id));
             if let Some(scope) = entry.reset {
-                let heading = self
+                let (heading, files) = self
                     .rooms
                     .get(&entry.room)
-                    .map(|old| old.heading.clone())
+                    .map(|old| (old.heading.clone(), old.files.clone()))
                     .unwrap_or_default();
                 self.rooms.insert(
                     entry.room.clone(),
@@ -115,6 +127,9 @@ impl OfflineCopy {
                         scope,
                         messages: Vec::new(),
                         heading,
+                        threads: CopiedThreads::default(),
+                        files,
+                        is_outdated: false,
                     }),
                 );
             }
@@ -123,8 +138,12 @@ impl OfflineCopy {
                     .messages
                     .into_iter()
                     .for_each(|message| room.put(message));
-                room.trim();
+                room.learn(entry.threads.unwrap_or_default());
             }
+        }
+        // A room can span several pages, and a later one may have the reason to keep a message.
+        for room in self.rooms.values_mut() {
+            Arc::make_mut(room).trim();
         }
         // The node answers again before all messages have arrived. Only a restore declares the rest lost.
         self.lost.is_provisional &= !self.lost.messages.is_empty();
@@ -142,25 +161,39 @@ impl OfflineCopy {
         {
             let room = Arc::make_mut(room);
             room.put(message.clone());
+            room.find_roots();
+            if self
+                .since
+                .as_ref()
+                .is_none_or(|it| !it.covers(&message.origin, message.seq))
+            {
+                room.count_reply(&message.id, 1);
+            }
             room.trim();
             self.mark(Unsaved::Messages);
         }
     }
 
-    /// Returns false if the copy lacks the message.
+    /// Returns false if the copy lacks the message, or replies in the thread that this has pinned.
     pub fn update(&mut self, update: &MessageUpdate) -> bool {
         // A conversation may be here under a previous name of the other person.
         let may_hold = |name: &str| {
             name == update.room || (name.starts_with('@') && update.room.starts_with('@'))
         };
-        let mut change = Unsaved::Nothing;
+        let (mut change, mut lacks_replies) = (Unsaved::Nothing, false);
         for (_, room) in self.rooms.iter_mut().filter(|(name, _)| may_hold(name)) {
             let Some(at) = room.index_of(&update.id) else {
                 continue;
             };
             let room = Arc::make_mut(room);
             let was_pinned = is_pinned(&room.messages[at]);
+            if update.deleted {
+                room.count_reply(&update.id, -1);
+            }
             room.messages[at].apply(update);
+            lacks_replies = !was_pinned
+                && is_pinned(&room.messages[at])
+                && room.replies_left_out(room.root_of(&room.messages[at])) > 0;
             let is_urgent = update.deleted
                 || update.text.is_some()
                 || was_pinned != is_pinned(&room.messages[at]);
@@ -172,7 +205,7 @@ impl OfflineCopy {
             room.trim();
         }
         self.mark(change);
-        change != Unsaved::Nothing
+        change != Unsaved::Nothing && !lacks_replies
     }
 
     /// Drops the texts of a room that `other` lacks. The next synchronization then loads everything again.
@@ -185,11 +218,12 @@ impl OfflineCopy {
             other.rooms.get(name).map_or(&[][..], |it| &it.messages),
         );
         room.messages.retain(|own| {
-            theirs
-                .iter()
-                .any(|it| it.id == own.id && it.text == own.text)
+            theirs.iter().any(|it| {
+                it.id == own.id && it.text == own.text && (is_pinned(it) || !is_pinned(own))
+            })
         });
         if room.messages.len() < count {
+            room.drop_unpinned_files();
             self.since = None;
         }
     }
@@ -223,7 +257,9 @@ impl OfflineCopy {
                 .messages
                 .partition_point(|message| Some(message.ts) < limit);
             if count > 0 {
-                Arc::make_mut(room).messages.drain(..count);
+                let room = Arc::make_mut(room);
+                room.messages.drain(..count);
+                room.drop_unpinned_files();
                 (self.unsaved, has_dropped) = (Unsaved::Urgent, true);
             }
         }
@@ -266,7 +302,7 @@ impl OfflineCopy {
 }
 
 impl RoomCopy {
-    /// Returns the end of the room's history, which has no gaps.
+    /// Returns the end of the room's history, in which only replies can be missing.
     pub fn newest(&self) -> &[Message] {
         &self.messages[self
             .messages
@@ -292,19 +328,6 @@ impl RoomCopy {
             .messages
             .partition_point(|known| position_of(known) < place);
         self.messages.insert(at, message);
-    }
-
-    fn trim(&mut self) {
-        self.messages.retain(|message| !message.deleted);
-        if self.newest().len() > NEWEST_MAX {
-            self.scope.from = self.messages[self.messages.len() - NEWEST_MAX].ts;
-        }
-        let oldest_pin = self.pins().nth(PINS_MAX - 1).map(|message| message.ts);
-        self.messages.retain(|message| {
-            message.ts >= self.scope.from
-                || (is_pinned(message) && Some(message.ts) >= oldest_pin)
-                || self.scope.saved.iter().any(|mark| mark.id == message.id)
-        });
     }
 }
 

@@ -1,5 +1,6 @@
 //! What the commands and dialogs about the account remember between two steps, and the state of an SSH session.
 
+use chat_protocol::accounts::TicketCode;
 use chat_protocol::requests::ExtensionBody;
 use chat_protocol::{RoomRef, Ts, Uid};
 
@@ -23,6 +24,8 @@ pub(crate) struct Account {
     pub ways_in: Vec<String>,
     /// Whether `end_access` follows the new password that the user is choosing.
     pub is_securing_account: bool,
+    /// The code of the owner's link, while a guest chooses the password that an owner needs.
+    pub owner_code: Option<TicketCode>,
     /// Whether the user had two-factor authentication at the start of `/signout all`.
     pub has_second_factor: bool,
 }

@@ -39,6 +39,7 @@ pub(crate) struct Requests {
 pub(crate) enum Topic {
     Unread,
     UnreadThreads,
+    ThreadList,
     Directory,
     OnDemand,
     Members,
@@ -46,7 +47,7 @@ pub(crate) enum Topic {
     Threads,
     Pins,
     Muting,
-    Urgency,
+    FollowUp,
     Monitor,
     AdminList,
     OfflineCopy,

@@ -8,8 +8,11 @@ use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Ts, Uid};
 
 use super::State;
+use super::asking::Topic;
 use crate::model::event::{OutboxChange, OutboxContent};
-use crate::model::room::TuiRoom;
+use crate::model::panel::Panel;
+use crate::model::room::{TuiRoom, total_attention};
+use crate::model::unread::RecentIds;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct CallState {
@@ -19,14 +22,17 @@ pub(crate) struct CallState {
     /// When a busy node has refused that, so that the client asks again.
     pub refused_at: Option<Ts>,
     pub groups: Vec<Group>,
-    /// The followed threads that have unread replies: the first page of them.
+    /// The followed threads that have unread replies.
     pub unread_threads: Vec<ThreadState>,
-    pub has_more_unread_threads: bool,
     pub are_threads_stale: bool,
+    /// The last reply in a followed thread, until a folded read on any device may have kept it unread there.
+    pub fresh_reply: Option<MessageId>,
+    /// The first unread reply of each thread that "next unread" has shown to its end.
+    pub passed_replies: RecentIds,
     /// The urgent messages of the last day, the oldest first.
     pub urgent: Vec<UrgentMessage>,
-    /// When `urgent` has last failed, so that the next attempt waits.
-    pub urgent_failed_at: Option<Ts>,
+    /// When a follow-up request has last failed, so that the next attempt waits.
+    pub follow_up_failed_at: Option<Ts>,
     /// The user's last message that the node has refused to make urgent.
     pub not_urgent: Option<MessageId>,
     /// The user's urgent message in which an edit has named other people.
@@ -155,6 +161,37 @@ impl State {
             .find(|thread| thread.id == *root)
     }
 
+    pub(crate) fn unread_replies(&self) -> u32 {
+        self.calls.unread_threads.iter().map(|it| it.unread).sum()
+    }
+
+    /// Like [`total_attention`], with the unread replies of followed threads. A mention among them counts once.
+    pub(crate) fn total_unread(&self) -> (u32, u32) {
+        let (unread, mentions) = total_attention(&self.rooms);
+        if !self.counting.separates_replies {
+            return (unread, mentions);
+        }
+        let counted = self.rooms.iter().map(|it| it.count.mentions_in_threads());
+        let replies = self.unread_replies().saturating_sub(counted.sum());
+        (
+            unread.saturating_add(replies),
+            mentions.saturating_add(replies),
+        )
+    }
+
+    /// Notes a deletion, or reading on another device. A list that is on its way may not include that yet.
+    pub(crate) fn threads_may_have_fallen(&mut self, room: Option<&str>) {
+        self.calls.are_threads_stale |= self.is_asking(Topic::UnreadThreads);
+        self.recount_threads_in(room);
+        self.refresh_thread_list();
+    }
+
+    pub(crate) fn refresh_thread_list(&mut self) {
+        if let Some(Panel::Threads(open)) = &mut self.panel {
+            open.is_stale = true;
+        }
+    }
+
     /// Notes that something was read in this room, or in any, which may have read replies too.
     pub(crate) fn recount_threads_in(&mut self, room: Option<&str>) {
         let mut threads = self.calls.unread_threads.iter();
@@ -162,22 +199,24 @@ impl State {
             threads.any(|thread| room.is_none_or(|room| thread.room == room));
     }
 
-    /// Notes that the client sends `read` for this room, which also reads the replies that the marker covers.
+    /// Notes that the client sends `read` for this room, which also reads the replies that the marker covers. Those that
+    /// a folded read has passed before stay unread, and only the node knows them.
     pub(crate) fn read_threads_in(&mut self, room: &str) {
-        if !self.calls.has_more_unread_threads {
-            let mut unread = std::mem::take(&mut self.calls.unread_threads);
-            unread.retain(|it| it.room != room || !self.has_read_past(it));
-            self.calls.unread_threads = unread;
-        }
+        let mut unread = std::mem::take(&mut self.calls.unread_threads);
+        unread.retain(|it| {
+            it.room != room || it.first_unread != self.calls.fresh_reply || !self.has_read_past(it)
+        });
+        self.calls.unread_threads = unread;
         self.recount_threads_in(Some(room));
     }
 
-    /// Returns whether the thread's newest message is loaded, and the room's read marker covers it.
+    /// Returns whether the room shows the thread's newest message, and its read marker covers it.
     pub(crate) fn has_read_past(&self, thread: &ThreadState) -> bool {
         self.index_of(&thread.room).is_some_and(|at| {
             let room = &self.rooms[at];
             let mut messages = room.timeline.messages_newest_first();
-            messages.any(|it| it.ts == thread.last && room.has_read(it))
+            !self.folds_replies_in(room)
+                && messages.any(|it| it.ts == thread.last && room.has_read(it))
         })
     }
 
@@ -191,7 +230,6 @@ impl State {
             pane.is_followed = Some(thread.following);
         }
         let unread = &mut self.calls.unread_threads;
-        let before = unread.len();
         unread.retain(|known| known.id != thread.id);
         if thread.following && thread.unread > 0 {
             unread.insert(
@@ -199,8 +237,6 @@ impl State {
                 thread.clone(),
             );
         }
-        // The next page may have a thread that moves up.
-        self.calls.are_threads_stale |= self.calls.has_more_unread_threads && unread.len() < before;
         if let Some(room) = self.find(&thread.room)
             && let Some(summary) = room.details.threads.summaries.get_mut(&thread.id)
             && summary.last < thread.last

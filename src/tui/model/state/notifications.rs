@@ -3,6 +3,8 @@
 use std::collections::HashMap;
 
 use chat_protocol::notify::{NotifyLevel, TargetInfo, TargetKind};
+use chat_protocol::requests::Person;
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{Ts, Uid, VersionVector};
 use jiff::tz::TimeZone;
 
@@ -67,9 +69,26 @@ impl State {
         until.is_some_and(|until| self.now < until)
     }
 
+    /// Returns a status with its end, as in `at lunch (until 13:00)`, unless it has expired. The text is not sanitized.
+    pub(crate) fn status_of(&self, person: &Person) -> Option<String> {
+        let status = person.status_at(self.now)?;
+        let Some(until) = person.status_until else {
+            return Some(status.to_owned());
+        };
+        let form = if self.now.is_within(DAY_US, until) {
+            "%H:%M"
+        } else {
+            "%-d %b %H:%M"
+        };
+        Some(format!(
+            "{status} (until {})",
+            self.format_time(until, form)
+        ))
+    }
+
     /// Returns what stands beside a person's name, as in `do not disturb · Bob Berg · on call`. The text is not sanitized.
     pub(crate) fn beside_name(&self, uid: &Uid) -> String {
-        let profile = self.directory.profile(uid);
+        let profile = self.directory.profile(uid, self.now);
         match (self.is_not_to_be_disturbed(uid), profile.is_empty()) {
             (false, _) => profile,
             (true, true) => "do not disturb".to_owned(),

@@ -1,12 +1,14 @@
 //! The offline copy with the state of its synchronization, and whether the screen shows it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chat_client::token_verdict::TokenVerdict;
+use chat_protocol::files::FileKey;
 use chat_protocol::server::{Message, MessageUpdate};
-use chat_protocol::{Ts, Uid};
+use chat_protocol::{MessageId, Ts, Uid};
 
 use super::{Me, State};
+use crate::model::message_list::{ListKind, MessageList};
 use crate::model::offline_copy::{OfflineCopy, RoomCopy};
 use crate::model::room::TuiRoom;
 
@@ -33,6 +35,8 @@ pub(crate) struct Offline {
     /// Since when no node answers.
     pub lost_at: Option<Ts>,
     pub is_shown: bool,
+    /// The rooms that "next unread" has left without a node. They stay unread, so it would return to them for ever.
+    pub passed_rooms: BTreeSet<String>,
     /// When the client last looked for expired messages and changed rooms.
     pub checked_at: Option<Ts>,
 }
@@ -56,6 +60,8 @@ pub(crate) struct CopySync {
     pub rooms: BTreeSet<String>,
     /// The changes since the pending request, which its answer may lack. `None` makes the client discard that answer.
     pub overlapped: Option<Vec<CopyChange>>,
+    /// For each pinned file whose download has failed: the time of the next attempt, and the pause before it in microseconds.
+    pub failed_files: BTreeMap<FileKey, (Ts, i64)>,
 }
 
 #[derive(Clone, Debug)]
@@ -64,6 +70,7 @@ pub(crate) enum CopyChange {
     Update(Box<MessageUpdate>),
     Expired { room: Option<String>, before: Ts },
     RoomLost(String),
+    Broadcast { room: String, id: MessageId },
 }
 
 impl Offline {
@@ -109,6 +116,19 @@ impl State {
         let copy = self.offline.copy.rooms.get(&room.name)?;
         let people = copy.heading.with.as_ref().zip(room.with.as_ref());
         people.is_none_or(|(then, now)| then == now).then_some(copy)
+    }
+
+    /// Returns the room's copy and the thread's first message, for a pin with replies in a list from the offline copy.
+    pub(crate) fn copied_thread<'a>(
+        &'a self,
+        list: &MessageList,
+        pin: &'a Message,
+    ) -> Option<(&'a RoomCopy, &'a MessageId)> {
+        let copy = self
+            .copy_of(self.room()?)
+            .filter(|_| list.is_copy && matches!(list.kind, ListKind::Pins(_)))?;
+        let root = copy.root_of(pin);
+        (copy.reply_count(root) > 0).then_some((copy, root))
     }
 
     /// Returns a label such as `offline copy from 09:41 (3 h ago)`, if there is a copy.

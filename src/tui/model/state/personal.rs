@@ -1,7 +1,9 @@
-//! What the node keeps for the user on all devices: preferences, how far the user has read, and saved messages.
+//! The user's preferences, and the places where the user has been reading.
 
-use chat_protocol::Ts;
 use chat_protocol::requests::UserPreferences;
+use chat_protocol::{MessageId, Ts};
+
+use crate::model::room::ScrollPosition;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Personal {
@@ -11,4 +13,23 @@ pub(crate) struct Personal {
     pub muting_failed_at: Option<Ts>,
     /// When the client has last looked which messages are on the screen.
     pub screen_checked_at: Option<Ts>,
+    /// The places to which the user can go back, the last one last.
+    pub visits: Vec<Visit>,
+    /// The place to which the user is going back, until its messages have loaded.
+    pub returning: Option<Visit>,
+}
+
+/// A place that the user has left for another room, or by a jump.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Visit {
+    pub room: String,
+    pub position: ScrollPosition,
+    /// A message at that position, by which the client can load it again.
+    pub anchor: Option<MessageId>,
+    /// The message to which the user had jumped past unread ones. Going back must not read those either.
+    pub jumped_to: Option<MessageId>,
+    /// The open thread's first message, and the position in it.
+    pub thread: Option<(MessageId, ScrollPosition)>,
+    /// The query, if the user has left from its results.
+    pub search: Option<String>,
 }

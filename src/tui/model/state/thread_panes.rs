@@ -1,10 +1,11 @@
 //! The pane that shows one thread in place of its room, or beside it.
 
+use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Ts};
 
 use super::State;
 use super::calls::Support;
-use crate::model::room::TuiRoom;
+use crate::model::room::{ScrollPosition, TuiRoom};
 use crate::model::unread::CountSource;
 
 /// A thread, with its own messages, scroll position and composer. They are held as a room with the name of the thread's
@@ -18,6 +19,8 @@ pub(crate) struct ThreadPane {
     pub is_followed: Option<bool>,
     /// The reply to which the user has jumped, until it has loaded.
     pub jump_to: Option<MessageId>,
+    /// The position to which the user has gone back, until the thread has loaded.
+    pub resume_at: Option<ScrollPosition>,
     /// The first reply that the room has announced as new.
     pub first_new: Option<MessageId>,
     /// The messages are outdated or from the offline copy, and the client requests the thread from this time on.
@@ -31,6 +34,26 @@ impl State {
             && self.counting.source != CountSource::RoomList
             && self.calls.support != Support::No;
         has_threads && !self.device.shows_replies && !room.is_conversation()
+    }
+
+    /// Returns whether a message is a reply that does not count as unread in its room.
+    pub(crate) fn is_left_to_thread(
+        &self,
+        room: &TuiRoom,
+        message: &Message,
+        is_live: bool,
+    ) -> bool {
+        message.reply_to.is_some()
+            && self.counting.separates_replies
+            && self.folds_replies_in(room)
+            && !room.details.threads.broadcasts.contains(&message.id)
+            && !self.is_named_in(message, is_live)
+    }
+
+    /// Returns whether a reply in the shown room or thread was also sent to the room.
+    pub(crate) fn is_broadcast(&self, id: &MessageId) -> bool {
+        let room = self.rooms.get(self.active);
+        room.is_some_and(|room| room.details.threads.broadcasts.contains(id))
     }
 
     /// Returns whether the room's next read marker has to leave replies unread.

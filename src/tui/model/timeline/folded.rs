@@ -27,6 +27,8 @@ pub(crate) struct FoldInputs {
     pub first_unread: Option<ItemPosition>,
     pub urgent_messages: usize,
     pub groups: usize,
+    /// The room's followed threads that have unread replies, with their numbers.
+    pub unread_threads: Vec<(MessageId, u32)>,
     /// The thread that is open beside the room, and so needs no pointer.
     pub open_thread: Option<MessageId>,
 }
@@ -35,6 +37,7 @@ pub(crate) struct FoldInputs {
 #[derive(Clone, Debug)]
 pub(crate) struct ThreadPointer {
     pub root: MessageId,
+    /// The node's count, which is 0 unless the user follows the thread.
     pub new_replies: u32,
     pub first_new: Option<MessageId>,
     /// The new replies that mention the user. The pointer quotes them, because reading the room may read them too.

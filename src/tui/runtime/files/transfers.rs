@@ -12,7 +12,7 @@ use chat_protocol::{Nonce, RoomRef};
 use super::local;
 use super::servers::KnownServers;
 use crate::model::files::previews::{Preview, Shape};
-use crate::model::files::text_view::READ_BYTES_MAX;
+use crate::model::files::text_view::{NOT_TEXT, READ_BYTES_MAX};
 use crate::model::files::uploads::Attachment;
 use crate::model::files::{FileEvent, TransferId};
 use crate::tty::pictures::{Encoder, Picture};
@@ -180,6 +180,6 @@ fn first_lines(bytes: &[u8], count: u16) -> Result<Preview, TransferError> {
 
 fn decode(bytes: &[u8]) -> Result<String, TransferError> {
     let encoding = guess_encoding(&bytes[..bytes.len().min(TEXT_BYTES)]);
-    let encoding = encoding.ok_or_else(|| TransferError::for_good("the file is not text"))?;
+    let encoding = encoding.ok_or_else(|| TransferError::for_good(NOT_TEXT))?;
     Ok(encoding.decode_with_bom_removal(bytes).0.into_owned())
 }

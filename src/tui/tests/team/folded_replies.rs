@@ -10,6 +10,13 @@ fn answer(n: u64, text: &str) -> Message {
     reply(&question(), message(n, "lena", text))
 }
 
+/// Tells alice that she follows the thread, and has not read these replies.
+fn tell_unread(alice: &mut TestClient, replies: &[Message]) {
+    let state = json!({"room": "lobby", "id": question().id, "from": "bob", "text": "", "replies": replies.len(), "last": 0,
+        "following": true, "unread": replies.len(), "first_unread": replies.first().map(|it| &it.id)});
+    alice.hear(json!({"type": "threads_changed", "state": state}));
+}
+
 fn load_thread(alice: &mut TestClient, replies: &[Message]) {
     let messages = [&[question()], replies].concat();
     alice.answer("thread", json!({"type": "thread", "room": "lobby", "id": question().id, "messages": messages, "more": false}));
@@ -33,8 +40,11 @@ fn unread_replies_to_an_old_message_get_one_line_that_opens_the_thread() {
     for reply in &replies {
         alice.receive_message(reply.clone());
     }
+    alice.does_not_see("new");
+    assert_eq!(alice.counts("lobby"), (0, 0));
+    tell_unread(&mut alice, &replies);
     insta::assert_snapshot!(alice.last_rows(2), @"
-    ───────────────────────────────────── new ──────────────────────────────────────
+    09:02            ivo │ lunch?
     09:04                │ ↳ 2 new replies to bob: who has the key?
     ");
     alice.alt(KeyCode::Char('m'));
@@ -48,8 +58,11 @@ fn unread_replies_to_an_old_message_get_one_line_that_opens_the_thread() {
 fn a_live_mention_is_pointed_to_and_urgent_replies_and_alarms_are_shown_whole() {
     let mut alice = with_calls(vec![question()]);
     alice.receive_message(answer(2, "@oncall do you?"));
+    tell_unread(&mut alice, &[answer(2, "")]);
     alice.sees("↳ 1 new reply (mentions you) in the thread above");
     alice.sees("▎ lena: @oncall do you?");
+    tell_unread(&mut alice, &[]);
+    alice.does_not_see("mentions you");
     alice.hear(update(
         &answer(2, ""),
         9,
@@ -197,6 +210,7 @@ fn a_pointer_goes_beside_its_thread_and_stays_new_if_nobody_was_looking() {
     load_thread(&mut alice, &[]);
     alice.looks_away();
     alice.receive_message(answer(2, "@alice?"));
+    tell_unread(&mut alice, &[answer(2, "")]);
     alice.sees("─ 1 reply ─");
     alice.does_not_see("thread above");
     alice.state.close_thread();
@@ -214,4 +228,48 @@ fn a_node_without_followed_threads_gets_no_folding() {
         .started(vec![question(), answer(2, "in the vault")]);
     alice.refuse("preferences", "unknown_type", "unknown");
     alice.sees("in the vault");
+}
+
+#[test]
+fn also_sends_a_reply_to_the_room_even_if_an_answer_is_lost() {
+    let mut alice =
+        with_calls(vec![question()]).holding(&["thread", "read_thread", "broadcast_reply"]);
+    alice.submit("/also I do");
+    assert!(alice.state.unsent.is_empty());
+    alice.submit("/thread");
+    load_thread(&mut alice, &[]);
+    alice.submit("/also I do");
+    assert_eq!(alice.request("broadcast_reply"), None);
+    let nonce = alice.pending_messages(0)[0].nonce.clone();
+    alice.acknowledge(&nonce, 2);
+    alice.lose("broadcast_reply");
+    alice.wait(2);
+    let asked = alice.answer("broadcast_reply", json!({"type": "done"}));
+    let mut in_room = alice.clone();
+    in_room.press(KeyCode::Esc);
+    in_room.sees("I do (also sent to the room)");
+    in_room.submit("/also");
+    assert_eq!(in_room.request("broadcast_reply"), None);
+    alice.submit("/also");
+    assert_eq!(
+        alice.refuse("broadcast_reply", "unknown_type", "")["id"],
+        asked["id"]
+    );
+    alice.sees("was sent, but only to its thread");
+}
+
+#[test]
+fn a_reply_that_was_also_sent_to_the_room_is_not_folded() {
+    let (found, mut alice) = (
+        answer(2, "found it"),
+        with_calls(vec![question()]).holding(&["threads"]),
+    );
+    alice.receive_message(found.clone());
+    let mut live = alice.clone();
+    live.hear(json!({"type": "reply_broadcast", "room": "lobby", "id": found.id}));
+    assert!(live.request("unread").is_some());
+    alice.answer("threads", json!({"type": "threads", "room": "lobby", "threads": [], "roots": {found.id.as_str(): question().id}, "broadcasts": [found.id]}));
+    for client in [alice, live] {
+        client.sees("found it (also sent to the room)");
+    }
 }

@@ -104,7 +104,7 @@ fn the_list_opens_a_thread_and_what_is_seen_there_is_read() {
     );
     alice.sees("followed (/unfollow)");
     alice.sees("─ new ─");
-    alice.does_not_see("!1 thread");
+    alice.does_not_see("in threads");
     assert!(!alice.has_sent_read());
     alice.wait(5);
     assert_eq!(alice.request("read_thread"), None);
@@ -188,15 +188,16 @@ fn a_reply_with_its_state_costs_two_requests_in_the_shown_room() {
 
 #[test]
 fn a_reply_with_its_state_counts_and_rings_without_a_request_from_another_room() {
-    for is_message_first in [true, false] {
+    for (is_message_first, count) in [(true, 0), (false, 0), (true, 1), (false, 1)] {
         let mut alice = with_calls(vec![question(), looking()]);
+        alice.state.device.shows_replies = count > 0;
         alice.join("ops");
         alice.joined("ops", Vec::new(), false);
         assert_eq!(requests_after_reply(&mut alice, is_message_first), [""; 0]);
-        assert_eq!((alice.counts("lobby"), alice.bells()), ((1, 1), 1));
-        assert_eq!(alice.state.calls.unread_threads.len(), 1);
+        assert_eq!((alice.counts("lobby"), alice.bells()), ((count, count), 1));
+        assert_eq!(alice.state.title, "(!1) #ops · chat");
         alice.hear(json!({"type": "unread_changed", "room": "lobby", "only_read": true}));
-        assert!(alice.request("unread").is_some());
+        assert_eq!(alice.request("unread").is_some(), count > 0);
     }
 }
 
@@ -209,4 +210,63 @@ fn a_reply_in_the_open_thread_is_only_reported_as_read() {
     assert_eq!(requests_after_reply(&mut alice, true), ["read_thread"]);
     alice.press(KeyCode::Esc);
     assert!(alice.request("threads").is_some());
+}
+
+#[test]
+fn reading_the_room_keeps_a_threads_count_and_a_deletion_or_another_device_clears_it() {
+    let mut alice = with_unread_reply();
+    alice.handle_event(crate::model::event::TuiEvent::Focus(true));
+    alice.wait(2);
+    alice.receive_message(message(5, "ivo", "pizza"));
+    alice.wait(2);
+    assert_eq!(alice.state.title, "(!1) #lobby · chat");
+    alice.sees("↳ 1 new reply to alice");
+    for frame in [
+        update(&go_ahead(), 9, "deleted", json!(true)),
+        json!({"type": "threads_changed", "state": thread(true, 0)}),
+    ] {
+        let mut alice = alice.clone();
+        alice.hear(frame);
+        alice.release("followed_threads");
+        assert_eq!(alice.state.title, "#lobby · chat");
+        alice.does_not_see("1 new");
+    }
+}
+
+#[test]
+fn a_mention_in_a_followed_thread_counts_once_in_the_title() {
+    let mut alice = with_unread_reply().holding(&["unread"]);
+    alice.submit("/replies show");
+    alice.looks_away();
+    let counts = with(
+        entry("lobby", 3, 2, Some(&looking())),
+        "in_threads",
+        json!(1),
+    );
+    assert_eq!(alice.counted(json!([counts]), 9)["folded"], false);
+    assert_eq!(alice.state.title, "(!2 3) #lobby · chat");
+}
+
+#[test]
+fn a_folded_reply_rings_from_a_room_that_the_user_is_not_in() {
+    let mut alice = with_calls(Vec::new()).holding(&["unread"]);
+    alice.hear(json!({"type": "mentioned", "message": in_room("ops", looking())}));
+    alice.counted(json!([{"room": "ops", "membership": "outside", "count": 0, "mentions": 0, "in_threads": 0, "has_folded": true, "last": 0}]), 9);
+    assert_eq!((alice.bells(), alice.listed().len()), (1, 1));
+}
+
+#[test]
+fn the_open_list_follows_new_replies() {
+    let mut alice = with_unread_reply();
+    let list = |thread| json!({"type": "followed_threads", "threads": [thread]});
+    alice.alt(KeyCode::Char('l'));
+    alice.answer("followed_threads", list(thread(true, 1)));
+    alice.hear(json!({"type": "threads_changed", "state": thread(true, 2)}));
+    let newest = json!({"id": go_ahead().id, "from": "lena", "text": "done"});
+    alice.answer(
+        "followed_threads",
+        list(with(thread(true, 2), "newest_reply", newest)),
+    );
+    alice.sees("2 new ·");
+    alice.sees("↳ lena: done");
 }

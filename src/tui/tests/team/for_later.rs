@@ -142,3 +142,42 @@ fn even_noise_becomes_a_small_square_picture() {
             .starts_with("/9j/")
     );
 }
+
+#[test]
+fn a_reminder_with_a_text_is_a_note_to_oneself_and_needs_an_account() {
+    let mut alice = with_calls(Vec::new()).holding(&["save"]);
+    alice.submit("/remind 20m check");
+    assert!(alice.state.unsent.is_empty());
+    alice.state.me.as_mut().unwrap().member = true;
+    alice.submit("/remind tomorrow 10:00 check the replica");
+    let note = alice.state.unsent[0].clone();
+    assert_eq!((&*note.room, note.text()), ("@alice", "check the replica"));
+    alice.acknowledge_in("@alice", &note.nonce, 1);
+    assert!(alice.answer("save", json!({"type": "done"}))["remind_at"].is_number());
+    assert_eq!(
+        alice.flash(),
+        "saved, with a reminder on Mon 23 Nov at 10:00"
+    );
+    assert_eq!(alice.state.room().unwrap().name, "lobby");
+}
+
+#[test]
+fn no_part_of_a_time_passes_for_the_text_of_a_reminder() {
+    for (typed, text) in [
+        ("1h 30m check", Some("check")),
+        ("1h 3D printing", Some("3D printing")),
+        ("1w pm the lead", Some("pm the lead")),
+        ("tomorrow at 14:00 call", Some("call")),
+        ("tomorrow at 3 call", None),
+        ("tomorrow 3pm call", None),
+    ] {
+        let mut alice = with_calls(Vec::new());
+        alice.state.me.as_mut().unwrap().member = true;
+        alice.submit(&format!("/remind {typed}"));
+        assert_eq!(
+            alice.state.unsent.first().map(|it| it.text()),
+            text,
+            "{typed}"
+        );
+    }
+}

@@ -1,9 +1,9 @@
 //! Tests what the client does when the chat was restored from a backup.
 
 use chat_protocol::Ts;
+use chat_protocol::time_units::DAY_US;
 
 use super::*;
-use crate::model::offline_copy::DAY_US;
 
 fn kept() -> Message {
     message(1, "bob", "promote db1")

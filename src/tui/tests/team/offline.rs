@@ -1,10 +1,12 @@
 //! Tests the offline copy: how it stays current, and what the screen shows without a server.
 
+mod runbooks;
+
 use chat_client::token_verdict::TokenVerdict;
+use chat_protocol::time_units::DAY_US;
 
 use super::*;
 use crate::model::event::TuiEvent;
-use crate::model::offline_copy::DAY_US;
 
 fn runbook() -> Message {
     let reactions = [("📌".to_owned(), vec!["bob".to_owned()])].into();

@@ -113,5 +113,11 @@ fn examples(state: &State, chat: &str) -> Vec<(String, String)> {
             format!("{tui} {node} --monitor"),
         ));
     }
+    if state.directory.team.trial.is_some() {
+        examples.push((
+            "See a failover, an alert, and reading offline".to_owned(),
+            "/trial".to_owned(),
+        ));
+    }
     examples
 }

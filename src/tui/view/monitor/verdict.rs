@@ -8,7 +8,6 @@ use ratatui::text::{Line, Span};
 
 use crate::model::monitor::cluster::NodeState;
 use crate::model::monitor::format;
-use crate::model::room::total_attention;
 use crate::model::state::State;
 use crate::text::sanitize::{sanitize_text, truncate, width};
 use crate::text::theme::Theme;
@@ -61,7 +60,7 @@ pub fn draw_header(state: &State, alarms: &[Alarm], area: Rect, buffer: &mut Buf
     } else {
         spans.push(Span::styled(" monitor ", theme.chosen()));
     }
-    let (unread, _) = total_attention(&state.rooms);
+    let (unread, _) = state.total_unread();
     if unread > 0 {
         spans.push(Span::styled(
             format!(" · {unread} unread in the chat"),

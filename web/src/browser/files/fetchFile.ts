@@ -18,11 +18,12 @@ export async function fetchFile(
   path: string,
   signal: AbortSignal | null,
   headers: Record<string, string> = {},
+  cache: RequestCache = "default",
 ): Promise<Response> {
   const bridge = currentBridge();
   if (bridge !== HOME) headers = { ...headers, Authorization: `Bearer ${token}` };
   const answered = watchSilence(bridge);
-  const request = bridgeUrl(path, bridge).then((url) => fetch(url, { headers, signal }));
+  const request = bridgeUrl(path, bridge).then((url) => fetch(url, { headers, signal, cache }));
   const response = await request.finally(answered);
   if (!response.ok) throw new Error(`status ${response.status}`);
   return response;

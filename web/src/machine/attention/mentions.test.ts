@@ -27,7 +27,7 @@ test.each([
 ])("the message %j makes %i mentions", (fields, mentions) => {
   const client = clientInOtherRoom();
   client.receive(newMessageFrame(2, fields));
-  expect([unseenCount(client.state), client.lobby.unread]).toEqual([mentions, 1]);
+  expect([unseenCount(client.state), client.lobby.unread]).toEqual([mentions, "reply_to" in fields ? 0 : 1]);
 });
 
 test("at an older node, which follows no threads, a reply to the user is a mention", () => {

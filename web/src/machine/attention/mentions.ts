@@ -2,18 +2,52 @@
 import type { WireMessage } from "../../protocol/frames";
 import { IGNORED_MAX } from "../../protocol/limits";
 import { addressesName, mentionsName } from "../../text/plainText";
-import { isConversation, mentionCount, ownNames, type ListName, type Room, type State } from "../model/state";
+import {
+  findRoom,
+  foldsRepliesIn,
+  isConversation,
+  mentionCount,
+  ownNames,
+  type ListName,
+  type Room,
+  type State,
+} from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 
 /** These words call everybody in a room. `@here` calls only who is online, as everybody is who gets a message live. */
 export const GROUP_MENTIONS = ["@here", "@room", "@channel", "@all", "@everyone"];
 
-/** Returns the number of unread mentions and direct messages, and of the unread threads that no room counts. */
-export function unseenCount({ rooms, calls }: State): number {
-  const threads = calls.unreadThreads.filter(
-    (thread) => !rooms.some((room) => room.name === thread.room && mentionCount(room) > 0),
+/** Returns the number of unread mentions, direct messages and replies in followed threads. None counts twice. */
+export function unseenCount(state: State, isCounted: (room: Room) => boolean = () => true): number {
+  const inThreads = (room: Room) =>
+    state.calls.countsAllReplies
+      ? state.calls.unreadThreads.reduce((sum, it) => sum + (it.room === room.name ? it.unread : 0), 0)
+      : room.mentionsInThreads;
+  const inRooms = state.rooms
+    .filter(isCounted)
+    .reduce((sum, room) => sum + Math.max(0, mentionCount(room) - inThreads(room)), 0);
+  return inRooms + unreadReplies(state, isCounted);
+}
+
+export function unreadReplies(state: State, isCounted: (room: Room) => boolean = () => true): number {
+  return state.calls.unreadThreads.reduce((sum, thread) => {
+    const room = findRoom(state, thread.room);
+    return room && !isCounted(room) ? sum : sum + thread.unread;
+  }, 0);
+}
+
+export function countsRepliesApart(state: State, room: Room): boolean {
+  return foldsRepliesIn(state, room) && !state.calls.countsAllReplies;
+}
+
+/** Returns whether a message is a reply that does not count for its room. */
+export function isLeftToThread(state: State, room: Room, { id, text, reply_to }: WireMessage): boolean {
+  return (
+    reply_to !== undefined &&
+    countsRepliesApart(state, room) &&
+    !room.threads.broadcasts[id] &&
+    !callsUser(state, text)
   );
-  return rooms.reduce((sum, room) => sum + mentionCount(room), threads.length);
 }
 
 /** Returns the user's groups, each with its `@`. */
@@ -60,6 +94,7 @@ export function mayChangeMention(
 }
 
 export function isMention(state: State, room: Room, message: WireMessage): boolean {
+  if (countsRepliesApart(state, room)) return callsUser(state, message.text);
   return isConversation(room) || callsUserLive(state, message) || state.calls.replies.includes(message.id);
 }
 

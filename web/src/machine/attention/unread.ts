@@ -7,7 +7,7 @@ import type { RoomUnread } from "../../protocol/generated";
 import { READ_MARKER_EVERY_MS, SLEEP_MS, UNREAD_MAX } from "../../protocol/limits";
 import { TRANSIENT_ERRORS } from "../model/outboxEntry";
 import { isIgnored } from "./ignoring";
-import { isMention } from "./mentions";
+import { countsRepliesApart, isLeftToThread, isMention } from "./mentions";
 import { findMessage } from "../model/mergeMessages";
 import {
   currentRoom,
@@ -26,7 +26,7 @@ import { recountThreads } from "../model/calls";
 import { isSentMessage } from "../model/timeline";
 
 /** So many of the newest messages are on nearly every screen. */
-const ALWAYS_IN_VIEW = 3;
+export const ALWAYS_IN_VIEW = 3;
 
 /** Returns whether the reader sees the room's newest message, and is not on the way to another one. */
 export function isReadingNewest({ state }: Pick<UpdateContext, "state">, room: Room): boolean {
@@ -69,6 +69,10 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
     }
     return;
   }
+  if (isLeftToThread(context.state, room, message)) {
+    room.hasUnseenReplies = room.mayHaveUnreadReplies = true;
+    return;
+  }
   if (ts >= room.newestTs && room.name === context.state.current) room.newMessagesBelow++;
   if (coversMessage(room.counted, message) || room.arrivals.some((arrival) => arrival.id === id)) return;
   const arrival = { id, origin, seq, ts, isMention: isMention(context.state, room, message) };
@@ -76,14 +80,16 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
   if (room.arrivals.length < UNREAD_MAX) room.arrivals.push(arrival);
   room.unread = Math.min(UNREAD_MAX, room.unread + 1);
   if (arrival.isMention) room.mentions = Math.min(UNREAD_MAX, room.mentions + 1);
+  if (context.state.calls.replies.includes(id)) countFollowedReply(context.state, room, id);
 }
 
-/** Counts a message as a mention, if the page has added it to the node's counts as an ordinary one. */
-export function countAsMention(room: Room, id: string): void {
+/** Corrects the counts, if the page has added a message to them before it knew that the user follows its thread. */
+export function countFollowedReply(state: State, room: Room, id: string): void {
   const arrival = room.arrivals.find((one) => one.id === id);
-  if (!arrival || arrival.isMention) return;
-  arrival.isMention = true;
-  room.mentions = Math.min(UNREAD_MAX, room.mentions + 1);
+  if (!arrival || arrival.isInThread || (!arrival.isMention && countsRepliesApart(state, room))) return;
+  if (!arrival.isMention) room.mentions = Math.min(UNREAD_MAX, room.mentions + 1);
+  arrival.isMention = arrival.isInThread = true;
+  room.mentionsInThreads++;
 }
 
 export function canBeUnread(
@@ -97,11 +103,13 @@ export function canBeUnread(
 export function setCounts(state: State, room: Room, entry: RoomUnread, since: Vector): void {
   const arrivals = room.arrivals.filter((one) => !coversMessage(since, one));
   room.counted = since;
-  room.mayHaveUnreadReplies ||= entry.mentions > 0;
+  room.mayHaveUnreadReplies ||= entry.mentions > 0 || entry.has_folded === true;
   room.countedFromTs = entry.first?.ts ?? null;
   room.arrivals = arrivals;
   room.unread = Math.min(UNREAD_MAX, entry.count + arrivals.length);
   room.mentions = Math.min(UNREAD_MAX, entry.mentions + arrivals.filter((one) => one.isMention).length);
+  state.calls.countsAllReplies = entry.in_threads === undefined;
+  room.mentionsInThreads = (entry.in_threads ?? 0) + arrivals.filter((one) => one.isInThread).length;
   const first = entry.first?.id ?? arrivals[0]?.id ?? null;
   room.oldestUnread = first;
   // The "New" line of the current room stays while the user reads on, and after they have read the room.
@@ -120,6 +128,7 @@ export function markRead(context: UpdateContext, room: Room): void {
 export function clearCounts(room: Room): void {
   room.unread = 0;
   room.mentions = 0;
+  room.mentionsInThreads = 0;
   room.countedFromTs = null;
   room.readUpTo = null;
   room.newMessagesBelow = 0;
@@ -129,6 +138,7 @@ export function clearCounts(room: Room): void {
 /** Records that the user has seen all received events of the room. The read marker is sent later. */
 export function recordSeen({ state }: UpdateContext, room: Room): void {
   room.seenEvents = { ...room.since };
+  room.hasUnseenReplies = false;
   room.seenId =
     room.timeline.findLast((item): item is Message => isSentMessage(item) && !item.deleted)?.id ?? null;
   // The `since` of a direct conversation covers only the logs of its loaded messages.
@@ -197,13 +207,14 @@ function sendSeenEvents(context: UpdateContext, room: Room): void {
   // Messages that arrived after the user looked away must stay unread. If nothing is unread, the marker also covers
   // later edits and reactions, because other clients count a room as read only if the marker covers everything.
   const read = { ...room.seenEvents };
-  if (room.unread === 0) merge(read, room.since);
+  const hasSeenAll = room.unread === 0 && !room.hasUnseenReplies;
+  if (hasSeenAll) merge(read, room.since);
   if (coversAll(room.readMarker, read)) return;
   room.readSentAt = context.now;
   merge(room.readMarker, read);
   // `read` would also cover the replies that the room hides.
   const passesReplies = room.mayHaveUnreadReplies && foldsRepliesIn(context.state, room);
-  if (room.unread === 0) room.mayHaveUnreadReplies = false;
+  if (hasSeenAll) room.mayHaveUnreadReplies = false;
   if (passesReplies && room.seenId !== null) return sendReadUpTo(context, room, room.seenId);
   context.request({ type: "read", room: room.name, since: read }, { kind: "other" });
   recountThreads(calls, room.name);

@@ -54,7 +54,13 @@ export function sendAction(
   const mark = /\*|^[/.]|[/$]$/.test(argument) ? "_" : "*";
   if (room.threadId === null) goToNewest(context, room);
   const replyTo = room.threadId;
-  addToOutbox(context, room.name, nonce, { kind: "send", text: `${mark}${argument}${mark}`, replyTo });
+  const broadcast = room.draft.isBroadcast && { isBroadcast: true };
+  addToOutbox(context, room.name, nonce, {
+    kind: "send",
+    text: `${mark}${argument}${mark}`,
+    replyTo,
+    ...broadcast,
+  });
   return null;
 }
 

@@ -3,7 +3,7 @@ import { discardEntry, retryEntry } from "../messages/outbox";
 import { setPanel } from "../panels/ui";
 import { requestWithToast } from "../people/accountRequests";
 import { markAsRead } from "../rooms/catchingUp";
-import { openNextUnread } from "../threads/following";
+import { openNextUnread } from "../threads/nextUnread";
 import {
   ban,
   changeAccess,
@@ -44,6 +44,7 @@ import { acknowledge, group, onCall, resolve, urgent } from "./callCommands";
 import type { RunCommand } from "./commandParts";
 import { lost } from "./lostCommand";
 import {
+  also,
   deleteMessages,
   edit,
   follow,
@@ -77,6 +78,7 @@ import {
 } from "./roomCommands";
 import { secondFactor, signOutDevices } from "./securityCommands";
 import { add, invite, message, picture, setFullName, setStatus, showSettings, whois } from "./teamCommands";
+import { trial } from "./trialCommand";
 
 interface Command {
   /** The names that the user can type after the slash. `commandHelp.ts` describes the command under the first. */
@@ -133,6 +135,7 @@ export const COMMANDS = [
   command(["delete"], deleteMessages),
   command(["save"], save),
   command(["remind"], remind),
+  command(["also"], also),
   command(["offline"], offline),
   command(["replies"], replies),
   command(["forward"], forward),
@@ -203,6 +206,7 @@ export const COMMANDS = [
   command(["role", "rank"], changeRank),
   command(["access"], changeAccess),
   command(["audit"], showAudit),
+  command(["trial"], trial),
   command(["health"], (context) => showList(context, "status")),
 ];
 

@@ -1,7 +1,10 @@
 /** The slash commands for catching up, threads, pins and links. `targets.ts` says which message they mean. */
+import { countScalars } from "../../text/countScalars";
 import { linkedMessage } from "../../text/messageLink";
+import { momentText } from "../../text/time";
 import {
   composerRoom,
+  findOrAddRoom,
   foldsRepliesIn,
   wholeText,
   type ComposerNote,
@@ -17,7 +20,7 @@ import { setPinned } from "../threads/pins";
 import { openThread, setFolding } from "../threads/threads";
 import { infoNote, warningNote, type RunCommand } from "./commandParts";
 import { splitLinks } from "../../text/fileLinks";
-import { parseReminderTime } from "../../text/reminderTime";
+import { splitTime } from "../../text/reminderTime";
 import { changeDraft, clearDraft, deleteMessage, toggleReaction } from "../messages/composer";
 import { startEdit } from "../messages/editing";
 import { goToNewest } from "../messages/history";
@@ -28,6 +31,8 @@ import { requestAnswer } from "../people/accountRequests";
 import { hasName } from "../people/knownPeople";
 import { followThread } from "../threads/following";
 import { commandTarget } from "./targets";
+
+const TOO_LONG = "Not sent: the text is too long.";
 
 export const unread = onMessage((context, { id }) => markAsUnread(context, id));
 export const thread = onMessage((context, { id }) => openThread(context, id));
@@ -51,12 +56,35 @@ export const save = onMessage((context, { id }) =>
   }),
 );
 
-export const remind = onMessage((context, { id }, _nonce, when) => {
-  const at = parseReminderTime(when, context.now);
-  return at === null
-    ? warningNote("When? /remind 30m, 2h, 3d, tomorrow or 14:00")
-    : saveMessage(context, id, at);
-});
+/** With a text, sends that as a note to the user, and sets the reminder for the note. */
+export const remind: RunCommand = (context, room, argument, nonce) => {
+  const { state, now } = context;
+  const parsed = splitTime(argument, now);
+  if (!parsed) return warningNote("When? /remind 30m, 2h, 3d, tomorrow or 14:00");
+  const { at, text } = parsed;
+  if (text === "")
+    return onMessage((context, { id }) => saveMessage(context, id, at))(context, room, "", nonce);
+  if (!state.isMember) return warningNote("Set a password first: only an account can have reminders.");
+  if (countScalars(text) > state.limits.text) return warningNote(TOO_LONG);
+  const notes = findOrAddRoom(state, `@${state.me?.name}`).name;
+  addToOutbox(context, notes, nonce, {
+    kind: "send",
+    text,
+    replyTo: null,
+    remindAt: (at - state.connection.clockAhead) * 1000,
+  });
+  return infoNote(`Reminder: ${momentText(at, now)}. /saved lists it.`);
+};
+
+export const also: RunCommand = (context, room, text, nonce) => {
+  const [own, replyTo] = [commandTarget(context.state, room), room.draft.replyTo ?? room.threadId];
+  if (countScalars(text) > context.state.limits.text) return warningNote(TOO_LONG);
+  if (text !== "" && replyTo !== null)
+    addToOutbox(context, room.name, nonce, { kind: "send", text, replyTo, isBroadcast: true });
+  else if (own?.replyTo) addToOutbox(context, room.name, nonce, { kind: "broadcast_reply", id: own.id });
+  else return warningNote("In a thread, /also TEXT replies, and also sends the reply to the room.");
+  return null;
+};
 
 /** Anything but an emoji opens the picker, which finds emoji by their names. */
 export const react = onMessage((context, { id }, nonce, emoji) =>
@@ -70,7 +98,8 @@ export const reply: RunCommand = (context, room, text, nonce) => {
   if (!message || text === "")
     return warningNote(message ? "Add a text: /reply TEXT" : "There is no message to reply to.");
   if (room.threadId === null) goToNewest(context, room);
-  addToOutbox(context, room.name, nonce, { kind: "send", text, replyTo: message.id });
+  const broadcast = room.draft.isBroadcast && { isBroadcast: true };
+  addToOutbox(context, room.name, nonce, { kind: "send", text, replyTo: message.id, ...broadcast });
   if (foldsRepliesIn(context.state, room)) openThread(context, message.id);
   return null;
 };

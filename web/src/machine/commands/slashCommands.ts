@@ -83,7 +83,9 @@ function runDraftCommand(context: UpdateContext, room: Room, nonce: string): voi
   const { text } = room.draft;
   const isAboutMessage =
     targetKindOf(text) !== undefined ||
-    ["me", "urgent", "ack", "delete", "msg", "open"].includes(parseCommand(text).command?.names[0] ?? "");
+    ["me", "also", "urgent", "ack", "delete", "msg", "open"].includes(
+      parseCommand(text).command?.names[0] ?? "",
+    );
   const target = isAboutMessage ? room : (currentRoom(context.state) ?? room);
   const line = withMentions(context.state, withRecipientSign(text));
   room.note =

@@ -2,6 +2,7 @@
  * Chooses the message that a command such as `/reply` acts on: the one that the draft replies to, or else the target of a
  * jump, or else the newest when the user typed the slash. So a message that arrives during typing never takes its place.
  */
+import { splitTime } from "../../text/reminderTime";
 import { isIgnored } from "../attention/ignoring";
 import { waitingUrgent } from "../attention/urgent";
 import { isSentBy, messageTextOf } from "../messages/composer";
@@ -13,11 +14,13 @@ import { pinnedBy } from "../threads/pins";
 const COMMANDS_BY_KIND: [TargetKind, RegExp][] = [
   ["any", /^\/((react|forward|pin|save|remind|link|unread|follow|unfollow|thread)(\s|$)|open$)/],
   ["ofOthers", /^\/(reply|r)(\s|$)/],
-  ["own", /^\/((edit|e)(\s|$)|delete$)/],
+  ["own", /^\/((edit|e)(\s|$)|(delete|also)$)/],
   ["pinned", /^\/unpin(\s|$)/],
 ];
 
 export function targetKindOf(line: string): TargetKind | undefined {
+  // A reminder with a text is about no message.
+  if (splitTime(/^\s*\/remind\s+([^]*)/i.exec(line)?.[1] ?? "", 0)?.text) return undefined;
   return COMMANDS_BY_KIND.find(([, commands]) => commands.test(line.trim().toLowerCase()))?.[0];
 }
 

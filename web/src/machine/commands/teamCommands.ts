@@ -1,4 +1,7 @@
 /** The slash commands for conversations, for bringing people into a room, and for the user's profile. */
+import { splitTime } from "../../text/reminderTime";
+import { momentText } from "../../text/time";
+import { STATUS_STAYS, statusEnd } from "../people/status";
 import { joinRoom } from "../rooms/joining";
 import { nearestPlace } from "../rooms/typedNames";
 import { beginChange, externalTerms, showList } from "./administrationCommands";
@@ -160,7 +163,11 @@ export function setFullName(context: UpdateContext, _room: Room, text: string): 
 }
 
 export function setStatus(context: UpdateContext, _room: Room, text: string): ComposerNote | null {
-  return setProfile(context, "status", "status", text);
+  const timed = /^(?:--|—)for\b\s*([^]*)/.exec(text)?.[1];
+  if (timed === undefined) return setProfile(context, "status", "status", text);
+  const parsed = splitTime(timed, context.now);
+  if (!parsed?.text) return warningNote("For how long, and what? /status --for 1h at lunch");
+  return setProfile(context, "status", "status", parsed.text, parsed.at);
 }
 
 /** Without a text, shows the value; `-` removes it. */
@@ -169,6 +176,7 @@ function setProfile(
   field: "full_name" | "status",
   what: string,
   typed: string,
+  until?: number,
 ): ComposerNote | null {
   const { me, directory } = context.state;
   if (typed === "") {
@@ -176,12 +184,15 @@ function setProfile(
     return infoNote(value ? `Your ${what} is: ${value}\n"-" removes it.` : `You have no ${what}.`);
   }
   const text = typed === "-" ? "" : typed;
-  const frame: ClientFrame = { type: "profile", [field]: text };
+  const frame: ClientFrame = { type: "profile", [field]: text, ...statusEnd(context.state, until) };
   requestAnswer(context, frame, (answer, context) => {
     if (answer.type === "error") context.showToast(answer.message, "warn");
     if (answer.type !== "directory") return;
     onDirectoryChanged(context, answer);
-    context.showToast(text === "" ? `You have no ${what} now.` : `Your ${what} is: ${text}`);
+    if (until && text !== "" && !answer.people[0]?.status_until)
+      return context.showToast(STATUS_STAYS, "warn");
+    const end = until ? ` (until ${momentText(until, context.now)})` : "";
+    context.showToast(text === "" ? `You have no ${what} now.` : `Your ${what} is: ${text}${end}`);
   });
   return null;
 }

@@ -45,15 +45,18 @@ export function sendWithFiles(context: UpdateContext, room: Room, message: Messa
   const { nonce, text, links, uploadedAt } = message;
   const composer = findComposer(context.state, room) ?? { ...room };
   composer.note = null;
+  const broadcast = composer.draft.isBroadcast && { isBroadcast: true };
   const replyTo = takeDraft(context, composer);
   const fits = countScalars(wholeText(message)) <= context.state.limits.text;
   // The shorter nonce sorts first, which keeps the order after a reload.
-  if (!fits) addToOutbox(context, room.name, nonce.slice(0, -1), { kind: "send", text, replyTo });
+  if (!fits)
+    addToOutbox(context, room.name, nonce.slice(0, -1), { kind: "send", text, replyTo, ...broadcast });
   addToOutbox(context, room.name, nonce, {
     kind: "send",
     text: wholeText({ text: fits ? text : "", links }),
     replyTo: fits || room.threadId !== null ? replyTo : null,
     uploadedAt,
+    ...broadcast,
   });
 }
 

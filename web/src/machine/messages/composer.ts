@@ -97,12 +97,14 @@ export function submitDraft(context: UpdateContext, nonce: string, inThread = fa
  * message becomes a reply.
  */
 export function sendTexts(context: UpdateContext, room: Room, texts: string[], nonces: string[]): void {
+  const { isBroadcast } = room.draft;
   const replyTo = takeDraft(context, room);
   texts.forEach((text, i) =>
     addToOutbox(context, room.name, nonces[i] ?? "", {
       kind: "send",
       text,
       replyTo: i > 0 ? room.threadId : replyTo,
+      ...(isBroadcast && { isBroadcast }),
     }),
   );
 }
@@ -116,6 +118,12 @@ export function takeDraft(context: UpdateContext, room: Room): string | null {
   if (room.threadId === null) goToNewest(context, room);
   if (!room.opensAtUnread) room.firstUnread = null;
   return replyTo;
+}
+
+export function setBroadcast(context: UpdateContext, on: boolean): void {
+  if (context.state.thread) context.state.thread.draft.isBroadcast = on;
+  // Enter would do nothing on the checkbox.
+  context.addEffect({ type: "focus_composer", inThread: true });
 }
 
 export function closeNote(context: UpdateContext, inThread = false): void {

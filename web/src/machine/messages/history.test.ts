@@ -110,7 +110,7 @@ test("missed messages reach the open thread, and count only if they are unread a
   client.dispatch({ type: "visible", on: false });
   client.loseConnection();
   const [join] = client.signIn();
-  const missed = [wireMessage(2), wireMessage(3, OWN), wireMessage(4, { reply_to: "bob.1" })];
+  const missed = [wireMessage(2), wireMessage(3, OWN), wireMessage(4, { reply_to: "bob.1" }), wireMessage(5)];
   expect(client.receive(roomFrame(join?.re, missed, { read: { [ORIGIN]: 2 } }))).not.toContainEqual({
     type: "play_sound",
   });

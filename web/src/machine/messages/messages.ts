@@ -9,23 +9,25 @@ import {
   WINDOW_ITEMS_MAX,
 } from "../../protocol/limits";
 import { isIgnored } from "../attention/ignoring";
-import { mayChangeMention } from "../attention/mentions";
+import { isLeftToThread, mayChangeMention } from "../attention/mentions";
 import { getsLiveEvents } from "../model/subscriptions";
 import { addToThreads, changeMessage, noteWithoutReplies } from "./threadUpdates";
 import { requestMissed } from "./history";
-import { alertFor, announce } from "../attention/notifications";
+import { alertFor, alertForReply, announce } from "../attention/notifications";
 import { findOutboxEntry, confirmEntry } from "./outbox";
 import { changeUnreplicated, onCopiesKnown, onOwnMessageArrived } from "./unreplicated";
 import { stopTyping } from "../people/presence";
 import { markRead, countUnread } from "../attention/unread";
 import {
-  type DeferredChange,
   findOrAddRoom,
   findRoom,
   foldsRepliesIn,
   isDirect,
-  type Message,
+  isPrivate,
+  newRoom,
   recount,
+  type DeferredChange,
+  type Message,
   type Room,
   type State,
 } from "../model/state";
@@ -34,7 +36,7 @@ import { isLoadingHistory, type UpdateContext } from "../model/updateContext";
 import { advance } from "../model/versionVector";
 import { fromWire, changeOf } from "../model/wireMessages";
 import { saveJoined } from "../model/savedRooms";
-import { CALLS_KEPT } from "../model/calls";
+import { CALLS_KEPT, recountThreads } from "../model/calls";
 
 export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">): void {
   const ignored = isIgnored(context.state, frame.from, frame.uid);
@@ -84,11 +86,17 @@ export function onMentioned(context: UpdateContext, { type, message }: Frame<"me
   // The answer to a first join alerts for nothing.
   if (type === "called" && getsLiveEvents(known) && known?.phase !== "loading") return;
   if (isIgnored(state, message.from, message.uid)) return;
-  const room = findOrAddRoom(state, message.room);
+  // A reply in a followed thread does not put its room on the list. A private room may be a conversation.
+  const unlisted = newRoom(message.room);
+  const staysUnlisted = !known && !isPrivate(message.room) && isLeftToThread(state, unlisted, message);
+  const room = staysUnlisted ? unlisted : findOrAddRoom(state, message.room);
+  // An edit that names the user makes them follow its thread.
+  if (message.edited !== undefined) state.calls.threadsAre = "stale";
   state.calls.mentioned = [...state.calls.mentioned, message.id].slice(-CALLS_KEPT);
   countUnread(context, room, message);
   recount(state, room.name);
   alertFor(context, room, message, true);
+  if (message.reply_to !== undefined && type === "mentioned") alertForReply(context, room, message);
 }
 
 /**
@@ -102,7 +110,10 @@ function addLiveMessage(
   message: Message,
 ): ReturnType<typeof mergeMessage> {
   const isScrolledUp = room.name === context.state.current && !room.following;
-  if (isScrolledUp && room.newMessagesBelow >= BELOW_ITEMS_MAX) room.hasNewer = true;
+  const isFull =
+    room.newMessagesBelow >= BELOW_ITEMS_MAX ||
+    room.timeline.length >= SCROLLBACK_ITEMS_MAX + BELOW_ITEMS_MAX;
+  if (isScrolledUp && isFull) room.hasNewer = true;
   const result = mergeMessage(room, message, false);
   addToThreads(context.state, room, message, result);
   if (result === "outside") deferWhileLoading(context, room, { type: "message", message });
@@ -164,8 +175,10 @@ export function onMessageUpdate(context: UpdateContext, frame: Frame<"message_up
   const { state } = context;
   const changesMention = (text: string) =>
     mayChangeMention(state, room, findMessage(room, frame.id)?.text, text);
-  if (room.unread > 0 && (change.deleted || (change.text !== undefined && changesMention(change.text))))
+  const mayCall = change.text !== undefined && changesMention(change.text);
+  if (room.unread > 0 ? change.deleted || mayCall : mayCall && room.mayHaveUnreadReplies)
     recount(state, room.name);
+  if (change.deleted || mayCall) recountThreads(state.calls, room.name);
   changeMessage(context, room, frame.id, change);
   changeUnreplicated(context, frame.id, change);
   deferWhileLoading(context, room, { type: "change", id: frame.id, change });

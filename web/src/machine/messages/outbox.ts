@@ -9,9 +9,17 @@ import type { ClientFrame, Frame } from "../../protocol/frames";
 import type { UrgentMessage } from "../../protocol/generated";
 import { momentText } from "../../text/time";
 import { offerToPageAgain } from "../attention/correctedUrgent";
-import { findRoom, hasNode, isDirect, type Message, type OutboxEntry, type State } from "../model/state";
+import {
+  findRoom,
+  hasNode,
+  isDirect,
+  nodeTime,
+  type Message,
+  type OutboxEntry,
+  type State,
+} from "../model/state";
 import { findMessage, insert, remove, replace } from "../model/mergeMessages";
-import { needsUpload, TRANSIENT_ERRORS } from "../model/outboxEntry";
+import { followUp, needsUpload, TRANSIENT_ERRORS } from "../model/outboxEntry";
 import type { UpdateContext } from "../model/updateContext";
 import { withMentions } from "../people/fullNames";
 import { endEditOfDeleted } from "./drafts";
@@ -22,6 +30,9 @@ export { TRANSIENT_ERRORS };
 
 /** Milliseconds to wait before retrying after a temporary error, if the error does not specify a delay. */
 export const RETRY_WAIT_MS = 1000;
+
+/** The node refuses a reminder in the past, so one that has waited too long in the outbox is set this far ahead. */
+const OVERDUE_REMINDER_US = 30e6;
 
 export function addToOutbox(
   context: UpdateContext,
@@ -80,6 +91,8 @@ export function flushOutbox(context: UpdateContext): void {
     }
     if (isOfRoom) subscribe(context, entry.room);
     entry.sentAt = context.now;
+    if (entry.body.kind === "remind")
+      entry.body.at = Math.round(Math.max(entry.body.at, nodeTime(state) + OVERDUE_REMINDER_US));
     const newestTs = room?.newestTs ?? 0;
     context.request(toFrame(entry, newestTs), { kind: "outbox_entry", nonce: entry.nonce });
   }
@@ -110,7 +123,10 @@ function toFrame(entry: OutboxEntry, newestTs: number): ClientFrame {
   switch (body.kind) {
     case "send":
       return { type: "send", ...base, text: body.text, ...(body.replyTo ? { reply_to: body.replyTo } : {}) };
+    case "remind":
+      return { type: "save", id: body.id, remind_at: body.at };
     case "urgent":
+    case "broadcast_reply":
     case "acknowledge":
       return { type: body.kind, id: body.id };
     case "edit":
@@ -140,8 +156,8 @@ export function confirmEntry(context: UpdateContext, nonce: string, id?: string)
   if (id && frame?.type === "send") addUnreplicated(context, id, frame);
   // Another tab may have seen the message arrive first, and added the same entry.
   const next = `${nonce}u`;
-  if (id && entry?.body.kind === "send" && entry.body.isUrgent && !findOutboxEntry(context.state, next))
-    addToOutbox(context, entry.room, next, { kind: "urgent", id });
+  const body = entry && id ? followUp(entry, id) : null;
+  if (entry && body && !findOutboxEntry(context.state, next)) addToOutbox(context, entry.room, next, body);
   const { replacing } = context.state.calls;
   if (entry && replacing && nonce === `${replacing.nonce}u`)
     context.request({ type: "urgent", id: replacing.id, on: false }, { kind: "other" });
@@ -178,9 +194,12 @@ export function onEntryRefused(context: UpdateContext, nonce: string, error: Fra
     : error.message;
   const { body } = entry;
   const room = findRoom(context.state, entry.room);
-  if (body.kind === "urgent") {
+  const reason = error.code === "unknown_type" ? "The server is too old for that." : message;
+  if (body.kind === "broadcast_reply")
+    context.showToast(`The reply is only in its thread. ${reason}`, "warn");
+  else if (body.kind === "remind") context.showToast(`Your note has no reminder. ${reason}`, "warn");
+  else if (body.kind === "urgent") {
     context.state.calls.notUrgent = body.id;
-    const reason = error.code === "unknown_type" ? "The server is too old for that." : message;
     const text = `The message was sent, but is not urgent. ${reason}`;
     if (room?.name === context.state.current && !context.state.isRoomCovered)
       room.note = { text, tone: "warn" };

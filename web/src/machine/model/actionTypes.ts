@@ -122,6 +122,8 @@ export type Effect =
   | { type: "forget_token"; token: string }
   /** Stores the offline copy; with null, deletes it. */
   | { type: "store_copy"; copy: StoredCopy | null }
+  | { type: "fetch_pinned_file"; path: string }
+  | { type: "page_down"; inThread: boolean }
   | { type: "save_draft"; room: string; text: string }
   | { type: "save_outbox_entry"; entry: OutboxEntry }
   | { type: "delete_outbox_entry"; nonce: string }

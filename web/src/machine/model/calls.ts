@@ -12,6 +12,8 @@ export interface Calls {
   /** `stale`: the page has to ask for `unreadThreads` again. `doubtful`: only if the awaited answer has any. */
   threadsAre: "current" | "doubtful" | "stale";
   isAskingThreads: boolean;
+  /** Up to version 0.5.0, a node counts folded replies for their room too. */
+  countsAllReplies: boolean;
   /** The earliest time of the next request for threads, in milliseconds. */
   threadsNotBefore: number;
   /** Grows whenever a followed thread may have changed. */
@@ -52,6 +54,7 @@ export function initialCalls(): Calls {
     unreadThreads: [],
     threadsAre: "current",
     isAskingThreads: false,
+    countsAllReplies: false,
     threadsNotBefore: 0,
     threadChanges: 0,
     openThread: null,

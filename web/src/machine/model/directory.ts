@@ -6,6 +6,9 @@ export class Directory implements Iterable<Person> {
   /** The people whose user name or full name has each look. It is built at its first use. */
   private looks: Map<string, Set<string>> | undefined;
 
+  /** When the next status ends. It is found at its first use. */
+  private nextStatusEnd: number | undefined;
+
   private constructor(
     private readonly people: ReadonlyMap<string, Person>,
     private readonly apps: ReadonlySet<string>,
@@ -89,6 +92,15 @@ export class Directory implements Iterable<Person> {
     const people = [...this].map((person): Person => ({ ...person, presence: "offline" }));
     for (const [uid, name] of gone) people.push({ uid, name, external: true, presence: "removed" });
     return { people, apps: [...this.apps], partial: this.isPartial };
+  }
+
+  /** Returns this directory itself unless a status has ended by `now`, in microseconds. */
+  withoutEndedStatuses(now: number): Directory {
+    const endOf = (person: Person): number => person.status_until ?? Infinity;
+    this.nextStatusEnd ??= [...this].reduce((next, person) => Math.min(next, endOf(person)), Infinity);
+    if (now < this.nextStatusEnd) return this;
+    const ended = [...this].filter((person) => endOf(person) <= now);
+    return this.updated(ended.map(({ status: _text, status_until: _end, ...person }) => person));
   }
 
   /** Returns a copy with these people added, replaced or removed, and these apps added. */

@@ -1,22 +1,20 @@
 /** The pinned, saved and newest messages that the page keeps for an outage. PROTOCOL.md has the rules. */
 import type { Frame, Vector, WireMessage } from "../../protocol/frames";
-import type { CopiedRoom, SavedMessage } from "../../protocol/generated";
+import type { CopiedRoom, CopiedThreads, SavedMessage } from "../../protocol/generated";
+import { COPY_LIMITS, isPinned, joinThreads, merged, rootOf, type RoomCopy } from "./copiedRoom";
 import { Directory } from "./directory";
 import type { LostMessage, LostMessages } from "./lostMessages";
 import { applyChange } from "./mergeMessages";
-import { PIN } from "./reactionSigns";
-import { comparePositions } from "./timeline";
 import { changeOf, fromWire } from "./wireMessages";
 
-/** The limits of `src/protocol/requests/offline_copy.rs`. */
-export const COPY_LIMITS = { rooms: 200, newest: 50, pins: 100, expiryMs: 30 * 86_400_000 };
+export { COPY_LIMITS, type RoomCopy };
 
 const DAY_US = 86_400e6;
 
-/** A change replaces the object, so that the browser can tell which rooms it has to write. */
-export type RoomCopy = Readonly<Required<CopiedRoom>>;
+/** The text files of pinned messages by their paths; null for a file that is no text. A change replaces the object. */
+export type CopiedFiles = Readonly<Record<string, string | null>>;
 
-export type LiveChange = Frame<"new_message" | "message_update">;
+export type LiveChange = Frame<"new_message" | "message_update" | "reply_broadcast">;
 
 export interface StoredCopy {
   uid: string;
@@ -26,6 +24,7 @@ export interface StoredCopy {
   directory: Directory;
   rooms: RoomCopy[];
   lost?: LostMessages;
+  files?: CopiedFiles;
 }
 
 export interface Offline {
@@ -51,6 +50,10 @@ export class OfflineCopy {
   readonly rooms = new Map<string, RoomCopy>();
   /** The rooms that the node has not known since its last answer. The next one may say that a restore has lost them. */
   dropped: RoomCopy[] = [];
+  files: CopiedFiles = {};
+  /** The file that is being downloaded, and when to try those again that have failed. */
+  fetching: string | null = null;
+  readonly retryFileAt = new Map<string, number>();
   since: Vector = {};
   directory = Directory.empty();
   /** The number of the session in which a node has last confirmed the copy. */
@@ -60,8 +63,8 @@ export class OfflineCopy {
   syncAt = Infinity;
   /** The live changes during a request, whose answer may lack them; null while none is under way. */
   overtaking: LiveChange[] | null = null;
-  /** `removal` is stored at once, because a text has to leave the device. */
-  unstored: "nothing" | "addition" | "removal" = "nothing";
+  /** `urgent` is stored at once: a text has to leave the device, or the pins have changed. */
+  unstored: "nothing" | "addition" | "urgent" = "nothing";
   storedAt = 0;
   /** When the page last had a node, or has started. */
   servedAt = 0;
@@ -70,10 +73,10 @@ export class OfflineCopy {
 
   /** Applies the entries of an answer, which have to be complete for each room. */
   applyAnswer(entries: readonly CopiedRoom[]): void {
-    for (const { room, reset, messages } of entries) {
+    for (const { room, reset, messages, threads } of joinPages(entries)) {
       if (reset) this.rooms.set(room, { room, reset, messages: [] });
-      if (messages.length > 0) this.merge(room, messages);
-      if (reset || messages.length > 0) this.unstored = "removal";
+      if (messages.length > 0) this.merge(room, messages, threads);
+      if (reset || messages.length > 0) this.unstored = "urgent";
     }
   }
 
@@ -82,14 +85,43 @@ export class OfflineCopy {
     if (!this.rooms.has(change.room)) return true;
     const known = this.find(change.room, change.id);
     if (change.type === "new_message") {
-      if (!known) this.merge(change.room, [{ ...change }]);
+      if (!known) this.merge(change.room, [{ ...change }], this.countReply(change.room, change, 1));
       return true;
+    }
+    if (change.type === "reply_broadcast") {
+      this.merge(change.room, [], { broadcasts: [change.id] });
+      return known !== undefined;
     }
     if (!known) return !isPinned(change);
     const { text, edited, deleted, reactions } = applyChange(fromWire(known), changeOf(change));
-    this.merge(change.room, [{ ...known, text, deleted, reactions, ...(edited === null ? {} : { edited }) }]);
-    if (text !== known.text) this.unstored = "removal";
-    return true;
+    this.merge(
+      change.room,
+      [{ ...known, text, deleted, reactions, ...(edited === null ? {} : { edited }) }],
+      deleted ? this.countReply(change.room, known, -1) : {},
+    );
+    if (text !== known.text || isPinned(known) !== isPinned({ reactions })) this.unstored = "urgent";
+    return isPinned(known) || !isPinned(change) || this.thread(change.room, change.id).leftOut === 0;
+  }
+
+  /** Returns what the copy has of a message's thread, and how many replies it lacks. */
+  thread(
+    room: string,
+    id: string,
+  ): { id: string; messages: WireMessage[]; replies: number; leftOut: number } {
+    const { threads, messages: all = [] } = this.rooms.get(room) ?? {};
+    const known = this.find(room, id);
+    const root = known ? rootOf(threads, known) : id;
+    const messages = all.filter((message) => rootOf(threads, message) === root);
+    const kept = messages.filter((message) => message.id !== root).length;
+    const replies = Math.max(kept, threads?.replies[root] ?? 0);
+    return { id: root, messages, replies, leftOut: replies - kept };
+  }
+
+  /** Returns what a new or a deleted reply changes about its thread. */
+  private countReply(room: string, reply: WireMessage, change: 1 | -1): Partial<CopiedThreads> {
+    if (reply.reply_to === undefined) return {};
+    const { id, replies } = this.thread(room, change === 1 ? reply.reply_to : reply.id);
+    return { replies: { [id]: replies + change }, roots: id === reply.reply_to ? {} : { [reply.id]: id } };
   }
 
   find(room: string, id: string): WireMessage | undefined {
@@ -103,7 +135,7 @@ export class OfflineCopy {
   }
 
   drop(room: string): void {
-    if (this.rooms.delete(room)) this.unstored = "removal";
+    if (this.rooms.delete(room)) this.unstored = "urgent";
   }
 
   /** Drops the messages that are past their room's retention at `now`, in microseconds. Returns the rooms that had any. */
@@ -113,13 +145,13 @@ export class OfflineCopy {
       const cutoff = now - (copied.reset.retention ?? Infinity) * DAY_US;
       if ((copied.messages[0]?.ts ?? Infinity) >= cutoff) continue;
       this.rooms.set(copied.room, { ...copied, messages: copied.messages.filter(({ ts }) => ts >= cutoff) });
-      this.unstored = "removal";
+      this.unstored = "urgent";
       expired.push({ type: "expired", room: copied.room, before: cutoff });
     }
     return expired;
   }
 
-  /** Returns the room's newest messages, which have no gaps. */
+  /** Returns the room's newest messages, among which only replies can be missing. */
   newest(room: string): WireMessage[] {
     const copied = this.rooms.get(room);
     return copied?.messages.filter(({ ts }) => ts >= copied.reset.from) ?? [];
@@ -140,26 +172,37 @@ export class OfflineCopy {
     return structuredClone(entries.sort((a, b) => b.saved_at - a.saved_at));
   }
 
-  private merge(room: string, changed: WireMessage[]): void {
+  private merge(room: string, changed: WireMessage[], threads?: Partial<CopiedThreads>): void {
     const copied = this.rooms.get(room);
     if (!copied) return;
-    const byId = new Map([...copied.messages, ...changed].map((message) => [message.id, message]));
-    const all = [...byId.values()].filter(({ deleted }) => !deleted).sort(comparePositions);
-    const beyondLimit = all.at(-COPY_LIMITS.newest - 1);
-    const from = Math.max(copied.reset.from, beyondLimit ? beyondLimit.ts + 1 : 0);
-    const marked = new Set(
-      [...all.filter(isPinned).slice(-COPY_LIMITS.pins), ...copied.reset.saved].map(({ id }) => id),
-    );
-    const messages = all.filter(({ id, ts }) => ts >= from || marked.has(id));
-    this.rooms.set(room, { room, reset: { ...copied.reset, from }, messages });
+    this.rooms.set(room, merged(copied, changed, threads));
     if (this.unstored === "nothing") this.unstored = "addition";
   }
+}
+
+/** Makes one entry of each room. Trimmed page by page, a room would lose an old first message before its reply arrives. */
+function joinPages(entries: readonly CopiedRoom[]): Iterable<CopiedRoom> {
+  const rooms = new Map<string, CopiedRoom>();
+  for (const entry of entries) {
+    const earlier = entry.reset ? undefined : rooms.get(entry.room);
+    rooms.set(
+      entry.room,
+      earlier
+        ? {
+            ...earlier,
+            messages: [...earlier.messages, ...entry.messages],
+            threads: joinThreads(earlier.threads, entry.threads),
+          }
+        : entry,
+    );
+  }
+  return rooms.values();
 }
 
 export function dropLost({ lost, copy }: Offline, isGone: (message: LostMessage) => boolean): void {
   if (!lost.messages.some(isGone)) return;
   lost.messages = lost.messages.filter((message) => !isGone(message));
-  copy.unstored = "removal";
+  copy.unstored = "urgent";
 }
 
 /** No node can delete lost messages, so they leave with their room's retention, and with the copy's own limit. */
@@ -167,8 +210,4 @@ export function expireLost(offline: Offline, now: number): void {
   const isOverdue = now - offline.lost.restoredAt > COPY_LIMITS.expiryMs * 1000;
   const retention = (room: string) => offline.copy.rooms.get(room)?.reset.retention ?? Infinity;
   dropLost(offline, ({ room, ts }) => isOverdue || ts < now - retention(room) * DAY_US);
-}
-
-function isPinned({ reactions }: Pick<WireMessage, "reactions">): boolean {
-  return (reactions?.[PIN]?.length ?? 0) > 0;
 }

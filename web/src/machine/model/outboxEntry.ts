@@ -19,9 +19,19 @@ export interface OutboxEntry {
   made: number;
   body:
     /** `uploadedAt` is when the oldest of the message's files was uploaded, in milliseconds. */
-    | { kind: "send"; text: string; replyTo: string | null; uploadedAt?: number; isUrgent?: boolean }
-    /** Follows a message with `isUrgent` when the server has stored it. */
+    | {
+        kind: "send";
+        text: string;
+        replyTo: string | null;
+        uploadedAt?: number;
+        isUrgent?: boolean;
+        isBroadcast?: boolean;
+        remindAt?: number;
+      }
+    /** These three follow a message when the server has stored it. `at` is by the node's clock, in microseconds. */
     | { kind: "urgent"; id: string }
+    | { kind: "broadcast_reply"; id: string }
+    | { kind: "remind"; id: string; at: number }
     | { kind: "acknowledge"; id: string }
     | { kind: "edit"; id: string; text: string }
     | { kind: "delete"; id: string }
@@ -63,6 +73,14 @@ export const TRANSIENT_ERRORS = new Set<ErrorCode>([
 
 /** A node keeps an upload for seven days. A message that has waited for a day uploads its files again. */
 export const UPLOAD_FRESH_MS = 86_400_000;
+
+/** Returns the request that completes a message, which the server has stored under this id. */
+export function followUp({ body }: OutboxEntry, id: string): OutboxEntry["body"] | null {
+  if (body.kind !== "send") return null;
+  if (body.isUrgent) return { kind: "urgent", id };
+  if (body.isBroadcast) return { kind: "broadcast_reply", id };
+  return body.remindAt === undefined ? null : { kind: "remind", id, at: body.remindAt };
+}
 
 export function needsUpload({ body }: OutboxEntry, now: number): boolean {
   return body.kind === "send" && now - (body.uploadedAt ?? now) > UPLOAD_FRESH_MS;

@@ -79,6 +79,8 @@ export interface Draft {
   textBeforeEdit: string;
   /** The links to the files of the edited message. The composer shows them apart from `text`. */
   links?: string[];
+  /** Whether this reply is also to be sent to the room. */
+  isBroadcast?: boolean;
   /** For a command: the ids of the newest messages of each kind, and of the waiting pages, when the user typed the slash. */
   targets?: (Partial<Record<TargetKind, string>> & { pages?: string[] }) | undefined;
 }
@@ -95,6 +97,8 @@ export interface Arrival {
   seq: number;
   ts: number;
   isMention: boolean;
+  /** Whether it is a mention that a followed thread counts too. */
+  isInThread?: boolean;
 }
 
 /** What the page knows about the threads of a room. */
@@ -103,6 +107,8 @@ export interface Threads {
   summaries: Record<string, ThreadSummary>;
   /** For each reply, the id of its thread's first message; its own id if the node has no earlier one. */
   roots: Record<string, string>;
+  /** The replies that were also sent to the room. */
+  broadcasts: Record<string, boolean>;
   /** The messages about which the page need not ask the node. */
   known: Set<string>;
   /** For each thread that the user has opened, the time of the last reply that they have seen. */
@@ -211,6 +217,8 @@ export interface Room {
   /** The node's counts of unread messages and of the mentions among them, plus `arrivals`. */
   unread: number;
   mentions: number;
+  /** Those of the mentions that followed threads count too. */
+  mentionsInThreads: number;
   /** The events that the node's counts include. */
   counted: Vector;
   arrivals: Arrival[];
@@ -238,8 +246,16 @@ export interface Room {
   jumpTarget: string | null;
   /** Whether that jump only opens the room at its "New" line, and so neither highlights nor focuses the message. */
   isQuietJump: boolean;
+  /** For a return to an earlier place: the pixels between the top of the view and the jump's target. */
+  jumpOffset: number | null;
+  /** For a thread to which Back has returned: where the user had left it. */
+  returnsTo: TopMessage | null;
+  /** The message that "Next unread" has last shown. */
+  lastNextUnread: string | null;
   /** Whether the next read marker may pass replies, which have to stay unread in their threads. */
   mayHaveUnreadReplies: boolean;
+  /** Whether replies that `unread` leaves out have arrived after `seenEvents`. */
+  hasUnseenReplies: boolean;
   /** The time of the first reply that has arrived while the user was looking at the room. */
   liveRepliesFrom: number | null;
   /** The highlighted target of the user's last jump. Commands such as `/reply` act on it. */
@@ -295,7 +311,15 @@ export function newRoom(name: string, draft = ""): Room {
     asksMembership: false,
     people: [],
     threadId: null,
-    threads: { summaries: {}, roots: {}, seen: {}, known: new Set(), changed: [], awaited: 0 },
+    threads: {
+      summaries: {},
+      roots: {},
+      broadcasts: {},
+      seen: {},
+      known: new Set(),
+      changed: [],
+      awaited: 0,
+    },
     pinChanges: 0,
     expiredBefore: 0,
     phase: "none",
@@ -322,6 +346,7 @@ export function newRoom(name: string, draft = ""): Room {
     readBeforeRequest: 0,
     unread: 0,
     mentions: 0,
+    mentionsInThreads: 0,
     counted: {},
     arrivals: [],
     countedFromTs: null,
@@ -336,6 +361,10 @@ export function newRoom(name: string, draft = ""): Room {
     newMessagesBelow: 0,
     jumpTarget: null,
     isQuietJump: false,
+    jumpOffset: null,
+    returnsTo: null,
+    lastNextUnread: null,
+    hasUnseenReplies: false,
     mayHaveUnreadReplies: false,
     liveRepliesFrom: null,
     jumpedTo: null,
@@ -373,6 +402,12 @@ export function mentionCount(room: Room): number {
 /** Returns the text of a message with links to files: each link has a line at the end. */
 export function wholeText({ text, links = [] }: Pick<Draft, "text" | "links">): string {
   return (links.length > 0 && text.trim() === "" ? links : [text, ...links]).join("\n");
+}
+
+/** The first message in view, with its distance from the top in pixels. */
+export interface TopMessage {
+  id: string;
+  offset: number;
 }
 
 /** Returns the key under which the browser saves the draft of a room or a thread. */

@@ -215,6 +215,8 @@ export interface SearchState {
   more: boolean;
   /** Whether results may be missing, because the server has not indexed all messages yet. */
   partial: boolean;
+  /** The node's remarks on exclusions and authors. */
+  notes: string[];
   problem: string | null;
 }
 
@@ -349,6 +351,8 @@ export interface State {
   drawer: "none" | "rooms" | "people";
   overlay: Overlay;
   search: SearchState;
+  /** Grows with each jump to a message or a thread, which is a step for the Back button. */
+  jumpCount: number;
   toasts: Toast[];
   /** The text for screen readers to announce: the newest message that is in the open room, or that notifies. */
   announcement: string;
@@ -472,8 +476,10 @@ export function initialState(): State {
       results: [],
       more: false,
       partial: false,
+      notes: [],
       problem: null,
     },
+    jumpCount: 0,
     toasts: [],
     announcement: "",
   };
@@ -537,6 +543,7 @@ const positions = new Map<string, number>();
 export function findRoom({ rooms }: State, name: string): Room | undefined {
   const likely = rooms[positions.get(name) ?? 0];
   if (likely?.name === name) return likely;
+  if (!rooms.some((room) => room.name === name)) return undefined;
   positions.clear();
   rooms.forEach((room, at) => positions.set(room.name, at));
   return rooms[positions.get(name) ?? rooms.length];

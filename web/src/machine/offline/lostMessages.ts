@@ -30,7 +30,7 @@ export function onRestore(context: UpdateContext, restore: Restore): void {
     isProvisional: false,
     messages,
   };
-  offline.copy.unstored = "removal";
+  offline.copy.unstored = "urgent";
 }
 
 /** The node repeats this notice. That must not bring back what the user has sent again or dismissed. */
@@ -40,7 +40,7 @@ export function onBackup(state: State, coverage: BackupCoverage): void {
   const messages = withMissing(state, coverage);
   state.offline.lost = { ...lost, restoredAt: coverage.until, isProvisional: true, messages };
   copy.dropped = [];
-  copy.unstored = "removal";
+  copy.unstored = "urgent";
 }
 
 export function dropReturned({ offline }: State, held: Vector): void {

@@ -5,6 +5,7 @@ import { COPY_LIMITS, expireLost, OfflineCopy, type StoredCopy } from "../model/
 import { hasNode, isActiveTab, nodeTime, type State } from "../model/state";
 import { UpdateContext } from "../model/updateContext";
 import { onExpired } from "../rooms/expiry";
+import { tickPinnedFiles } from "./pinnedFiles";
 
 const STORE_CHANGES_EVERY_MS = 5000;
 /** Without changes, only the time of the last contact is stored. */
@@ -28,6 +29,8 @@ export function discardCopy(context: UpdateContext): void {
   const { offline, rooms } = context.state;
   if (offline.isAllowed) context.addEffect({ type: "store_copy", copy: null });
   offline.copy.rooms.clear();
+  offline.copy.files = {};
+  offline.copy.fetching = null;
   offline.copy.dropped = [];
   offline.lost = noLostMessages();
   offline.copy.syncedIn = -1;
@@ -55,6 +58,7 @@ export function onCopyLoaded(context: UpdateContext, stored: StoredCopy): void {
   for (const room of stored.rooms) copy.rooms.set(room.room, room);
   offline.lost = stored.lost ?? offline.lost;
   copy.since = stored.since;
+  copy.files = stored.files ?? {};
   copy.directory = stored.directory;
   copy.expire(now * 1000);
   offline.contactAt = stored.contactAt;
@@ -76,14 +80,14 @@ export function tickStoring(context: UpdateContext): void {
     onExpired(context, notice);
     state.calls.savedChanges++;
   }
+  tickPinnedFiles(context, isCurrent);
   if (offline.hasFailed && now - copy.storedAt < STORE_CONTACT_EVERY_MS) return;
   const waitMs = {
     nothing: isCurrent ? STORE_CONTACT_EVERY_MS : Infinity,
     addition: isCurrent ? STORE_CHANGES_EVERY_MS : 0,
-    removal: 0,
+    urgent: 0,
   }[copy.unstored];
-  if (now - copy.storedAt >= waitMs && (isActiveTab(state) || copy.unstored === "removal"))
-    storeCopy(context);
+  if (now - copy.storedAt >= waitMs && (isActiveTab(state) || copy.unstored === "urgent")) storeCopy(context);
 }
 
 function storeCopy(context: UpdateContext): void {
@@ -101,6 +105,7 @@ function storeCopy(context: UpdateContext): void {
         directory,
         contactAt,
         rooms: [...copy.rooms.values()],
+        files: copy.files,
         lost: { ...lost, messages: lost.messages.map((message) => ({ ...message })) },
       },
     });

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { fillRoom } from "../messages/history";
 import type { ServerFrame } from "../../protocol/frames";
 import type { StoredCopy } from "../model/offlineCopy";
 import { PIN } from "../model/reactionSigns";
@@ -50,6 +51,13 @@ test.each<[ServerFrame, number]>([
   const client = TestClient.member([wireMessage(1)]);
   client.receive(frame);
   expect(syncs(client)).toMatchObject(Array(count).fill({ have: ["lobby"], since: { [ORIGIN]: 1 } }));
+});
+
+test("the last messages are stored as soon as the connection ends", () => {
+  const client = TestClient.member([wireMessage(1)]);
+  client.receive(newMessageFrame(2));
+  const effects = client.dispatch({ type: "connection_closed", serial: client.state.connection.serial });
+  expect(effects.map(({ type }) => type)).toContain("store_copy");
 });
 
 test("the copy follows the user's rooms", () => {
@@ -110,9 +118,9 @@ test.each<[string, (client: TestClient) => unknown, number[]]>([
   ["no change", () => undefined, [60]],
   ["a new message", (client) => client.post(2), [5]],
   ["an edit", (client) => client.receive(updateFrame(2, "bob.1", { text: "new" })), [1]],
-  ["a reaction", (client) => client.receive(updateFrame(2, "bob.1", PINNED)), [5]],
+  ["a reaction", (client) => client.receive(updateFrame(2, "bob.1", { reactions: { "👍": ["bob"] } })), [5]],
+  ["a pin", (client) => client.receive(updateFrame(2, "bob.1", PINNED)), [1]],
   ["a failure", (client) => [client.run(onCopyStored, false), client.post(2)], [60]],
-  ["an outage", (client) => [client.post(2), client.loseConnection()], [1]],
   ["turning it off", (client) => client.run(setCopyWanted, false), []],
   ["the use of another tab", (client) => client.run(onTabChange, { kind: "active_tab", tab: "B" }), []],
   ["turning it on", (client) => client.run(setCopyWanted, true), [2]],
@@ -211,3 +219,12 @@ test.each([
     expect(client.state.rooms.map(({ isCopy }) => isCopy)).toEqual([false, false]);
   },
 );
+
+test("a copy that ends before the loaded messages is not shown above them", () => {
+  const client = TestClient.member(wireMessages(1, 30));
+  client.run(fillRoom, client.lobby, wireMessages(100, 119), true);
+  const loaded = client.texts();
+  client.receive({ type: "no_node" });
+  client.advance(2000);
+  expect(client.texts()).toEqual(loaded);
+});

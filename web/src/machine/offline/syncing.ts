@@ -5,7 +5,7 @@ import { SPREAD_MS } from "../../protocol/limits";
 import { getsLiveEvents } from "../model/subscriptions";
 import { COPY_LIMITS, dropLost } from "../model/offlineCopy";
 import { TRANSIENT_ERRORS } from "../model/outboxEntry";
-import { isConversation, type Room, type State } from "../model/state";
+import { findRoom, isConversation, type Room, type State } from "../model/state";
 import { UpdateContext } from "../model/updateContext";
 import { isJoining } from "../rooms/joining";
 import { dropReturned, onBackup, onRestore } from "./lostMessages";
@@ -35,9 +35,13 @@ export function noteForCopy(context: UpdateContext, frame: ServerFrame): void {
   switch (frame.type) {
     case "new_message":
     case "message_update":
+    case "reply_broadcast":
       if ((copy.overtaking?.length ?? 0) < OVERTAKING_MAX) copy.overtaking?.push(frame);
       else syncSoon(context);
       if (!copy.applyLive(frame)) syncSoon(context);
+      // Everybody in the room lacks the first message of an old thread, so the requests for it are spread widely.
+      if (frame.type === "new_message" && frame.reply_to && !copy.find(frame.room, frame.reply_to))
+        syncSoon(context, context.moment.random * SYNC_UNJOINED_EVERY_MS);
       return dropLost(context.state.offline, ({ id }) => id === frame.id);
     case "serves_backup":
       onBackup(context.state, frame);
@@ -82,7 +86,7 @@ function syncIfDue(context: UpdateContext): void {
   // Without any key, a restored node would not know that the device has something to lose.
   const dropped = copy.dropped.filter(({ room }) => !rooms.includes(room));
   const have = [...copy.rooms.values(), ...dropped].map(({ reset }) => reset.key);
-  requestPage(context, { type: "offline_copy", rooms, have, since: copy.since });
+  requestPage(context, { type: "offline_copy", rooms, have, since: copy.since, threads: true });
 }
 
 /** Beyond the limit, rooms go before conversations, because a quiet room may have the runbooks. */
@@ -126,7 +130,12 @@ function requestPage(context: UpdateContext, request: CopyRequest, earlier?: Pro
 function applyPage(context: UpdateContext, { rooms, next, persist }: CopyPage, progress: Progress): void {
   const { offline } = context.state;
   const [entries, last] = [[...progress.unfinished, ...rooms], next && rooms.at(-1)?.room];
-  for (const { room } of rooms) progress.listed.add(room);
+  for (const { room, threads } of rooms) {
+    progress.listed.add(room);
+    // A page that had no connection has missed these notices.
+    const known = findRoom(context.state, room)?.threads.broadcasts ?? {};
+    for (const id of threads?.broadcasts ?? []) known[id] = true;
+  }
   dropLost(offline, ({ id }) => rooms.some(({ messages }) => messages.some((message) => message.id === id)));
   progress.unfinished = entries.filter(({ room }) => room === last);
   offline.copy.applyAnswer(entries.filter(({ room }) => room !== last));

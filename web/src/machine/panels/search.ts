@@ -7,6 +7,9 @@ import { SEARCH_RESULTS } from "../../protocol/limits";
 import { asPrefixes } from "../../text/searchPrefixes";
 import type { UpdateContext } from "../model/updateContext";
 
+const EXCLUSION = /(^|\s)-[\p{L}\p{N}]/u;
+const TOO_OLD = "This server is too old to leave words out, and has searched for them instead.";
+
 /**
  * Starts a search. `query` is what the user typed. `serverQuery` is the same query, but with its dates converted to the
  * numbers that the server expects.
@@ -27,6 +30,7 @@ export function startSearch(
     results: [],
     more: false,
     partial: false,
+    notes: [],
     problem: null,
     phase: "idle",
   });
@@ -52,7 +56,7 @@ function sendSearch(context: UpdateContext, before: number | null): void {
   const { serial } = search;
   context.request(
     {
-      type: calls.isSupported ? "find" : "search",
+      ...(calls.isSupported ? { type: "find", exclude: true } : { type: "search" }),
       query: search.serverQuery,
       limit: SEARCH_RESULTS,
       ...(search.room !== null ? { room: search.room } : {}),
@@ -76,6 +80,9 @@ function addResults(context: UpdateContext, frame: Frame<"results" | "found">): 
   const { search } = context.state;
   const knownIds = new Set(search.results.map((message) => message.id));
   const newResults = frame.messages.filter((message) => !knownIds.has(message.id));
+  if (frame.type === "found" && knownIds.size === 0)
+    search.notes =
+      frame.notes ?? (EXCLUSION.test(search.query.replace(/["“„][^"“”]*["“”]?/g, "x")) ? [TOO_OLD] : []);
   search.results.push(...newResults);
   // Stops paging if the response had no new result, because the next request would be identical to the last.
   search.more = frame.more && newResults.length > 0;

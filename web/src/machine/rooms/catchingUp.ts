@@ -17,11 +17,14 @@ import { requestAnswer } from "../people/accountRequests";
 import { sortedRooms } from "./rooms";
 
 /** Returns the next room with something unread, in the order of the list. Rooms with mentions come first. */
-export function nextUnreadRoom(state: State): Room | undefined {
+export function nextUnreadRoom(
+  state: State,
+  isWanted: (room: Room) => boolean = () => true,
+): Room | undefined {
   const listed = sortedRooms(state);
   const at = listed.findIndex((room) => room.name === state.current);
   const unread = [...listed.slice(at + 1), ...listed.slice(0, Math.max(0, at))].filter(
-    (room) => unreadCount(state, room) > 0,
+    (room) => unreadCount(state, room) > 0 && isWanted(room),
   );
   return unread.find((room) => mentionCount(room) > 0) ?? unread[0];
 }

@@ -19,6 +19,8 @@ export function jumpToMessage(context: UpdateContext, name: string, id: string):
   if (name !== context.state.current) enterRoom(context, room);
   if (context.state.isRoomCovered) closePanel(context.state);
   room.opensAtUnread = false;
+  room.jumpOffset = null;
+  context.state.jumpCount++;
   room.hasJumped = context.state.calls.isSupported === true;
   jumpInRoom(context, room, id);
 }
@@ -52,6 +54,7 @@ export function finishJump(context: UpdateContext, name: string): void {
   if (!room) return;
   if (room.jumpTarget !== null && !room.isQuietJump) readJumpTarget(context, room, room.jumpTarget);
   room.jumpTarget = null;
+  room.jumpOffset = null;
 }
 
 export function onAround(context: UpdateContext, frame: Frame<"history">, request: AroundRequest): void {

@@ -14,7 +14,6 @@ import { inCurrentRoom } from "../model/updateContext";
 import { loadThread, showInThread } from "../threads/threads";
 import { markAsUnread } from "./catchingUp";
 import { onRoomCovered, onScrolled, onWatchedChanged } from "../attention/unread";
-import { reloadConversations } from "../session/codeSession";
 import { setTopic } from "./topic";
 import { addToOutbox } from "../messages/outbox";
 import { followLeave } from "./roomNotices";
@@ -186,8 +185,9 @@ test("the list of rooms is read in pages, updates the user's rooms, and is asked
 
 test("a new account gets its 20 newest conversations, except those with ignored people", () => {
   const client = TestClient.member([], { lists: { ...emptyLists(), ignored: ["p0"] } });
-  client.node.override("rooms", ({ type }) => ({
-    type,
+  client.state.needsConversations = true;
+  client.receive({
+    type: "rooms",
     rooms: Array.from({ length: 30 }, (_, n) => ({
       room: `@p${n}`,
       topic: "",
@@ -197,9 +197,7 @@ test("a new account gets its 20 newest conversations, except those with ignored 
       last: 1,
       unread: 0,
     })),
-  }));
-  client.run(reloadConversations);
-  client.answer();
+  });
   client.receive({ type: "joined", room: "@p0" });
   expect([client.roomNames().length, client.roomNames()[1]]).toEqual([21, "@p1"]);
 });

@@ -178,6 +178,8 @@ function turnFromRoom(context: UpdateContext): void {
   previousRoom.newMessagesBelow = 0;
   previousRoom.isHeldUnread = false;
   previousRoom.jumpTarget = null;
+  previousRoom.jumpOffset = null;
+  previousRoom.lastNextUnread = null;
   previousRoom.hasJumped = false;
   previousRoom.jumpedTo = null;
   previousRoom.liveRepliesFrom = null;

@@ -1,7 +1,7 @@
 /** Tests that the page shows the node's counts and rooms, and adds only what arrives afterwards. */
 import { describe, expect, test } from "vitest";
 import { onScrolled } from "../attention/unread";
-import { openNextUnread } from "../threads/following";
+import { openNextUnread } from "../threads/nextUnread";
 import { markAsRead, markAsUnread, unreadFrom } from "./catchingUp";
 import { finishJump } from "./jump";
 import { leaveRoom, openRoom } from "./rooms";

@@ -68,7 +68,13 @@ function requestPage(context: UpdateContext, request: CountRequest, after?: stri
   context.state.counts.isAsking = true;
   const room = request.scope === ALL_ROOMS ? {} : { room: request.scope };
   context.ask(
-    { type: "unread", ...room, ...(after === undefined ? {} : { after }), ...countingFields(context.state) },
+    {
+      type: "unread",
+      ...room,
+      ...(after === undefined ? {} : { after }),
+      ...countingFields(context.state),
+      folded: context.state.foldsReplies,
+    },
     (answer, context) => {
       context.state.counts.isAsking = false;
       if (answer?.type === "unread") onPage(context, request, answer);

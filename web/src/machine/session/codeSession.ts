@@ -9,7 +9,6 @@ import { openRoom } from "../rooms/rooms";
 import { signOut } from "./session";
 import { DEFAULT_ROOM, type State } from "../model/state";
 import { onTabChange } from "./tabSync";
-import type { UpdateContext } from "../model/updateContext";
 
 /**
  * Switches the page to `session`, which was opened outside the page's main connection. `isSamePerson` means that the
@@ -45,15 +44,4 @@ export function continueWithSession(
     run(onTabChange, { kind: "rooms", rooms });
     run(saveList, "owner", [uid, name]);
   }
-}
-
-/**
- * Requests the user's direct conversations again, and opens the newest ones. When a guest signs in to another account,
- * that account takes over the guest's conversations. The first request can miss them, because the server lists them
- * only after every tab of the browser has ended the guest's session.
- */
-export function reloadConversations(context: UpdateContext): void {
-  if (context.state.connection.phase !== "up") return;
-  // An earlier list that is still on its way must not use the flag up.
-  context.ask({ type: "rooms" }, (_answer, { state }) => void (state.needsConversations = true));
 }

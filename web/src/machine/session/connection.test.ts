@@ -105,9 +105,29 @@ describe("the connection", () => {
     expect(connectionState(client.state.connection)).toBe("polling");
     client.advance(33_000);
     expect(client.effects.filter((effect) => effect.type === "probe_socket")).toHaveLength(2);
+    client.answer(client.takeSent(), ["stats"]);
     client.dispatch({ type: "socket_probe_succeeded", greeting: null });
     client.connect();
     expect(connectionState(client.state.connection)).toBe("online");
+  });
+
+  test("a polling client waits for an answer before it switches to a WebSocket", () => {
+    const client = new TestClient();
+    client.start({ name: "mia", token: "token" });
+    failConnection(client);
+    client.connect();
+    client.settle(3000);
+    const answers: unknown[] = [];
+    client.run((context) => context.ask({ type: "ping" }, (answer) => answers.push(answer?.type)));
+    client.dispatch({ type: "socket_probe_succeeded", greeting: null });
+    client.answer();
+    expect(answers).toEqual(["pong"]);
+
+    client.advance(2500);
+    expect(client.effects).toContainEqual({ type: "probe_socket" });
+    client.answer();
+    client.dispatch({ type: "socket_probe_succeeded", greeting: null });
+    expect(openedTransports(client)).toEqual(["ws"]);
   });
 
   test("the client ignores the frames and the end of an old connection", () => {

@@ -16,6 +16,7 @@ import {
   CONNECT_TIMEOUT_MS,
   PONG_WAIT_MS,
   SOCKET_PROBE_EVERY_MS,
+  SOCKET_PROBE_FIRST_MS,
   RETRY_LATE_MS,
   PING_AFTER_MS,
   SOCKET_FAILURES_MAX,
@@ -319,9 +320,15 @@ export function onSocketProbed(context: UpdateContext, greeting: ServerFrame | n
   switchToSocket(context);
 }
 
+export function probeSocketSoon({ state, now }: UpdateContext): void {
+  state.connection.socketProbedAt = now - SOCKET_PROBE_EVERY_MS + SOCKET_PROBE_FIRST_MS;
+}
+
 function switchToSocket(context: UpdateContext): void {
   const connection = context.state.connection;
   if (connection.pollOnly || connection.transport !== "poll" || connection.phase !== "up") return;
+  // A new connection would lose the answer, for example to a search.
+  if (hasPendingRequest(context.state, ({ kind }) => kind === "callback")) return probeSocketSoon(context);
   connection.transport = "ws";
   connection.socketFailures = 0;
   reconnect(context);

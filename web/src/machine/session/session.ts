@@ -2,7 +2,7 @@
 import type { Frame } from "../../protocol/frames";
 import { refreshIfOtherNode } from "../messages/reloadMessages";
 import { joinInTurn } from "../rooms/joining";
-import { endConnection, dropConnection, openConnection, sendSignIn } from "./connection";
+import { endConnection, dropConnection, openConnection, probeSocketSoon, sendSignIn } from "./connection";
 import { saveList } from "../attention/mentions";
 import { flushOutbox, failOthersEntries } from "../messages/outbox";
 import { openMessageLink } from "../rooms/jump";
@@ -14,12 +14,7 @@ import { joinCurrentRoom, openRoom } from "../rooms/rooms";
 import { ALL_ROOMS, initialState, newSignInForm, type State } from "../model/state";
 import { codeFrame, nextQuestion, type CodeQuestion } from "../model/codeQuestion";
 import type { UpdateContext } from "../model/updateContext";
-import {
-  LONG_SPREAD_MS,
-  SOCKET_PROBE_EVERY_MS,
-  SOCKET_PROBE_FIRST_MS,
-  SPREAD_MS,
-} from "../../protocol/limits";
+import { LONG_SPREAD_MS, SPREAD_MS } from "../../protocol/limits";
 import { relistRooms } from "../model/roomListAge";
 import { saveRooms } from "../model/savedRooms";
 import { requestPreferences } from "../attention/preferences";
@@ -115,7 +110,7 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
   if (isSignInResponse) {
     state.connection.phase = "up";
     state.connection.tries = 0;
-    state.connection.socketProbedAt = context.now - SOCKET_PROBE_EVERY_MS + SOCKET_PROBE_FIRST_MS;
+    probeSocketSoon(context);
     failOthersEntries(context);
     joinCurrentRoom(context);
     requestFirstCounts(context);

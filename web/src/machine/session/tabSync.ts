@@ -16,7 +16,7 @@ import {
 import { removeRoom } from "../rooms/rooms";
 import { isOtherUser, resetUser } from "./session";
 import type { Room } from "../model/room";
-import { ALL_ROOMS, recount, findRoom, findOrAddRoom, newSignInForm, type OutboxEntry } from "../model/state";
+import { ALL_ROOMS, findOrAddRoom, findRoom, newSignInForm, recount, type OutboxEntry } from "../model/state";
 import { TAB_CHECK_EVERY_MS, DRAFT_SYNC_PAUSE_MS, OUTBOX_ADOPT_AFTER_MS } from "../../protocol/limits";
 import type { UpdateContext } from "../model/updateContext";
 import { namesToSave, saveJoined } from "../model/savedRooms";
@@ -38,6 +38,7 @@ export function onTabChange(context: UpdateContext, change: TabChange): void {
       return;
     case "fold":
       state.foldsReplies = change.on;
+      recount(state, ALL_ROOMS);
       return;
     case "offline":
       state.offline.isWanted = change.on;

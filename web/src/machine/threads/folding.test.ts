@@ -1,6 +1,7 @@
 /** Tests which replies a room shows, and the lines that lead to the others. */
 import { expect, test } from "vitest";
 import type { WireMessage } from "../../protocol/frames";
+import type { ThreadState } from "../../protocol/generated";
 import { foldThreads, isFolded } from "./folding";
 import { TestClient } from "../testClient";
 import { wireMessage, OWN } from "../testFrames";
@@ -11,13 +12,29 @@ import { trimOldest } from "../model/mergeMessages";
 const reply = (n: number, to: number, more: Partial<WireMessage> = {}) =>
   wireMessage(n, { reply_to: `bob.${to}`, ...more });
 
+const followed = (id: string, unread: number): ThreadState => ({
+  room: "lobby",
+  id,
+  from: "bob",
+  text: "",
+  replies: unread,
+  last: 0,
+  following: true,
+  unread,
+});
+
 /** Returns the lobby's rows: a message as its text, and a line as what it tells of its thread. */
-function rows(messages: WireMessage[], firstUnread: number | null = null): unknown[] {
+function rows(
+  messages: WireMessage[],
+  firstUnread: number | null = null,
+  threads: ThreadState[] = [],
+): unknown[] {
   const client = new TestClient();
   client.node.messages = messages;
   client.startAsMember();
   const { state, lobby } = client;
   lobby.firstUnread = firstUnread === null ? null : `bob.${firstUnread}`;
+  state.calls.unreadThreads = threads;
   const { pointers } = foldThreads(state, lobby);
   return client
     .messages()
@@ -31,9 +48,16 @@ test("a thread that is read leaves only its first message in the room", () => {
   ]);
 });
 
-test("unread replies to an old message get one line, and those to a new one need none", () => {
-  const messages = [wireMessage(1), reply(2, 1), reply(3, 1), wireMessage(4), reply(5, 4), reply(6, 3)];
-  expect(rows(messages, 3)).toMatchObject(["m1", "m4", { id: "bob.1", unread: 2, mention: null }]);
+test("a followed thread above the new messages gets one line, with the node's count", () => {
+  const messages = [wireMessage(1), reply(2, 1), wireMessage(3), reply(4, 3), wireMessage(5), wireMessage(6)];
+  expect(rows(messages, 3, [followed("bob.1", 5), followed("bob.3", 1)])).toMatchObject([
+    "m1",
+    { id: "bob.1", unread: 5, mention: null },
+    "m3",
+    "m5",
+    "m6",
+  ]);
+  expect(rows(messages, 3)).toEqual(["m1", "m3", "m5", "m6"]);
 });
 
 test("a new mention in a thread always gets a line", () => {
@@ -61,7 +85,8 @@ test("deleted replies, and the user's own, lead to no line", () => {
 });
 
 test.each<[string, (room: Room, state: State) => unknown, boolean, number]>([
-  ["it is unread", () => undefined, true, 1],
+  ["it was also sent to the room", (room) => (room.threads.broadcasts["lena.2"] = true), false, 0],
+  ["it is an unread mention", () => undefined, true, 1],
   ["it was seen in its thread", (room) => (room.threads.seen["bob.1"] = 2000), true, 0],
   ["its author is ignored", (_, state) => (state.lists.ignored = ["=lena"]), true, 0],
   [
@@ -72,7 +97,7 @@ test.each<[string, (room: Room, state: State) => unknown, boolean, number]>([
   ],
   ["folding is off", (_, state) => (state.foldsReplies = false), false, 0],
 ])("whether a reply is folded and gets a line if %s", (_, arrange, folded, lines) => {
-  const { state, lobby } = TestClient.member([wireMessage(1), reply(2, 1, { uid: "lena" })]);
+  const { state, lobby } = TestClient.member([wireMessage(1), reply(2, 1, { uid: "lena", text: "@mia" })]);
   const message = lobby.timeline.at(1) as Message;
   lobby.firstUnread = message.id;
   arrange(lobby, state);

@@ -1,9 +1,10 @@
 /**
- * Decides which replies a room leaves to their threads. The node counts those as unread too, so one line in the room points
- * to each thread whose news the reader would otherwise miss.
+ * Decides which replies a room leaves to their threads. One line in the room points to each thread whose news the
+ * reader would otherwise miss.
  */
 import { isIgnored } from "../attention/ignoring";
 import { callsUser } from "../attention/mentions";
+import { ALWAYS_IN_VIEW } from "../attention/unread";
 import { findMessage } from "../model/mergeMessages";
 import { URGENT_SIGN } from "../model/reactionSigns";
 import { foldsRepliesIn, type Message, type Room, type State } from "../model/state";
@@ -12,7 +13,7 @@ import { foldsRepliesIn, type Message, type Room, type State } from "../model/st
 export interface FoldedThread {
   id: string;
   replies: number;
-  /** Those of other people from the "New" line on. */
+  /** The node's count, which is 0 unless the user follows the thread. */
   unread: number;
   /** The first of the new replies that mentions the user. */
   mention: string | null;
@@ -33,7 +34,7 @@ export function isFolded(state: State, room: Room, message: Message): boolean {
   const beginsThread = !findMessage(room, replyTo) && room.threads.roots[id] === id;
   const isUrgent =
     (reactions[URGENT_SIGN]?.length ?? 0) > 0 || state.calls.urgent.some((one) => one.id === id);
-  return !beginsThread && !isUrgent && uid !== "alarms";
+  return !beginsThread && !isUrgent && !room.threads.broadcasts[id] && uid !== "alarms";
 }
 
 /** Returns the id of the thread's first message for each loaded reply, as far as the page can tell. */
@@ -53,13 +54,14 @@ export function foldThreads(state: State, room: Room): Folding {
   if (!foldsRepliesIn(state, room)) return folding;
   const newFrom = findMessage(room, room.firstUnread ?? "")?.ts ?? (room.unread > 0 ? 0 : Infinity);
   const mentionsFrom = Math.min(newFrom, room.liveRepliesFrom ?? Infinity);
+  const unread = new Map(state.calls.unreadThreads.map((thread) => [thread.id, thread.unread]));
   for (const [id, root] of threadRoots(room)) {
     const reply = findMessage(room, id) as Message;
     if (id === root || reply.deleted || isIgnored(state, reply.from, reply.uid)) continue;
     const thread = folding.threads.get(root) ?? {
       id: root,
       replies: 0,
-      unread: 0,
+      unread: unread.get(root) ?? 0,
       mention: null,
       lastFolded: null,
     };
@@ -69,13 +71,19 @@ export function foldThreads(state: State, room: Room): Folding {
     thread.lastFolded = id;
     if (reply.ts < mentionsFrom || reply.uid === state.me?.uid || reply.ts <= (room.threads.seen[root] ?? 0))
       continue;
-    if (reply.ts >= newFrom) thread.unread++;
     thread.mention ??= callsUser(state, reply.text) ? id : null;
   }
+  let below = 0;
+  const lastInView = room.timeline.findLast(
+    (item): item is Message => item.kind === "message" && item.replyTo === null && ++below === ALWAYS_IN_VIEW,
+  );
+  const inViewFrom = Math.min(newFrom, lastInView?.ts ?? 0);
   for (const thread of folding.threads.values()) {
     const first = findMessage(room, thread.id);
     const isOutOfSight =
-      !first || isIgnored(state, first.from, first.uid) || (thread.unread > 0 && first.ts < newFrom);
+      !first ||
+      isIgnored(state, first.from, first.uid) ||
+      (thread.unread > 0 && first.ts < inViewFrom && thread.id !== state.thread?.threadId);
     if (thread.lastFolded && (isOutOfSight || thread.mention))
       folding.pointers.set(thread.lastFolded, thread);
   }

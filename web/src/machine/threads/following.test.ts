@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import type { ThreadState } from "../../protocol/generated";
-import { openThreadIn, openNextUnread, readThread, requestThreadState } from "./following";
+import { openRoom } from "../rooms/rooms";
+import { openThreadIn, readThread, requestThreadState } from "./following";
+import { openNextUnread } from "./nextUnread";
 import { entry, MY_UID, newMessageFrame, only, wireMessage, notifyFrame } from "../testFrames";
 import { TestClient } from "../testClient";
 import { onScrolled } from "../attention/unread";
@@ -67,7 +69,7 @@ test.each(["before", "after"])(
     client.receive({ type: "unread_changed", room: "ops", reply: message.id });
     if (order === "before") client.receive({ type: "new_message", ...message });
     expect([client.takeSent(), client.state.calls.unreadThreads]).toEqual([[], [THREAD]]);
-    expect(client.room("ops")).toMatchObject({ unread: 1, mentions: 1 });
+    expect([client.room("ops").unread, unseenCount(client.state)]).toEqual([0, 1]);
   },
 );
 
@@ -134,7 +136,31 @@ test("the next unread place is a mention, then a thread, then any room", () => {
     client.run(onScrolled, client.state.current, true);
     return `${client.state.current} ${client.state.panel}`;
   };
-  expect([next(), next(), next()]).toEqual(["dev none", "ops thread", "tea none"]);
+  expect([next(), next(), next()]).toEqual(["dev none", "ops thread", "ops thread"]);
+  expect(client.effects).toContainEqual({ type: "page_down", inThread: true });
+  client.receive({ type: "thread_state", ...THREAD, unread: 0 });
+  expect(next()).toBe("tea none");
+});
+
+test("without a connection, the next unread place is no room that the device cannot show", () => {
+  const client = start();
+  client.node.counts.push(entry("vault", { membership: "outside", count: 1, mentions: 1 }));
+  client.receive({ type: "unread_changed" });
+  client.settle(3000);
+  expect(client.room("vault").unread).toBe(1);
+  client.loseConnection();
+  client.run(openNextUnread);
+  expect(client.state.current).toBe("lobby");
+});
+
+test("a reply that arrives just after the user has left its room stays unread at their return", () => {
+  const client = TestClient.member([], { rooms: ["lobby", "ops"] });
+  client.post(1);
+  client.run(openRoom, "ops");
+  client.post(2, { reply_to: "bob.1" });
+  client.settle(2000);
+  client.run(openRoom, "lobby");
+  expect(only("read_up_to", client.settle(2000))).toMatchObject([{ id: "bob.2", folded: true }]);
 });
 
 test.each<[string, (client: TestClient) => unknown, string[]]>([
@@ -171,4 +197,14 @@ test("an older node gets no requests about threads", () => {
   expect(
     [run(requestThreadState), run(readThread, "bob.1"), run(requestThreads, "lobby", ["bob.1"])].flat(),
   ).toEqual([]);
+});
+
+test("a followed reply in a room that the user is not in notifies, and does not list the room", () => {
+  const client = start();
+  const effects = client.receive({
+    type: "mentioned",
+    message: wireMessage(2, { room: "far", reply_to: ROOT }),
+  });
+  expect(effects.filter(({ type }) => type === "notify")).toHaveLength(1);
+  expect(client.roomNames()).not.toContain("far");
 });

@@ -2,13 +2,12 @@
 import type { Frame } from "../../protocol/frames";
 import type { ThreadState } from "../../protocol/generated";
 import { alertForReply } from "../attention/notifications";
-import { countAsMention } from "../attention/unread";
+import { countFollowedReply } from "../attention/unread";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
 import { CALLS_KEPT } from "../model/calls";
-import { currentRoom, findRoom, foldsRepliesIn, mentionCount, recount } from "../model/state";
+import { currentRoom, findRoom, foldsRepliesIn, recount } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestWithToast } from "../people/accountRequests";
-import { nextUnreadRoom } from "../rooms/catchingUp";
 import { openRoom } from "../rooms/rooms";
 import { openThread } from "./threads";
 import { coversAll, coversMessage } from "../model/versionVector";
@@ -74,7 +73,7 @@ export function onThreadCalled(
   state.calls.replies = [...state.calls.replies, message.id].slice(-CALLS_KEPT);
   state.callCount++;
   if (!room) return;
-  countAsMention(room, message.id);
+  countFollowedReply(state, room, message.id);
   alertForReply(context, room, message);
 }
 
@@ -106,9 +105,12 @@ export function readThread(context: UpdateContext, id: string): void {
     state.connection.phase !== "up"
   )
     return;
-  if (state.thread?.threadId)
-    room.threads.seen[state.thread.threadId] = state.thread.timeline.byId(id)?.ts ?? 0;
-  context.request({ type: "read_thread", id }, { kind: "other" });
+  const root = state.thread?.threadId;
+  if (root) room.threads.seen[root] = state.thread?.timeline.byId(id)?.ts ?? 0;
+  context.ask({ type: "read_thread", id }, (answer, context) => {
+    if (answer?.type === "thread_state") onThreadState(context, answer);
+    else if (root && !answer) delete room.threads.seen[root];
+  });
   if (room.unread > 0) recount(state, room.name);
 }
 
@@ -119,16 +121,7 @@ export function followThread(context: UpdateContext, id: string, on: boolean): v
 }
 
 export function openThreadIn(context: UpdateContext, room: string, id: string): void {
+  context.state.jumpCount++;
   if (room !== context.state.current) openRoom(context, room);
   if (room === context.state.current) openThread(context, id);
-}
-
-/** Opens the next unread room or followed thread. Only rooms with mentions go before threads. */
-export function openNextUnread(context: UpdateContext): void {
-  const { state } = context;
-  const room = nextUnreadRoom(state);
-  const thread = state.calls.unreadThreads.find(({ id }) => id !== state.thread?.threadId);
-  if (thread && !(room && mentionCount(room) > 0)) openThreadIn(context, thread.room, thread.id);
-  else if (room) openRoom(context, room.name);
-  else context.showToast("Nothing is unread in other rooms.");
 }

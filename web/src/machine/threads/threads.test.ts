@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { submitComposer } from "../commands/slashCommands";
-import { changeDraft } from "../messages/composer";
+import { changeDraft, setBroadcast } from "../messages/composer";
 import { startEdit } from "../messages/editing";
 import { isSentMessage } from "../model/timeline";
 import { openRoom } from "../rooms/rooms";
@@ -44,6 +44,14 @@ test("a thread has its own draft, and a reply from it answers its first message"
   client.run(submitComposer, "n1", true);
   expect(only("send", client.answer())).toMatchObject([{ text: "for the thread", reply_to: "bob.1" }]);
   expect(client.room("lobby").draft.text).toBe("for the room");
+});
+
+test.each(["done", "/me is done", "/reply done"])("%j can also be sent to the room", (typed) => {
+  const client = inThread();
+  client.run(changeDraft, typed, true);
+  client.run(setBroadcast, true);
+  client.run(submitComposer, "n1", true);
+  expect(client.state.outbox).toMatchObject([{ body: { isBroadcast: true } }]);
 });
 
 test("the open thread gets its live replies and deletions, and no other messages", () => {
@@ -152,6 +160,13 @@ test("summaries are asked for again after a late reply, a new log or a failure, 
   client.connect();
   client.node.refuse("threads", "rate_limited");
   expect([asked("bob.4"), asked("bob.4")]).toEqual([["bob.4"], ["bob.4"]]);
+});
+
+test("a thread does not count as seen if the node never learns that it was read", () => {
+  const client = inThread();
+  client.run(readThread, "lena.2");
+  client.loseConnection();
+  expect(client.lobby.threads.seen).toEqual({});
 });
 
 test("an open thread is asked about and read, unless its room is marked as unread", () => {

@@ -3,7 +3,17 @@ import type { Frame } from "../../protocol/frames";
 import { THREAD_IDS_MAX } from "../../protocol/limits";
 import { findShownMessage } from "../messages/composer";
 import { findMessage, mergeMessages, remove } from "../model/mergeMessages";
-import { currentRoom, draftKey, findRoom, hasNode, newRoom, type Room, type State } from "../model/state";
+import {
+  ALL_ROOMS,
+  currentRoom,
+  draftKey,
+  findRoom,
+  hasNode,
+  newRoom,
+  recount,
+  type Room,
+  type State,
+} from "../model/state";
 import { isSentMessage, Timeline } from "../model/timeline";
 import type { UpdateContext } from "../model/updateContext";
 import { fromWire } from "../model/wireMessages";
@@ -39,11 +49,22 @@ function applySummaries(room: Room, ids: string[], answer: Frame<"threads">): vo
   // The answer leaves out a thread whose last reply was deleted.
   for (const id of ids) delete threads.summaries[answer.roots[id] ?? threads.roots[id] ?? id];
   for (const summary of answer.threads) threads.summaries[summary.id] = summary;
+  for (const id of answer.broadcasts ?? []) threads.broadcasts[id] = true;
   for (const id of ids) {
     const root = answer.roots[id] ?? (findMessage(room, id)?.replyTo ? id : undefined);
     if (root === undefined) delete threads.roots[id];
     else threads.roots[id] = root;
   }
+}
+
+export function onReplyBroadcast(
+  { state }: UpdateContext,
+  { room: name, id }: Frame<"reply_broadcast">,
+): void {
+  const room = findRoom(state, name);
+  if (!room) return;
+  room.threads.broadcasts[id] = true;
+  recount(state, name);
 }
 
 /** Opens the thread to which a message of the current room belongs. The panel loads its messages. */
@@ -53,7 +74,8 @@ export function openThread(context: UpdateContext, id: string): void {
   if (!room) return;
   const rootId = threadRoots(room).get(id) ?? room.threads.roots[id] ?? id;
   state.overlay = { kind: "none" };
-  if (state.panel === "mentions" || state.panel === "saved") state.panelBelow = state.panel;
+  if (state.panel === "mentions" || state.panel === "saved" || state.panel === "pins")
+    state.panelBelow = state.panel;
   state.panel = "thread";
   context.addEffect({ type: "focus_composer", inThread: true });
   if (state.thread?.threadId === rootId) return;
@@ -68,7 +90,7 @@ export function openThread(context: UpdateContext, id: string): void {
 export function showInThread(context: UpdateContext, id: string): void {
   const { state } = context;
   if (!state.thread?.timeline.byId(id)) openThread(context, id);
-  if (state.thread) state.thread.jumpedTo = id;
+  if (state.thread) Object.assign(state.thread, { jumpedTo: id, returnsTo: null });
   const room = currentRoom(state);
   if (room) room.jumpedTo = null;
 }
@@ -76,9 +98,9 @@ export function showInThread(context: UpdateContext, id: string): void {
 /** Fills the open thread with those of its messages that the room and the offline copy have. */
 function showKnownReplies(state: State, thread: Room, id: string): void {
   const room = currentRoom(state) ?? thread;
-  const [roots, first] = [threadRoots(room), state.offline.copy.find(room.name, id)];
+  const roots = threadRoots(room);
   const replies = room.timeline.filter(isSentMessage).filter((message) => roots.get(message.id) === id);
-  mergeMessages(thread, first ? [fromWire(first), ...replies] : replies);
+  mergeMessages(thread, [...state.offline.copy.thread(room.name, id).messages.map(fromWire), ...replies]);
   thread.phase = "open";
   thread.isCopy = true;
 }
@@ -110,5 +132,6 @@ export function loadThread(context: UpdateContext, after?: number): void {
 
 export function setFolding(context: UpdateContext, on: boolean): void {
   context.state.foldsReplies = on;
+  recount(context.state, ALL_ROOMS);
   context.addEffect({ type: "save_value", key: "fold", value: on ? "on" : "off" });
 }

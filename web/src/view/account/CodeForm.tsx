@@ -8,11 +8,11 @@ import { saveFormerUser } from "../../browser/formerUser";
 import { saveCode } from "../../browser/savedCode";
 import { whenConnected } from "../../browser/whenConnected";
 import { codeFrame, nextQuestion, type CodeQuestion } from "../../machine/model/codeQuestion";
-import { continueWithSession, reloadConversations } from "../../machine/session/codeSession";
+import { continueWithSession } from "../../machine/session/codeSession";
 import { changeName } from "../../machine/session/session";
 import { saveFullName } from "../../machine/session/team";
 import type { Frame } from "../../protocol/frames";
-import { fullNameIn } from "../../text/nameProposal";
+import { fullNameIn, userNameFor } from "../../text/nameProposal";
 import { sanitizeLine } from "../../text/sanitize";
 import {
   insecureText,
@@ -25,18 +25,13 @@ import {
   useRequests,
 } from "../parts/accountParts";
 import { useChat } from "../context";
+import { BecomeOwner } from "./BecomeOwner";
 import { CodeQuestionStep, typedCode } from "./CodeField";
 import { NameProposal } from "./NameProposal";
 import { PasswordField } from "./PasswordField";
 
 type Ticket = Frame<"ticket">;
 type Refusal = Frame<"error">;
-
-/**
- * After a guest has signed in to another account, the page waits this long before it requests that account's direct
- * conversations. The server includes the guest's conversations only after all tabs have ended the guest's session.
- */
-const TABS_SIGNED_OUT_MS = 2000;
 
 interface StepProps {
   ticket: Ticket;
@@ -98,10 +93,7 @@ export function CodeForm(): JSX.Element {
       const taken = isSame ? await takeConversations(session.token, guest.token) : null;
       continueWithSession({ state, run }, session, isSame);
       if (fullName) whenConnected(state, () => run(saveFullName, fullName));
-      if (isSame) {
-        saveFormerUser(guest);
-        setTimeout(() => run(reloadConversations), TABS_SIGNED_OUT_MS);
-      }
+      if (isSame) saveFormerUser(guest);
       if (taken?.type === "error") {
         const text = `${session.user} does not see the conversations of ${me?.name} yet: ${taken.message}`;
         run((context) => context.showToast(text, "warn"));
@@ -123,21 +115,27 @@ export function CodeForm(): JSX.Element {
       fallback={<CodeStep code={code()} problem={refusal()} isBusy={isBusy()} lookUp={lookUp} />}
     >
       {(found) => {
+        const [needsNewAccount, setNeedsNewAccount] = createSignal(false);
         const Step = found().for === "device" ? DeviceStep : PasswordStep;
         return (
-          <Step
-            ticket={found()}
-            isSamePerson={isSamePerson()}
-            setSamePerson={setSamePerson}
-            problem={refusal()}
-            isBusy={isBusy()}
-            question={question()}
-            leaveQuestion={() => {
-              forgetRefusal();
-              setQuestion(null);
-            }}
-            redeem={redeem}
-          />
+          <Show
+            when={found().for !== "owner" || state.me === null || needsNewAccount()}
+            fallback={<BecomeOwner code={code()} onOlderNode={() => setNeedsNewAccount(true)} />}
+          >
+            <Step
+              ticket={found()}
+              isSamePerson={isSamePerson()}
+              setSamePerson={setSamePerson}
+              problem={refusal()}
+              isBusy={isBusy()}
+              question={question()}
+              leaveQuestion={() => {
+                forgetRefusal();
+                setQuestion(null);
+              }}
+              redeem={redeem}
+            />
+          </Show>
         );
       }}
     </Show>
@@ -232,7 +230,7 @@ function PasswordStep(props: StepProps): JSX.Element {
     return user() === "" ? `You are invited to ${team}.` : `${user()} invites you to ${team}.`;
   };
   const [name, setName] = createSignal(isInvitation() ? state.signInForm.name : user());
-  let fullName: string | null = null;
+  const userName = () => (isInvitation() ? userNameFor(name(), state.limits.name) : undefined);
   let form!: HTMLFormElement;
   const field = (name: string) => form.elements.namedItem(name) as HTMLInputElement;
   const isPasswordRefused = () => props.problem?.code === "bad_password";
@@ -244,7 +242,11 @@ function PasswordStep(props: StepProps): JSX.Element {
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const password = field("new-password").value;
-    props.redeem({ password, ...(isInvitation() ? { name: name().trim() } : {}) }, fullName, typedCode(form));
+    props.redeem(
+      { password, ...(isInvitation() ? { name: userName() ?? name().trim() } : {}) },
+      fullNameIn(name()),
+      typedCode(form),
+    );
   };
   return (
     <Show when={state.connection.isSecure} fallback={<p class="mt-1 text-sm">{insecureText()}</p>}>
@@ -287,13 +289,7 @@ function PasswordStep(props: StepProps): JSX.Element {
               aria-describedby="password-problem"
               onInput={(event) => setName(event.currentTarget.value)}
             />
-            <NameProposal
-              typed={isInvitation() ? name() : ""}
-              accept={(proposal) => {
-                fullName = fullNameIn(name());
-                setName(proposal);
-              }}
-            />
+            <NameProposal typed={isInvitation() ? name() : ""} taken={userName()} accept={setName} />
           </div>
           <PasswordField
             name="new-password"

@@ -7,6 +7,8 @@ import { useChat } from "../context";
 interface Props {
   typed: string;
   isRoom?: boolean;
+  /** The user name that the form takes for a typed full name, without asking. */
+  taken?: string | undefined;
   class?: string;
   accept: (name: string) => void;
 }
@@ -18,7 +20,20 @@ export function NameProposal(props: Props): JSX.Element {
     props.isRoom
       ? proposeRoomName(props.typed, state.limits.room)
       : proposeUserName(props.typed, state.limits.name);
-  return <Show when={proposal()}>{(found) => <Offer {...props} proposal={found()} />}</Show>;
+  return (
+    <Show
+      when={!props.taken && proposal()}
+      fallback={
+        props.taken && (
+          <p class={`remote text-sm text-muted ${props.class ?? "mt-2"}`}>
+            Your user name will be {sanitizeLine(props.taken)}.
+          </p>
+        )
+      }
+    >
+      {(found) => <Offer {...props} proposal={found()} />}
+    </Show>
+  );
 }
 
 function Offer(props: Props & { proposal: Proposal }): JSX.Element {

@@ -3,7 +3,10 @@ import { createSignal, type JSX, Show } from "solid-js";
 import { changeNotifySetting, nodeKeepsSettings } from "../../machine/attention/notifySettings";
 import { keywordsProblem } from "../../machine/panels/settings";
 import { setOverlay } from "../../machine/panels/ui";
+import { STATUS_STAYS, statusEnd } from "../../machine/people/status";
 import { onDirectoryChanged } from "../../machine/session/directory";
+import { parseReminderTime } from "../../text/reminderTime";
+import { momentText } from "../../text/time";
 import { useChat } from "../context";
 import { MAIN_BUTTON, Problem, useRequests } from "../parts/accountParts";
 import { Avatar } from "../parts/Avatar";
@@ -30,13 +33,22 @@ export function ProfileForm(): JSX.Element {
     if (setWordsProblem(keywordsProblem(words)) !== null) return;
     if (words.join() !== state.lists.keywords.join()) run(changeNotifySetting, "keywords", words);
     if (hasProfile()) {
+      const when = field("status") === "" ? "" : field("status-end");
+      const kept = when === "keep" ? own?.status_until : undefined;
+      // The status can end while the form is open.
+      const hasEnded = (kept ?? Infinity) <= (statusEnd(state, Date.now()).status_until ?? 0);
+      const end =
+        kept && !hasEnded ? { status_until: kept } : statusEnd(state, parseReminderTime(when, Date.now()));
       const answer = await request("directory", {
         type: "profile",
         full_name: field("full-name"),
-        status: field("status"),
+        status: hasEnded && field("status") === own?.status ? "" : field("status"),
+        ...end,
       });
       if (!answer) return;
       run(onDirectoryChanged, answer);
+      if (end.status_until && !answer.people[0]?.status_until)
+        run((context) => context.showToast(STATUS_STAYS, "warn"));
     }
     setSaved(true);
   };
@@ -63,6 +75,22 @@ export function ProfileForm(): JSX.Element {
           example="Shown in place of your user name"
         />
         <TextField id="status" label="Status" value={own?.status ?? ""} example="For example: on call" />
+        <label class="mt-2 flex items-center gap-2 text-sm">
+          Clear it
+          <select name="status-end" class="field px-2 py-1.5 pointer-coarse:min-h-11">
+            {own?.status_until && (
+              <option value="keep" selected>
+                {momentText(own.status_until / 1000, Date.now())}
+              </option>
+            )}
+            <option value="">never</option>
+            <option value="30m">in 30 minutes</option>
+            <option value="1h">in 1 hour</option>
+            <option value="4h">in 4 hours</option>
+            <option value="tomorrow 0:00">at midnight</option>
+            <option value="1w">in a week</option>
+          </select>
+        </label>
       </Show>
       <Show when={!state.isMember}>
         <p class="mt-2 text-sm">

@@ -1,8 +1,10 @@
 /** The sign-in page. It asks for a name. If the name belongs to a member, it also asks for the password. */
 import { createEffect, onMount, Show, type JSX } from "solid-js";
+import { rememberFullName } from "../../browser/fullName";
 import { changeName, chooseAnotherName, chooseName, leaveCodeQuestion } from "../../machine/session/session";
 import { returnToKeptSignIn } from "../../machine/session/otherServer";
 import { setOverlay } from "../../machine/panels/ui";
+import { userNameFor } from "../../text/nameProposal";
 import { sanitizeText } from "../../text/sanitize";
 import { ConnectionStatus } from "../status/ConnectionStatus";
 import { useChat } from "../context";
@@ -78,10 +80,14 @@ function NameForm(): JSX.Element {
     if (question()) return;
     if (state.signInForm.problem !== null || hasMember()) (passwordInput() ?? nameInput).focus();
   });
+  const userName = () =>
+    asksPassword() || isClosed() ? undefined : userNameFor(state.signInForm.name, state.limits.name);
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const password = passwordInput()?.value ?? "";
-    run(chooseName, state.signInForm.name, password, typedCode(form));
+    const name = userName();
+    if (name) rememberFullName(name, state.signInForm.name);
+    run(chooseName, name ?? state.signInForm.name, password, typedCode(form));
   };
   return (
     <>
@@ -125,6 +131,7 @@ function NameForm(): JSX.Element {
             <NameProposal
               class={`col-span-2 ${asksPassword() ? "" : "order-last"}`}
               typed={state.signInForm.name}
+              taken={userName()}
               accept={(name) => run(asksPassword() ? changeName : chooseName, name)}
             />
             <Show when={state.signInForm.notice}>

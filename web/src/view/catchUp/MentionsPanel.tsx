@@ -1,7 +1,7 @@
 /** The mentions of the user and the replies to the user, in all rooms. */
 import { createMemo, type JSX } from "solid-js";
 import { createStore } from "solid-js/store";
-import { countingFields } from "../../machine/attention/mentions";
+import { countingFields, unreadReplies } from "../../machine/attention/mentions";
 import { useChat } from "../context";
 import { useRequests } from "../parts/accountParts";
 import { MessageCard } from "../parts/MessageCard";
@@ -22,9 +22,12 @@ export function MentionsPanel(): JSX.Element {
     for (const { id } of page.messages) setUnread(id, page.unread.includes(id));
     return { messages: page.messages, next: page.next };
   };
-  const hasMentions = (name: string) => state.rooms.some((room) => room.name === name && room.mentions > 0);
+  const hasMentions = (name: string) =>
+    state.rooms.some((room) => room.name === name && room.mentions > 0) ||
+    state.calls.unreadThreads.some(({ room }) => room === name);
   const version = createMemo(
-    () => `${state.sessionCount} ${state.callCount} ${state.rooms.map((room) => room.mentions).join()}`,
+    () =>
+      `${state.sessionCount} ${state.callCount} ${unreadReplies(state)} ${state.rooms.map((room) => room.mentions).join()}`,
   );
   return (
     <SidePanel title="Mentions and replies">

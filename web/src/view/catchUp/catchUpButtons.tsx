@@ -1,8 +1,9 @@
 /** The buttons for catching up in the list of rooms. */
 import { createMemo, Show, type JSX } from "solid-js";
+import { unseenCount } from "../../machine/attention/mentions";
 import { isConversation, titleOf, unreadCount, type Room } from "../../machine/model/state";
 import { markAsRead } from "../../machine/rooms/catchingUp";
-import { openNextUnread } from "../../machine/threads/following";
+import { openNextUnread } from "../../machine/threads/nextUnread";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { Close, Down } from "../parts/icons";
@@ -33,9 +34,7 @@ export function CatchUpRow(): JSX.Element {
 /** The number of unread mentions and replies in all rooms. */
 export function MentionsBadge(): JSX.Element {
   const { state } = useChat();
-  const count = createMemo(() =>
-    state.rooms.reduce((sum, room) => sum + (isConversation(room) ? 0 : room.mentions), 0),
-  );
+  const count = createMemo(() => unseenCount(state, (room) => !isConversation(room)));
   return (
     <Show when={count() > 0}>
       <span class="count md:ml-auto">

@@ -23,6 +23,7 @@ import { editLastMessage } from "../../machine/messages/editing";
 import { uploadsOf } from "../../browser/files/uploads";
 import { AttachButton } from "../files/AttachButton";
 import { DraftFiles } from "../files/DraftFiles";
+import { BroadcastBox } from "../threads/BroadcastBox";
 import { ComposerBars } from "./ComposerBars";
 import { continueList } from "./formatting/edits";
 import { applyEdit, COMMAND_KEY, formatOfKey } from "./formatting/formats";
@@ -251,8 +252,10 @@ function ComposerField(props: { room: Room }): JSX.Element {
         </button>
         <FormattingBar area={() => area} text={draft().text} />
       </form>
-      <div class="flex h-6 items-center gap-3 px-1.5 text-xs text-muted pointer-coarse:h-4">
-        {inThread() ? <span class="flex-1" /> : <TypingIndicator room={props.room} />}
+      <div
+        class={`flex items-center gap-3 px-1.5 text-xs text-muted ${inThread() ? "h-8" : "h-6 pointer-coarse:h-4"}`}
+      >
+        {inThread() ? <BroadcastBox thread={props.room} /> : <TypingIndicator room={props.room} />}
         <span class="pointer-coarse:hidden" hidden={!/^\s*```/m.test(draft().text)}>
           {COMMAND_KEY}+Enter sends
         </span>

@@ -13,6 +13,7 @@ import { sanitizeLine } from "../../text/sanitize";
 import { serverUrl } from "../../transport/address";
 import { currentBridge, HOME } from "../../transport/bridges";
 import { useChat } from "../context";
+import { CopiedFile } from "./CopiedFile";
 import { FileIcon } from "./fileIcons";
 import {
   BACKDROP,
@@ -91,7 +92,20 @@ export function Attachments(props: { room: Room; message: Message }): JSX.Elemen
             )}
           </For>
         </div>
-        <For each={others()}>{(file) => <FileCard file={file} isSent={isSent()} />}</For>
+        <For each={others()}>
+          {(file) => (
+            <Show
+              when={
+                isSent() &&
+                state.offline.isShown &&
+                (props.room.isCopy || file.path in state.offline.copy.files)
+              }
+              fallback={<FileCard file={file} isSent={isSent()} />}
+            >
+              <CopiedFile file={file} />
+            </Show>
+          )}
+        </For>
       </div>
     </Show>
   );

@@ -3,8 +3,15 @@ import { createSignal, onMount, Show, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { deleteMessage, isSentBy, startReply, toggleReaction } from "../../machine/messages/composer";
 import { startEdit } from "../../machine/messages/editing";
+import { addToOutbox } from "../../machine/messages/outbox";
 import { keepsOrder } from "../../machine/people/personActions";
-import { currentRoom, foldsRepliesIn, type Message, type State } from "../../machine/model/state";
+import {
+  currentRoom,
+  foldsRepliesIn,
+  isConversation,
+  type Message,
+  type State,
+} from "../../machine/model/state";
 import { requestCopy, setOverlay } from "../../machine/panels/ui";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
@@ -133,6 +140,13 @@ function menuItems(state: State, message: Message): MenuItem[] {
 function laterItems(state: State, message: Message): MenuItem[] {
   const { calls, me, current } = state;
   const { id } = message;
+  const broadcastItem: MenuItem = {
+    label: "Also send to the room",
+    run: (context) => addToOutbox(context, current, newNonce(), { kind: "broadcast_reply", id }),
+  };
+  const room = currentRoom(state);
+  const isOnlyInThread =
+    message.replyTo !== null && room && !isConversation(room) && !room.threads.broadcasts[id];
   const urgentItem: MenuItem = {
     label: "Make urgent",
     run: (context) => requestWithToast(context, { type: "urgent", id }),
@@ -141,7 +155,7 @@ function laterItems(state: State, message: Message): MenuItem[] {
     { label: "Save for later", run: (context) => saveMessage(context, id) },
     dialogItem("Remind me…", { kind: "remind", id }),
     ...(isSentBy(message, me) && !isArchived(state, current) && !calls.urgent.some((one) => one.id === id)
-      ? [urgentItem]
+      ? [urgentItem, ...(isOnlyInThread ? [broadcastItem] : [])]
       : []),
   ];
 }

@@ -150,7 +150,8 @@ export function MessageLog(props: { room: Room }): JSX.Element {
         isLastLoaded(props.room) &&
         hasPendingRequest(state, (request) => "mode" in request && request.mode === "newer")
       ),
-    show: (index) => list.scrollToIndex(index, props.room.isQuietJump ? "top" : "middle"),
+    show: (index) =>
+      list.scrollToIndex(index, props.room.isQuietJump ? "top" : "middle", props.room.jumpOffset),
     row: (id) => view.querySelector<HTMLElement>(`article[data-message-id="${CSS.escape(id)}"]`),
     done: () => {
       const target = findMessage(props.room, props.room.jumpedTo ?? "");

@@ -4,7 +4,7 @@ import { URGENT_SIGN } from "../../machine/model/reactionSigns";
 import { jumpToMessage } from "../../machine/rooms/jump";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { callsUser } from "../../machine/attention/mentions";
-import type { TimelineItem, Message, Room } from "../../machine/model/state";
+import { currentRoom, type Message, type Room, type TimelineItem } from "../../machine/model/state";
 import { findMessage } from "../../machine/model/mergeMessages";
 import { showInThread } from "../../machine/threads/threads";
 import { MESSAGE_GROUP_US } from "../../protocol/limits";
@@ -55,6 +55,8 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
   const inThread = () => props.room.threadId !== null;
   const replyTo = () => (message().replyTo === props.room.threadId ? null : message().replyTo);
   const quoted = () => (replyTo() === props.previous?.id && !props.isBelowLine ? null : replyTo());
+  const isBroadcast = () =>
+    message().replyTo !== null && !message().deleted && currentRoom(state)?.threads.broadcasts[message().id];
   const urgent = () => state.calls.urgent.find(({ id }) => id === message().id);
   const isUrgentInCopy = () =>
     props.room.isCopy && !urgent() && message().reactions[URGENT_SIGN]?.includes(message().from) === true;
@@ -107,12 +109,27 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
       {own() && state.calls.corrected && <PageAgain message={message()} />}
       {urgent() && !message().deleted && <UrgentLine urgent={urgent() as UrgentMessage} />}
       {isUrgentInCopy() && <OfflineUrgentLine room={props.room} message={message()} />}
+      {isBroadcast() && <BroadcastLine id={message().id} inThread={inThread()} />}
       <Reactions message={message()} isUrgent={urgent() !== undefined || isUrgentInCopy()} />
       {replies() > 0 && <ThreadSummaryLine replies={replies()} room={props.room} message={message()} />}
       {props.active && message().status === "sent" && !message().deleted && (
         <MessageActions message={message()} own={own()} inThread={inThread()} />
       )}
     </article>
+  );
+}
+
+function BroadcastLine(props: { id: string; inThread: boolean }): JSX.Element {
+  const { run } = useChat();
+  return (
+    <Show when={!props.inThread} fallback={<p class="text-xs text-muted">Also sent to the room</p>}>
+      <button
+        class="block min-h-6 text-xs font-semibold text-accent hover:underline"
+        onClick={() => run(showInThread, props.id)}
+      >
+        View the thread
+      </button>
+    </Show>
   );
 }
 

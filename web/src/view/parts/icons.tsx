@@ -99,7 +99,6 @@ export const Clock = (p: IconProps) => (
 );
 export const Down = pathIcon("M12 5v14M6 13l6 6 6-6");
 export const Pencil = pathIcon("M4 20l1-4L16 5l3 3L8 19zM14 7l3 3");
-export const Bin = pathIcon("M5 7h14M10 7V5h4v2M7 7l1 12h8l1-12");
 export const Copy = (p: IconProps) => (
   <Icon class={p.class}>
     <rect x="9" y="9" width="11" height="11" rx="2" />

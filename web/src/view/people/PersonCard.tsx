@@ -4,6 +4,7 @@ import { presenceText } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import { openRoom } from "../../machine/rooms/rooms";
 import { sanitizeLine } from "../../text/sanitize";
+import { momentText } from "../../text/time";
 import { useChat } from "../context";
 import { AccountDialog, MAIN_BUTTON, QUIET_BUTTON, useClose } from "../parts/accountParts";
 import { Avatar } from "../parts/Avatar";
@@ -45,7 +46,16 @@ export function PersonCard(props: { name: string; uid: string }): JSX.Element {
           <Show when={state.directory.isExternal(props.uid)}>
             <p class="text-muted">External: sees only the rooms to which they were added</p>
           </Show>
-          <Show when={person()?.status}>{(status) => <p dir="auto">{sanitizeLine(status())}</p>}</Show>
+          <Show when={person()?.status}>
+            {(status) => (
+              <p dir="auto">
+                {sanitizeLine(status())}
+                <Show when={person()?.status_until}>
+                  {(end) => <span class="text-muted"> until {momentText(end() / 1000, Date.now())}</span>}
+                </Show>
+              </p>
+            )}
+          </Show>
           <Show when={groups().length > 0}>
             <p class="text-muted">In {sanitizeLine(groups().join(", "))}</p>
           </Show>

@@ -1,5 +1,6 @@
 /** The header of the current room: its name, its topic, its retention and the connection status. */
 import { createSignal, Show, type JSX } from "solid-js";
+import { unseenCount } from "../../machine/attention/mentions";
 import {
   isConversation,
   isDirect,
@@ -42,10 +43,8 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
   };
   const unread = () =>
     state.rooms.some((room) => unreadCount(state, room) > 0 && room.name !== state.current);
-  /** The calls in other rooms, and the threads whose unread replies no room counts any more. */
-  const calls = () =>
-    state.rooms.reduce((sum, room) => sum + (room.name === state.current ? 0 : mentionCount(room)), 0) ||
-    state.calls.unreadThreads.length;
+  /** All that the title counts, except the mentions in this room. */
+  const calls = () => unseenCount(state) - mentionCount(props.room) + props.room.mentionsInThreads;
   return (
     <header class="flex min-h-14 flex-none items-center gap-1 border-b border-line px-2 py-0.5 sm:px-4">
       <button

@@ -1,5 +1,6 @@
 /** The sidebar: the ways to catch up, the list of rooms, and below it the user's name and the settings. */
 import { Show, type JSX } from "solid-js";
+import { unreadReplies } from "../../machine/attention/mentions";
 import { toggleSidebar } from "../../machine/panels/settings";
 import { setOverlay, setPanel, toggleDrawer } from "../../machine/panels/ui";
 import { CatchUpRow, MentionsBadge } from "../catchUp/catchUpButtons";
@@ -92,7 +93,7 @@ function Shortcuts(): JSX.Element {
             Threads
             <Show when={state.calls.unreadThreads.length > 0}>
               <span class="count md:ml-auto">
-                {countText(state.calls.unreadThreads.length)}
+                {countText(unreadReplies(state))}
                 <span class="sr-only"> unread</span>
               </span>
             </Show>

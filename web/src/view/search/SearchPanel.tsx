@@ -31,6 +31,8 @@ export function SearchPanel(): JSX.Element {
     run(startSearch, query(), serverQuery, room);
   };
   onMount(() => {
+    // A phone's keyboard would cover the results to which the user returns.
+    if (search.results.length > 0 && !matchMedia("(hover: hover)").matches) return;
     input.focus();
     input.select();
   });
@@ -117,9 +119,14 @@ export function SearchPanel(): JSX.Element {
   );
 }
 
+/** How far the results of a search were scrolled, for the return to them. */
+let scrolled = { serial: -1, top: 0 };
+
 function SearchResults(props: { query: string }): JSX.Element {
   const { state, run } = useChat();
   const search = state.search;
+  let view!: HTMLDivElement;
+  onMount(() => scrolled.serial === search.serial && view.scrollTo(0, scrolled.top));
   const isLoading = () => search.phase === "loading";
   const status = () => {
     if (isLoading() && search.results.length === 0) return "Searching…";
@@ -140,9 +147,14 @@ function SearchResults(props: { query: string }): JSX.Element {
       tabindex="0"
       role="group"
       aria-label="Results"
+      ref={view}
+      onScroll={() => (scrolled = { serial: search.serial, top: view.scrollTop })}
     >
       <p class="px-4 pt-2.5 pb-1 text-xs text-muted" role="status">
         {status()}
+        <For each={search.notes}>
+          {(note) => <span class="remote mt-1 block text-sm text-ink">{sanitizeLine(note)}</span>}
+        </For>
       </p>
       <Show when={search.problem}>
         {(problem) => (
@@ -180,6 +192,7 @@ function SearchHelp(): JSX.Element {
     ["disk full", "both words"],
     ["“disk full”", "one phrase"],
     ["deploy*", "words that start with it"],
+    ["timeout -staging", "without that word"],
     ["from:alice", "who wrote it"],
     ["from:me", "what you wrote"],
     ["in:ops", "where"],

@@ -1,7 +1,8 @@
-/** The top of a trial's lobby: the other ways to join, as lines to copy. It stays while the first messages arrive. */
+/** The top of a trial's lobby: the other ways to join, and three steps that show the product. It stays while the first messages arrive. */
 import { For, type JSX } from "solid-js";
+import { runTrialStep, TRIAL_STEPS } from "../../machine/commands/trialCommand";
 import { requestCopy } from "../../machine/panels/ui";
-import type { Trial } from "../../protocol/generated";
+import type { Trial, TrialStep } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { Copy } from "../parts/icons";
@@ -51,6 +52,49 @@ export function TrialGuide(props: { trial: Trial }): JSX.Element {
       <p class="mt-3 text-muted">
         Only this machine can reach the trial. To invite people, follow “Set up a team” in the README.
       </p>
+      <Tour />
     </section>
+  );
+}
+
+function Tour(): JSX.Element {
+  const { state, run } = useChat();
+  const label = (step: TrialStep) =>
+    ({
+      stop: `Stop ${sanitizeLine(state.connection.node)}`,
+      alert: "Get an alert",
+      runbook: "Pin a runbook",
+    })[step];
+  return (
+    <>
+      <h3 class="mt-5 text-base font-semibold">See what sets it apart, in two minutes</h3>
+      <p class="remote mt-1 text-muted">
+        {state.rank === "owner"
+          ? `You are connected to node ${sanitizeLine(state.connection.node)}. As the owner, you can also type /admin.`
+          : "These steps and the administration are for the owner. To become the owner, open the link that the chat printed in the terminal."}
+      </p>
+      <ol class="mt-2 divide-y divide-line rounded-xl border border-line">
+        <For each={TRIAL_STEPS}>
+          {({ step, title, text }, at) => (
+            <li class="flex min-h-11 items-center gap-3 py-1.5 pr-1.5 pl-4">
+              <span class="flex-1">
+                <strong class="font-medium">
+                  {at() + 1}. {title}.
+                </strong>{" "}
+                {text}
+              </span>
+              {state.rank === "owner" && (
+                <button
+                  class="w-32 flex-none rounded-lg border border-line-strong py-1 font-medium hover:bg-hover pointer-coarse:min-h-11"
+                  onClick={() => run(runTrialStep, step)}
+                >
+                  {label(step)}
+                </button>
+              )}
+            </li>
+          )}
+        </For>
+      </ol>
+    </>
   );
 }

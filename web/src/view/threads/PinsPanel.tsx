@@ -1,17 +1,22 @@
 /** The pinned messages of the current room. */
-import { createEffect, createSignal, on, type JSX } from "solid-js";
+import { createEffect, createSignal, For, on, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { hasNode, placeName, type Room } from "../../machine/model/state";
 import { fromWire } from "../../machine/model/wireMessages";
 import { pinnedBy, setPinned } from "../../machine/threads/pins";
+import { openThread } from "../../machine/threads/threads";
+import type { WireMessage } from "../../protocol/frames";
+import { attachmentsOf, splitLinks } from "../../text/fileLinks";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
+import { CopiedFile } from "../files/CopiedFile";
 import { useRequests } from "../parts/accountParts";
 import { MessageCard } from "../parts/MessageCard";
 import { MessageCards, type CardPage } from "../parts/MessageCards";
 import { joinNames } from "../parts/noticeText";
 import { SidePanel } from "../parts/SidePanel";
+import { repliesText } from "./ThreadSummaryLine";
 
 export function PinsPanel(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();
@@ -51,7 +56,7 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
       >
         {(message) => (
           <>
-            <MessageCard isWhole message={message} />
+            <Pin room={props.room.name} message={message} />
             <p class="remote flex items-center gap-1 border-b border-line px-2 pb-2 text-xs text-muted">
               Pinned by{" "}
               {joinNames(pinnedBy(fromWire(message)).map((name) => state.directory.markedName(name)))} ·
@@ -70,5 +75,36 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
         )}
       </MessageCards>
     </SidePanel>
+  );
+}
+
+/** A pinned message with what the offline copy knows of its files and replies, which may correct it. */
+function Pin(props: { room: string; message: WireMessage }): JSX.Element {
+  const { state, run } = useChat();
+  const text = () => props.message.text ?? "";
+  const files = () => (state.offline.isShown ? attachmentsOf(props.message.id, text()) : []);
+  const thread = () => state.offline.copy.thread(props.room, props.message.id);
+  return (
+    <>
+      <MessageCard
+        isWhole
+        message={
+          files().length > 0
+            ? { ...props.message, text: splitLinks(props.message.id, text()).text }
+            : props.message
+        }
+      />
+      <div class="space-y-1.5 px-2 pb-1 empty:hidden">
+        <For each={files()}>{(file) => <CopiedFile file={file} />}</For>
+        {thread().replies > 0 && (
+          <button
+            class="min-h-6 text-xs font-semibold text-accent hover:underline pointer-coarse:min-h-11"
+            onClick={() => run(openThread, thread().id)}
+          >
+            {repliesText(thread().replies)}
+          </button>
+        )}
+      </div>
+    </>
   );
 }

@@ -14,7 +14,7 @@ import {
 import { isIgnored } from "../../machine/attention/ignoring";
 import { unsentMessages } from "../../machine/messages/outbox";
 import { findKnown, findMessage, keyOf } from "../../machine/model/mergeMessages";
-import { hasNode, isWatched, type Message, placeName, type Room } from "../../machine/model/state";
+import { findRoom, hasNode, isWatched, type Message, placeName, type Room } from "../../machine/model/state";
 import { isSentMessage } from "../../machine/model/timeline";
 import { loadThread } from "../../machine/threads/threads";
 import { sanitizeLine } from "../../text/sanitize";
@@ -62,15 +62,36 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
   };
   const replies = () =>
     messages().filter(({ id, deleted }) => id !== props.thread.threadId && !deleted).length;
+  const leftOut = () => {
+    const { name, isCopy } = props.thread;
+    const id = props.thread.threadId ?? "";
+    const counted = findRoom(state, name)?.threads.summaries[id]?.replies ?? 0;
+    return isCopy ? Math.max(counted, state.offline.copy.thread(name, id).replies) - replies() : 0;
+  };
+
   let view!: HTMLDivElement;
   let content!: HTMLDivElement;
   let lastRead = "";
+  let restored: Room["returnsTo"] = null;
   const [isAtEnd, setAtEnd] = createSignal(true);
   const firstUnread = () => state.calls.openThread?.first_unread;
   const jumpedTo = createMemo(() => props.thread.timeline.byId(props.thread.jumpedTo ?? "")?.id);
   const isLoaded = createMemo(() => props.thread.phase === "open" && state.calls.openThread !== null);
+  const returnsTo = createMemo(() => {
+    const top = props.thread.returnsTo;
+    return top && props.thread.timeline.byId(top.id) ? top : null;
+  });
   createEffect(() => {
-    if (!isLoaded()) return;
+    const top = returnsTo();
+    if (!isLoaded() && !(top && props.thread.isCopy)) return;
+    const row = top && view.querySelector(`article[data-message-id="${CSS.escape(top.id)}"]`);
+    if (row) {
+      // A reconnect runs this again, when the user may have read on.
+      if (top === restored) return;
+      restored = top;
+      view.scrollBy(0, row.getBoundingClientRect().top - view.getBoundingClientRect().top - top.offset);
+      return void noteEnd();
+    }
     // A thread with more than a screenful of unread replies opens at the first of them.
     view.scrollTo(0, view.scrollHeight);
     view
@@ -81,8 +102,9 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
   const noteEnd = () => setAtEnd(view.scrollHeight - view.scrollTop - view.clientHeight <= END_SLACK_PX);
   const newestReply = createMemo(
     () =>
-      messages().findLast(({ status, replyTo, deleted }) => status === "sent" && replyTo !== null && !deleted)
-        ?.id,
+      props.thread.timeline
+        .filter(isSentMessage)
+        .findLast(({ replyTo, deleted }) => replyTo !== null && !deleted)?.id,
   );
   const isUnread = createMemo(() => state.calls.unreadThreads.some(({ id }) => id === props.thread.threadId));
   createEffect(() => {
@@ -114,6 +136,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
         aria-label="Messages of the thread"
         aria-busy={props.thread.phase !== "open"}
         data-messages
+        data-scrolled-thread={isAtEnd() ? undefined : ""}
         class="relative min-h-0 flex-1 overflow-x-hidden overflow-y-auto"
         onScroll={noteEnd}
         onPointerOver={(event) => movesToolbar(event) && activate(event)}
@@ -123,6 +146,9 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
         onKeyDown={moveFocus}
       >
         <div ref={content} class="pt-3 pb-3">
+          <Show when={props.thread.isCopy && messages()[0]?.id !== props.thread.threadId}>
+            <p class="px-4 pb-2 text-xs text-muted">The thread's earlier messages need a connection.</p>
+          </Show>
           <For each={[...byKey().keys()]}>
             {(key, index) => {
               // A row that is being removed keeps its last message.
@@ -150,6 +176,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
                     <p class="flex items-center gap-3 px-4 py-2 text-xs text-muted">
                       {props.thread.phase === "open" ? repliesText(replies()) : "Loading…"}
                       {props.thread.isCopy && " on this device"}
+                      {leftOut() > 0 && `; ${leftOut()} more need a connection`}
                       <span class="h-px flex-1 bg-line" />
                     </p>
                   </Show>

@@ -29,7 +29,10 @@ export function ThreadPointer(props: {
         sanitizeText(`${state.directory.markedName(mention.from, mention.uid)}: ${mention.text}`),
       );
     if (props.isBelowFirst) return "in the thread above";
-    const first = loaded() ?? fetched();
+    const first =
+      loaded() ??
+      fetched() ??
+      (state.offline.isShown ? state.offline.copy.find(props.room.name, props.thread.id) : undefined);
     return first?.text && !isIgnored(state, first.from, first.uid)
       ? toPreview(sanitizeText(first.text))
       : "An earlier thread";

@@ -17,6 +17,8 @@ export function ThreadSummaryLine(props: { room: Room; message: Message; replies
   const { state, run } = useChat();
   const summary = () => props.room.threads.summaries[props.message.id];
   const unread = () => state.calls.unreadThreads.find(({ id }) => id === props.message.id)?.unread ?? 0;
+  const leftOut = () =>
+    props.room.isCopy ? state.offline.copy.thread(props.room.name, props.message.id).leftOut : 0;
   const people = () =>
     (summary()?.people ?? [])
       .filter(({ name, uid }) => !isIgnored(state, name, uid))
@@ -36,8 +38,9 @@ export function ThreadSummaryLine(props: { room: Room; message: Message; replies
         {repliesText(props.replies)}
       </span>
       {unread() > 0 && <span class="count">{countText(unread())} new</span>}
-      <Show when={summary()}>
-        {(it) => <span class="truncate text-muted">Last reply {formatMoment(it().last)}</span>}
+      {leftOut() > 0 && <span class="flex-none text-muted">{leftOut()} not in the offline copy</span>}
+      <Show when={leftOut() === 0 && summary()?.last}>
+        {(it) => <span class="truncate text-muted">Last reply {formatMoment(it())}</span>}
       </Show>
       <span class="sr-only">
         {joinNames(people().map(({ name, uid }) => state.directory.markedName(name, uid)))}

@@ -52,6 +52,20 @@ export function ThreadsPanel(): JSX.Element {
             >
               {sanitizeLine(thread.text) || "The first message was deleted."}
             </span>
+            {thread.newest_reply && (
+              <span class="remote my-1 line-clamp-2 border-l-2 border-line pl-2 text-sm text-muted">
+                <span class="sr-only">Newest reply: </span>
+                <span class="font-semibold">
+                  {sanitizeLine(
+                    state.directory.markedName(
+                      thread.newest_reply.from,
+                      thread.newest_reply.id.split(".")[0],
+                    ),
+                  )}
+                </span>{" "}
+                <bdi>{sanitizeLine(thread.newest_reply.text)}</bdi>
+              </span>
+            )}
             <span class="mt-0.5 flex items-center gap-2 text-xs">
               <span class="font-semibold text-accent">{repliesText(thread.replies)}</span>
               {thread.unread > 0 && <span class="count">{countText(thread.unread)} new</span>}

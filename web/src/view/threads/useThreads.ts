@@ -2,6 +2,7 @@
 import { createEffect } from "solid-js";
 import type { Room } from "../../machine/model/state";
 import { isSentMessage } from "../../machine/model/timeline";
+import { isFolded } from "../../machine/threads/folding";
 import { requestThreads } from "../../machine/threads/threads";
 import { useChat } from "../context";
 import type { VirtualList } from "../messages/list/types";
@@ -23,7 +24,14 @@ export function useThreads(room: () => Room, list: () => VirtualList): void {
     const rows = [...list().shown().entries.values()]
       .map(({ item }) => timeline.indexOf(item.id))
       .filter((at) => at >= 0);
-    const [first = 0, last = 0] = [rows[0], rows.at(-1)];
+    let [first = 0, last = 0] = [rows[0], rows.at(-1)];
+    // Folded replies have no row, and any of them may have been sent to the room too.
+    const isHidden = (at: number) => {
+      const item = at < 0 ? undefined : timeline.at(at);
+      return item?.kind === "message" && isFolded(state, room(), item);
+    };
+    while (isHidden(first - 1)) first--;
+    while (isHidden(last + 1)) last++;
     const unknownAround = (margin: number) =>
       timeline
         .slice(Math.max(0, first - margin), last + margin)

@@ -1,8 +1,8 @@
 //! Tests of lost passwords: which devices can replace a lost password, and which can undo the replacement.
 
-use super::*;
+use chat_protocol::time_units::DAY_US;
 
-const DAY_US: i64 = 24 * HOUR_US;
+use super::*;
 
 fn undone(device: Ts) -> Vec<Change> {
     let uid = uid("bob");

@@ -2,10 +2,10 @@
 
 use chat_protocol::ChangeErasure;
 use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
+use chat_protocol::time_units::{DAY_US, HOUR_US};
 
 use super::*;
 
-const DAY_US: i64 = 24 * HOUR_US;
 const ISSUER: &str = "https://id.example";
 
 pub(super) fn signed_on(uid: Uid, subject: &str, days: u32) -> Change {
@@ -162,6 +162,7 @@ fn erasing_overwrites_subject_hash_and_full_name_although_one_fact_has_them_all(
         uid: uid("dora"),
         full_name: Some("secret name".to_owned()),
         status: None,
+        status_until: None,
     };
     let more = vec![
         profile.into_change(),

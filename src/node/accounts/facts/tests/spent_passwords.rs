@@ -2,8 +2,7 @@
 
 use super::*;
 use chat_protocol::ChangeErasure;
-
-const DAY_US: i64 = 24 * HOUR_US;
+use chat_protocol::time_units::DAY_US;
 
 impl Cluster {
     /// Lets the days pass, and returns the hashes that node 0 keeps of Bob.

@@ -78,7 +78,7 @@ fn change_of_user() -> impl Strategy<Value = Change> {
         1 => (user(), user(), proptest::option::of(device())).prop_map(target),
         1 => "[ab]".prop_map(|public| ExtensionChange::PushKey(PushKey { public, pkcs8: String::new() }).into_change()),
         1 => (user(), proptest::option::of("[ab]"), proptest::option::of("[ab]"))
-            .prop_map(|(uid, full_name, status)| ExtensionChange::Profile { uid, full_name, status }.into_change()),
+            .prop_map(|(uid, full_name, status)| ExtensionChange::Profile { uid, full_name, status, status_until: None }.into_change()),
         1 => (user(), device()).prop_map(|(uid, signed_in_at)| Change::DeviceSignedOut { uid, signed_in_at }),
         1 => (user(), device()).prop_map(|(uid, kept)| Change::OtherDevicesSignedOut { uid, kept }),
         2 => (user(), proptest::option::of(user()), proptest::option::of(name()))
@@ -132,6 +132,7 @@ fn change_of_access() -> impl Strategy<Value = Change> {
         }),
         user().prop_map(|uid| ExtensionChange::SecondFactorRemoved { uid }),
         any::<bool>().prop_map(|on| ExtensionChange::OfflineCopies { on }),
+        Just(ExtensionChange::TrialStarted {}),
         (0..3i64).prop_map(|at| ExtensionChange::Restored(
             chat_protocol::requests::restore::Restore {
                 backup_at: Ts(0),

@@ -5,9 +5,10 @@ use std::time::Duration;
 
 use chat_protocol::RoomName;
 use chat_protocol::fact::{Author, Change};
+use chat_protocol::time_units::DAY_US;
 
 use super::World;
-use crate::cluster::simulation::faults::{DAY_US, Fault, PlannedFault};
+use crate::cluster::simulation::faults::{Fault, PlannedFault};
 use crate::support::injected_faults::{InjectedFault, inject_fault};
 
 const SECOND: Duration = Duration::from_secs(1);

@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
+use chat_protocol::time_units::DAY_US;
+
 use super::World;
-use crate::cluster::simulation::faults::{DAY_US, Fault, PlannedFault};
+use crate::cluster::simulation::faults::{Fault, PlannedFault};
 use crate::store::provenance::Provenance;
 use crate::store::simulated::DiskSnapshot;
 

@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use chat_protocol::fact::{Author, Change, Rank, RoomRole};
+use chat_protocol::time_units::HOUR_US;
 use chat_protocol::{Body, Nonce, RoomKey, RoomName, Text, UserName};
 
 use super::World;
@@ -19,7 +20,6 @@ use crate::store::NewEvent;
 use crate::store::simulated::chosen;
 
 const SECOND: Duration = Duration::from_secs(1);
-const HOUR_US: i64 = 3_600_000_000;
 
 /// How long the tests wait for the cluster to settle. In this time, linked nodes exchange all account facts, and a node
 /// without links begins to allow sign-ins.

@@ -17,7 +17,8 @@ use super::landing;
 use super::overview::{owner, people_with_code};
 use crate::accounts::facts::{Accounts, Occasion};
 use crate::dispatch::accounts::moderation::{check_not_removed, wait_for_confirmations};
-use crate::dispatch::accounts::{find_person, forbidden, tickets};
+use crate::dispatch::accounts::{find_person, tickets};
+use crate::dispatch::actor::forbidden;
 use crate::shared::Shared;
 use crate::store::Reader;
 
@@ -331,10 +332,7 @@ fn account_endings(accounts: &Accounts, uid: &Uid, now: Ts) -> Vec<Change> {
     changes
 }
 
-pub(in crate::dispatch::accounts) fn find_imported(
-    shared: &Shared,
-    wanted: &UserRef,
-) -> Result<ImportedPerson, Refusal> {
+pub(crate) fn find_imported(shared: &Shared, wanted: &UserRef) -> Result<ImportedPerson, Refusal> {
     let mut found: Vec<ImportedPerson> = shared.accounts.look(|accounts| match wanted {
         UserRef::Uid(uid) => Vec::from_iter(accounts.imported.get(uid).cloned()),
         UserRef::Name(name) => {

@@ -53,8 +53,8 @@ pub(super) async fn land(
         let on = is_due && count < ROOMS_MAX;
         left_out += usize::from(is_due && !on && !is_conversation);
         // A private room is in the list unless it is turned off.
-        let is_on =
-            entry.own.is_on() || (entry.own.was_never_on() && shared.is_private(&entry.room));
+        let is_on = entry.own.is_on()
+            || (entry.own.was_never_on() && shared.access().is_private(&entry.room));
         if on || is_on {
             count = if on {
                 count + 1
@@ -65,8 +65,11 @@ pub(super) async fn land(
             changed.push((&entry.room, on));
         }
         // The loss of an external member's room is listed already.
-        if entry.access.is_none() && !shared.is_external(uid) {
-            let (name, room) = (shared.named_user(uid).name, shared.open_name(&entry.room));
+        if entry.access.is_none() && !shared.access().is_external(uid) {
+            let (name, room) = (
+                shared.named_user(uid).name,
+                shared.access().open_name(&entry.room),
+            );
             outcome.removals.push(format!("{name} from {room}"));
         }
     }
@@ -102,7 +105,7 @@ pub(in crate::dispatch::accounts) fn first_channel(shared: &Shared, uid: &Uid) -
         });
         Some(own.max_by_key(|it| it.members.len())?.state.room.clone())
     })?;
-    shared.room_ref(&room, uid)
+    shared.access().room_ref(&room, uid)
 }
 
 /// Returns the rooms in which imports list the user or have listed them, and the number of rooms in the user's list.
@@ -120,14 +123,17 @@ async fn read_entries(
         .await?;
     let of_team = shared.landing_rooms();
     let lost = visited.into_iter().filter_map(|room| match room {
-        RoomKey::Room(room) if !listed.contains(&room) && !shared.is_private(&room) => {
+        RoomKey::Room(room) if !listed.contains(&room) && !shared.access().is_private(&room) => {
             (lists.is_listed_as_open(&room) && !of_team.contains(&room)).then_some((room, None))
         }
         _ => None,
     });
     let usable = places.iter().filter(|place| {
-        !shared.is_archived(&place.room)
-            && shared.visible_channel(&place.room, &holder.uid).is_some()
+        !shared.access().is_archived(&place.room)
+            && shared
+                .access()
+                .visible_channel(&place.room, &holder.uid)
+                .is_some()
     });
     let rooms = usable
         .map(|place| (place.room.clone(), Some(place.access)))

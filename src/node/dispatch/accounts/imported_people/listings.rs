@@ -14,7 +14,8 @@ use super::access::Lists;
 use super::overview::people_with_code;
 use super::run::{ImportedLists, has_arrived};
 use crate::accounts::facts::ImportedPeople;
-use crate::dispatch::accounts::{Actor, room_states};
+use crate::dispatch::actor::Actor;
+use crate::dispatch::rooms::room_states;
 use crate::shared::Shared;
 use crate::store::Writers;
 
@@ -89,7 +90,7 @@ pub(crate) fn archived_by_imports(shared: &Shared, rooms: &[RoomName]) -> Vec<Ch
     let decided = shared.accounts.decided_here();
     let rooms = rooms
         .iter()
-        .filter(|it| shared.is_archived(it) && !decided.archived.contains(it));
+        .filter(|it| shared.access().is_archived(it) && !decided.archived.contains(it));
     let change = |room: &RoomName| ExtensionChange::RoomArchived {
         room: room.clone(),
         on: false,
@@ -282,7 +283,7 @@ impl Batch<'_> {
         let from = if private {
             state.name.clone()
         } else {
-            shared.open_name(room)
+            shared.access().open_name(room)
         };
         // The first member of a private room gets the name from the list.
         let is_unused = private && shared.accounts.look(|it| it.rooms.get(room).is_none());
@@ -303,7 +304,7 @@ impl Batch<'_> {
             || room_states::check_name_free(shared, &Actor::at_machine(), room, name, names.len())
                 .await
                 .is_ok();
-        if !is_free || (!private && shared.is_private(room)) {
+        if !is_free || (!private && shared.access().is_private(room)) {
             let note =
                 format!("the channel {name} is in the room {from}, because its name is not free");
             self.run.report.notes.push(note);
@@ -326,7 +327,7 @@ impl Batch<'_> {
 
     async fn archive(&mut self, state: &ImportedRoom, on: bool) -> Result<(), Refusal> {
         let (shared, room) = (self.shared, &state.room);
-        if shared.is_archived(room) == on || self.lists.decided.archived.contains(room) {
+        if shared.access().is_archived(room) == on || self.lists.decided.archived.contains(room) {
             return Ok(());
         }
         let is_in_use = on
@@ -397,8 +398,8 @@ impl Batch<'_> {
         members: &BTreeSet<Uid>,
     ) -> Result<(), Refusal> {
         let room = listing.room.clone();
-        if listing.access == ImportedAccess::Private && !self.shared.is_private(&room) {
-            let name = self.shared.open_name(&room);
+        if listing.access == ImportedAccess::Private && !self.shared.access().is_private(&room) {
+            let name = self.shared.access().open_name(&room);
             let removal = format!(
                 "everybody but the channel's members from #{name}, which becomes a private room"
             );

@@ -23,8 +23,9 @@ mod overview;
 mod run;
 mod split_channels;
 
+pub(crate) use self::claims::find_imported;
 pub(crate) use self::claims::{claim, undo_claim};
-pub(super) use self::claims::{find_imported, hand_over, prepare_sign_on};
+pub(super) use self::claims::{hand_over, prepare_sign_on};
 pub(super) use self::landing::first_channel;
 pub(crate) use self::listings::{archived_by_imports, closable_rooms, find_rooms};
 pub(super) use self::overview::person_with_address;

@@ -11,7 +11,7 @@ use chat_protocol::{FIRST_ROOM, OriginExt, Refusal, RoomKey, RoomName, RoomNameE
 
 use super::listings::Batch;
 use crate::accounts::facts::DecidedHere;
-use crate::dispatch::accounts::room_states;
+use crate::dispatch::rooms::room_states;
 use crate::shared::{Shared, own_rooms};
 use crate::store::Writers;
 
@@ -37,20 +37,23 @@ impl Batch<'_> {
             let (channel, count) = (&listing.name, other.messages);
             let from = match other.room.is_of_private_room() {
                 true => "a private room".to_owned(),
-                false => format!("#{}", shared.open_name(&other.room)),
+                false => format!("#{}", shared.access().open_name(&other.room)),
             };
             let outcome = if let Some(obstacle) = obstacle(shared, &other.room, room) {
                 format!("stay in {from}, because {obstacle}")
             } else if self.may_need_upgrade().await {
                 self.run.moves.insert((other.room.clone(), room.clone()));
-                let (to, rest) = (shared.open_name(room), self.close(other, room, &mut names));
+                let (to, rest) = (
+                    shared.access().open_name(room),
+                    self.close(other, room, &mut names),
+                );
                 format!("move from {from} to #{to}; {from} {}", rest.await?)
             } else {
                 format!("stay in {from} for now")
             };
             let note = format!("messages of the channel {channel} ({count}) {outcome}");
             self.run.report.notes.push(note);
-            if shared.is_private(room) && !shared.is_private(&other.room) {
+            if shared.access().is_private(room) && !shared.access().is_private(&other.room) {
                 self.run.report.notes.push(format!("{channel} is private in the export, but every member can read {from}; an administrator can change that with /private in that room"));
             }
         }
@@ -75,7 +78,7 @@ impl Batch<'_> {
         if !self.lists.dry_run {
             bring_members(shared, room, successor).await?;
         }
-        if !shared.is_archived(room) {
+        if !shared.access().is_archived(room) {
             let (room, on) = (room.clone(), true);
             let archived = ExtensionChange::RoomArchived { room, on };
             self.decisions.push(archived.into_change());
@@ -88,9 +91,9 @@ impl Batch<'_> {
                 "is archived, with the messages that these files lack ({rest}): name the earlier exports too"
             ));
         }
-        if shared.log_name(room) == *room && shared.open_name(room) == *room {
+        if shared.access().log_name(room) == *room && shared.access().open_name(room) == *room {
             // The successor takes the old name, and then its own again. Both lead to it then.
-            let renames = [room.clone(), shared.open_name(successor)];
+            let renames = [room.clone(), shared.access().open_name(successor)];
             self.decisions
                 .extend(renames.map(|name| renamed(successor, name)));
             names.push(room.clone());
@@ -105,7 +108,7 @@ fn obstacle(shared: &Shared, from: &RoomName, to: &RoomName) -> Option<&'static 
         let accounts = &shared.accounts;
         accounts.look(|it| it.retention.of(Some(room)).map(|limit| limit.days))
     };
-    if shared.is_private(from) || shared.is_private(to) {
+    if shared.access().is_private(from) || shared.access().is_private(to) {
         Some("its other room has other readers")
     } else if days(from) != days(to) {
         Some("its other room has another retention limit")
@@ -121,7 +124,7 @@ async fn is_used(shared: &Shared, decided: &DecidedHere, room: &RoomName) -> Res
         || shared.landing_rooms().contains(room)
         || !room_states::webhooks_of(shared, room).is_empty();
     if decided.archived.contains(room) {
-        return Ok(!shared.is_archived(room));
+        return Ok(!shared.access().is_archived(room));
     }
     let key = RoomKey::Room(room.clone());
     let is_written = shared.store.read(move |it| {

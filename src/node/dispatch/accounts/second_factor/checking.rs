@@ -5,6 +5,7 @@ use std::time::Duration;
 use chat_protocol::fact::extensions::{ExtensionChange, UsedCode};
 use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::requests::FactorSetup;
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{ErrorCode, NameKey, Refusal, SecretKeys, Uid, UserName};
 use tokio::time::{Instant, sleep};
 
@@ -12,7 +13,7 @@ use super::totp::{self, CODE_CHARS, Enrolment, RECOVERY_CODES};
 use crate::SharedTeam;
 use crate::accounts::facts::SecondFactor;
 use crate::dispatch::accounts::moderation::wait_for_confirmations;
-use crate::dispatch::accounts::tickets::{DAY_US, random_code};
+use crate::dispatch::accounts::tickets::random_code;
 use crate::session::CodeExchange;
 use crate::shared::Shared;
 

@@ -20,9 +20,10 @@ use chat_protocol::{ErrorCode, Refusal, Uid, answer, request};
 pub(in crate::dispatch) use checking::{at_sign_in, check};
 pub(in crate::dispatch) use tokens::{check_token, issue_token, known};
 
+use super::find_user;
 use super::moderation::{end_access, wait_for_confirmations};
-use super::{Actor, find_user, forbidden};
 use crate::dispatch::RequestContext;
+use crate::dispatch::actor::{Actor, forbidden};
 use crate::session::CodeExchange;
 use crate::shared::Shared;
 

@@ -9,7 +9,7 @@ use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 
 use super::claims::Claim;
 use crate::accounts::facts::Accounts;
-use crate::dispatch::accounts::forbidden;
+use crate::dispatch::actor::forbidden;
 
 /// The member who has signed on, and the fact to store. A repeated sign-on often has no changes.
 pub(super) struct Decided {
@@ -176,6 +176,7 @@ fn profile(uid: &Uid, request: &SignOn) -> Option<Change> {
         uid: uid.clone(),
         full_name: Some(full_name),
         status: None,
+        status_until: None,
     };
     Some(profile.into_change())
 }

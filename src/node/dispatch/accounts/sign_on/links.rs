@@ -8,9 +8,10 @@ use chat_protocol::{Refusal, Uid};
 use std::collections::HashSet;
 
 use crate::accounts::facts::{Accounts, is_same_issuer};
+use crate::dispatch::accounts::find_user;
 use crate::dispatch::accounts::moderation::wait_for_confirmations;
-use crate::dispatch::accounts::{find_user, forbidden};
-use crate::dispatch::managers::appoint_in_rooms_of;
+use crate::dispatch::actor::forbidden;
+use crate::dispatch::rooms::managers::appoint_in_rooms_of;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 

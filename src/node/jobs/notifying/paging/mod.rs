@@ -12,6 +12,7 @@ use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::health::{NodeFrame, PagingNews};
 use chat_protocol::requests::{ExtensionBody, Urgency};
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{MessageId, Ts};
 use tokio::time::{sleep_until, timeout_at};
 
@@ -23,7 +24,7 @@ use crate::notify::end_of_rounds;
 use crate::rota::Rota;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
-use crate::shared::urgent::{DAY_US, LISTED_MAX, UrgentState};
+use crate::shared::urgent::{LISTED_MAX, UrgentState};
 use crate::store::StoreError;
 use crate::support::ticks;
 

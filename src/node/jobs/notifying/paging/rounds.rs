@@ -116,9 +116,9 @@ impl Rounds {
         let to = people
             .flat_map(|uid| devices_of(shared, uid))
             .find(|it| it.id == target)?;
-        let readable = pages
-            .iter()
-            .filter(|it| !it.text.is_empty() && shared.may_see(&it.urgent.room, &to.owner));
+        let readable = pages.iter().filter(|it| {
+            !it.text.is_empty() && shared.access().may_see(&it.urgent.room, &to.owner)
+        });
         let excerpts = Vec::from_iter(readable.map(|it| excerpt(shared, it, &to.owner)));
         let kind = to.target.address.kind();
         if excerpts.is_empty()
@@ -277,7 +277,7 @@ fn alarm(shared: &Shared, rota: &Rota, (it, devices): &Open<'_>) -> Option<Alarm
             format!(
                 "of {} in {} for {}",
                 it.author,
-                shared.room_label(&urgent.room, &urgent.id.uid()),
+                shared.access().room_label(&urgent.room, &urgent.id.uid()),
                 names.join(", ")
             )
         }
@@ -297,7 +297,7 @@ fn excerpt(shared: &Shared, it: &UrgentState, uid: &Uid) -> Excerpt {
         id: id.clone(),
         author: it.author.clone(),
         author_uid: id.uid(),
-        label: shared.room_label(room, uid),
+        label: shared.access().room_label(room, uid),
         is_in_open_room: shared.is_public(room),
         room: room.clone(),
         text: it.text.clone(),

@@ -124,10 +124,10 @@ async fn tell_owners(shared: &Shared, it: &UrgentState, end: Ts) -> Result<(), R
             true => format!(
                 "Nobody has acknowledged a page of `{}` in `{}` within an hour: {}",
                 it.author,
-                shared.room_label(room, &owner),
+                shared.access().room_label(room, &owner),
                 shared.link_to(id)
             ),
-            false if shared.may_see(room, &owner) => format!(
+            false if shared.access().may_see(room, &owner) => format!(
                 "Nobody has acknowledged a page within an hour: {}",
                 shared.link_to(id)
             ),

@@ -49,7 +49,7 @@ export interface VirtualList {
   onResize(): void;
   onScroll(): void;
   /** Scrolls to a message and focuses it. With `top`, which opens a room at its "New" line, the focus stays. */
-  scrollToIndex(index: number, where: "nearest" | "middle" | "top"): void;
+  scrollToIndex(index: number, where: "nearest" | "middle" | "top", offset?: number | null): void;
   /** Returns whether the rendered rows are those of the timeline as it is now. */
   isCurrent(): boolean;
   /** Returns the index of the message that is `px` pixels below the one at `index`. Used for Page Up and Page Down. */

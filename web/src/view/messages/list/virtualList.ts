@@ -303,7 +303,11 @@ export function createVirtualList(source: ListSource): VirtualList {
     return { index, y: heights.sumBefore(index) + heightAboveMessage(index) - position };
   };
 
-  const scrollToIndex = (index: number, where: "nearest" | "middle" | "top"): void => {
+  const scrollToIndex = (
+    index: number,
+    where: "nearest" | "middle" | "top",
+    offset?: number | null,
+  ): void => {
     // `index` refers to the current timeline, which may have changed since the last render.
     applySplices(source.timeline());
     if (!view || index < 0 || index >= heights.length) return;
@@ -311,7 +315,7 @@ export function createVirtualList(source: ListSource): VirtualList {
     const height = heights.at(index);
     const middle = (viewHeight - height) / 2;
     let y = heights.sumBefore(index) - current.top;
-    if (where === "top") y = Math.min(ABOVE_UNREAD_PX, viewHeight / 3);
+    if (where === "top") y = offset ?? Math.min(ABOVE_UNREAD_PX, viewHeight / 3);
     else if (where === "middle" || y < -viewHeight || y > 2 * viewHeight) y = middle;
     else if (y < 0 || height > viewHeight) y = 0;
     else y = Math.min(y, viewHeight - height);

@@ -1,0 +1,239 @@
+//! Creates and revokes an app, replaces its token, and changes its rooms.
+
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::admin::{AppKind, Credential};
+use chat_protocol::limits::APP_ROOMS_MAX;
+use chat_protocol::version::FOR_APP_ROOMS;
+use chat_protocol::{Refusal, RoomName, Uid, UserName};
+
+use super::{
+    Admin, Attempt, Outcome, invalid, line_with, parse_rooms, report, unchanged, unconfirmed_line,
+};
+use crate::accounts::facts::AppAccount;
+use crate::dispatch::accounts::{AccountOutcome, moderation};
+use crate::dispatch::apps;
+
+const CHANGING_ROOMS: &str = "changing an app's rooms without a new token";
+
+/// Returns `None` also for a revoked app.
+fn find(it: &Attempt<'_>, name: &UserName) -> Result<Option<(Uid, AppAccount)>, Refusal> {
+    let uid = apps::find_app(it.admin.shared, it.admin.actor, name)?;
+    Ok(uid.and_then(|uid| {
+        it.admin
+            .shared
+            .accounts
+            .look(|it| it.app_account(&uid).cloned())
+            .filter(AppAccount::has_token)
+            .map(|app| (uid, app))
+    }))
+}
+
+pub(super) fn existing(it: &Attempt<'_>, name: &UserName) -> Result<(Uid, AppAccount), Refusal> {
+    find(it, name)?.ok_or_else(|| invalid(format!("there is no app or incoming webhook {name}")))
+}
+
+async fn find_rooms(it: &Attempt<'_>, typed: &[String]) -> Result<Vec<RoomName>, Refusal> {
+    let mut rooms = Vec::new();
+    for room in parse_rooms(typed)? {
+        let name = apps::find_room(it.admin.shared, it.admin.actor, &room).await?;
+        rooms.extend((!rooms.contains(&name)).then_some(name));
+    }
+    Ok(rooms)
+}
+
+fn kind_of(app: &AppAccount) -> AppKind {
+    if app.read {
+        AppKind::Bot
+    } else {
+        AppKind::Webhook
+    }
+}
+
+pub(super) async fn create(
+    it: &Attempt<'_>,
+    name: UserName,
+    rooms: &[String],
+    kind: AppKind,
+) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    it.require_secure()?;
+    let found = find_rooms(it, rooms).await?;
+    if found.is_empty() {
+        return Err(invalid(format!("name at least one room for {name}")).into());
+    }
+    let (read, listed) = (kind == AppKind::Bot, rooms.join(", "));
+    let rights = if read { "read and post in" } else { "post to" };
+    let (before, first) = (find(it, &name)?, &rooms[0]);
+    if let Some((uid, app)) = &before {
+        apps::check_keeps_hidden_rooms(shared, actor, uid, &found)?;
+        apps::check_may_take_over(shared, actor, uid, &name).await?;
+        it.confirm_severe(&format!("Replace {name}"), &format!(
+            "{name} was created by {}. Its current token and URL will stop working, so its sender needs the new ones.\n\
+             The new token will be yours, and will {rights} {listed} only. Its URL will post to {first}.",
+            it.admin.creator(app.maker.as_ref())))?;
+    } else if read {
+        it.confirm(
+            "Create bot",
+            &format!(
+                "Whoever has the token of {name} can read {listed}, with all earlier messages."
+            ),
+        )?;
+    }
+    let made = apps::make(shared, actor, name.clone(), parse_rooms(rooms)?, read).await?;
+    let verb = if before.is_some() {
+        "Replaced"
+    } else {
+        "Created"
+    };
+    let mut report = report(format!(
+        "{verb} {name}, which can {rights} {listed}. Copy its URL or token now, because they are not shown again."
+    ));
+    if let AccountOutcome::Answer(AccountAnswer::App { token, url, .. }) = made {
+        let webhook = Credential {
+            label: "Webhook URL".to_owned(),
+            path: Some(format!("hook/{token}")),
+            value: token.clone(),
+            url,
+        };
+        let token = Credential {
+            label: "Token".to_owned(),
+            value: token,
+            path: None,
+            url: None,
+        };
+        report.credentials = if kind == AppKind::Webhook {
+            vec![webhook, token]
+        } else {
+            vec![token, webhook]
+        };
+    }
+    Ok(report)
+}
+
+pub(super) async fn replace(it: &Attempt<'_>, name: UserName) -> Outcome {
+    let (_, app) = existing(it, &name)?;
+    let rooms = it.admin.room_labels(&app.rooms);
+    if rooms.is_empty() {
+        return Err(invalid(format!("you are in none of the rooms of {name}. Revoke it, and let a member of its room create another")).into());
+    }
+    create(it, name, &rooms, kind_of(&app)).await
+}
+
+/// Only the creator adds a room without a new token. Otherwise whoever holds the old token would get a room that somebody
+/// else can see.
+pub(super) async fn change_rooms(
+    it: &Attempt<'_>,
+    name: UserName,
+    add: &[String],
+    remove: &[String],
+) -> Outcome {
+    let (Admin { shared, actor, .. }, (uid, app)) = (it.admin, existing(it, &name)?);
+    let (mut added, mut removed) = (find_rooms(it, add).await?, find_rooms(it, remove).await?);
+    if added.iter().any(|room| removed.contains(room)) {
+        return Err(invalid("a room cannot be both added and removed").into());
+    }
+    added.retain(|room| !app.rooms.contains(room));
+    removed.retain(|room| app.rooms.contains(room));
+    let rooms = Vec::from_iter(
+        app.rooms
+            .iter()
+            .chain(&added)
+            .filter(|room| !removed.contains(room))
+            .cloned(),
+    );
+    let labels = it.admin.room_labels(&rooms);
+    if rooms == app.rooms {
+        return Ok(unchanged(format!(
+            "the rooms of {name} are {}",
+            it.admin.app_rooms(&rooms).join(", ")
+        )));
+    }
+    if labels.is_empty() || rooms.len() > APP_ROOMS_MAX {
+        return Err(invalid(format!(
+            "an app needs 1 to {APP_ROOMS_MAX} rooms. To stop {name}, revoke it"
+        ))
+        .into());
+    }
+    if !added.is_empty() && app.maker.as_ref() != actor.uid() {
+        return create(it, name, &labels, kind_of(&app)).await;
+    }
+    check_versions(it).await?;
+    let gain = if app.read {
+        "read these rooms, with all earlier messages"
+    } else {
+        "post to"
+    };
+    let mut effects = format!("{name} keeps its token.");
+    effects += &line_with(
+        &format!("Its token will also {gain}"),
+        &it.admin.room_labels(&added),
+    );
+    effects += &line_with("It will lose", &it.admin.room_labels(&removed));
+    if app.rooms.first() != rooms.first() {
+        effects += "\nIts webhook URL will post to the first of the remaining rooms.";
+    } else if !app.read && !added.is_empty() {
+        effects +=
+            "\nIts webhook URL keeps posting to the same room. To move it, also remove that room.";
+    }
+    effects += &it.downgrade_line(FOR_APP_ROOMS);
+    it.confirm("Change rooms", &effects)?;
+    shared
+        .require_versions(FOR_APP_ROOMS, CHANGING_ROOMS)
+        .await?;
+    let changes = added
+        .iter()
+        .map(|it| (it, true))
+        .chain(removed.iter().map(|it| (it, false)));
+    shared
+        .decide(
+            apps::author(actor),
+            "",
+            changes
+                .filter_map(|(room, on)| app.room_change(&uid, room, on))
+                .collect(),
+        )
+        .await?;
+    let nodes = moderation::wait_for_confirmations(shared).await;
+    Ok(report(format!(
+        "The rooms of {name} are {} now. Its token stays the same.{}",
+        it.admin.app_rooms(&rooms).join(", "),
+        unconfirmed_line(&nodes)
+    )))
+}
+
+async fn check_versions(it: &Attempt<'_>) -> Result<(), Refusal> {
+    let shared = it.admin.shared;
+    if let Err(mut refusal) = shared.check_versions(FOR_APP_ROOMS, CHANGING_ROOMS).await {
+        refusal.message += ". Until then, create the app again with its new rooms";
+        return Err(refusal);
+    }
+    Ok(())
+}
+
+pub(super) async fn revoke(it: &Attempt<'_>, name: &UserName) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    let is_outgoing = it.admin.require_administrator().is_ok()
+        && shared
+            .accounts
+            .look(|it| it.forwards.iter().any(|it| it.0.key() == name.key()));
+    let outgoing = format!(
+        "{name} is an outgoing webhook, which the operator revokes with `chat app revoke {name} --outgoing`"
+    );
+    match find(it, name)? {
+        Some(_) => it.confirm(
+            &format!("Revoke {name}"),
+            &format!("The token and the URL of {name} will stop working. Its messages stay."),
+        )?,
+        None if is_outgoing => return Err(invalid(outgoing).into()),
+        None => {}
+    }
+    let is_expected = find(it, name)?
+        .is_some_and(|(uid, _)| shared.accounts.look(|it| it.heartbeats.contains_key(&uid)));
+    apps::revoke(shared, actor, name).await?;
+    let mut report = report(format!("The token of {name} is revoked."));
+    report.lines.extend(is_expected.then(|| format!("Its heartbeat is still expected. An administrator ends that with `chat app expect {name} off`.")));
+    report
+        .lines
+        .extend(is_outgoing.then(|| format!("Another {outgoing}.")));
+    Ok(report)
+}

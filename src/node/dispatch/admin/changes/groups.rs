@@ -1,0 +1,91 @@
+//! Sets the members of a group, or deletes it.
+
+use chat_protocol::Uid;
+use chat_protocol::accounts::UserRef;
+use chat_protocol::requests::Group;
+
+use super::{Attempt, Outcome, invalid, report};
+use crate::dispatch::admin::lists::find_group;
+use crate::dispatch::calls::groups;
+
+pub(super) async fn set(it: &Attempt<'_>, name: &str, members: &[String]) -> Outcome {
+    groups::check_not_rotating(it.admin.shared, name)?;
+    let members = Vec::from_iter(it.find_people(members)?.into_iter().map(|it| it.0));
+    if let Ok(group) = find_group(it.admin, name)
+        && !members.is_empty()
+        && group.members.iter().any(|it| !members.contains(&it.uid))
+    {
+        it.confirm(
+            "Replace members",
+            &format!(
+                "@{} exists already. This replaces its members: {}.",
+                group.name,
+                names(&group)
+            ),
+        )?;
+    }
+    store(it, name, members).await
+}
+
+pub(super) async fn change(
+    it: &Attempt<'_>,
+    name: &str,
+    add: &[String],
+    remove: &[String],
+) -> Outcome {
+    groups::check_not_rotating(it.admin.shared, name)?;
+    let (added, removed) = (it.find_people(add)?, it.find_people(remove)?);
+    // Without this lock, two changes of one group could overwrite each other.
+    let _alone = it.admin.shared.redeeming.lock().await;
+    let present = find_group(it.admin, name)?
+        .members
+        .into_iter()
+        .map(|it| it.uid);
+    let members = present
+        .chain(added.into_iter().map(|it| it.0))
+        .filter(|uid| removed.iter().all(|it| it.0 != *uid));
+    store(it, name, members.collect()).await
+}
+
+pub(super) async fn delete(it: &Attempt<'_>, name: &str) -> Outcome {
+    groups::check_not_rotating(it.admin.shared, name)?;
+    let group = find_group(it.admin, name)?;
+    it.confirm(
+        "Delete group",
+        &format!(
+            "Messages and alerts with @{} will notify nobody. Its members are: {}.",
+            group.name,
+            names(&group)
+        ),
+    )?;
+    groups::set(it.admin.shared, it.admin.actor, &group.name, &[]).await?;
+    Ok(report(format!("Deleted the group @{}.", group.name)))
+}
+
+async fn store(it: &Attempt<'_>, name: &str, mut members: Vec<Uid>) -> Outcome {
+    if members.is_empty() {
+        return Err(
+            invalid("a group needs at least one member. To get rid of a group, delete it").into(),
+        );
+    }
+    members.sort_unstable();
+    members.dedup();
+    let stored = groups::set(
+        it.admin.shared,
+        it.admin.actor,
+        name.trim(),
+        &Vec::from_iter(members.into_iter().map(UserRef::Uid)),
+    )
+    .await?;
+    let group = find_group(it.admin, name)?;
+    Ok(report(format!(
+        "@{} notifies {}.\n{}",
+        group.name,
+        names(&group),
+        stored.warning.unwrap_or_default()
+    )))
+}
+
+fn names(group: &Group) -> String {
+    Vec::from_iter(group.members.iter().map(|it| it.name.as_str())).join(", ")
+}

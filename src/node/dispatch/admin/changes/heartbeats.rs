@@ -1,0 +1,133 @@
+//! Begins or stops expecting heartbeats from an app.
+
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::on_call::Expectation;
+use chat_protocol::version::FOR_ON_CALL;
+use chat_protocol::{RoomKey, Uid, UserName};
+
+use super::apps::existing;
+use super::{Attempt, Outcome, invalid, report, unchanged, unconfirmed_line};
+use crate::accounts::ALARMS_APP;
+use crate::dispatch::accounts::wait_for_confirmations;
+use crate::dispatch::admin::on_call::{duration_text, parse_seconds};
+use crate::dispatch::apps::find_app;
+use crate::dispatch::calls::groups::{MEMBERS_MAX, device_warnings};
+
+const FEATURE: &str = "a heartbeat";
+
+pub(super) async fn expect(
+    it: &Attempt<'_>,
+    name: &UserName,
+    every: &str,
+    urgent: &str,
+) -> Outcome {
+    if every.trim() == "off" {
+        return stop(it, name).await;
+    }
+    let (shared, (uid, app)) = (it.admin.shared, existing(it, name)?);
+    let every_s = parse_seconds(every).ok_or_else(|| {
+        invalid(format!(
+            "cannot read the time {every}. Write one such as 5m or 25h, or off"
+        ))
+    })?;
+    let room = RoomKey::Room(
+        app.rooms
+            .first()
+            .cloned()
+            .ok_or_else(|| invalid(format!("{name} has no room")))?,
+    );
+    let before = shared.accounts.look(|it| it.heartbeats.get(&uid).cloned());
+    let mut names = Vec::from_iter(
+        urgent
+            .split([',', ' ', '@'])
+            .filter(|it| !it.is_empty())
+            .map(str::to_owned),
+    );
+    if names.is_empty() {
+        names.extend(before.iter().flat_map(|old| it.admin.paged_names(old)));
+    }
+    if !(1..=MEMBERS_MAX).contains(&names.len()) {
+        return Err(invalid(format!(
+            "name 1 to {MEMBERS_MAX} groups or people to page, as in --urgent oncall"
+        ))
+        .into());
+    }
+    let paged = |names: &[String]| {
+        shared.first_paged(&shared.addressees(names.to_vec()), &room, &ALARMS_APP)
+    };
+    if let Some([wrong]) = names.chunks(1).find(|it| paged(it).is_empty()) {
+        return Err(invalid(format!(
+            "no person or group named {wrong} can read the room of {name}"
+        ))
+        .into());
+    }
+    let to = shared.addressees(names.clone());
+    let expected = Expectation {
+        at: shared.now(),
+        every_s,
+        groups: to.groups,
+        people: to.people,
+    };
+    let rule = format!(
+        "if {name} sends no heartbeat for {}, that pages @{}",
+        duration_text(every_s),
+        names.join(", @")
+    );
+    // A script that repeats the command must not keep the time from running out.
+    if before.is_some_and(|old| {
+        Expectation {
+            at: expected.at,
+            ..old
+        } == expected
+    }) {
+        return Ok(unchanged(rule));
+    }
+    shared.check_versions(FOR_ON_CALL, FEATURE).await?;
+    let mut lines = vec![
+        format!("From now on, {rule}."),
+        "A heartbeat is a POST to its webhook URL, followed by /alive.".to_owned(),
+    ];
+    lines.extend(device_warnings(shared, &paged(&names)));
+    let effects = lines.join("\n") + &it.downgrade_line(FOR_ON_CALL);
+    it.confirm("Expect heartbeats", &effects)?;
+    shared.require_versions(FOR_ON_CALL, FEATURE).await?;
+    shared.mark_as_paged(&expected.groups).await?;
+    store(it, uid, Some(expected), effects).await
+}
+
+/// Also finds a revoked app.
+async fn stop(it: &Attempt<'_>, name: &UserName) -> Outcome {
+    let shared = it.admin.shared;
+    let app = find_app(shared, it.admin.actor, name)?
+        .ok_or_else(|| invalid(format!("there is no app or incoming webhook {name}")))?;
+    match shared.accounts.look(|it| it.heartbeats.contains_key(&app)) {
+        true => {
+            store(
+                it,
+                app,
+                None,
+                format!("Heartbeats of {name} are no longer expected."),
+            )
+            .await
+        }
+        false => Ok(unchanged(format!("no heartbeat of {name} is expected"))),
+    }
+}
+
+async fn store(
+    it: &Attempt<'_>,
+    app: Uid,
+    expectation: Option<Expectation>,
+    result: String,
+) -> Outcome {
+    let (shared, change) = (
+        it.admin.shared,
+        ExtensionChange::HeartbeatExpected { app, expectation },
+    );
+    shared
+        .decide(it.admin.actor.author(), "", vec![change.into_change()])
+        .await?;
+    Ok(report(
+        result + &unconfirmed_line(&wait_for_confirmations(shared).await),
+    ))
+}

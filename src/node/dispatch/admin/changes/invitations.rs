@@ -1,0 +1,180 @@
+//! Creates and revokes invitations.
+
+use chat_protocol::accounts::{NewTicket, TicketInfo};
+use chat_protocol::admin::ChangeReport;
+use chat_protocol::limits::{INVITATION_DAYS_MAX, INVITATION_USES_MAX};
+use chat_protocol::requests::InvitationAction;
+use chat_protocol::{Refusal, RoomRef};
+
+use super::{
+    Admin, Attempt, Outcome, counted, invalid, parse_number, parse_rooms, report, with_link,
+};
+use crate::dispatch::accounts::{external_members, team, tickets};
+use crate::dispatch::admin::lists::describe_invitation;
+use crate::dispatch::rooms::room_states;
+
+/// Returns the days, the uses, and the start of a sentence about both.
+fn limits(days: &str, uses: &str) -> Result<(u32, u32, String), Refusal> {
+    let number = |typed: &str, what, default, max| {
+        if typed.is_empty() {
+            Ok(default)
+        } else {
+            parse_number(typed, what, 1..=max)
+        }
+    };
+    let days = number(
+        days,
+        "the days",
+        tickets::INVITATION_DAYS,
+        INVITATION_DAYS_MAX,
+    )?;
+    let uses = number(uses, "the number of people", 1, INVITATION_USES_MAX)?;
+    let people = if uses == 1 {
+        "one person".to_owned()
+    } else {
+        format!("{uses} people")
+    };
+    Ok((
+        days,
+        uses,
+        format!(
+            "The link will let {people} join within {}",
+            counted(days, "day")
+        ),
+    ))
+}
+
+fn created(it: &Attempt<'_>, ticket: TicketInfo) -> ChangeReport {
+    let (id, expires) = (
+        ticket.id.unwrap_or_default(),
+        it.admin.format_time(ticket.expires),
+    );
+    with_link(
+        format!(
+            "Created the invitation {id}, which expires on {expires}. Copy it now, because it is not shown again."
+        ),
+        ticket.ticket,
+        ticket.url,
+    )
+}
+
+pub(super) async fn invite(it: &Attempt<'_>, typed: &[String], days: &str, uses: &str) -> Outcome {
+    let (Admin { shared, actor, .. }, (days, uses, offer), mut rooms) =
+        (it.admin, limits(days, uses)?, Vec::new());
+    it.require_secure()?;
+    for room in parse_rooms(typed)? {
+        let RoomRef::Room(name) = &room else {
+            return Err(invalid(format!(
+                "{room} is not a public room. Its moderators can add the new member later"
+            ))
+            .into());
+        };
+        if let Err(mut refusal) = room_states::existing_room(shared, actor, &room).await {
+            refusal.message += "; for limited rooms or an end date, invite an external member";
+            return Err(refusal.into());
+        }
+        rooms.push(name.clone());
+    }
+    it.confirm(
+        "Create invitation",
+        &format!("{offer}. Members can read all public rooms, with their whole history."),
+    )?;
+    Ok(created(
+        it,
+        tickets::make_with_terms(
+            shared,
+            actor,
+            NewTicket::Invite {
+                rooms,
+                days: Some(days),
+                uses: Some(uses),
+            },
+            None,
+        )
+        .await?,
+    ))
+}
+
+pub(super) async fn invite_external(
+    it: &Attempt<'_>,
+    typed: &[String],
+    until: &str,
+    days: &str,
+    uses: &str,
+) -> Outcome {
+    let (Admin { shared, actor, .. }, (days, uses, offer)) = (it.admin, limits(days, uses)?);
+    let (rooms, until) = (
+        parse_rooms(typed)?,
+        it.last_day(until)?.filter(|it| it.0 > 0),
+    );
+    it.require_secure()?;
+    shared.check_external_possible().await?;
+    if external_members::find_rooms(shared, actor, &rooms)
+        .await?
+        .is_empty()
+    {
+        return Err(invalid("name at least one room that the external member may see").into());
+    }
+    it.confirm(
+        "Create invitation",
+        &format!(
+            "{offer}. They will see only {}, with all earlier messages, {}.",
+            typed.join(", "),
+            it.access_period(until)
+        ),
+    )?;
+    Ok(created(
+        it,
+        external_members::invite(shared, actor, &rooms, Some(days), Some(uses), until)
+            .await?
+            .ticket,
+    ))
+}
+
+pub(super) async fn team_link(it: &Attempt<'_>, replaces: bool) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    it.require_secure()?;
+    if team::valid_invitations(shared).is_empty() {
+        it.confirm(
+            "Create team link",
+            &format!(
+                "For {} days, everybody who has the link can join, and read all public rooms.",
+                team::TEAM_INVITATION_DAYS
+            ),
+        )?;
+    } else if replaces {
+        it.confirm(
+            "Replace team link",
+            "The current link will stop working. People who have joined stay.",
+        )?;
+    }
+    let link = team::invitation(
+        shared,
+        actor,
+        Some(if replaces {
+            InvitationAction::Replace
+        } else {
+            InvitationAction::Create
+        }),
+    )
+    .await?;
+    let expires = link
+        .expires
+        .map(|time| it.admin.format_time(time))
+        .unwrap_or_default();
+    Ok(with_link(
+        format!("Everybody who has the team link can join, until {expires}."),
+        link.ticket,
+        link.url,
+    ))
+}
+
+pub(super) async fn revoke(it: &Attempt<'_>, id: String) -> Outcome {
+    let described = describe_invitation(it.admin, &id)?;
+    it.confirm(
+        "Revoke invitation",
+        &format!("The invitation {described} will stop working. People who have used it stay."),
+    )?;
+    tickets::list(it.admin.shared, it.admin.actor, Some(id)).await?;
+    Ok(report(format!("Revoked the invitation {described}.")))
+}

@@ -1,0 +1,224 @@
+//! Creates, renames and archives a room, and changes its members.
+
+use chat_protocol::accounts::UserRef;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::request::SetExternal;
+use chat_protocol::{Refusal, RoomName, RoomRef, Uid};
+
+use super::{Admin, Attempt, Outcome, invalid, line_with, report, unchanged};
+use crate::dispatch::accounts::external_members;
+use crate::dispatch::actor::forbidden;
+use crate::dispatch::rooms::{create_room, private_rooms, room_states};
+use crate::dispatch::team::{find_recipient, room_members};
+
+fn needs_account() -> Refusal {
+    forbidden("only its moderators manage a private room. Do this in a client, or with --chat after `chat login`".to_owned())
+}
+
+pub(super) async fn create(it: &Attempt<'_>, room: RoomRef) -> Outcome {
+    let Admin {
+        shared,
+        actor,
+        session,
+        ..
+    } = it.admin;
+    if room_states::existing_room(shared, actor, &room)
+        .await
+        .is_ok_and(|found| it.admin.room_label(&found).is_some())
+    {
+        return Ok(unchanged(format!("the room {room} exists already")));
+    }
+    let name = match &room {
+        RoomRef::Private(label) => {
+            private_rooms::make(session.ok_or_else(needs_account)?, label).await?
+        }
+        RoomRef::Room(name) => {
+            it.admin.require_full_member("create rooms here")?;
+            let name = shared.access().log_name(name);
+            if shared.access().is_private(&name) {
+                return Err(invalid(format!("the name {room} is taken")).into());
+            }
+            // A member's room is like one that they have joined: it is removed if it stays empty.
+            if it.admin.require_administrator().is_ok() {
+                shared
+                    .decide(
+                        actor.author(),
+                        "",
+                        vec![ExtensionChange::RoomCreated { room: name.clone() }.into_change()],
+                    )
+                    .await?;
+            }
+            name
+        }
+        RoomRef::Direct(_) | RoomRef::DirectUid(_) => {
+            return Err(invalid("a room's name cannot begin with @").into());
+        }
+    };
+    create_room(shared, &name).await.map_err(Refusal::from)?;
+    if let Some(uid) = actor.uid() {
+        shared.land(uid, std::slice::from_ref(&name)).await;
+    }
+    Ok(report(format!(
+        "Created the room {}.",
+        it.admin.room_label(&name).unwrap_or_default()
+    )))
+}
+
+pub(super) async fn rename(it: &Attempt<'_>, room: &RoomRef, name: &str) -> Outcome {
+    let state = room_states::rename(it.admin.shared, it.admin.actor, room, name.trim()).await?;
+    Ok(report(format!(
+        "The room is named {} now.{}",
+        state.room,
+        line_with(
+            "Links and scripts can still use its old names",
+            &state.former
+        )
+    )))
+}
+
+pub(super) async fn archive(it: &Attempt<'_>, room: &RoomRef) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    let (name, _) = room_states::room_to_change(shared, actor, room, "archive").await?;
+    if shared.access().is_archived(&name) {
+        return Ok(unchanged(format!("{room} is archived already")));
+    }
+    let webhooks = room_states::webhooks_of(shared, &name);
+    let effects = format!(
+        "{room} will be read-only, and hidden from the lists of rooms.{}",
+        line_with("These apps and webhooks will stop there", &webhooks)
+    );
+    it.ask(&format!("Archive {room}"), &effects, !webhooks.is_empty())?;
+    room_states::archive(shared, actor, room, true, true).await?;
+    Ok(report(format!(
+        "Archived {room}.{}",
+        line_with("These apps and webhooks have stopped there", &webhooks)
+    )))
+}
+
+pub(super) async fn unarchive(it: &Attempt<'_>, room: &RoomRef) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    let (name, _) = room_states::room_to_change(shared, actor, room, "unarchive").await?;
+    if !shared.access().is_archived(&name) {
+        return Ok(unchanged(format!("{room} is not archived")));
+    }
+    let webhooks = line_with(
+        "These apps and webhooks will work there again",
+        &room_states::webhooks_of(shared, &name),
+    );
+    it.confirm(
+        &format!("Unarchive {room}"),
+        &format!("People will be able to write in {room} again.{webhooks}"),
+    )?;
+    room_states::archive(shared, actor, room, false, true).await?;
+    Ok(report(format!("{room} is active.")))
+}
+
+pub(super) async fn change_members(
+    it: &Attempt<'_>,
+    room: &RoomRef,
+    add: &[String],
+    remove: &[String],
+) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    let name = room_states::existing_room(shared, actor, room).await?;
+    room_states::author(shared, actor, &name, "change the members of")?;
+    it.admin.room_label(&name).ok_or_else(needs_account)?;
+    let (added, removed) = (it.find_people(add)?, it.find_people(remove)?);
+    for (uid, _) in &added {
+        find_recipient(shared, &UserRef::Uid(uid.clone()))?;
+    }
+    if let Some((_, person)) = removed
+        .iter()
+        .find(|(uid, _)| !shared.access().is_private(&name) && !shared.access().is_external(uid))
+    {
+        return Err(invalid(format!("{person} is a full member, and can read every public room. Make them external, or make the room private")).into());
+    }
+    let with_access = |people: &[(Uid, chat_protocol::UserName)], sees: bool| {
+        Vec::from_iter(
+            people
+                .iter()
+                .filter(|(uid, _)| shared.access().visible_channel(&name, uid).is_some() == sees)
+                .map(|it| it.1.to_string()),
+        )
+    };
+    let effects = line_with(
+        &format!("These people will be able to read {room}, with all earlier messages"),
+        &with_access(&added, false),
+    ) + &line_with(
+        &format!("These people will lose access to {room}"),
+        &with_access(&removed, true),
+    );
+    if !effects.is_empty() {
+        it.confirm("Change members", effects.trim_start())?;
+    }
+    let mut done = Vec::new();
+    for ((uid, person), on) in added
+        .into_iter()
+        .map(|it| (it, true))
+        .chain(removed.into_iter().map(|it| (it, false)))
+    {
+        if let Err(mut refusal) = set_member(it, (room, &name), uid, on).await {
+            refusal.message = format!(
+                "{} Stopped at {person}: {}",
+                done.join(" "),
+                refusal.message
+            )
+            .trim_start()
+            .to_owned();
+            return Err(refusal.into());
+        }
+        done.push(format!(
+            "{person} is {} {room}.",
+            if on { "in" } else { "not in" }
+        ));
+    }
+    Ok(if done.is_empty() {
+        unchanged("nobody was named")
+    } else {
+        report(done.join("\n"))
+    })
+}
+
+async fn set_member(
+    it: &Attempt<'_>,
+    (room, name): (&RoomRef, &RoomName),
+    uid: Uid,
+    on: bool,
+) -> Result<(), Refusal> {
+    let (
+        Admin {
+            shared,
+            actor,
+            session,
+            ..
+        },
+        user,
+    ) = (it.admin, UserRef::Uid(uid.clone()));
+    if on && shared.access().visible_channel(name, &uid).is_some() {
+        if let Some(own) = actor.uid() {
+            shared
+                .access()
+                .check_may_write(own, &chat_protocol::RoomKey::Room(name.clone()))?;
+        }
+        room_members::join_for(shared, name, uid).await
+    } else if shared.access().is_private(name) {
+        private_rooms::set_member(session.ok_or_else(needs_account)?, room, &user, on, false)
+            .await
+            .map(drop)
+    } else {
+        let [add, remove] = [on, !on].map(|it| it.then(|| vec![room.clone()]));
+        external_members::set(
+            shared,
+            actor,
+            SetExternal {
+                user,
+                on: None,
+                until: None,
+                add,
+                remove,
+            },
+        )
+        .await
+        .map(drop)
+    }
+}

@@ -1,0 +1,283 @@
+//! Changes the team's settings, and the retention of the chat or of a room.
+
+use chat_protocol::Refusal;
+use chat_protocol::accounts::{Access, UserRef};
+use chat_protocol::fact::Rank;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::{AccessExt, FIRST_ROOM, RoomRef};
+
+use super::{
+    Admin, Attempt, Outcome, counted, invalid, line_with, parse_rooms, report, unchanged,
+    unconfirmed_line,
+};
+use crate::dispatch::accounts::{external_members, moderation, second_factor, team};
+use crate::dispatch::retention;
+
+/// The question names this many guests who have to leave.
+const GUESTS_NAMED_MAX: usize = 20;
+
+pub(super) async fn set_name(it: &Attempt<'_>, name: String) -> Outcome {
+    let team = team::set(it.admin.shared, it.admin.actor, Some(name), None, None).await?;
+    Ok(report(
+        team.name
+            .map_or("The team has no name.".to_owned(), |name| {
+                format!("The team is named {name}.")
+            }),
+    ))
+}
+
+pub(super) async fn set_rooms(it: &Attempt<'_>, rooms: &[String]) -> Outcome {
+    let mut rooms = team::set(
+        it.admin.shared,
+        it.admin.actor,
+        None,
+        Some(parse_rooms(rooms)?),
+        None,
+    )
+    .await?
+    .rooms;
+    rooms.push(FIRST_ROOM.to_owned());
+    Ok(report(format!("New members join {}.", rooms.join(", "))))
+}
+
+pub(super) async fn set_retention(
+    it: &Attempt<'_>,
+    room: Option<&RoomRef>,
+    typed: &str,
+    now: bool,
+) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    let name = match room {
+        Some(room) => Some(retention::find_room(shared, actor, room).await?),
+        None => None,
+    };
+    retention::author(shared, actor, name.as_ref())?;
+    let days = parse_days(typed).ok_or_else(|| {
+        invalid(format!(
+            "the retention is a number of days from 1 to {}, or forever",
+            retention::DAYS_MAX
+        ))
+    })?;
+    let (before, of_chat) = shared.accounts.look(|it| {
+        let own = it.retention.all().find(|(room, _)| *room == name.as_ref());
+        (
+            own.map_or((0, true), |(_, it)| (it.days, it.at_once)),
+            it.retention.of(None).map(|it| it.days),
+        )
+    });
+    let place = room.map_or(
+        "all rooms and direct messages".to_owned(),
+        ToString::to_string,
+    );
+    let state = match of_chat.filter(|limit| room.is_some() && (days == 0 || *limit < days)) {
+        Some(limit) => format!(
+            "in {place} are kept for {}, because the team's retention is shorter",
+            counted(limit, "day")
+        ),
+        None if days > 0 => format!("in {place} are kept for {}", counted(days, "day")),
+        None if room.is_some() => format!("in {place} are kept forever"),
+        None => "are kept forever, unless their room has its own retention".to_owned(),
+    };
+    if before.0 == days && (before.1 || !now) {
+        return Ok(unchanged(format!("messages {state}")));
+    }
+    let start = match now {
+        _ if days == 0 => "",
+        true => "\nDeleting begins at once.",
+        false => "\nDeleting begins in an hour. Until then, a longer retention cancels it.",
+    };
+    if days > 0 {
+        it.ask("Set retention", &format!("Messages and files in {place} will be deleted when they are {} old. They cannot be restored.{start}", counted(days, "day")), now)?;
+    }
+    retention::set(shared, actor, room, Some(days), now).await?;
+    Ok(report(format!("Messages {state}.{start}")))
+}
+
+/// Returns 0 for `forever`. A typed 0 is an error, because it could mean that nothing is kept.
+fn parse_days(typed: &str) -> Option<u32> {
+    let typed = typed.trim().to_lowercase();
+    let (number, unit) = typed.split_at(
+        typed
+            .find(|c: char| !c.is_ascii_digit())
+            .unwrap_or(typed.len()),
+    );
+    let unit_days = match unit.trim() {
+        "forever" if number.is_empty() => return Some(0),
+        "" | "d" | "day" | "days" => 1,
+        "w" | "week" | "weeks" => 7,
+        // The longest month and year, so that nothing is deleted sooner than the owner expects.
+        "month" | "months" => 31,
+        "y" | "year" | "years" => 366,
+        _ => return None,
+    };
+    number
+        .parse::<u32>()
+        .ok()?
+        .checked_mul(unit_days)
+        .filter(|days| (1..=retention::DAYS_MAX).contains(days))
+}
+
+pub(super) async fn open(it: &Attempt<'_>) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    actor.require(Rank::Owner, "open the chat")?;
+    if shared.accounts.look(|it| it.access().is_open()) {
+        return Ok(unchanged("the chat is open already"));
+    }
+    external_members::check_none(shared)?;
+    it.confirm_severe("Open the chat", "Everybody who can reach the chat will get in without an invitation, and can read all public rooms with their whole history.")?;
+    moderation::set_access(shared, actor, Access::Open, &[]).await?;
+    Ok(report("The chat is open to everybody."))
+}
+
+/// The name of a guest who is offline leads nowhere, but the form offers it. Namesakes are written `name=id`.
+pub(super) fn guest_ids(admin: &Admin<'_>, names: &[String]) -> Result<Vec<String>, Refusal> {
+    let guests = moderation::guests(admin.shared);
+    let id_of =
+        |typed: &String| match Vec::from_iter(guests.iter().filter(|it| it.name == *typed))[..] {
+            [] => admin
+                .find_user(&typed[typed.find('=').unwrap_or(0)..])
+                .map(|it| it.0),
+            [guest] => Ok(guest.uid.clone()),
+            ref several => {
+                let described = several.iter().map(|it| {
+                    format!(
+                        "{typed}={} (last seen {})",
+                        it.uid,
+                        admin.format_time(it.seen)
+                    )
+                });
+                Err(invalid(format!(
+                    "several guests have that name; choose {}",
+                    Vec::from_iter(described).join(" or ")
+                )))
+            }
+        };
+    names
+        .iter()
+        .map(|typed| Ok(format!("={}", id_of(typed)?)))
+        .collect()
+}
+
+pub(super) async fn make_invite_only(it: &Attempt<'_>, keep: &[String]) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    actor.require(Rank::Owner, "make the chat invite-only")?;
+    let guests = moderation::guests(shared);
+    let found = keep.iter().map(|id| {
+        it.admin
+            .find_user(id)
+            .map(|(uid, name)| (uid, name.to_string()))
+    });
+    let (kept, names): (Vec<_>, Vec<_>) = found.collect::<Result<_, _>>()?;
+    if moderation::is_closed_with(shared, &kept) {
+        return Ok(unchanged("the chat is invite-only already"));
+    }
+    let is_open = shared.accounts.look(|it| it.access().is_open());
+    let mut leaving = Vec::from_iter(
+        guests
+            .iter()
+            .filter(|it| is_open && !kept.contains(&it.uid))
+            .map(|it| it.name.clone()),
+    );
+    let count = counted(leaving.len(), "guest");
+    leaving.truncate(GUESTS_NAMED_MAX);
+    it.confirm("Make invite-only", &format!(
+        "People will need a password or an invitation. All current invitations will be revoked.{}{}",
+        line_with(&format!("{count} will be signed out"), &leaving), line_with("These guests may stay", &names)))?;
+    moderation::set_access(
+        shared,
+        actor,
+        Access::Closed,
+        &Vec::from_iter(kept.into_iter().map(UserRef::Uid)),
+    )
+    .await?;
+    let mut report = report(format!(
+        "The chat is invite-only.{}",
+        unconfirmed_line(&moderation::wait_for_confirmations(shared).await)
+    ));
+    if !leaving.is_empty() {
+        report.lines.push(
+            "To let a guest back in with their conversations, reset their password.".to_owned(),
+        );
+    }
+    if shared.accounts.look(|it| it.members().next().is_none()) {
+        report.lines.push("Nobody has an account yet. `chat invitation create --owner` prints a link for the first owner.".to_owned());
+    }
+    Ok(report)
+}
+
+pub(super) async fn allow_offline_copies(it: &Attempt<'_>, on: bool) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    actor.require(Rank::Owner, "turn offline copies on or off")?;
+    let rule = if on { "on" } else { "off" };
+    if shared.accounts.look(|it| it.team.forbids_offline_copies) != on {
+        return Ok(unchanged(format!("offline copies are {rule} already")));
+    }
+    let effect = match on {
+        true => "Members' devices will store their pinned, saved and newest messages.",
+        false => {
+            "Each device will delete its stored messages when it next connects. An app that starts during an outage will then show none."
+        }
+    };
+    it.confirm(&format!("Turn {rule}"), effect)?;
+    shared.check_facts_possible()?;
+    let change = ExtensionChange::OfflineCopies { on }.into_change();
+    shared.decide(actor.author(), "", vec![change]).await?;
+    Ok(report(format!(
+        "Offline copies are {rule}.{}",
+        unconfirmed_line(&moderation::wait_for_confirmations(shared).await)
+    )))
+}
+
+pub(super) async fn require_two_factor(it: &Attempt<'_>, on: bool) -> Outcome {
+    let Admin { shared, actor, .. } = it.admin;
+    actor.require(Rank::Owner, "require two-factor authentication")?;
+    let (before, rule) = (
+        second_factor::policy(shared, actor, None, None).await?,
+        if on { "required" } else { "optional" },
+    );
+    if before.required == on {
+        return Ok(unchanged(format!(
+            "two-factor authentication is {rule} already"
+        )));
+    }
+    it.confirm(&format!("Make it {rule}"), &match on {
+        true => format!("Nobody will be able to sign in or join with a password alone. {} without two-factor authentication will stay signed in, and be reminded.", counted(before.without, "member")),
+        false => "Members will be able to turn two-factor authentication off, and sign in with a password alone.".to_owned(),
+    })?;
+    second_factor::policy(shared, actor, Some(on), None).await?;
+    Ok(report(format!("Two-factor authentication is {rule}.")))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_retention_is_read_in_the_units_that_people_type() {
+        let typed = [
+            "30",
+            "30 days",
+            "2w",
+            "3 Months",
+            "1 year",
+            "forever",
+            "0",
+            "3m",
+            "1.5 years",
+            "4000000000y",
+        ];
+        assert_eq!(
+            typed.map(super::parse_days),
+            [
+                Some(30),
+                Some(30),
+                Some(14),
+                Some(93),
+                Some(366),
+                Some(0),
+                None,
+                None,
+                None,
+                None
+            ]
+        );
+    }
+}

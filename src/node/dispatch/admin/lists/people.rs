@@ -1,0 +1,337 @@
+//! The list of people: all members, banned and unclaimed people, and the guests of the last 30 days.
+
+use std::collections::{BTreeMap, HashSet};
+
+use chat_protocol::account_text::rank_text;
+use chat_protocol::admin::FieldKind::{Flag, OneOf, Rooms, SomeOf, Text};
+use chat_protocol::admin::{Action, Cell, Form, Row, RowDetails, Table};
+use chat_protocol::fact::Rank;
+use chat_protocol::{Refusal, Uid};
+
+use super::{LAST_DAY_HINT, apps, invitations, rooms, some_names};
+use crate::accounts::facts::{Accounts, DeviceSignIn};
+use crate::dispatch::accounts::{devices, external_members, moderation};
+use crate::dispatch::admin::filter::Query;
+use crate::dispatch::admin::{Admin, invalid};
+
+const COLUMNS: &[(&str, &str)] = &[
+    ("name", "Name"),
+    ("full_name", "Full name"),
+    ("role", "Role"),
+    ("status", "Status"),
+    ("2fa", "Two-factor"),
+    ("until", "Access ends"),
+    ("last_seen", "Last seen"),
+];
+
+pub(super) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal> {
+    let mut table = Table::new(COLUMNS);
+    table.filters = vec![
+        OneOf.field("role", "Role").choices([
+            "owner",
+            "administrator",
+            "member",
+            "external",
+            "guest",
+        ]),
+        OneOf.field("status", "Status").choices([
+            "active",
+            "banned",
+            "expired",
+            "silenced",
+            "unclaimed",
+            "locked",
+            "erased",
+        ]),
+        OneOf
+            .field("2fa", "Two-factor")
+            .choices(["on", "off", "sso"]),
+        Text.field("room", "Room"),
+    ];
+    table.actions = invitations::forms();
+    let mut all = everybody(admin);
+    if let Some(room) = query.take("room") {
+        let members: HashSet<Uid> = rooms::members(admin, &rooms::find(admin, &room).await?)
+            .await?
+            .into_iter()
+            .collect();
+        all.retain(|uid, _| members.contains(uid));
+    }
+    let keyed = all
+        .into_iter()
+        .map(|(uid, name)| (format!("{} {uid}", name.to_lowercase()), (uid, name)));
+    query.fill(&mut table, keyed.collect(), |(uid, name)| {
+        row(admin, uid, name)
+    })?;
+    Ok(table)
+}
+
+fn everybody(admin: &Admin<'_>) -> BTreeMap<Uid, String> {
+    let shared = admin.shared;
+    let (mut all, banned) = shared.accounts.look(|it| {
+        let unclaimed = it
+            .imported
+            .iter()
+            .filter(|person| is_unclaimed(it, &person.uid));
+        let banned = it
+            .users()
+            .filter(|(uid, account)| account.removed && it.is_guest(uid));
+        (
+            BTreeMap::from_iter(unclaimed.map(|it| (it.uid.clone(), it.name.to_string()))),
+            Vec::from_iter(banned.map(|it| it.0.clone())),
+        )
+    });
+    all.extend(
+        banned
+            .into_iter()
+            .filter_map(|uid| Some((uid.clone(), shared.people().name(&uid)?.to_string()))),
+    );
+    all.extend(
+        moderation::listed(shared, |it| !it.app)
+            .into_iter()
+            .map(|it| (it.uid, it.name)),
+    );
+    all
+}
+
+fn is_unclaimed(accounts: &Accounts, uid: &Uid) -> bool {
+    accounts.imported.get(uid).is_some()
+        && accounts.is_guest(uid)
+        && accounts.former_users().successor(uid, |_| false).is_none()
+}
+
+fn row(admin: &Admin<'_>, uid: &Uid, name: &str) -> Row {
+    let (now, people) = (admin.shared.now(), admin.shared.people());
+    let seen = people
+        .presence
+        .is_here(uid)
+        .then_some(now)
+        .or_else(|| people.names.last_here(uid));
+    drop(people);
+    let cells = admin.shared.accounts.look(|it| {
+        let status = match () {
+            () if it.erased.contains(uid) => Cell::warning("erased"),
+            () if it.has_lapsed(uid) => Cell::warning("expired sign-on"),
+            () if it.has_only_expired(uid) => Cell::warning("expired"),
+            () if it.is_removed(uid) => Cell::warning("banned"),
+            () if is_unclaimed(it, uid) => Cell::text("unclaimed"),
+            () if it.is_guest(uid) && it.check_device(uid, DeviceSignIn::default()).is_err() => {
+                Cell::text("locked out")
+            }
+            () if it.muted_until(uid, None, now).is_some() => Cell::warning("silenced"),
+            () => Cell::text("active"),
+        };
+        let two_factor = match () {
+            () if !it.is_member(uid) => "",
+            () if it.second_factor(uid).is_some() && !it.is_second_factor_due(uid) => "on",
+            () if it.has_chosen_password(uid) => "off",
+            () => "SSO",
+        };
+        let role = if it.is_external(uid) {
+            "external"
+        } else {
+            rank_text(it.rank(uid))
+        };
+        let until = it.external(uid).and_then(|it| it.until);
+        vec![
+            Cell::text(name),
+            Cell::text(it.full_name(uid)),
+            Cell::text(role),
+            status,
+            Cell::text(two_factor),
+            Cell::time(until),
+            Cell::time(seen.filter(|_| !is_unclaimed(it, uid))),
+        ]
+    });
+    Row {
+        id: Some(format!("={uid}")),
+        cells,
+    }
+}
+
+pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
+    let (shared, (uid, name)) = (admin.shared, admin.find_user(id)?);
+    if shared.accounts.look(|it| it.is_app(&uid)) {
+        return apps::item(admin, name.as_str())
+            .await
+            .map_err(|_| invalid(format!("{name} is an app without a token")));
+    }
+    let mut item = Table::new(COLUMNS).details(name.as_str(), row(admin, &uid, name.as_str()));
+    let rooms = external_members::describe(shared, admin.actor, &uid).map(|it| it.rooms);
+    let (groups, apps) = shared.accounts.look(|it| {
+        let groups = it
+            .groups
+            .all()
+            .filter(|(_, members)| members.contains(&uid));
+        (
+            groups.map(|it| it.0.to_owned()).collect(),
+            it.apps_made_by(&uid)
+                .map(|(app, _)| it.name_of(app))
+                .collect(),
+        )
+    });
+    let asked = uid.clone();
+    let mut devices = shared
+        .store
+        .read(move |reader| reader.devices(&asked))
+        .await?;
+    devices.retain(|it| devices::is_signed_in(shared, it));
+    let devices = devices.iter().map(|it| {
+        format!(
+            "{} (since {})",
+            if it.name.is_empty() {
+                "a program"
+            } else {
+                &it.name
+            },
+            admin.format_day(it.signed_in_at)
+        )
+    });
+    item.add(
+        "rooms",
+        "Limited to rooms",
+        rooms.clone().map_or(Cell::Empty, Cell::Names),
+    );
+    item.add("groups", "Groups", some_names(groups));
+    item.add("apps", "Apps and webhooks", some_names(apps));
+    item.add("devices", "Devices", some_names(devices.collect()));
+    item.add("id", "ID", Cell::text(format!("={uid}")));
+    let now = shared.now();
+    item.actions = shared.accounts.look(|it| {
+        let may_change = admin
+            .actor
+            .require_above(it.rank(&uid), name.as_str())
+            .is_ok()
+            && !it.erased.contains(&uid);
+        match may_change {
+            true => [
+                role_forms(admin, it, &uid, rooms),
+                account_forms(admin, it, &uid, it.muted_until(&uid, None, now).is_some()),
+            ]
+            .concat(),
+            false => Vec::new(),
+        }
+    });
+    Ok(item)
+}
+
+/// `rooms` are those of an external member.
+fn role_forms(
+    admin: &Admin<'_>,
+    accounts: &Accounts,
+    uid: &Uid,
+    rooms: Option<Vec<String>>,
+) -> Vec<Form> {
+    let role = |label, role| {
+        Form::new(
+            label,
+            &Action::SetRole {
+                user: format!("={uid}"),
+                role,
+            },
+        )
+    };
+    let external = |label| {
+        Form::new(
+            label,
+            &Action::SetExternal {
+                user: format!("={uid}"),
+                add: Vec::new(),
+                remove: Vec::new(),
+                until: String::new(),
+            },
+        )
+    };
+    let last_day = Text
+        .field("until", "Last day")
+        .hint(&format!("{LAST_DAY_HINT}; or never"));
+    match (rooms, accounts.rank(uid)) {
+        (Some(rooms), _) => vec![
+            external("Change last day").with(last_day),
+            external("Change rooms")
+                .with(Rooms.field("add", "Add rooms"))
+                .with(SomeOf.field("remove", "Remove rooms").choices(rooms)),
+            role("Make full member", Rank::Member),
+        ],
+        _ if !accounts.is_member(uid) => Vec::new(),
+        (None, Rank::Member) => {
+            let promotion = (admin.actor.rank() == Rank::Owner)
+                .then(|| role("Make administrator", Rank::Administrator));
+            promotion
+                .into_iter()
+                .chain([external("Make external")
+                    .with(Rooms.field("add", "Rooms that they keep"))
+                    .with(last_day)])
+                .collect()
+        }
+        (None, _) => vec![role("Make member", Rank::Member)],
+    }
+}
+
+fn account_forms(
+    admin: &Admin<'_>,
+    accounts: &Accounts,
+    uid: &Uid,
+    is_silenced: bool,
+) -> Vec<Form> {
+    let (user, mut forms) = (|| format!("={uid}"), Vec::new());
+    let reason = || {
+        Text.field("reason", "Reason")
+            .hint("Optional, for the audit log")
+    };
+    let silence = |label, minutes: &str| {
+        Form::new(
+            label,
+            &Action::Silence {
+                user: user(),
+                minutes: minutes.to_owned(),
+                reason: String::new(),
+            },
+        )
+    };
+    if !accounts.is_removed(uid) && !is_unclaimed(accounts, uid) {
+        let rename = Action::RenameUser {
+            user: user(),
+            name: String::new(),
+            free_old_name: false,
+        };
+        forms.extend([
+            Form::new("Rename", &rename)
+                .with(Text.field("name", "New name"))
+                .with(
+                    Flag.field("free_old_name", "Free the old name at once")
+                        .hint("Otherwise it stays theirs for 90 days"),
+                ),
+            Form::new("Reset password", &Action::ResetPassword { user: user() }),
+            match is_silenced {
+                true => silence("Let them write again", "0"),
+                false => silence("Silence", "60")
+                    .with(Text.field("minutes", "Minutes"))
+                    .with(reason()),
+            },
+        ]);
+    }
+    if accounts.is_member(uid) {
+        forms.push(Form::new(
+            "Sign out everywhere",
+            &Action::SignOut { user: user() },
+        ));
+    }
+    forms.push(
+        match accounts.is_banned(uid) && !accounts.has_only_expired(uid) {
+            true => Form::new("Unban", &Action::Unban { user: user() }),
+            false => Form::new(
+                "Ban (deactivate)",
+                &Action::Ban {
+                    user: user(),
+                    reason: String::new(),
+                },
+            )
+            .with(reason()),
+        },
+    );
+    if admin.actor.rank() == Rank::Owner {
+        forms.push(Form::new("Erase", &Action::Erase { user: user() }));
+    }
+    forms
+}

@@ -1,0 +1,264 @@
+//! The team's settings, and the status of its nodes and bridges.
+
+use chat_protocol::admin::FieldKind::{Rooms, SomeOf, Text};
+use chat_protocol::admin::{Action, Cell, Form, Row, RowDetails, Table};
+use chat_protocol::fact::Rank;
+use chat_protocol::files::ByteSize;
+use chat_protocol::health::{Alarm, AlarmLevel, Presence};
+use chat_protocol::{AccessExt, Refusal};
+
+use super::{retention_field, retention_text};
+use crate::dispatch::accounts::{moderation, team};
+use crate::dispatch::admin::filter::Query;
+use crate::dispatch::admin::{Admin, invalid};
+
+/// The form offers this many guests, those who were online last.
+const GUESTS_MAX: usize = 1_000;
+
+struct Setting {
+    key: &'static str,
+    title: &'static str,
+    value: Cell,
+    /// The lowest role that may change it.
+    role: Rank,
+    form: Form,
+}
+
+fn guest_choices(admin: &Admin<'_>) -> Vec<String> {
+    let mut guests = moderation::guests(admin.shared);
+    guests.truncate(GUESTS_MAX);
+    let choices =
+        guests.iter().map(
+            |guest| match guests.iter().filter(|it| it.name == guest.name).count() {
+                1 => guest.name.clone(),
+                _ => format!("{}={}", guest.name, guest.uid),
+            },
+        );
+    choices.collect()
+}
+
+fn access_setting(admin: &Admin<'_>, is_open: bool) -> (Cell, Form) {
+    match is_open {
+        true => {
+            let guests = guest_choices(admin);
+            let mut form = Form::new(
+                "Make invite-only",
+                &Action::MakeInviteOnly { keep: Vec::new() },
+            );
+            form.fields.extend(
+                (!guests.is_empty())
+                    .then(|| SomeOf.field("keep", "Guests who may stay").choices(guests)),
+            );
+            (Cell::warning("open"), form)
+        }
+        false => (
+            Cell::text("invite-only"),
+            Form::new("Open to everybody", &Action::OpenChat {}),
+        ),
+    }
+}
+
+fn offline_copies_setting(admin: &Admin<'_>) -> Setting {
+    let is_off = admin
+        .shared
+        .accounts
+        .look(|it| it.team.forbids_offline_copies);
+    let (value, button) = if is_off {
+        ("off", "Turn on")
+    } else {
+        ("on", "Turn off")
+    };
+    Setting {
+        key: "offline-copies",
+        title: "Offline copies on devices",
+        value: Cell::text(value),
+        role: Rank::Owner,
+        form: Form::new(button, &Action::AllowOfflineCopies { on: is_off }),
+    }
+}
+
+fn all_settings(admin: &Admin<'_>) -> [Setting; 6] {
+    let team = team::show(admin.shared, admin.actor);
+    let (is_open, is_required, days) = admin.shared.accounts.look(|it| {
+        (
+            it.access().is_open(),
+            it.second_factors.is_required,
+            it.retention.of(None).map(|it| it.days),
+        )
+    });
+    let name = team.name.unwrap_or_default();
+    let (access, access_form) = access_setting(admin, is_open);
+    let (rule, rule_button) = if is_required {
+        ("required", "Make optional")
+    } else {
+        ("optional", "Require of everybody")
+    };
+    [
+        Setting {
+            key: "name",
+            title: "Team name",
+            value: Cell::text(&name),
+            role: Rank::Administrator,
+            form: Form::new("Rename", &Action::SetTeamName { name })
+                .with(Text.field("name", "Team name")),
+        },
+        Setting {
+            key: "rooms",
+            title: "Rooms for new members",
+            value: Cell::Names(team.rooms.clone()),
+            role: Rank::Administrator,
+            form: Form::new("Change rooms", &Action::SetTeamRooms { rooms: team.rooms }).with(
+                Rooms
+                    .field("rooms", "Rooms")
+                    .hint("New members join these and the lobby. Missing rooms are created"),
+            ),
+        },
+        Setting {
+            key: "access",
+            title: "Access",
+            value: access,
+            role: Rank::Owner,
+            form: access_form,
+        },
+        Setting {
+            key: "2fa",
+            title: "Two-factor authentication",
+            value: Cell::text(rule),
+            role: Rank::Owner,
+            form: Form::new(rule_button, &Action::RequireTwoFactor { on: !is_required }),
+        },
+        Setting {
+            key: "retention",
+            title: "Retention of all messages",
+            value: Cell::Text(retention_text(days)),
+            role: Rank::Owner,
+            form: Form::new(
+                "Set retention",
+                &Action::SetTeamRetention {
+                    days: String::new(),
+                    now: false,
+                },
+            )
+            .with(retention_field()),
+        },
+        offline_copies_setting(admin),
+    ]
+}
+
+pub(super) fn settings(admin: &Admin<'_>, query: &Query) -> Result<Table, Refusal> {
+    let mut table = Table::new(&[("setting", "Setting"), ("value", "Value")]);
+    let keyed = all_settings(admin)
+        .into_iter()
+        .enumerate()
+        .map(|(at, it)| (at.to_string(), it));
+    query.fill(&mut table, keyed.collect(), |it| Row {
+        id: Some(it.key.to_owned()),
+        cells: vec![Cell::text(it.title), it.value.clone()],
+    })?;
+    Ok(table)
+}
+
+pub(super) fn setting(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
+    let found = all_settings(admin)
+        .into_iter()
+        .find(|it| it.key == id)
+        .ok_or_else(|| invalid(format!("there is no setting {id}")))?;
+    let mut item = RowDetails {
+        title: found.title.to_owned(),
+        ..RowDetails::default()
+    };
+    item.add("value", "Now", found.value);
+    match admin.actor.rank() >= found.role {
+        true => item.actions.push(found.form),
+        false => item.add("role", "Can be changed by", Cell::text("an owner")),
+    }
+    Ok(item)
+}
+
+pub(super) async fn status(admin: &Admin<'_>, query: &Query) -> Result<Table, Refusal> {
+    let mut table = Table::new(&[
+        ("name", "Name"),
+        ("kind", "Kind"),
+        ("status", "Status"),
+        ("since", "Since"),
+        ("details", "Details"),
+    ]);
+    let (health, mut rows) = (admin.shared.fresh_health().await, Vec::new());
+    let state = |it: Presence| {
+        if it == Presence::Up {
+            Cell::text(it.name())
+        } else {
+            Cell::warning(it.name())
+        }
+    };
+    let mut add = |name: &str, kind, status, since, details: [Option<String>; 3]| {
+        let details = Cell::Names(
+            details
+                .into_iter()
+                .flatten()
+                .filter(|it| !it.is_empty())
+                .collect(),
+        );
+        rows.push((
+            format!("{:06}", rows.len()),
+            Row {
+                id: None,
+                cells: vec![
+                    Cell::text(name),
+                    Cell::text(kind),
+                    status,
+                    Cell::time(since),
+                    details,
+                ],
+            },
+        ));
+    };
+    for node in &health.nodes {
+        let (free, backup) = (
+            node.free_bytes.map(|it| format!("{} free", ByteSize(it))),
+            node.last_backup
+                .map(|it| format!("backup of {}", admin.format_time(it))),
+        );
+        add(
+            &node.name,
+            "node",
+            state(node.state),
+            node.since,
+            [Some(node.host.clone()), free, backup],
+        );
+    }
+    for bridge in &health.bridges {
+        let certificate = bridge
+            .certificate_expires
+            .map(|it| format!("certificate until {}", admin.format_day(it)));
+        add(
+            &bridge.name,
+            "bridge",
+            state(bridge.state),
+            bridge.since,
+            [
+                Some(bridge.host.clone()),
+                bridge.own_origin.clone(),
+                certificate,
+            ],
+        );
+    }
+    query.fill(&mut table, rows, Row::clone)?;
+    table.notes = alarm_lines(&health.alarms);
+    Ok(table)
+}
+
+fn alarm_lines(alarms: &[Alarm]) -> Vec<String> {
+    let mut lines = Vec::new();
+    lines.extend(
+        alarms
+            .iter()
+            .all(|it| it.level == AlarmLevel::Advice)
+            .then(|| "All is well.".to_owned()),
+    );
+    for alarm in alarms {
+        lines.push(format!("{}: {}", alarm.level.name(), alarm.line()));
+        lines.extend(alarm.fix.lines().map(|fix| format!("  → {fix}")));
+    }
+    lines
+}

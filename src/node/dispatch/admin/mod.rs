@@ -1,0 +1,123 @@
+//! The requests `admin_list`, `admin_item` and `admin_change`. Each list has a file in `lists/`, and its changes have one in
+//! `changes/`. A change adds the question and the words; the handlers of the single requests still decide what is allowed.
+//!
+//! Reading a list changes nothing, and no list contains a credential.
+
+mod changes;
+mod filter;
+mod lists;
+mod on_call;
+
+use std::sync::Arc;
+
+use chat_protocol::accounts::UserRef;
+use chat_protocol::fact::Rank;
+use chat_protocol::{ErrorCode, Refusal, RoomName, RoomNameExt, RoomRef, Ts, TsExt, Uid, UserName};
+use jiff::tz::TimeZone;
+
+use super::accounts::find_user;
+use super::accounts::imported_people::find_imported;
+use super::actor::Actor;
+use crate::dispatch::RequestContext;
+use crate::shared::Shared;
+
+/// The person who looks at a list or makes a change.
+pub(in crate::dispatch) struct Admin<'a> {
+    pub shared: &'a Arc<Shared>,
+    pub actor: &'a Actor,
+    /// `None` for a shell on the node's machine.
+    pub session: Option<&'a RequestContext>,
+    pub is_secure: bool,
+    pub zone: TimeZone,
+}
+
+impl Admin<'_> {
+    fn is_operator(&self) -> bool {
+        self.actor.uid().is_none()
+    }
+
+    fn require_administrator(&self) -> Result<(), Refusal> {
+        self.actor
+            .require(Rank::Administrator, "use this part of the administration")
+    }
+
+    fn require_full_member(&self, doing: &str) -> Result<(), Refusal> {
+        match self
+            .actor
+            .uid()
+            .is_some_and(|uid| self.shared.access().is_external(uid))
+        {
+            true => self.require_administrator(),
+            false => self.actor.require_password(doing),
+        }
+    }
+
+    /// Returns `None` for a conversation, and for a private room that the person is not in. A shell is in none.
+    fn room_label(&self, room: &RoomName) -> Option<String> {
+        match self.actor.uid() {
+            _ if room.is_of_conversation() => None,
+            Some(uid) => self
+                .shared
+                .access()
+                .visible_channel(room, uid)?
+                .room_label(),
+            None => (!self.shared.access().is_private(room))
+                .then(|| self.shared.access().open_name(room).to_string()),
+        }
+    }
+
+    fn room_labels(&self, rooms: &[RoomName]) -> Vec<String> {
+        rooms
+            .iter()
+            .filter_map(|room| self.room_label(room))
+            .collect()
+    }
+
+    /// Returns the labels of an app's rooms, and the number of those that the person may not see.
+    fn app_rooms(&self, rooms: &[RoomName]) -> Vec<String> {
+        let mut labels = self.room_labels(rooms);
+        match rooms.len() - labels.len() {
+            0 => {}
+            1 => labels.push("1 private room".to_owned()),
+            hidden => labels.push(format!("{hidden} private rooms")),
+        }
+        labels
+    }
+
+    /// Also finds an imported person whom nobody has claimed.
+    fn find_user(&self, typed: &str) -> Result<(Uid, UserName), Refusal> {
+        let user = UserRef::parse(typed.trim())?;
+        let imported = || find_imported(self.shared, &user).map(|it| (it.uid, it.name));
+        find_user(self.shared, &user).or_else(|unknown| imported().map_err(|_| unknown))
+    }
+
+    /// The words for a shell have a space, so no user can have them as a name.
+    fn creator(&self, uid: Option<&Uid>) -> String {
+        uid.map_or_else(
+            || "the operator".to_owned(),
+            |uid| self.shared.named_user(uid).name,
+        )
+    }
+
+    fn format_time(&self, time: Ts) -> String {
+        time.format(&self.zone, "%Y-%m-%d %H:%M")
+    }
+
+    fn format_day(&self, time: Ts) -> String {
+        time.format(&self.zone, "%Y-%m-%d")
+    }
+}
+
+fn parse_room(typed: &str) -> Result<RoomRef, Refusal> {
+    RoomRef::parse(typed.trim().trim_start_matches('#'))
+}
+
+fn invalid(message: impl Into<String>) -> Refusal {
+    Refusal::new(ErrorCode::BadFrame, message.into())
+}
+
+/// Returns a text such as `1 day` or `30 days`.
+fn counted(count: impl std::fmt::Display, noun: &str) -> String {
+    let count = count.to_string();
+    format!("{count} {noun}{}", if count == "1" { "" } else { "s" })
+}

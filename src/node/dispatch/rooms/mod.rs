@@ -1,0 +1,558 @@
+//! The requests `join`, `leave`, `unsubscribe`, `who`, `away` and `typing`. The other requests about rooms have modules here.
+
+pub(super) mod managers;
+pub(super) mod own_rooms;
+pub(super) mod private_rooms;
+pub(super) mod room_removal;
+pub(super) mod room_states;
+
+use std::sync::Arc;
+
+use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::limits::{
+    HISTORY_DEFAULT, HISTORY_MAX, ROOM_USERS_LISTED, SERVER_LINE_BYTES_MAX, SESSION_ROOMS_MAX,
+};
+use chat_protocol::register::{Register, Switch};
+use chat_protocol::server::{self, MemberInfo, Message, MessageUpdate, UserInfo, UserListUpdate};
+use chat_protocol::{
+    ErrorCode, OriginExt, Refusal, RoomKey, RoomName, RoomRef, ServerFrame, Uid, VersionVector,
+};
+
+use self::managers::appoint_manager;
+use super::published_changes::PublishedChanges;
+use super::{RequestContext, RequestError};
+use crate::online::names::Stay;
+use crate::rooms::{ChannelKey, SubscriptionStart};
+use crate::session::{Answer, Effect, Handling, User};
+use crate::shared::Shared;
+use crate::shared::replicator_trait::Typist;
+use crate::store::{HeldLogs, Reader, SincePage, SoftRow, StoreError};
+
+/// Maximum bytes of one entry in a list of users: a name of 32 four-byte characters, and the JSON around it.
+const USER_BYTES_MAX: usize = 256;
+
+/// Maximum users in one response to `who`, because the length of a line is limited.
+const WHO_USERS_MAX: usize = SERVER_LINE_BYTES_MAX / USER_BYTES_MAX;
+
+/// The fields of a `join` that shape its answer.
+#[derive(Default)]
+pub(super) struct Wanted {
+    pub since: Option<VersionVector>,
+    pub limit: Option<usize>,
+    pub short_read: bool,
+}
+
+/// Joins a room, and creates it if it does not exist.
+pub(super) fn join(
+    context: &RequestContext,
+    room: RoomRef,
+    wanted: Wanted,
+) -> Result<Handling, RequestError> {
+    let name = find_room_to_join(context, &room)?;
+    if context.user.rights.only_sends() {
+        return enter_to_send(context, &name, &room);
+    }
+    Ok(context.run_alone(|context| enter(context, name, room, wanted)))
+}
+
+fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomName, Refusal> {
+    match context.shared.access().find_room(room, &context.user.uid) {
+        Ok(RoomKey::Room(name)) => {
+            if context.shared.access().is_private(&name) {
+                check_knows_private_rooms(context)?;
+            }
+            Ok(name)
+        }
+        Ok(RoomKey::Direct(..)) => {
+            let message =
+                "a direct conversation cannot be joined: send to it, and read it with history";
+            Err(Refusal::new(ErrorCode::BadRoom, message))
+        }
+        // This error cannot mean that the room is unknown, because a join creates unknown rooms. It means that the room
+        // was made private, and its old name stays reserved. An external member creates no rooms.
+        Err(_)
+            if matches!(room, RoomRef::Room(_))
+                && !context.shared.access().is_external(&context.user.uid) =>
+        {
+            Err(Refusal::new(
+                ErrorCode::Forbidden,
+                format!("the name {room} is taken: the room was made private"),
+            ))
+        }
+        Err(refusal) => Err(refusal),
+    }
+}
+
+/// Checks that the client can receive private rooms. A browser cannot if it is connected through an old version of the
+/// web bridge.
+pub(super) fn check_knows_private_rooms(context: &RequestContext) -> Result<(), Refusal> {
+    match context.user.knows_private_rooms {
+        true => Ok(()),
+        false => Err(Refusal::new(
+            ErrorCode::Unavailable,
+            "private rooms need a newer web server (chat-web): upgrade it first",
+        )),
+    }
+}
+
+/// Lets a send-only app enter the room, so that it can send there. The response contains neither messages nor users.
+fn enter_to_send(
+    context: &RequestContext,
+    name: &RoomName,
+    asked: &RoomRef,
+) -> Result<Handling, RequestError> {
+    let named = || {
+        context
+            .shared
+            .access()
+            .channel_named(name, asked, &context.user.uid)
+    };
+    let channel = context.user.channel(name).unwrap_or_else(named);
+    enter_within_limit(&context.user, &channel)?;
+    let frame = ServerFrame::Room(Box::new(server::Room {
+        re: context.re.clone(),
+        room: channel.room_label().unwrap_or_default(),
+        topic: String::new(),
+        private: channel.is_of_private_room(),
+        created: false,
+        retention: None,
+        total: 0,
+        users: Vec::new(),
+        messages: Vec::new(),
+        updates: Vec::new(),
+        more: false,
+        since: VersionVector::new(),
+        read: VersionVector::new(),
+    }));
+    Ok(Handling::frame(frame))
+}
+
+fn enter_within_limit(user: &User, channel: &ChannelKey) -> Result<(), Refusal> {
+    match user.enter_room(channel, SESSION_ROOMS_MAX) {
+        true => Ok(()),
+        false => Err(too_many_rooms()),
+    }
+}
+
+/// Checks that the session can enter one more room, before that room is created.
+pub(super) fn check_can_enter_another(user: &User) -> Result<(), Refusal> {
+    match user.rooms().len() < SESSION_ROOMS_MAX {
+        true => Ok(()),
+        false => Err(too_many_rooms()),
+    }
+}
+
+fn too_many_rooms() -> Refusal {
+    let message = format!("a session can be in {SESSION_ROOMS_MAX} rooms at most; leave one first");
+    Refusal::new(ErrorCode::Forbidden, message)
+}
+
+/// Lets the session enter a room, and returns the room's newest messages, or those after `since`.
+pub(super) async fn enter(
+    context: RequestContext,
+    name: RoomName,
+    asked: RoomRef,
+    mut wanted: Wanted,
+) -> Result<Answer, RequestError> {
+    check_may_create(&context, &name).await?;
+    if context.shared.access().is_private(&name) {
+        appoint_manager(&context.shared, &name).await;
+    }
+    let (channel, given_up) = choose_channel(&context, &name, &asked);
+    let before = context.user.channel(&name);
+    match before {
+        Some(_) => drop(context.user.enter_room(&channel, usize::MAX)),
+        None => enter_within_limit(&context.user, &channel)?,
+    }
+    let undo = || match &before {
+        // `check_accounts` ends the subscription of a session that was in the room, but only if it finds the room.
+        Some(before) if context.user.is_in(&name) => {
+            if *before != channel {
+                context.user.drop_channel(&channel);
+            }
+        }
+        _ => drop(leave_room(&context.shared, &context.user, &name)),
+    };
+    wanted.since = wanted
+        .since
+        .map(|since| context.shared.retirement().expand(since));
+    if let Some(since) = &wanted.since {
+        context.shared.reach(since).await;
+    }
+    let (entry, people) = subscribe(&context.shared, &context.user, &name, &channel);
+    let entry = match &wanted.since {
+        Some(since) => entry.holding(since),
+        None => entry,
+    };
+    let loaded = load_room(&context, &name, &entry, wanted).await;
+    let mut room = loaded.inspect_err(|_| undo())?;
+    let key = RoomKey::Room(name.clone());
+    context.check_still_visible(&key).inspect_err(|_| undo())?;
+    own_rooms::add(&context, &name, &room.read, room.own).await;
+    // Some messages may have changed since the store read the page. A session that was already in the room has received
+    // these changes, so the page must include them too. `apply_to` returns false if the room's ring buffer has dropped
+    // changes. That is harmless, because the session then gets them from the store after this response.
+    let _ = PublishedChanges::after(&entry).apply_to(&mut room.messages, &entry.cursor.held);
+    let view = context
+        .shared
+        .access()
+        .named_view(channel.room_label().unwrap_or_default());
+    let frame = ServerFrame::Room(Box::new(server::Room {
+        re: context.re.clone(),
+        topic: room.topic,
+        private: channel.is_of_private_room(),
+        created: room.created,
+        retention: context.shared.retention_days(&name),
+        total: people.total,
+        users: people.users,
+        messages: view.messages(room.messages),
+        updates: view.updates(room.updates),
+        more: room.more,
+        since: room.since,
+        read: with_imports(room.read, &entry.cursor.held),
+        room: view.label,
+    }));
+    context
+        .shared
+        .show_state_on_entry(&channel, &context.user.uid);
+    let mut answer = Answer::frame(frame);
+    if let Some(given_up) = given_up {
+        let (room, now) = (
+            given_up.room_label().unwrap_or_default(),
+            channel.room_label(),
+        );
+        answer.frames.insert(
+            0,
+            ServerFrame::Account(AccountAnswer::Expelled { room, now }),
+        );
+        if before.as_ref() == Some(&given_up) {
+            context.user.drop_channel(&given_up);
+            answer = answer.and(Effect::Leave(given_up));
+        }
+    }
+    Ok(answer.and(Effect::Enter(entry)))
+}
+
+/// Returns the channel from which the session will read the room. A session that joins by a second name gives one of them
+/// up, which is returned too. It keeps the present name, if it has that.
+fn choose_channel(
+    context: &RequestContext,
+    room: &RoomName,
+    asked: &RoomRef,
+) -> (ChannelKey, Option<ChannelKey>) {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    let named = with_shared_name(shared, shared.access().channel_named(room, asked, uid));
+    match context.user.channel(room).filter(|before| *before != named) {
+        Some(before) if before == shared.access().channel_of(room, uid) => (before, Some(named)),
+        before => (named, before),
+    }
+}
+
+/// Adds the imported events in `held` to a read marker, so that clients do not show them as unread. An empty marker stays
+/// empty, because it tells clients that the user has never read the room.
+fn with_imports(mut read: VersionVector, held: &VersionVector) -> VersionVector {
+    if !read.is_empty() {
+        let imports = held.iter().filter(|(origin, _)| origin.is_of_import());
+        imports.for_each(|(origin, seq)| read.advance(origin, seq));
+    }
+    read
+}
+
+/// Checks that the user may create the room, if it does not exist yet. Muted users may not create rooms.
+async fn check_may_create(context: &RequestContext, name: &RoomName) -> Result<(), Refusal> {
+    let Err(muted) = context
+        .shared
+        .access()
+        .check_not_muted(&context.user.uid, None)
+    else {
+        return Ok(());
+    };
+    match context.shared.room_exists(name).await? {
+        true => Ok(()),
+        false => Err(muted),
+    }
+}
+
+fn with_shared_name(shared: &Shared, channel: ChannelKey) -> ChannelKey {
+    match channel {
+        // All sessions in the room share one copy of the name, which saves memory.
+        ChannelKey::Room(name) => ChannelKey::Room(shared.hub.shared_name(&name)),
+        channel => channel,
+    }
+}
+
+/// Reads the room's newest messages, or those after `since`, from the store. Creates the room if it does not exist.
+async fn load_room(
+    context: &RequestContext,
+    name: &RoomName,
+    entry: &SubscriptionStart,
+    wanted: Wanted,
+) -> Result<LoadedRoom, StoreError> {
+    let shared = &context.shared;
+    let (uid, key) = (context.user.uid.clone(), RoomKey::Room(name.clone()));
+    let logs = shared.held_logs(Arc::clone(&entry.cursor.held));
+    let rooms = context.stored_rooms(&key);
+    let read = move |reader: &Reader| read_room(reader, &key, &rooms, &uid, &wanted, &logs);
+    let mut room = shared.store.read(read).await?;
+    if !room.known {
+        let rows = rows_of_new_room(name, room.removed);
+        // Several sessions may store the same new room at once. Only the first write changes the store, and its session
+        // counts as the room's creator.
+        room.created = !shared.remember_rows(rows).await.is_empty();
+    }
+    Ok(room)
+}
+
+/// Creates an open room, unless it exists.
+pub(super) async fn create_room(shared: &Shared, name: &RoomName) -> Result<(), StoreError> {
+    let key = RoomKey::Room(name.clone());
+    let removed = shared.store.read(move |reader| reader.room_removed(&key));
+    let rows = rows_of_new_room(name, removed.await?);
+    shared.store_rows(rows).await.map(drop)
+}
+
+fn rows_of_new_room(name: &RoomName, removed: Switch) -> Vec<SoftRow> {
+    let mut rows = vec![SoftRow::Room { room: name.clone() }];
+    if removed.is_on() {
+        let register = Register::room_removed(RoomKey::Room(name.clone()));
+        rows.push(register.row(removed.turned(false)));
+    }
+    rows
+}
+
+/// The users in a room at the moment of joining it.
+struct RoomPresence {
+    total: u32,
+    users: Vec<UserInfo>,
+}
+
+/// Subscribes the session to the room, and returns the users who are in the room at that moment. From then on, the
+/// session is told who enters and leaves.
+fn subscribe(
+    shared: &Shared,
+    user: &User,
+    room: &RoomName,
+    channel: &ChannelKey,
+) -> (SubscriptionStart, RoomPresence) {
+    shared.change_people_then(
+        |people| people.presence.enter(user.session, room),
+        |people| {
+            let present = RoomPresence {
+                total: people.presence.total(room),
+                users: people.presence.users(room, ROOM_USERS_LISTED),
+            };
+            (shared.hub.enter(channel), present)
+        },
+    )
+}
+
+/// Subscribes a session that was in the room on another node and has moved to this node. The client gets no response.
+/// Returns `None` if the session is already in the maximum number of rooms, or if it belongs to an app that may only
+/// send.
+pub(crate) fn resume(
+    shared: &Shared,
+    user: &User,
+    room: &RoomName,
+    channel: ChannelKey,
+) -> Option<SubscriptionStart> {
+    let channel = with_shared_name(shared, channel);
+    shared.show_state_on_entry(&channel, &user.uid);
+    let may = user.enter_room(&channel, SESSION_ROOMS_MAX) && !user.rights.only_sends();
+    may.then(|| subscribe(shared, user, room, &channel).0)
+}
+
+/// The data of a room that the node has read from its store for a user who joins the room.
+struct LoadedRoom {
+    known: bool,
+    /// Whether this session has created the room.
+    created: bool,
+    removed: Switch,
+    topic: String,
+    messages: Vec<Message>,
+    updates: Vec<MessageUpdate>,
+    more: bool,
+    since: VersionVector,
+    read: VersionVector,
+    /// Whether all of the user's devices open this room automatically.
+    own: Switch,
+}
+
+fn read_room(
+    reader: &Reader,
+    room: &RoomKey,
+    stored_rooms: &[RoomKey],
+    uid: &Uid,
+    wanted: &Wanted,
+    logs: &HeldLogs,
+) -> Result<LoadedRoom, StoreError> {
+    let limit = wanted.limit.unwrap_or(HISTORY_DEFAULT).min(HISTORY_MAX);
+    let missed = match &wanted.since {
+        Some(since) => reader.since_for_client(stored_rooms, since, limit, logs)?,
+        None => {
+            let page = reader.newest_readable(stored_rooms, limit, &logs.held)?;
+            SincePage {
+                messages: page.messages,
+                updates: Vec::new(),
+                since: logs.retirement.shorten(&logs.held),
+                more: page.more,
+            }
+        }
+    };
+    // Damage in these details must not keep people from writing in the room.
+    let (read, own) =
+        reader.or_empty(reader.marker_for_client(uid, room, logs, wanted.short_read))?;
+    Ok(LoadedRoom {
+        known: reader.unless_damaged(reader.room_exists(room))? != Some(false),
+        created: false,
+        removed: reader.or_empty(reader.room_removed(room))?,
+        topic: reader
+            .or_empty(reader.topic(room))?
+            .map_or_else(String::new, |topic| topic.topic),
+        messages: missed.messages,
+        updates: missed.updates,
+        more: missed.more,
+        since: missed.since,
+        read,
+        own,
+    })
+}
+
+pub(super) fn leave(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {
+    let RoomKey::Room(room) = context.authorize_room(&room)? else {
+        let message = "a direct conversation cannot be left";
+        return Err(Refusal::new(ErrorCode::BadRoom, message).into());
+    };
+    let answer = end_subscription(context, &room);
+    Ok(context.run_alone(|context| async move {
+        own_rooms::remove(&context, &room).await;
+        Ok(answer)
+    }))
+}
+
+pub(super) fn unsubscribe(context: RequestContext, room: &RoomRef) -> Handling {
+    match context.shared.access().find_room(room, &context.user.uid) {
+        Ok(RoomKey::Room(room)) => {
+            context.run_alone(|context| async move { Ok(end_subscription(&context, &room)) })
+        }
+        Ok(RoomKey::Direct(..)) => context.refuse(Refusal::new(
+            ErrorCode::BadRoom,
+            "a direct conversation needs no subscription",
+        )),
+        Err(refusal) => context.refuse(refusal),
+    }
+}
+
+fn end_subscription(context: &RequestContext, room: &RoomName) -> Answer {
+    let answer = Answer::frame(context.ok_frame());
+    match leave_room(&context.shared, &context.user, room) {
+        Some(channel) => answer.and(Effect::Leave(channel)),
+        None => answer,
+    }
+}
+
+/// Takes the session out of a room. Returns the channel from which the session has read the room.
+pub(crate) fn leave_room(shared: &Shared, user: &User, room: &RoomName) -> Option<ChannelKey> {
+    let channel = user.leave_room(room);
+    shared.change_people(|people| ((), people.presence.leave(user.session, room)));
+    channel
+}
+
+pub(super) fn who(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {
+    let room = match context.authorize_room(&room)? {
+        RoomKey::Room(room) => room,
+        direct @ RoomKey::Direct(..) => return Ok(who_direct(context, &direct)),
+    };
+    // With `Handling::Alone`, the session's next request waits for this response, so that long lists for a slow client
+    // do not pile up in memory.
+    Ok(context.run_alone(|context| async move {
+        let people = context.shared.people();
+        let total = people.presence.total(&room);
+        let users = people.presence.users(&room, WHO_USERS_MAX);
+        drop(people);
+        let room = RoomKey::Room(room);
+        let label = context.room_label(&room);
+        let members = context.shared.access().readers_of(&room);
+        context.check_still_visible(&room)?;
+        Ok(user_list(&context, label, total, users, members))
+    }))
+}
+
+/// Returns which of the two users of a direct conversation are online.
+fn who_direct(context: &RequestContext, room: &RoomKey) -> Handling {
+    let label = context.room_label(room);
+    let people = context.shared.people();
+    let mut uids = vec![&context.user.uid];
+    uids.extend(
+        room.other_side(&context.user.uid)
+            .filter(|other| **other != context.user.uid),
+    );
+    let faces = uids.into_iter().filter_map(|uid| people.presence.face(uid));
+    let users: Vec<UserInfo> = faces
+        .map(|face| UserInfo {
+            name: face.name.as_str().to_owned(),
+            uid: face.uid.clone(),
+            away: face.away,
+        })
+        .collect();
+    drop(people);
+    let total = u32::try_from(users.len()).unwrap_or(u32::MAX);
+    Handling::Now(user_list(context, label, total, users, None))
+}
+
+fn user_list(
+    context: &RequestContext,
+    room: String,
+    total: u32,
+    users: Vec<UserInfo>,
+    members: Option<Vec<MemberInfo>>,
+) -> Answer {
+    Answer::frame(ServerFrame::UserListUpdate(UserListUpdate {
+        re: context.re.clone(),
+        room,
+        total,
+        joined: Vec::new(),
+        left: Vec::new(),
+        users: Some(users),
+        members,
+    }))
+}
+
+pub(super) fn away(context: &RequestContext, on: bool) -> Handling {
+    let now = context.shared.now();
+    let session = context.user.session;
+    context
+        .shared
+        .change_people(|people| ((), people.presence.away(session, on, now)));
+    Handling::frame(context.ok_frame())
+}
+
+/// Shows the others in the room that the user is typing. The request has no response.
+pub(super) fn typing(
+    context: &RequestContext,
+    room: RoomRef,
+    on: bool,
+) -> Result<Handling, RequestError> {
+    let room = context.authorize_room(&room)?;
+    let uid = context.user.uid.clone();
+    let Some(name) = context.shared.people().name(&uid).cloned() else {
+        return Ok(Handling::Now(Answer::none()));
+    };
+    if context.user.stay == Stay::Brief
+        || context
+            .shared
+            .access()
+            .check_may_write(&uid, &room)
+            .is_err()
+    {
+        return Ok(Handling::Now(Answer::none()));
+    }
+    let typist = Typist {
+        room,
+        uid,
+        name,
+        on,
+    };
+    context.shared.show_typing(&typist);
+    context.shared.replicator().typing(typist);
+    Ok(Handling::Now(Answer::none()))
+}

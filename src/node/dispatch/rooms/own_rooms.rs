@@ -1,0 +1,87 @@
+//! A user's "own rooms" are the rooms that the user has joined on any device and has not left since. Every device of the
+//! user opens them. Everybody is a member of the lobby and of their private rooms until they leave them.
+
+use chat_protocol::register::{Register, Switch};
+use chat_protocol::{RoomKey, RoomName, RoomNameExt, VersionVector};
+
+use crate::dispatch::RequestContext;
+use crate::online::names::Stay;
+use crate::session::Rights;
+pub(crate) use crate::shared::own_rooms::make_member;
+use crate::shared::own_rooms::{Stored, read, store_member};
+
+/// Makes the user a member after a `join`, if a person has asked for it. Devices rejoin their rooms at each start, so a
+/// `join` alone counts only if it is the user's first, or if the same session has left the room.
+pub(super) async fn add(
+    context: &RequestContext,
+    room: &RoomName,
+    marker: &VersionVector,
+    own: Switch,
+) {
+    let (shared, user) = (&context.shared, &context.user);
+    // People read an archived room without joining it, and it keeps the members that it had.
+    if shared.access().is_archived(room) {
+        return;
+    }
+    let is_asked = user.take_left(room) || own.was_never_on();
+    // A node of version 0.1.0 would send the row to clients as a read marker.
+    if own.has_joined(marker) || !has_own_rooms(context) || shared.check_facts_possible().is_err() {
+        return;
+    }
+    let adding = async {
+        let stored = read(shared, &user.uid, room).await?;
+        match is_asked || !(stored.marks.is_leave_recorded() || room.is_of_conversation()) {
+            true => store_member(shared, &user.uid, room, stored, Some(user.session)).await,
+            false => Ok(()),
+        }
+    };
+    if let Err(error) = adding.await {
+        tracing::warn!(uid = %user.uid, %error, "cannot record that a user has joined a room");
+    }
+}
+
+/// When the user leaves a room, removes it from the user's own rooms. What a room has until then counts as read. In a
+/// conversation it does not, because another device repeats the request, perhaps after the next message.
+pub(super) async fn remove(context: &RequestContext, room: &RoomName) {
+    let (shared, uid) = (&context.shared, &context.user.uid);
+    if !has_own_rooms(context) || shared.access().is_archived(room) {
+        return;
+    }
+    context.user.remember_left(room);
+    let Ok(Stored {
+        marker,
+        own,
+        marks,
+        end,
+    }) = read(shared, uid, room).await
+    else {
+        return;
+    };
+    let added = shared.member_since(room, uid);
+    let is_member = match own.is_off_again() {
+        true => !room.is_of_conversation() && added > Some(marks.dismissed),
+        false => own.has_joined(&marker) || shared.check_facts_possible().is_ok(),
+    };
+    if !is_member {
+        return;
+    }
+    let key = RoomKey::Room(room.clone());
+    let register = Register::unread_marks(uid, key.clone());
+    let mut rows = vec![Register::own_room(uid.clone(), key).row(own.turned(true).turned(false))];
+    if !room.is_of_conversation() {
+        rows.insert(
+            0,
+            register.dismissed_row(end.max(added.unwrap_or_default())),
+        );
+    }
+    if marks.marked.is_some() {
+        rows.extend(register.marked_rows(&marks, None));
+    }
+    shared.remember_rows(rows).await;
+    shared.announce_membership(uid, room, false);
+}
+
+/// Apps, and scripts that only send a message, have no own rooms.
+pub(crate) fn has_own_rooms(context: &RequestContext) -> bool {
+    context.user.stay == Stay::Kept && context.user.rights == Rights::Everything
+}

@@ -1,0 +1,67 @@
+//! Goes back to the place before the last change of rooms or jump: its scroll position, thread and search results.
+
+use crate::dialogs::search;
+use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
+use crate::model::state::{Overlay, State};
+use crate::model::unread::Opening;
+use crate::reading::{navigation, reader, selection};
+use crate::rooms::links;
+use crate::threads::pane;
+
+pub(crate) fn go(state: &mut State) -> Outcome {
+    // The way back must add no steps of its own.
+    let mut visits = std::mem::take(&mut state.personal.visits);
+    let (at, visit) = std::iter::from_fn(|| visits.pop())
+        .find_map(|it| Some((state.index_of(&it.room)?, it)))
+        .ok_or("there is no place to go back to")?;
+    (state.overlay, state.monitor.open) = (Overlay::None, false);
+    let mut effects = selection::leave(state);
+    effects.extend(match &visit.anchor {
+        Some(id) if state.rooms[at].timeline.position(id).is_none() => {
+            links::go_to(state, &visit.room, id)
+        }
+        Some(_) | None => navigation::show_room(state, at),
+    });
+    match &visit.search {
+        Some(query) if *query == state.search.query => state.overlay = Overlay::Search,
+        Some(query) => effects.extend(search::open(state, query)),
+        None => {}
+    }
+    (state.personal.visits, state.personal.returning) = (visits, Some(visit));
+    Ok(effects)
+}
+
+/// Restores the place once its messages are loaded. The client calls this after each event.
+pub(crate) fn follow_up(state: &mut State) -> Vec<Effect> {
+    let Some(room) = state.rooms.get_mut(state.active) else {
+        return Vec::new();
+    };
+    let is_loading = state.destination.is_some() || room.jump_after_join.is_some();
+    let Some(visit) = state.personal.returning.take_if(|_| !is_loading) else {
+        return Vec::new();
+    };
+    if visit.room != room.name
+        || visit
+            .anchor
+            .as_ref()
+            .is_some_and(|id| room.timeline.position(id).is_none())
+    {
+        return Vec::new();
+    }
+    reader::restore(room, visit.position);
+    // Messages above the place may have become unread since. As after a jump, they stay so.
+    let skips_unread = match (room.count.oldest(), room.top_item()) {
+        (Some(first), Some(top)) => first.ts < top.ts,
+        _ => false,
+    };
+    let jumped_to = visit.jumped_to.or(visit.anchor.filter(|_| skips_unread));
+    (room.count.opening, room.count.has_jumped) = (Opening::Due, jumped_to.is_some());
+    if let Some(id) = jumped_to {
+        reader::mark(room, id);
+    }
+    visit
+        .thread
+        .and_then(|(root, position)| pane::open_at(state, root, position).ok())
+        .unwrap_or_default()
+}
