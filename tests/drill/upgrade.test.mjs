@@ -18,6 +18,7 @@ test("a rolling upgrade makes nobody flap and tells the owner nothing, but a dea
   const chat = await three_machines({ version: "previous" });
   const { team, machines } = chat;
   const office = await Office.open(t, chat);
+  for (const { talk } of office.open_clients) await talk.pin("Before");
   for (const machine of machines) {
     const before = await office.connections();
     await upgrade_in_turn([machine]);
@@ -39,4 +40,14 @@ test("a rolling upgrade makes nobody flap and tells the owner nothing, but a dea
     () => team.pushes.some(({ body }) => body.includes(machines[1].name)),
     180_000,
   );
+  for (const machine of [machines[0], machines[2]]) await machine.go_silent();
+  office.terminal.restart_offline();
+  await office.page.reload();
+  for (const { talk, write, shown, whole_screen } of office.open_clients) {
+    await until(`the ${talk.room} shows its offline copy`, async () => (await shown()).includes("Line"));
+    await write("/pins");
+    await until(`the ${talk.room} has the pin from before the upgrade`, async () =>
+      (await whole_screen()).includes("Before"),
+    );
+  }
 });

@@ -108,9 +108,11 @@ export async function watched_page(talk) {
   return {
     write: (text) => enter(page, COMPOSER, text),
     shown: () => shown(page),
+    whole_screen: () => page.evaluate(() => document.body.innerText),
     state,
     connection: async () =>
       !["connecting", "offline", "polling"].includes(await state()) && { ...connection },
+    reload: () => page.reload({ waitUntil: "domcontentloaded" }),
     screenshot: (path) => page.screenshot({ path }),
     close: () => browser.close(),
   };

@@ -138,6 +138,7 @@ export async function watched_terminal(talk, machines) {
   return {
     write: (text) => terminal.say(text),
     shown: () => terminal.screen(),
+    whole_screen: () => terminal.screen(),
     /** While the client looks for a fitter machine, it has several connections. */
     async connection() {
       const [{ port, address }, ...more] = (await connections_to_bridges()).filter(is_terminal);

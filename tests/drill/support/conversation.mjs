@@ -49,6 +49,11 @@ export class Conversation {
     return text;
   }
 
+  async pin(text) {
+    const { id } = await this.arrives(text);
+    await this.#pat.ask({ type: "react", room: this.room, id, emoji: "📌", on: true });
+  }
+
   async send_image(name) {
     const url = `https://${SHARED_NAME}/files/${name}?room=${this.room}&send=true`;
     const upload = ["-X", "PUT", "--data-binary", "@-", "-H", `Authorization: Bearer ${this.#pat.token}`];
