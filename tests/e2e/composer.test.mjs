@@ -182,8 +182,6 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
   await page.getByRole("button", { name: "Send" }).tap();
   const row = article(page, "one").and(page.locator('[data-status="sent"]'));
   await row.waitFor();
-  // The mouse that has clicked "Join" would close the toolbar when the rows move under it.
-  await page.mouse.move(0, 0);
   await row.tap();
   const bar = row.getByRole("toolbar");
   await bar.waitFor();

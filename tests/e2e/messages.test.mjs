@@ -183,8 +183,6 @@ test("copied conversations include times and names; copied parts of a message do
 
 test("deleting a message needs a confirmation, which Escape cancels", async () => {
   const page = await join_as(on.browser, `${on.url}#deletions`, "tom");
-  // A resting mouse takes the toolbar away when the element under it changes.
-  await page.mouse.move(0, 0);
   await say(page, "to be kept, then not");
   const row = article(page, "to be kept").and(page.locator('[data-status="sent"]'));
   await row.waitFor();
@@ -203,6 +201,46 @@ test("deleting a message needs a confirmation, which Escape cancels", async () =
   const gone = article(page, "This message was deleted.");
   await gone.waitFor();
   await expect(gone, "the focus stays in the row").toBeFocused();
+});
+
+test("a message keeps its toolbar when the rows move under a resting mouse", async () => {
+  const story = await on.writer("wim", "resting");
+  const page = await join_as(on.browser, `${on.url}#resting`, "xenia");
+  const arrive_under_mouse = async (word) => {
+    await story.send(`${word}\n`.repeat(4));
+    await article(page, word).and(page.locator(":hover")).waitFor();
+  };
+  await story.send("aimed at");
+  const row = article(page, "aimed at");
+  await row.hover();
+  await arrive_under_mouse("second");
+  const more = row.getByRole("button", { name: "More actions" });
+  await expect(more).toBeVisible();
+
+  await row.getByRole("button", { name: "Reply in thread" }).press("ArrowRight");
+  await arrive_under_mouse("third");
+  await expect(more).toBeFocused();
+
+  await article(page, "second").hover();
+  await expect(article(page, "second").getByRole("toolbar")).toBeVisible();
+  await page.mouse.move(0, 0);
+  await expect(page.getByRole("log").getByRole("toolbar")).toHaveCount(0);
+  story.close();
+});
+
+test("an open menu keeps its focus when somebody else changes the message", async () => {
+  const story = await on.writer("yuri", "menus");
+  const page = await join_as(on.browser, `${on.url}#menus`, "zoe");
+  await story.send("worth a pin");
+  const row = article(page, "worth a pin").first();
+  await row.hover();
+  await row.getByRole("button", { name: "More actions" }).click();
+  await page.keyboard.press("ArrowDown");
+  const id = await row.getAttribute("data-message-id");
+  await story.ask({ type: "react", room: "menus", id, emoji: "📌", on: true });
+  await page.getByRole("menuitem", { name: "Unpin" }).waitFor();
+  await expect(page.getByRole("menuitem", { name: "Copy link" })).toBeFocused();
+  story.close();
 });
 
 test("an open page updates its dates and times after midnight and time-zone changes", async () => {

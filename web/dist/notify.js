@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"4c60bf48ffbb300c","script":"assets/index-Cc68RvC4.js","assets":["assets/ClosedLinks-dsuoUbX8.js","assets/CodeForm-BcyWFfAm.js","assets/Dialogs-DuQTyYTD.js","assets/EmojiPicker-D9Wdh5fI.js","assets/ListPanels-BYSOtPHJ.js","assets/NewPersonForm-BCreWBEx.js","assets/SearchPanel-CLn_96CJ.js","assets/SetupSteps-D2Y9ruNI.js","assets/ShortcutsHelp-BbtZhQMk.js","assets/Switcher-Cb0NEipn.js","assets/TrialGuide-BPkWCtdV.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DP__-Snf.js","assets/emoji-cKGjGSEU.js","assets/index-Cc68RvC4.js","assets/index-DGbs1zxG.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"740060e38466bea2","script":"assets/index-BUELN1yx.js","assets":["assets/ClosedLinks-mPXmLAfh.js","assets/CodeForm-DuxQFfGO.js","assets/Dialogs-g8V0lqu8.js","assets/EmojiPicker-DbNGb6c4.js","assets/ListPanels-C8USZuO1.js","assets/NewPersonForm-CEfSAPP0.js","assets/SearchPanel-YtwemAvi.js","assets/SetupSteps-BdAaLnBi.js","assets/ShortcutsHelp-DptBhaSF.js","assets/Switcher-CiA4PwlF.js","assets/TrialGuide-aXnV8ebl.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DP__-Snf.js","assets/emoji-CwQpz2y1.js","assets/index-BUELN1yx.js","assets/index-DGbs1zxG.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

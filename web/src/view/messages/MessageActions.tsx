@@ -116,11 +116,6 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
   );
 }
 
-/** The toolbar follows the mouse, except while it asks a question: the menu has left the mouse over another message. */
-export function movesToolbar(event: PointerEvent): boolean {
-  return event.pointerType === "mouse" && !document.activeElement?.closest("[data-question]");
-}
-
 function menuItems(state: State, message: Message): MenuItem[] {
   const isPinned = pinnedBy(message).length > 0;
   const pinItem: MenuItem = {

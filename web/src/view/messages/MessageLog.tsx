@@ -16,7 +16,7 @@ import { goToNewest, requestNewer, requestOlder } from "../../machine/messages/h
 import { finishJump } from "../../machine/rooms/jump";
 import { isIgnored } from "../../machine/attention/ignoring";
 import type { TimelineItem, Message, PresenceNotice, Room, State } from "../../machine/model/state";
-import { findMessage, lastSent } from "../../machine/model/mergeMessages";
+import { findMessage, keyOf, lastSent } from "../../machine/model/mergeMessages";
 import { onScrolled } from "../../machine/attention/unread";
 import { hasPendingRequest, inCurrentRoom } from "../../machine/model/updateContext";
 import { type Folding, foldThreads, isFolded } from "../../machine/threads/folding";
@@ -28,7 +28,7 @@ import { HistoryStart } from "./HistoryStart";
 import type { NavigableList } from "./list/keyboard";
 import { createVirtualList } from "./list/virtualList";
 import type { RowEntry, VirtualList, RenderedRows } from "./list/types";
-import { movesToolbar } from "./MessageActions";
+import { createActiveMessage } from "./activeMessage";
 import { MessageRow } from "./MessageRow";
 import { createJumpEffect } from "./jumpToMessage";
 import { createStagedRender } from "./stagedRender";
@@ -51,12 +51,9 @@ export function MessageLog(props: { room: Room }): JSX.Element {
     const at = timeline.indexOf(firstUnread ?? "");
     return at < 0 ? undefined : timeline.slice(at, timeline.length).find(isShown)?.id;
   });
-  const [activeId, setActiveId] = createSignal<string | null>(null);
   const [lastFocusedId, setLastFocusedId] = createSignal<string | null>(null);
-  const isActive = createSelector(activeId);
+  const activeMessage = createActiveMessage();
   const rendersAll = createStagedRender(() => props.room);
-  /** Whether a message's toolbar is visible because the user has focused the message with the keyboard. */
-  let isKeyboardFocus = false;
   let view!: HTMLDivElement;
   let content!: HTMLDivElement;
 
@@ -100,7 +97,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
             list={list}
             folding={folding()}
             firstNew={firstNew()}
-            isActive={isActive}
+            isActive={activeMessage.isActive}
             isStop={isStop}
           />
         ) as HTMLElement,
@@ -109,6 +106,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
 
   onMount(() => {
     list.attach(view, content, rows);
+    activeMessage.attach(view);
     const observer = new ResizeObserver(list.onResize);
     observer.observe(content);
     observer.observe(view);
@@ -175,22 +173,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
           onListKey(event, toNavigableList(props.room, list, view, run, isMessage));
           leadToComposer(event);
         }}
-        onPointerOver={(event) => movesToolbar(event) && setActiveId(messageIdOf(event.target))}
-        onPointerLeave={(event) => movesToolbar(event) && setActiveId(null)}
-        onClick={(event) => {
-          // A tap on a button or a link has its own effect, and does not open the message's toolbar too.
-          if (!event.target.closest("button, a")) setActiveId(messageIdOf(event.target));
-        }}
-        onFocusIn={(event) => {
-          const id = messageIdOf(event.target);
-          setLastFocusedId(id);
-          isKeyboardFocus = (event.target as Element).matches(":focus-visible");
-          if (isKeyboardFocus) setActiveId(id);
-        }}
-        onFocusOut={({ relatedTarget }) => {
-          if (isKeyboardFocus && relatedTarget instanceof Node && !view.contains(relatedTarget))
-            setActiveId(null);
-        }}
+        onFocusIn={(event) => setLastFocusedId(messageIdOf(event.target))}
       >
         <div class="flex min-h-full flex-col justify-end">
           <HistoryStart room={props.room} rendersAll={rendersAll()} />
@@ -297,7 +280,7 @@ function Row(props: {
   list: VirtualList;
   folding: Folding;
   firstNew: string | undefined;
-  isActive: (id: string) => boolean;
+  isActive: (key: string) => boolean;
   isStop: (id: string) => boolean;
 }): JSX.Element {
   const { state } = useChat();
@@ -336,7 +319,7 @@ function Row(props: {
           previous={previous()}
           isBelowLine={newDay() || firstUnread() || props.folding.pointers.has(previous()?.id ?? "")}
           loadedReplies={props.folding.threads.get(item().id)?.replies ?? 0}
-          active={props.isActive(item().id)}
+          active={props.isActive(keyOf(item()))}
           isTabStop={props.isStop(item().id)}
         />
       ) : (

@@ -5,7 +5,7 @@ import { jumpToMessage } from "../../machine/rooms/jump";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { callsUser } from "../../machine/attention/mentions";
 import { currentRoom, type Message, type Room, type TimelineItem } from "../../machine/model/state";
-import { findMessage } from "../../machine/model/mergeMessages";
+import { findMessage, keyOf } from "../../machine/model/mergeMessages";
 import { showInThread } from "../../machine/threads/threads";
 import { MESSAGE_GROUP_US } from "../../protocol/limits";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
@@ -75,6 +75,7 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
   return (
     <article
       data-message-id={message().id}
+      data-message-key={keyOf(message())}
       data-status={message().status}
       aria-current={isJumpedTo() || undefined}
       tabindex={props.isTabStop ? 0 : -1}

@@ -57,8 +57,6 @@ export function UserMenu(): JSX.Element {
   const { state } = chat;
   const name = () => sanitizeLine(state.me?.name ?? state.name ?? "");
   const isSilent = () => isSilenced(state, nodeTime(state));
-  // A memo, because the time changes at each tick, and the open menu would lose its focus with new items.
-  const isPausing = createMemo(() => isPaused(state));
   const signOutItem: MenuItem = {
     label: "Sign out",
     startsGroup: true,
@@ -74,7 +72,7 @@ export function UserMenu(): JSX.Element {
     return guest ? [dialogItem(label, { kind: "former_user" })] : [];
   };
   const entries = (): MenuItem[] => [
-    pauseItem(isPausing()),
+    pauseItem(isPaused(state)),
     dialogItem("Settings", { kind: "settings" }),
     ...(state.isMember ? [] : [dialogItem("Set a password", { kind: "password" })]),
     dialogItem("Sign in another device", { kind: "device" }),
@@ -281,29 +279,40 @@ export function MoreMenu(props: {
               style={menuPosition(at(), props.entries.length)}
               onKeyDown={(event) => onMenuKey(event, close)}
             >
-              <For each={props.entries}>
-                {(entry) => (
-                  <>
-                    {entry.startsGroup && <hr class="my-1 border-line" />}
-                    <button
-                      role="menuitem"
-                      class="remote block min-h-8 w-full rounded-lg px-3 py-1.5 text-left text-sm hover:bg-hover focus-visible:bg-hover pointer-coarse:min-h-11"
-                      onClick={() => {
-                        // A panel that the entry opens later returns the focus to this button.
-                        button.focus();
-                        run(entry.run);
-                      }}
-                    >
-                      {entry.label}
-                    </button>
-                  </>
-                )}
-              </For>
+              <MenuItems
+                entries={props.entries}
+                choose={(entry) => {
+                  // A panel that the entry opens later returns the focus to this button.
+                  button.focus();
+                  run(entry.run);
+                }}
+              />
             </div>
           </div>
         )}
       </Show>
     </>
+  );
+}
+
+/** A button stays as long as its label does, so that it keeps the focus when the other entries change. */
+function MenuItems(props: { entries: MenuItem[]; choose: (entry: MenuItem) => void }): JSX.Element {
+  const entries = createMemo(() => props.entries);
+  return (
+    <For each={entries().map(({ label }) => label)}>
+      {(label, index) => (
+        <div>
+          {entries()[index()]?.startsGroup && <hr class="my-1 border-line" />}
+          <button
+            role="menuitem"
+            class="remote block min-h-8 w-full rounded-lg px-3 py-1.5 text-left text-sm hover:bg-hover focus-visible:bg-hover pointer-coarse:min-h-11"
+            onClick={() => props.choose(entries()[index()] as MenuItem)}
+          >
+            {label}
+          </button>
+        </div>
+      )}
+    </For>
   );
 }
 

@@ -20,7 +20,7 @@ import { loadThread } from "../../machine/threads/threads";
 import { sanitizeLine } from "../../text/sanitize";
 import { Composer } from "../composer/Composer";
 import { useChat } from "../context";
-import { movesToolbar } from "../messages/MessageActions";
+import { createActiveMessage } from "../messages/activeMessage";
 import { MessageRow } from "../messages/MessageRow";
 import { formatDay, isNewDay } from "../parts/displayTime";
 import { SidePanel } from "../parts/SidePanel";
@@ -54,12 +54,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
     return [...sent, ...unsent];
   });
   const byKey = createMemo(() => new Map(messages().map((message) => [keyOf(message), message])));
-  const [activeId, setActiveId] = createSignal<string | null>(null);
-  const activate = ({ target }: Event) => {
-    const element = target as Element;
-    if (element.isConnected)
-      setActiveId(element.closest<HTMLElement>("article")?.dataset["messageId"] ?? null);
-  };
+  const activeMessage = createActiveMessage();
   const replies = () =>
     messages().filter(({ id, deleted }) => id !== props.thread.threadId && !deleted).length;
   const leftOut = () => {
@@ -120,6 +115,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
       run(readThread, (lastRead = id));
   });
   onMount(() => {
+    activeMessage.attach(view);
     const observer = new ResizeObserver(() => isAtEnd() && view.scrollTo(0, view.scrollHeight));
     for (const element of [view, content]) observer.observe(element);
     onCleanup(() => observer.disconnect());
@@ -139,10 +135,6 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
         data-scrolled-thread={isAtEnd() ? undefined : ""}
         class="relative min-h-0 flex-1 overflow-x-hidden overflow-y-auto"
         onScroll={noteEnd}
-        onPointerOver={(event) => movesToolbar(event) && activate(event)}
-        onPointerLeave={(event) => movesToolbar(event) && setActiveId(null)}
-        onClick={(event) => event.target.closest("button, a") || activate(event)}
-        onFocusIn={(event) => event.target.matches(":focus-visible") && activate(event)}
         onKeyDown={moveFocus}
       >
         <div ref={content} class="pt-3 pb-3">
@@ -169,7 +161,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
                     previous={
                       index() > 1 && day() === "" && firstUnread() !== message().id ? previous() : undefined
                     }
-                    active={activeId() === message().id}
+                    active={activeMessage.isActive(key)}
                     isTabStop={index() === messages().length - 1}
                   />
                   <Show when={message().id === props.thread.threadId}>
