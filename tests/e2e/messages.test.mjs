@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { join_as, join_in, messages, say } from "./support/browser.mjs";
+import { join_as, join_in, messages, say, say_and_wait } from "./support/browser.mjs";
 import { article, composer, stage } from "./support/stack.mjs";
 import { expect, test } from "./support/test.mjs";
 
@@ -150,7 +150,7 @@ test("a message is copied as it was written", async () => {
     globalThis.clipboard_kept = navigator.clipboard;
     delete Object.getPrototypeOf(navigator).clipboard;
   });
-  await page.getByRole("button", { name: "Close this notice" }).click();
+  await expect(page.getByText("Copied.")).toHaveCount(0);
   await row.hover();
   await row.getByRole("button", { name: "More actions" }).click();
   await page.getByRole("menuitem", { name: "Copy text" }).click();
@@ -223,6 +223,7 @@ test("a message keeps its toolbar when the rows move under a resting mouse", asy
 
   await article(page, "second").hover();
   await expect(article(page, "second").getByRole("toolbar")).toBeVisible();
+  await expect(row, "the keyboard keeps its place").toBeFocused();
   await page.mouse.move(0, 0);
   await expect(page.getByRole("log").getByRole("toolbar")).toHaveCount(0);
   story.close();
@@ -240,7 +241,25 @@ test("an open menu keeps its focus when somebody else changes the message", asyn
   await story.ask({ type: "react", room: "menus", id, emoji: "📌", on: true });
   await page.getByRole("menuitem", { name: "Unpin" }).waitFor();
   await expect(page.getByRole("menuitem", { name: "Copy link" })).toBeFocused();
+  await page.getByRole("menuitem", { name: "Unpin" }).focus();
+  await story.ask({ type: "react", room: "menus", id, emoji: "📌", on: false });
+  await expect(page.getByRole("menuitem").first()).toBeFocused();
   story.close();
+});
+
+test("a dialog returns the focus to the thread, although the room shows the same message", async () => {
+  const page = await join_as(on.browser, `${on.url}#twice`, "abe");
+  await say_and_wait(page, "shown twice");
+  await article(page, "shown twice").hover();
+  await page.getByRole("button", { name: "Reply in thread" }).click();
+  await expect(page.locator("[data-thread-composer]")).toBeFocused();
+  const row = article(page.locator("[data-messages][aria-busy=false]"), "shown twice");
+  await page.keyboard.press("Shift+Tab");
+  await row.focus();
+  await row.getByRole("button", { name: "More reactions" }).press("Enter");
+  await page.getByRole("dialog", { name: "React with" }).waitFor();
+  await page.keyboard.press("Escape");
+  await expect(row).toBeFocused();
 });
 
 test("an open page updates its dates and times after midnight and time-zone changes", async () => {

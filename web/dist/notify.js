@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"740060e38466bea2","script":"assets/index-BUELN1yx.js","assets":["assets/ClosedLinks-mPXmLAfh.js","assets/CodeForm-DuxQFfGO.js","assets/Dialogs-g8V0lqu8.js","assets/EmojiPicker-DbNGb6c4.js","assets/ListPanels-C8USZuO1.js","assets/NewPersonForm-CEfSAPP0.js","assets/SearchPanel-YtwemAvi.js","assets/SetupSteps-BdAaLnBi.js","assets/ShortcutsHelp-DptBhaSF.js","assets/Switcher-CiA4PwlF.js","assets/TrialGuide-aXnV8ebl.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DP__-Snf.js","assets/emoji-CwQpz2y1.js","assets/index-BUELN1yx.js","assets/index-DGbs1zxG.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"a6ed88ad5d29f828","script":"assets/index-CaO06055.js","assets":["assets/ClosedLinks-CFz67IZq.js","assets/CodeForm-CGSMkF-T.js","assets/Dialogs-DX-9uL0j.js","assets/EmojiPicker-CBULJowO.js","assets/ListPanels-PHQZh7Lj.js","assets/NewPersonForm-DfjognaS.js","assets/SearchPanel-DvC_1MXt.js","assets/SetupSteps-Deu5Rows.js","assets/ShortcutsHelp-wR3ROCCQ.js","assets/Switcher-DZT4hQlj.js","assets/TrialGuide-CM09Mk9w.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DP__-Snf.js","assets/emoji-DIBOl1bv.js","assets/index-CaO06055.js","assets/index-DGbs1zxG.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

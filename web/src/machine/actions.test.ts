@@ -240,15 +240,30 @@ describe("searching", () => {
     expect(client.state.search).toMatchObject({ phase: "loading", results: [] });
   });
 
+  test("a search right after connecting assumes today's node, and falls back if that refuses", () => {
+    const client = new TestClient();
+    client.start({ name: "mia", token: "token" });
+    client.connect("followed_threads");
+    search(client, "disk -staging");
+    for (const type of ["find", "search"] as const) {
+      const request = takeSentOfType(client, type);
+      expect(request).toMatchObject({ query: "disk -staging" });
+      client.receive({ type: "error", re: request?.re ?? 0, code: "unknown_type", message: "unknown type" });
+    }
+    expect(client.state.search.problem).toMatchInlineSnapshot(`"This server cannot search yet."`);
+  });
+
   test("the client explains why a search failed", () => {
     const client = TestClient.inLobby();
-    const refused = (code: "unknown_type" | "bad_frame", message: string) => {
-      search(client, "x");
-      client.receive({ type: "error", re: takeSentOfType(client, "find")?.re ?? 0, code, message });
-      return client.state.search.problem;
-    };
-    expect(refused("unknown_type", "unknown type")).toMatchInlineSnapshot(`"This server cannot search yet."`);
-    expect(refused("bad_frame", "the quote is not closed")).toBe("the quote is not closed");
+    const message = "the quote is not closed";
+    search(client, "x");
+    client.receive({
+      type: "error",
+      re: takeSentOfType(client, "find")?.re ?? 0,
+      code: "bad_frame",
+      message,
+    });
+    expect(client.state.search.problem).toBe(message);
     search(client, "x");
     client.receive({ type: "pong", time: 0 });
     client.advance(9000);

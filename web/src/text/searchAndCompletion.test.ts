@@ -49,6 +49,7 @@ describe("fuzzy matching", () => {
       "@bob",
       "@alba",
       "@albert",
+      "@mia",
       "deploys",
     ]);
     expect(findSwitcherItems(state, "al").map((item) => item.room)).toEqual([

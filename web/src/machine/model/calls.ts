@@ -3,10 +3,10 @@ import type { Group, ThreadState, UncalledWord, UrgentMessage } from "../../prot
 
 export interface Calls {
   /**
-   * Whether the node knows followed threads, and with them the other requests of version 0.4.0. Null until it has
-   * answered.
+   * Whether the node knows followed threads, and with them the other requests of version 0.4.0. The page assumes
+   * so until the node refuses, because the user can act before that request has had its turn.
    */
-  isSupported: boolean | null;
+  isSupported: boolean;
   /** The followed threads with unread replies. */
   unreadThreads: ThreadState[];
   /** `stale`: the page has to ask for `unreadThreads` again. `doubtful`: only if the awaited answer has any. */
@@ -50,7 +50,7 @@ export const CALLS_KEPT = 100;
 
 export function initialCalls(): Calls {
   return {
-    isSupported: null,
+    isSupported: true,
     unreadThreads: [],
     threadsAre: "current",
     isAskingThreads: false,

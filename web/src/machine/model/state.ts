@@ -503,9 +503,7 @@ export function hasNode({ connection }: State): boolean {
 
 /** Conversations show replies inline, and so do rooms at a node that knows no followed threads. */
 export function foldsRepliesIn(state: State, room: Room): boolean {
-  return (
-    state.foldsReplies && room.threadId === null && !isConversation(room) && state.calls.isSupported !== false
-  );
+  return state.foldsReplies && room.threadId === null && !isConversation(room) && state.calls.isSupported;
 }
 
 /** Returns the present time by the node's clock, in microseconds. */

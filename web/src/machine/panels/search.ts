@@ -54,22 +54,31 @@ function sendSearch(context: UpdateContext, before: number | null): void {
   search.phase = "loading";
   search.problem = null;
   const { serial } = search;
+  const usesFind = calls.isSupported;
   context.request(
     {
-      ...(calls.isSupported ? { type: "find", exclude: true } : { type: "search" }),
+      ...(usesFind ? { type: "find", exclude: true } : { type: "search" }),
       query: search.serverQuery,
       limit: SEARCH_RESULTS,
       ...(search.room !== null ? { room: search.room } : {}),
       ...(before !== null ? { before } : {}),
     },
-    { kind: "callback", onAnswer: (answer, context) => onAnswer(context, answer, serial) },
+    {
+      kind: "callback",
+      onAnswer: (answer, context) => {
+        // The user may have begun another search meanwhile.
+        if (serial !== context.state.search.serial) return;
+        const isTooNew = usesFind && answer?.type === "error" && answer.code === "unknown_type";
+        if (!isTooNew) return onAnswer(context, answer);
+        context.state.calls.isSupported = false;
+        sendSearch(context, before);
+      },
+    },
   );
 }
 
-/** Shows the answer to a search, unless the user has begun another search meanwhile. */
-function onAnswer(context: UpdateContext, answer: ServerFrame | null, serial: number): void {
+function onAnswer(context: UpdateContext, answer: ServerFrame | null): void {
   const { search } = context.state;
-  if (serial !== search.serial) return;
   if (answer?.type === "results" || answer?.type === "found") return addResults(context, answer);
   search.phase = "done";
   search.problem = answer?.type === "error" ? explainError(answer) : "The server did not answer. Try again.";

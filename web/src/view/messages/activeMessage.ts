@@ -1,6 +1,9 @@
 /** Decides which message of a list shows its toolbar: the last one that the user has pointed at, tapped or focused. */
 import { createSelector, createSignal } from "solid-js";
 
+/** For this long after a turn of the wheel, the rows move because the user scrolls. */
+const SCROLLING_MS = 500;
+
 export interface ActiveMessage {
   /** Takes a message's `keyOf`, because its id changes when the node confirms it. */
   isActive: (key: string) => boolean;
@@ -14,21 +17,29 @@ export interface ActiveMessage {
 export function createActiveMessage(): ActiveMessage {
   const [activeKey, setActiveKey] = createSignal<string | null>(null);
   const isActive = createSelector(activeKey);
-  let lastInput: "mouse" | "wheel" | "touch" | "keyboard" = "mouse";
+  let lastInput: "mouse" | "touch" | "keyboard" = "mouse";
+  let scrollsUntil = 0;
   const activate = (input: typeof lastInput, event: Event) => {
     lastInput = input;
     setActiveKey(targetOf(event).closest("article")?.dataset["messageKey"] ?? null);
   };
+  const followMouse = (event: PointerEvent) => {
+    const focused = document.activeElement;
+    // A toolbar stays while it asks a question: its menu has left the mouse over another message.
+    if (event.pointerType !== "mouse" || focused?.closest("[data-question]")) return;
+    // The keyboard keeps its place when its toolbar goes.
+    const row = focused?.matches('[role="toolbar"] :focus-visible') ? focused.closest("article") : null;
+    if (row && !row.contains(targetOf(event))) row.focus({ preventScroll: true });
+    activate("mouse", event);
+  };
 
   const attach = (list: HTMLElement) => {
-    list.addEventListener("pointermove", (event) => movesToolbar(event) && activate("mouse", event));
-    list.addEventListener("wheel", () => (lastInput = "wheel"), { passive: true });
-    list.addEventListener("pointerover", (event) => {
-      if (lastInput === "wheel" && movesToolbar(event)) activate("wheel", event);
+    list.addEventListener("pointermove", followMouse);
+    list.addEventListener("wheel", (event) => (scrollsUntil = event.timeStamp + SCROLLING_MS), {
+      passive: true,
     });
-    list.addEventListener("pointerleave", (event) => {
-      if ((lastInput === "mouse" || lastInput === "wheel") && movesToolbar(event)) setActiveKey(null);
-    });
+    list.addEventListener("pointerover", (event) => event.timeStamp < scrollsUntil && followMouse(event));
+    list.addEventListener("pointerleave", (event) => lastInput === "mouse" && followMouse(event));
     list.addEventListener("pointerdown", (event) => {
       lastInput = event.pointerType === "mouse" ? "mouse" : "touch";
     });
@@ -45,11 +56,6 @@ export function createActiveMessage(): ActiveMessage {
     });
   };
   return { isActive, attach };
-}
-
-/** The toolbar follows the mouse, except while it asks a question: the menu has left the mouse over another message. */
-function movesToolbar(event: PointerEvent): boolean {
-  return event.pointerType === "mouse" && !document.activeElement?.closest("[data-question]");
 }
 
 function targetOf(event: Event): Element {

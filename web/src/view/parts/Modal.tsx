@@ -27,7 +27,7 @@ export function Modal(props: ModalProps): JSX.Element {
     const before = document.activeElement;
     // Also remembers which message contains the focused element, as a fallback for restoring the focus. A button in a
     // message's toolbar may be gone by the time the dialog closes.
-    const row = before?.closest<HTMLElement>("[data-message-id]")?.dataset["messageId"];
+    const row = before?.closest<HTMLElement>("[data-message-id]");
     const anchor = props.isAnchored && before !== document.body ? before?.getBoundingClientRect() : undefined;
     dialog.showModal();
     if (anchor) placeBeside(dialog, anchor);
@@ -61,7 +61,7 @@ export function Modal(props: ModalProps): JSX.Element {
  * Moves the focus back to the element that had it before the dialog opened. If that element is gone, focuses the
  * message that contained it, or else the composer.
  */
-function restoreFocus(before: Element | null, row: string | undefined): void {
+function restoreFocus(before: Element | null, row: HTMLElement | null | undefined): void {
   queueMicrotask(() => {
     if (before instanceof HTMLElement && before === document.activeElement) {
       // Chromium has already restored the focus to this element, but without a caret, so typing into a text field would
@@ -71,7 +71,7 @@ function restoreFocus(before: Element | null, row: string | undefined): void {
     }
     if (document.activeElement !== document.body && document.activeElement !== null) return;
     const isThere = before instanceof HTMLElement && before.isConnected && before !== document.body;
-    const back = isThere ? before : row !== undefined ? articleOf(row) : null;
+    const back = isThere ? before : row?.isConnected ? row : null;
     (back ?? document.querySelector<HTMLElement>("[data-composer]"))?.focus({ preventScroll: true });
   });
 }
@@ -83,8 +83,4 @@ function placeBeside(dialog: HTMLElement, anchor: DOMRect): void {
   const within = (px: number, size: number, window: string) =>
     `clamp(${gap}px, ${px}px, ${window} - ${size + gap}px)`;
   dialog.style.margin = `${within(top, height, "100dvh")} 0 0 ${within(anchor.right - width, width, "100vw")}`;
-}
-
-function articleOf(id: string): HTMLElement | null {
-  return document.querySelector(`article[data-message-id="${CSS.escape(id)}"]`);
 }

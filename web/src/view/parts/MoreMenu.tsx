@@ -1,5 +1,5 @@
 /** Menu buttons for the less frequent actions on a room, a person or the user's own account. */
-import { createMemo, createSignal, For, Show, type JSX } from "solid-js";
+import { createEffect, createMemo, createSignal, For, on, Show, type JSX } from "solid-js";
 import { loadFormerUser } from "../../browser/formerUser";
 import { losesBySigningOut, signOutHere } from "../../browser/signOut";
 import { continueInPrivate } from "../../machine/panels/continuation";
@@ -298,21 +298,27 @@ export function MoreMenu(props: {
 /** A button stays as long as its label does, so that it keeps the focus when the other entries change. */
 function MenuItems(props: { entries: MenuItem[]; choose: (entry: MenuItem) => void }): JSX.Element {
   const entries = createMemo(() => props.entries);
+  let items!: HTMLDivElement;
+  // If the focused entry itself goes, the keys still have to reach the menu.
+  const keepFocus = () => document.activeElement === document.body && items.querySelector("button")?.focus();
+  createEffect(on(entries, keepFocus, { defer: true }));
   return (
-    <For each={entries().map(({ label }) => label)}>
-      {(label, index) => (
-        <div>
-          {entries()[index()]?.startsGroup && <hr class="my-1 border-line" />}
-          <button
-            role="menuitem"
-            class="remote block min-h-8 w-full rounded-lg px-3 py-1.5 text-left text-sm hover:bg-hover focus-visible:bg-hover pointer-coarse:min-h-11"
-            onClick={() => props.choose(entries()[index()] as MenuItem)}
-          >
-            {label}
-          </button>
-        </div>
-      )}
-    </For>
+    <div ref={items}>
+      <For each={entries().map(({ label }) => label)}>
+        {(label, index) => (
+          <div>
+            {entries()[index()]?.startsGroup && <hr class="my-1 border-line" />}
+            <button
+              role="menuitem"
+              class="remote block min-h-8 w-full rounded-lg px-3 py-1.5 text-left text-sm hover:bg-hover focus-visible:bg-hover pointer-coarse:min-h-11"
+              onClick={() => props.choose(entries()[index()] as MenuItem)}
+            >
+              {label}
+            </button>
+          </div>
+        )}
+      </For>
+    </div>
   );
 }
 

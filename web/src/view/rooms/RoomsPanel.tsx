@@ -87,7 +87,7 @@ function Shortcuts(): JSX.Element {
           </span>{" "}
           <MentionsBadge />
         </PanelButton>
-        <Show when={state.calls.isSupported !== false}>
+        <Show when={state.calls.isSupported}>
           <PanelButton panel="threads">
             <Bubble class={ICON} />
             Threads
