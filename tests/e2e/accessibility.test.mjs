@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 
 import { assert_accessible } from "./support/axe.mjs";
 import { press } from "./support/administration.mjs";
-import { join_as, open_or_create_room, say, say_and_wait } from "./support/browser.mjs";
+import { join_as, open_or_create_room, room_is_open, say, say_and_wait } from "./support/browser.mjs";
 import { account, in_settings, message_action, new_private_room, type_room } from "./support/page-checks.mjs";
 import { run_chat, start, workspace } from "./support/programs.mjs";
 import { each_security_view } from "./support/second-factor.mjs";
@@ -171,6 +171,7 @@ test("the dialogs of owners meet the accessibility rules", async ({ browser }) =
   await dialog.getByText("is yours").waitFor();
   run_chat(["owner", "olga", "--data", `${space.folder}/n1`], space.env());
   await owner.reload();
+  await room_is_open(owner);
 
   await open("Settings");
   await press(owner, "Account");
@@ -349,7 +350,7 @@ test("a mention in another room causes a notification that opens the room", asyn
   await page.keyboard.press("Enter");
   await page.getByRole("heading", { name: "away" }).waitFor();
   await say(quinn, "nothing for anybody");
-  await say(quinn, "@pia out of sight");
+  await say_and_wait(quinn, "@pia out of sight");
   const shown = () => page.evaluate(() => globalThis.shown.map(({ title, body, tag }) => ({ title, body, tag })));
   await expect.poll(shown).not.toEqual([]);
   const [uid] = (await article(quinn, "out of sight").getAttribute("data-message-id")).split(".");

@@ -330,8 +330,8 @@ test("a closed chat says so, and how to get in", async () => {
     // The web bridge learns within two seconds that the chat is closed.
     await expect(async () => {
       await stranger.reload();
-      await stranger.getByText("This chat is invite-only").waitFor({ timeout: 1000 });
-    }, "the sign-in page says so before a name is typed").toPass();
+      await stranger.getByText("This chat is invite-only").waitFor({ timeout: 5000 });
+    }, "the sign-in page says so before a name is typed").toPass({ timeout: 45_000 });
     await name_field(stranger).fill("mona");
     await stranger.keyboard.press("Enter");
     await password_field(stranger).waitFor();

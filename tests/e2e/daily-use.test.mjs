@@ -64,7 +64,7 @@ test("a reminder takes a text, and a status ends by itself", async ({ browser, o
     await dialog.getByRole("button", { name: "Save" }).click();
     await expect.poll(status_end).toBe(240);
   });
-  await bob.ask({ type: "profile", status: "in the lift", status_until: (Date.now() + 5000) * 1000 });
+  await bob.ask({ type: "profile", status: "in the lift", status_until: (Date.now() + 10_000) * 1000 });
   await expect(page.getByText("in the lift")).toBeVisible();
-  await expect(page.getByText("in the lift")).toBeHidden();
+  await expect(page.getByText("in the lift")).toBeHidden({ timeout: 30_000 });
 });

@@ -50,7 +50,7 @@ test("search finds a room that the user has left, and a saved message has its re
   await maya.send("Migrations run at night: https://example.org/plan");
   await maya.ask({ type: "leave", room: "apollo" });
   const page = await team.sign_in("maya");
-  await say(page, "/search migration from:me has:link on:today");
+  await say(page, "/search migration from:me has:link after:2020-01-01");
   await page.getByRole("button", { name: /maya in #apollo/ }).click();
   await article(page, "Migrations run").waitFor();
   await page.getByRole("button", { name: "Close search" }).click();

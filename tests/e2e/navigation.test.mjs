@@ -115,7 +115,8 @@ test("a step back is not followed by another change of the address", async () =>
 });
 
 test("text typed while the room switcher loads goes to the switcher, and not to the room", async () => {
-  const page = await join_as(on.browser, on.url, "gus");
+  // The service worker would serve the switcher from its cache.
+  const page = await join_as(on.browser, on.url, "gus", { serviceWorkers: "block" });
   let let_through;
   const waiting = new Promise((resolve) => (let_through = resolve));
   await page.route(/\/assets\/Switcher-/, async (route) => {

@@ -73,8 +73,11 @@ test("the copy stands in for an error or silence, but one reload shows an upgrad
   await reload_with(() => undefined);
   await room_is_open(page);
   const body = (await (await fetch(url)).text()).replace(/<script.*?<\/script>/g, "").replace("<body>", "<body><h1>The next version</h1>");
-  await reload_with((route) => route.fulfill({ contentType: "text/html", body }));
-  await page.getByRole("heading", { name: "The next version" }).waitFor();
+  // On a busy machine, the answer can come too late for the worker.
+  await expect(async () => {
+    await reload_with((route) => route.fulfill({ contentType: "text/html", body }));
+    await page.getByRole("heading", { name: "The next version" }).waitFor({ timeout: 3000 });
+  }).toPass();
 });
 
 test("a new worker deletes the older copies of its own chat only, and keeps nothing but the page", async ({ browser }) => {

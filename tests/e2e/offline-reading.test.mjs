@@ -37,7 +37,7 @@ test("after a restart without servers a pin of another room is read, and its del
   await Promise.all([keeps(page, "since noon"), worker_is_active(page)]);
   await team.stop_servers();
   await page.reload();
-  await page.getByText(/Messages as of \d/).waitFor();
+  await page.getByText(/Messages as of (Yesterday, )?\d/).waitFor();
   await room_link(page, "ops").click();
   await article(page, "line 55").waitFor();
   await page.getByRole("button", { name: "1 reply" }).click();

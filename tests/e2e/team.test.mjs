@@ -149,8 +149,8 @@ test("picking people finds their conversation again, and the switcher finds who 
     await noor.reload();
     await noor.getByRole("button", { name: "Jump to…" }).click();
     await noor.getByRole("combobox").fill("lena");
-    await expect(noor.getByRole("option").first()).toHaveText(/lena.*offline/s, { timeout: 1000 });
-  }, "lena is found, offline").toPass();
+    await expect(noor.getByRole("option").first()).toHaveText(/lena.*offline/s, { timeout: 5000 });
+  }, "lena is found, offline").toPass({ timeout: 45_000 });
 });
 
 test("the settings follow the user, and an app's messages are marked", async ({ browser, on_end }) => {

@@ -183,6 +183,7 @@ test("an open chat warns its owner but no guest, who lands in the team's rooms w
   team.command("open");
   await button(olga, "Hide").click();
   await olga.reload();
+  await room_is_open(olga);
   await administer(olga, "Team settings");
   await table_row(olga, "Access").getByText("open").waitFor();
   await expect(olga.locator('[aria-label="Open chat"]')).toHaveCount(0);
