@@ -14,7 +14,8 @@ import { now_s } from "./usage.mjs";
 
 /** So few clients start at a time that no version is overloaded. */
 const STARTING_AT_ONCE = 4;
-const ARRIVAL_MAX_S = 900;
+/** 10,000 clients need a quarter of an hour on a slow machine. */
+const ARRIVAL_MAX_S = 2400;
 
 export const CLIENT_CLASSES = { page: Page, terminal: Terminal };
 
@@ -71,9 +72,13 @@ export class Crowd {
     };
     await Promise.all(range(STARTING_AT_ONCE).map(admit));
     // A device has fetched its first offline copy on an earlier day.
-    while (now_s() < deadline_s && !this.clients.every(({ copy }) => copy.is_current)) await sleep(100);
+    const missing = () => this.clients.filter(({ copy }) => !copy.is_current).length;
+    while (now_s() < deadline_s && missing() > 0) await sleep(100);
     clearTimeout(watchdog);
-    if (now_s() >= deadline_s) throw new Error(`the clients have not arrived within ${ARRIVAL_MAX_S} s`);
+    if (now_s() >= deadline_s)
+      throw new Error(
+        `after ${ARRIVAL_MAX_S} s, ${waiting.length} clients have not started, and ${missing()} lack their offline copy`,
+      );
   }
 
   show() {
