@@ -27,6 +27,7 @@ test("what ann sets in the page holds on her other devices, and others see her p
 
   await room_menu(page, "Notifications…");
   const dialog = page.getByRole("dialog", { name: "Notifications" });
+  await expect(dialog.getByRole("checkbox", { name: "Your name without @" })).toBeChecked();
   await dialog.getByLabel("Until", { exact: true }).fill("06:30");
   await dialog.getByRole("button", { name: "Set quiet hours" }).click();
   await dialog.getByText("Every day 22:00-06:30 (Europe/Berlin).").waitFor();

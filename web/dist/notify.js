@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"a6ed88ad5d29f828","script":"assets/index-CaO06055.js","assets":["assets/ClosedLinks-CFz67IZq.js","assets/CodeForm-CGSMkF-T.js","assets/Dialogs-DX-9uL0j.js","assets/EmojiPicker-CBULJowO.js","assets/ListPanels-PHQZh7Lj.js","assets/NewPersonForm-DfjognaS.js","assets/SearchPanel-DvC_1MXt.js","assets/SetupSteps-Deu5Rows.js","assets/ShortcutsHelp-wR3ROCCQ.js","assets/Switcher-DZT4hQlj.js","assets/TrialGuide-CM09Mk9w.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DP__-Snf.js","assets/emoji-DIBOl1bv.js","assets/index-CaO06055.js","assets/index-DGbs1zxG.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"4425000101091bef","script":"assets/index-BXLTUhXF.js","assets":["assets/ClosedLinks-spE776lx.js","assets/CodeForm-BMpYl5rl.js","assets/Dialogs-BKVMS8rL.js","assets/EmojiPicker-Bh0RwQ9b.js","assets/ListPanels-Bu3zJ5N8.js","assets/NewPersonForm-DbchbMC6.js","assets/SearchPanel-D-7_dOGv.js","assets/SetupSteps-DE0AQMu6.js","assets/ShortcutsHelp-Bz84sE-y.js","assets/Switcher-CmlYcaHC.js","assets/TrialGuide-CojJt27V.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DP__-Snf.js","assets/emoji-BTw_x0gt.js","assets/index-BXLTUhXF.js","assets/index-DGbs1zxG.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -52,6 +52,7 @@ export function onPreferences(context: UpdateContext, frame: Frame<"preferences"
     saveList(context, list, withChanges(list, frame[list], lists.changes));
   // The answer at the start of a session changes nothing that the node has counted.
   if (frame.re === undefined && calls.bareNames !== frame.bare_names) recount(state, ALL_ROOMS);
+  calls.hasPreferences = true;
   calls.bareNames = frame.bare_names;
   calls.urgentWhenQuiet = frame.urgent_when_quiet;
   calls.alarmsWhenQuiet = frame.alarms_when_quiet === true;

@@ -276,3 +276,19 @@ test("a mention that the user sees arrive updates the open list of mentions, and
   client.run(openRoom, "ops");
   expect(lines()).toEqual([]);
 });
+
+test("after an early jump, the end of the room reads it all if the node turns out to be an older one", () => {
+  const client = new TestClient();
+  client.node.messages = wireMessages(1, 20);
+  client.node.seq = 20;
+  client.node.isMember = true;
+  unreadFrom(client, 1);
+  for (const type of ["followed_threads", "read_message"] as const) client.node.refuse(type, "unknown_type");
+  client.start({ name: "mia", token: "token" });
+  const held = only("followed_threads", client.connect("followed_threads"));
+  client.run(jumpToMessage, "lobby", "bob.19");
+  client.run(finishJump, "lobby");
+  client.answer(held);
+  client.run(onScrolled, "lobby", true);
+  expect(readsOf(client)).toEqual(["read"]);
+});

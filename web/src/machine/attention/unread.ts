@@ -10,6 +10,7 @@ import { isIgnored } from "./ignoring";
 import { countsRepliesApart, isLeftToThread, isMention } from "./mentions";
 import { findMessage } from "../model/mergeMessages";
 import {
+  assumeOlderNode,
   currentRoom,
   findRoom,
   foldsRepliesIn,
@@ -228,7 +229,7 @@ function sendReadUpTo(context: UpdateContext, room: Room, id: string): void {
     const room = findRoom(state, name);
     if (!room || answer?.type === "done") return;
     room.mayHaveUnreadReplies = true;
-    if (answer?.code === "unknown_type") state.calls.isSupported = false;
+    if (answer?.code === "unknown_type") assumeOlderNode(state);
     else if (answer && !TRANSIENT_ERRORS.has(answer.code)) return;
     room.readMarker = {};
     if (room.readUpTo?.id === id && state.calls.isSupported) room.readUpTo.isPending = true;

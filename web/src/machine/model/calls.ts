@@ -35,6 +35,8 @@ export interface Calls {
   replacing: { nonce: string; id: string } | null;
   /** The words of the user's newest messages that have called nobody. */
   uncalled: { id: string; words: UncalledWord[] }[];
+  /** Until the node has sent the preferences, the next three are only defaults. */
+  hasPreferences: boolean;
   /** Whether the user's name without `@` calls them within a sentence. */
   bareNames: boolean;
   urgentWhenQuiet: boolean;
@@ -66,6 +68,7 @@ export function initialCalls(): Calls {
     corrected: null,
     replacing: null,
     uncalled: [],
+    hasPreferences: false,
     bareNames: true,
     urgentWhenQuiet: true,
     alarmsWhenQuiet: false,

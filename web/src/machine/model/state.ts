@@ -506,6 +506,12 @@ export function foldsRepliesIn(state: State, room: Room): boolean {
   return state.foldsReplies && room.threadId === null && !isConversation(room) && state.calls.isSupported;
 }
 
+/** Records that the node lacks the requests of version 0.4.0. It reads only whole rooms, so a jump holds nothing unread. */
+export function assumeOlderNode(state: State): void {
+  state.calls.isSupported = false;
+  for (const room of state.rooms) room.hasJumped = false;
+}
+
 /** Returns the present time by the node's clock, in microseconds. */
 export function nodeTime({ updatedAt, connection }: State): number {
   return (updatedAt - connection.clockAhead) * 1000;

@@ -5,6 +5,7 @@
 import type { Frame, ServerFrame } from "../../protocol/frames";
 import { SEARCH_RESULTS } from "../../protocol/limits";
 import { asPrefixes } from "../../text/searchPrefixes";
+import { assumeOlderNode } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 
 const EXCLUSION = /(^|\s)-[\p{L}\p{N}]/u;
@@ -70,7 +71,7 @@ function sendSearch(context: UpdateContext, before: number | null): void {
         if (serial !== context.state.search.serial) return;
         const isTooNew = usesFind && answer?.type === "error" && answer.code === "unknown_type";
         if (!isTooNew) return onAnswer(context, answer);
-        context.state.calls.isSupported = false;
+        assumeOlderNode(context.state);
         sendSearch(context, before);
       },
     },

@@ -5,7 +5,7 @@ import { alertForReply } from "../attention/notifications";
 import { countFollowedReply } from "../attention/unread";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
 import { CALLS_KEPT } from "../model/calls";
-import { currentRoom, findRoom, foldsRepliesIn, recount } from "../model/state";
+import { assumeOlderNode, currentRoom, findRoom, foldsRepliesIn, recount } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestWithToast } from "../people/accountRequests";
 import { openRoom } from "../rooms/rooms";
@@ -41,7 +41,7 @@ export function requestUnreadThreads(
         requestUnreadThreads(context, threads, answer.next);
       else calls.unreadThreads = threads;
     } else if (answer?.type === "error" && !TRANSIENT_ERRORS.has(answer.code)) {
-      calls.isSupported = false;
+      assumeOlderNode(context.state);
       calls.threadsAre = "current";
       calls.unreadThreads = [];
     } else {

@@ -74,7 +74,7 @@ function Levels(): JSX.Element {
         </button>
         {state.lists.keywords.length > 0 ? ` (${sanitizeLine(state.lists.keywords.join(", "))}).` : "."}
       </p>
-      <Show when={state.isMember && state.calls.isSupported}>
+      <Show when={state.isMember && state.calls.hasPreferences}>
         <Option
           id="bare-names"
           label="Your name without @"

@@ -274,6 +274,7 @@ export function MoreMenu(props: {
           >
             <div
               role="menu"
+              tabindex="-1"
               aria-label={props.label}
               class="absolute overflow-y-auto text-ink max-w-[calc(100vw-1rem)] rounded-xl border border-line bg-raised p-1.5 shadow-float"
               style={menuPosition(at(), props.entries.length)}
@@ -299,8 +300,8 @@ export function MoreMenu(props: {
 function MenuItems(props: { entries: MenuItem[]; choose: (entry: MenuItem) => void }): JSX.Element {
   const entries = createMemo(() => props.entries);
   let items!: HTMLDivElement;
-  // If the focused entry itself goes, the keys still have to reach the menu.
-  const keepFocus = () => document.activeElement === document.body && items.querySelector("button")?.focus();
+  // If the focused entry itself goes, the keys still have to reach the menu, but Enter must not run another entry.
+  const keepFocus = () => document.activeElement === document.body && items.parentElement?.focus();
   createEffect(on(entries, keepFocus, { defer: true }));
   return (
     <div ref={items}>
@@ -340,7 +341,7 @@ function onMenuKey(event: KeyboardEvent & { currentTarget: HTMLElement }, close:
   const all = [...event.currentTarget.querySelectorAll("button")];
   const at = all.indexOf(document.activeElement as HTMLButtonElement);
   if (event.key === "ArrowDown") all[(at + 1) % all.length]?.focus();
-  else if (event.key === "ArrowUp") all.at(at - 1)?.focus();
+  else if (event.key === "ArrowUp") all.at(Math.max(at, 0) - 1)?.focus();
   else if (event.key === "Escape" || event.key === "Tab") close();
   else return;
   event.preventDefault();
