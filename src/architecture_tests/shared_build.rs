@@ -34,7 +34,7 @@ fn packages_are_built_without_the_features_for_tests() {
     let script = include_str!("../../package");
     assert_eq!(
         script.matches(options).count(),
-        script.matches("cargo build").count()
+        script.matches("cargo build").count() + script.matches("cargo rustc").count()
     );
     let libraries = libraries(&format!("{options} --edges no-dev"));
     let tokio = libraries.iter().find(|line| line.starts_with("tokio "));
