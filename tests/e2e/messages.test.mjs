@@ -244,6 +244,7 @@ test("an open menu keeps its focus when somebody else changes the message", asyn
   await page.getByRole("menuitem", { name: "Unpin" }).focus();
   await story.ask({ type: "react", room: "menus", id, emoji: "📌", on: false });
   await expect(page.getByRole("menu"), "Enter runs no other entry").toBeFocused();
+  await page.keyboard.press("ArrowRight");
   await page.keyboard.press("ArrowUp");
   await expect(page.getByRole("menuitem").last()).toBeFocused();
   story.close();

@@ -2,7 +2,7 @@
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"4425000101091bef","script":"assets/index-BXLTUhXF.js","assets":["assets/ClosedLinks-spE776lx.js","assets/CodeForm-BMpYl5rl.js","assets/Dialogs-BKVMS8rL.js","assets/EmojiPicker-Bh0RwQ9b.js","assets/ListPanels-Bu3zJ5N8.js","assets/NewPersonForm-DbchbMC6.js","assets/SearchPanel-D-7_dOGv.js","assets/SetupSteps-DE0AQMu6.js","assets/ShortcutsHelp-Bz84sE-y.js","assets/Switcher-CmlYcaHC.js","assets/TrialGuide-CojJt27V.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DP__-Snf.js","assets/emoji-BTw_x0gt.js","assets/index-BXLTUhXF.js","assets/index-DGbs1zxG.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"2c74f1af4c830b77","script":"assets/index-DAKeoynv.js","assets":["assets/ClosedLinks-Bq3E4yDH.js","assets/CodeForm-CNS9mRSy.js","assets/Dialogs-jnX6xcZZ.js","assets/EmojiPicker-DzotKoR0.js","assets/ListPanels-CYHbIDEr.js","assets/NewPersonForm-DdyXzwIv.js","assets/SearchPanel-0KvmUmuT.js","assets/SetupSteps-RGFrjjJI.js","assets/ShortcutsHelp-DlxAzHMa.js","assets/Switcher-rE-N1cRQ.js","assets/TrialGuide-1x9dRUgN.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DP__-Snf.js","assets/emoji-CaC-suOW.js","assets/index-DAKeoynv.js","assets/index-DGbs1zxG.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
 const PAGE = new URL("./", location.href);

@@ -208,7 +208,7 @@ function ConfirmDelete(props: {
 /** Moves the focus along the toolbar with the left and right arrow keys. */
 function moveFocus(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
   const direction = event.key === "ArrowRight" ? 1 : event.key === "ArrowLeft" ? -1 : 0;
-  if (direction === 0) return;
+  if (direction === 0 || (event.target as Element).closest("[role=menu]")) return;
   const all = [...event.currentTarget.querySelectorAll("button")].filter((one) => one.offsetParent !== null);
   const next = all[all.indexOf(document.activeElement as HTMLButtonElement) + direction];
   if (!next) return;

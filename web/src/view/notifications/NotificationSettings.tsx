@@ -1,7 +1,8 @@
 /** What notifies the user, when, and where. */
-import { createMemo, For, Show, type JSX } from "solid-js";
+import { createMemo, For, onMount, Show, type JSX } from "solid-js";
 import { levelOf, quietHours } from "../../machine/attention/alertRules";
-import { placeName } from "../../machine/model/state";
+import { requestPreferences } from "../../machine/attention/preferences";
+import { hasNode, placeName } from "../../machine/model/state";
 import { isPaused, pauseText, setLevel, setPause, setQuiet } from "../../machine/panels/notifyChanges";
 import { setOverlay } from "../../machine/panels/ui";
 import type { NotifyLevel } from "../../protocol/generated";
@@ -22,6 +23,9 @@ const PAUSES = [
 ];
 
 export function NotificationSettings(): JSX.Element {
+  const { state, run } = useChat();
+  // The request at the start of the session may have failed.
+  onMount(() => hasNode(state) && !state.calls.hasPreferences && run(requestPreferences));
   return (
     <>
       <Section title="On this device">
@@ -74,7 +78,7 @@ function Levels(): JSX.Element {
         </button>
         {state.lists.keywords.length > 0 ? ` (${sanitizeLine(state.lists.keywords.join(", "))}).` : "."}
       </p>
-      <Show when={state.isMember && state.calls.hasPreferences}>
+      <Show when={state.isMember && state.calls.isSupported && state.calls.hasPreferences}>
         <Option
           id="bare-names"
           label="Your name without @"
