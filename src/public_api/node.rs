@@ -31,8 +31,8 @@
 
 #[doc(hidden)]
 pub use chat_node::{
-    CONTROL_SOCKET, Shared, accept, account_store, admin, bridge, busy_rooms, clock, connection,
-    metrics, names, people, presence, rooms, session, stats, text_mode, tokens,
+    CONTROL_SOCKET, Shared, accept, account_store, admin, bridge, busy_rooms, connection, names,
+    people, presence, rooms, session, stats, text_mode, tokens,
 };
 pub use chat_node::{Config, Node, StartError, Tuning, config};
 
@@ -91,6 +91,20 @@ pub mod replicator {
     };
 }
 
+/// The node's time, which an engine compares with that of the other nodes.
+pub mod clock {
+    pub use chat_node::clock::NodeClock;
+    #[doc(hidden)]
+    pub use chat_node::clock::{Discipline, OWN_LOG_AHEAD_US};
+}
+
+/// The counters that an engine keeps for the monitor.
+pub mod metrics {
+    pub use chat_node::metrics::PeerPortRefusals;
+    #[doc(hidden)]
+    pub use chat_node::metrics::{Counted, DeliveryLatencies, GaugeGuard, Latencies, Metrics};
+}
+
 /// The built-in engines.
 pub mod cluster {
     #[doc(hidden)]
@@ -127,13 +141,13 @@ pub mod shared {
 pub mod store {
     #[doc(hidden)]
     pub use chat_node::store::{
-        Answering, BeforeCommit, Clock, Commits, Deed, Early, Expired, Figures, Found, HeldLogs,
-        MARKS, ManualClock, NewEvent, Page, PendingReceipt, Placed, Query, Reader, Replay,
-        Replayed, Retirement, RoomSummary, Scope, SearchHits, SincePage, Slot, Store, Ticket,
-        Topic, UpdateKind, by_hand, clock, message_bytes,
+        Answering, Clock, Commits, Deed, Early, Expired, Figures, Found, HeldLogs, MARKS,
+        ManualClock, NewEvent, Page, PendingReceipt, Placed, Query, Reader, Replay, Replayed,
+        Retirement, RoomSummary, Scope, SearchHits, SincePage, Slot, Store, Ticket, Topic,
+        UpdateKind, by_hand, clock, message_bytes,
     };
     pub use chat_node::store::{
-        Committed, Ingested, Outcome, SoftPage, SoftRow, StoreError, WriteReceipt,
+        BeforeCommit, Committed, Ingested, Outcome, SoftPage, SoftRow, StoreError, WriteReceipt,
     };
 
     /// Backs up a running node's event log to a single file, and restores a log from a backup.

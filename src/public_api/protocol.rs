@@ -116,11 +116,12 @@ pub mod password {
 }
 
 /// The protocol between nodes on the peer port.
-#[doc(hidden)]
 pub mod peer {
+    pub use chat_protocol::peer::Incarnation;
+    #[doc(hidden)]
     pub use chat_protocol::peer::{
-        Hello, Incarnation, PEER_FRAME_BYTES_MAX, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS,
-        PeerBuffer, PeerFrame, PeerFrameError, Piece, event_bytes_max,
+        Hello, PEER_FRAME_BYTES_MAX, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerBuffer,
+        PeerFrame, PeerFrameError, Piece, event_bytes_max,
     };
 }
 
