@@ -36,11 +36,11 @@
 //! # }
 //! ```
 
-pub use chat_client::{Busy, Client, ClientEvent, Command, Found, Handle, Options, Seek};
-#[doc(hidden)]
 pub use chat_client::{
-    Held, KnownKeys, ResumePoint, event, held, known_keys, machine, resume_point,
+    Busy, Client, ClientEvent, Command, Found, Handle, KnownKeys, Options, Seek,
 };
+#[doc(hidden)]
+pub use chat_client::{Held, ResumePoint, event, held, known_keys, machine, resume_point};
 
 /// The connection to a node through a web bridge (`chat-web`), the server that connects browsers with nodes.
 #[doc(hidden)]

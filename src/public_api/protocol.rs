@@ -14,14 +14,13 @@
 //! ```
 
 pub use chat_protocol::{
-    Body, Claim, ClientFrame, ErrorCode, Event, FIRST_ROOM, HistoryRange, MessageId, Nonce, Origin,
-    Re, Refusal, Request, RoomKey, RoomName, RoomRef, Seq, ServerFrame, Text, Ts, Uid, UserName,
-    VersionVector, decode, presence, server, soft, stats,
+    Body, Claim, ClientFrame, ErrorCode, Event, FIRST_ROOM, HistoryRange, MessageId, NameKey,
+    Nonce, Origin, Re, Refusal, Request, RoomKey, RoomName, RoomRef, Seq, ServerFrame, Text, Ts,
+    Uid, UserName, VersionVector, decode, presence, server, soft, stats,
 };
 #[doc(hidden)]
 pub use chat_protocol::{
-    NameKey, client, encode, error, is_name_char, line, outgoing_text, printed, retired,
-    ticket_code,
+    client, encode, error, is_name_char, line, outgoing_text, printed, retired, ticket_code,
 };
 
 /// Formats the answers to requests about people (accounts, ranks, invitations) as text, for the terminal client,
