@@ -7,6 +7,7 @@ server_programs=(caddy haproxy nginx:nginx-light paramiko:python3-paramiko pebbl
 e2e_programs=("${rust_programs[@]}" "${story_programs[@]}" "${server_programs[@]}" chromium DejaVu:fonts-dejavu-core
   Emoji:fonts-noto-color-emoji certutil:libnss3-tools faketime irssi jq nft:nftables promtool:prometheus sqlite3
   supybot:limnoria venv:python3-venv weechat:weechat-curses)
+browser_programs=(DejaVu:fonts-dejavu-core Emoji:fonts-noto-color-emoji firefox-esr WebKitWebDriver:webkit2gtk-driver Xvfb:xvfb)
 fault_programs=(eatmydata faketime ip:iproute2 mkfs.ext4:e2fsprogs nats-server nft:nftables unshare:util-linux)
 drill_programs=("${e2e_programs[@]}" "${fault_programs[@]}" dnsmasq:dnsmasq-base)
 
