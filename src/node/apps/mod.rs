@@ -19,7 +19,7 @@ use chat_protocol::{Ts, Uid};
 use self::progress::Progress;
 pub(crate) use self::rate_limit::RateLimits;
 use self::turn::Connections;
-use crate::rota::after;
+use crate::job_order::after;
 
 /// The state of an app without a connection is dropped after this time, when its events are long past their replay.
 const KEPT_FOR: Duration = Duration::from_secs(3_600);

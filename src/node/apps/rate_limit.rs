@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use chat_protocol::{MessageId, Ts, Uid};
 
+use crate::job_order::after;
 use crate::online::presence::SessionId;
-use crate::rota::after;
 
 /// An app may use the allowance of this time at once. At the default rate, that is a storm of 1,000 alerts, whose senders
 /// often do not retry.

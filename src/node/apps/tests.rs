@@ -7,8 +7,8 @@ use chat_protocol::{MessageId, Nonce, Origin, Ts, Uid, VersionVector};
 
 use super::progress::DELIVERIES_MAX;
 use super::{AppFeeds, Connections, Progress, RateLimits};
+use crate::job_order::Candidates;
 use crate::online::presence::SessionId;
-use crate::rota::Candidates;
 
 fn robot() -> Uid {
     Uid::parse("robot").unwrap()

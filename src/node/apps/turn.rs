@@ -1,7 +1,7 @@
 //! Decides which of an app's connections gets its events.
 //!
 //! A connection keeps its turn until it closes or falls silent, also if its bridge moves to another node. Only that bridge
-//! knows of the newest confirmations. A free turn goes to the node that leads the rota of all nodes with a waiting
+//! knows of the newest confirmations. A free turn goes to the node that leads the job order of all nodes with a waiting
 //! connection, for the one that has waited longest there.
 
 use std::time::Duration;
@@ -10,7 +10,7 @@ use chat_protocol::health::AppConnection;
 use chat_protocol::requests::TurnState;
 use chat_protocol::{Ts, Uid};
 
-use crate::rota::{Candidate, Candidates, Order, Rota, after};
+use crate::job_order::{Candidate, Candidates, JobOrder, Order, after};
 
 /// A connection that has not asked for this long is gone. A bridge needs five seconds to notice a silent node.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
@@ -120,14 +120,14 @@ impl Connections {
                 .and_then(|all| all.get(name).copied())
                 .unwrap_or(Candidate::FIT)
         };
-        let mut rota = Rota::new(&asking.node, Duration::ZERO, now);
-        rota.observe(
+        let mut job_order = JobOrder::new(&asking.node, Duration::ZERO, now);
+        job_order.observe(
             waiting()
                 .map(|it| (it.node.clone(), candidate(&it.node)))
                 .collect(),
             now,
         );
-        rota.leads(Order::ForUser(app))
+        job_order.leads(Order::ForUser(app))
     }
 
     fn with_state(&self, state: TurnState) -> impl Iterator<Item = &AppConnection> {

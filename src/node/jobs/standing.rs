@@ -50,7 +50,7 @@ async fn store_outcomes(shared: &Shared) {
         }
         let now = shared.now();
         let since = now.min(*due_since.get_or_insert(now));
-        if shared.rota().has_turn(since, TURN, now) {
+        if shared.job_order().has_turn(since, TURN, now) {
             shared.store_stricter_outcomes().await;
         }
     }

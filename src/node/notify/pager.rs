@@ -21,7 +21,7 @@ use chat_protocol::{MessageId, Ts, Uid};
 
 use super::{FailureKind, Waits};
 use crate::clock::{AGREEMENT_US, unless_future};
-use crate::rota::{Order, Rota, after};
+use crate::job_order::{JobOrder, Order, after};
 
 #[derive(Default)]
 pub(crate) struct Pager {
@@ -132,7 +132,7 @@ impl Pager {
     pub(crate) fn begin(
         &mut self,
         mut bundle: Bundle,
-        rota: &Rota,
+        job_order: &JobOrder,
         waits: Waits,
         now: Ts,
     ) -> Option<Bundle> {
@@ -165,7 +165,7 @@ impl Pager {
 
         let (device, turns) = (
             self.devices.entry(target.clone()).or_default(),
-            rota.turns(Order::ByName, waits.turn)?,
+            job_order.turns(Order::ByName, waits.turn)?,
         );
         device.retry.take_if(|it| it.round_ends <= now);
         let is_new = |page: &Page| progress(page).rounds == 0 && !page.is_continued;
@@ -183,9 +183,9 @@ impl Pager {
                 .max(page.from)
                 .max(done.not_before)
                 .max(pace);
-            let first_turn = match rota.is_unchanged_since(page.since) {
+            let first_turn = match job_order.is_unchanged_since(page.since) {
                 true => due,
-                false => rota.first_turn(due, waits.turn),
+                false => job_order.first_turn(due, waits.turn),
             };
             let mut retry_at = device.retry.map_or(Ts(0), |it| it.at);
             if is_new(page) && page.from > device.tried_at {

@@ -1,6 +1,6 @@
 //! Decides when this node sends a notification. It does no I/O and reads no clock.
 //!
-//! Every node notes every message for its targets. The nodes take turns by the [`Rota`]. A node that has sent records
+//! Every node notes every message for its targets. The nodes take turns by the [`JobOrder`]. A node that has sent records
 //! that in a register, and the others drop their notes when their turn comes.
 
 mod attempt;
@@ -20,7 +20,7 @@ use chat_protocol::{MessageId, Origin, RoomKey, Seq, Ts, Uid};
 use self::attempt::Outcome;
 pub use self::attempt::{Attempt, MAIL_FRESH_US};
 use super::options::{MAIL_PATIENCE, Waits};
-use crate::rota::{Candidates, Order, Rota, Turns, after};
+use crate::job_order::{Candidates, JobOrder, Order, Turns, after};
 
 /// Maximum notes. Beyond it, the oldest tenth is dropped.
 const NOTES_MAX: usize = 100_000;
@@ -54,7 +54,7 @@ pub struct Note {
 
 pub struct Schedule {
     waits: Waits,
-    rota: Rota,
+    job_order: JobOrder,
     queues: HashMap<QueueKey, Queue>,
     /// Has each queue once, unless an attempt has its notes.
     wakeups: BTreeSet<(Ts, QueueKey)>,
@@ -89,7 +89,7 @@ impl Schedule {
     pub fn new(own_name: &str, waits: Waits, now: Ts) -> Schedule {
         Schedule {
             waits,
-            rota: Rota::new(own_name, waits.settle, now),
+            job_order: JobOrder::new(own_name, waits.settle, now),
             queues: HashMap::new(),
             wakeups: BTreeSet::new(),
             notes: 0,
@@ -107,7 +107,7 @@ impl Schedule {
     }
 
     pub fn observe(&mut self, nodes: Candidates, now: Ts) {
-        if !self.rota.observe(nodes, now) {
+        if !self.job_order.observe(nodes, now) {
             return;
         }
         let wakeups = std::mem::take(&mut self.wakeups).into_iter();
@@ -214,11 +214,13 @@ impl Schedule {
 
     /// Succeeds if this node's turn has come. The error says when to look again.
     fn own_turn(&self, key: &QueueKey, queue: &Queue, ready: Ts, now: Ts) -> Result<Turns, Ts> {
-        let turns = self.rota.turns(Order::ForUser(&key.uid), self.turn(key));
+        let turns = self
+            .job_order
+            .turns(Order::ForUser(&key.uid), self.turn(key));
         // Without a turn, the queue sleeps until the nodes change.
         let turns = turns.ok_or(Ts(i64::MAX))?;
         let first_turn = self
-            .rota
+            .job_order
             .first_turn(ready, self.waits.turn)
             .max(queue.not_before);
         match turns.next(first_turn, queue.missed_before) {

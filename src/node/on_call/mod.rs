@@ -14,7 +14,7 @@ use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 
 use crate::clock::AGREEMENT_US;
-use crate::rota::after;
+use crate::job_order::after;
 
 /// The end of a shift that nothing follows.
 pub(crate) const NEVER: Ts = Ts(i64::MAX);

@@ -5,14 +5,14 @@ use std::time::Duration;
 use chat_protocol::health::{AlarmKind, Fitness, NodeReport};
 
 use super::Shared;
-use crate::rota::{Candidate, Candidates, Rota};
+use crate::job_order::{Candidate, Candidates, JobOrder};
 
 impl Shared {
     /// Returns the order in which the nodes try an idempotent job. This does not wait until the node has caught up.
-    pub(crate) fn rota(&self) -> Rota {
-        let mut rota = Rota::new(&self.config.name, Duration::ZERO, Default::default());
-        rota.observe(self.candidates(), Default::default());
-        rota
+    pub(crate) fn job_order(&self) -> JobOrder {
+        let mut job_order = JobOrder::new(&self.config.name, Duration::ZERO, Default::default());
+        job_order.observe(self.candidates(), Default::default());
+        job_order
     }
 
     /// Includes the nodes that only other nodes reach, so that one broken connection does not give two nodes one turn.

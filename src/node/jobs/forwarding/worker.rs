@@ -16,8 +16,8 @@ use tokio::time::{sleep, timeout};
 
 use super::post::{PostError, post};
 use super::problems::WebhookStatus;
+use crate::job_order::Order;
 use crate::rooms::{ChannelKey, Subscriptions};
-use crate::rota::Order;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::store::{Outcome, Reader, Replay, StoreError};
@@ -104,7 +104,7 @@ impl Worker {
         let is_home = *home == shared.config.name;
         let leads = match destination.is_loopback() && !shared.tuning.shares_loopback {
             true => is_home,
-            false => shared.rota().leads(Order::Preferring(home)),
+            false => shared.job_order().leads(Order::Preferring(home)),
         };
         if !leads {
             self.left_to_others_at = Instant::now();

@@ -17,8 +17,8 @@ use tokio::time::{sleep, timeout};
 
 use crate::accounts::ALARMS_APP;
 use crate::health::{AlarmRoom, Notice};
+use crate::job_order::Order;
 use crate::notify::{Content, Excerpt};
-use crate::rota::Order;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::support::ticks;
@@ -47,7 +47,7 @@ pub(super) async fn tell(shared: Arc<Shared>) {
             retry_at = Instant::now();
         }
         let health = lock(&shared.health.latest).clone();
-        let turns = shared.rota().turns(Order::ByName, options.turn());
+        let turns = shared.job_order().turns(Order::ByName, options.turn());
         let notice = lock(&shared.health.record)
             .notices
             .due(&health, turns.map(|it| it.delay));

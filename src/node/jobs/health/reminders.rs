@@ -34,7 +34,11 @@ pub(super) async fn send(shared: Arc<Shared>) {
     loop {
         sleep(turn).await;
         shared.up_to_date(Need::CaughtUp).await;
-        let (rota, now, waited) = (shared.rota(), shared.now(), std::mem::take(&mut waiting));
+        let (job_order, now, waited) = (
+            shared.job_order(),
+            shared.now(),
+            std::mem::take(&mut waiting),
+        );
         let due: Vec<(Uid, Reminder)> = shared.accounts.look(|accounts| {
             let users = accounts.users().filter(|(_, account)| !account.removed);
             let due = users.filter_map(|(uid, _)| {
@@ -47,7 +51,7 @@ pub(super) async fn send(shared: Arc<Shared>) {
         });
         for (uid, Reminder { topic, text }) in due {
             let since = waited.get(&uid).map_or(now, |since| now.min(*since));
-            if !rota.has_turn(since, turn, now) {
+            if !job_order.has_turn(since, turn, now) {
                 waiting.insert(uid, since);
                 continue;
             }

@@ -57,7 +57,7 @@ async fn remind(shared: &Shared, (name, room): (MarkName, RoomKey)) -> Result<()
     let turn = shared.notifier.options().waits.turn;
     if !marks
         .remind_at
-        .is_some_and(|due| shared.rota().has_turn(due, turn, shared.now()))
+        .is_some_and(|due| shared.job_order().has_turn(due, turn, shared.now()))
     {
         return Ok(());
     }

@@ -18,9 +18,9 @@ use jiff::tz::TimeZone;
 
 use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::Urgent;
+use crate::job_order::after;
 use crate::notify::end_of_rounds;
 use crate::on_call::silent_since;
-use crate::rota::after;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::shared::own_messages::nonce_of;
@@ -150,7 +150,7 @@ impl Heartbeats {
             .elapsed();
         let last = it.last.min(Ts(now.0 - unchanged_for.as_micros() as i64));
         let (due, has_turn) = (after(last, period), |due| {
-            shared.rota().has_turn(due, waits.turn, now)
+            shared.job_order().has_turn(due, waits.turn, now)
         });
 
         // This also ends a page from the other side of a partition. A node that only lags behind ends none.

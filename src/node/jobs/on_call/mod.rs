@@ -60,7 +60,7 @@ impl Handover {
             .take_if(|(shift, _)| *shift != schedule.on_call(now));
         if !self
             .due_since
-            .is_some_and(|due| shared.rota().has_turn(due, turn, now))
+            .is_some_and(|due| shared.job_order().has_turn(due, turn, now))
         {
             return;
         }

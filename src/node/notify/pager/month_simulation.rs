@@ -1,5 +1,5 @@
 //! Three nodes page a rotation for a month, through partitions, deaths, covers, a ban and people who sleep. Each node runs
-//! the real [`Schedule`], [`Pager`] and [`Rota`]. Replication, the bridge and Alertmanager, with `repeat_interval: 5m`, are models.
+//! the real [`Schedule`], [`Pager`] and [`JobOrder`]. Replication, the bridge and Alertmanager, with `repeat_interval: 5m`, are models.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -10,9 +10,9 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
 use super::*;
+use crate::job_order::Candidate;
 use crate::on_call::Schedule;
 use crate::on_call::tests::{rotating, uid, utc};
-use crate::rota::Candidate;
 use crate::support::sample_size::sample_size;
 
 const NODES: usize = 3;
@@ -56,7 +56,7 @@ struct Stored {
 struct Node {
     stored: Stored,
     pager: Pager,
-    rota: Rota,
+    job_order: JobOrder,
 }
 
 #[derive(Debug)]
@@ -107,7 +107,7 @@ impl Simulation {
         let node = |it: usize| Node {
             stored: Stored::default(),
             pager: Pager::default(),
-            rota: Rota::new(&it.to_string(), Waits::default().settle, Ts(0)),
+            job_order: JobOrder::new(&it.to_string(), Waits::default().settle, Ts(0)),
         };
         Simulation {
             nodes: (0..NODES).map(node).collect(),
@@ -237,9 +237,9 @@ impl Simulation {
         let (node, mut pushes) = (&mut self.nodes[own], Vec::new());
         if day.sides(step - 1)[own].is_none() {
             node.pager = Pager::default();
-            node.rota.wake_up(now);
+            node.job_order.wake_up(now);
         }
-        node.rota.observe(
+        node.job_order.observe(
             day.side_of(own, step)
                 .iter()
                 .map(|it| (it.to_string(), Candidate::FIT))
@@ -252,7 +252,7 @@ impl Simulation {
                 is_mail: false,
                 pages,
             };
-            let Some(sent) = node.pager.begin(bundle, &node.rota, waits, now) else {
+            let Some(sent) = node.pager.begin(bundle, &node.job_order, waits, now) else {
                 continue;
             };
             let is_known = |page: &Page| {

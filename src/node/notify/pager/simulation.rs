@@ -1,5 +1,5 @@
 //! Three nodes page one phone for an hour, while their machines fall sick and recover at any second. Each node runs the
-//! real [`Pager`] and [`Rota`]; the databases and the network are models.
+//! real [`Pager`] and [`JobOrder`]; the databases and the network are models.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
 use super::*;
-use crate::rota::Candidate;
+use crate::job_order::Candidate;
 use crate::support::sample_size::sample_size;
 
 const NODES: usize = 3;
@@ -51,7 +51,7 @@ impl Machine {
 
 struct Node {
     pager: Pager,
-    rota: Rota,
+    job_order: JobOrder,
     database: Pager,
 }
 
@@ -115,7 +115,7 @@ impl Story {
     fn run(&self) -> Vec<Push> {
         let mut nodes = Vec::from_iter((0..NODES).map(|it| Node {
             pager: Pager::default(),
-            rota: Rota::new(&it.to_string(), Waits::default().settle, at(-100)),
+            job_order: JobOrder::new(&it.to_string(), Waits::default().settle, at(-100)),
             database: Pager::default(),
         }));
         let mut pushes = Vec::new();
@@ -160,7 +160,7 @@ impl Story {
             node.pager = Pager::default();
         }
         if !self.machine(own, second - 1).runs() {
-            node.rota.wake_up(now);
+            node.job_order.wake_up(now);
         }
         let seen = [self.side(own, second), self.side(own, second - NOTICED_S)].concat();
         let candidates = seen.into_iter().map(|it| {
@@ -173,7 +173,7 @@ impl Story {
                 },
             )
         });
-        let has_changed = node.rota.observe(candidates.collect(), now);
+        let has_changed = node.job_order.observe(candidates.collect(), now);
         node.pager.hear(node.database.news(&page.id), now);
         let mut done = PagingNews::about(&page.id);
         if self.acknowledged == Some((second, own)) {
@@ -185,7 +185,7 @@ impl Story {
             is_mail: false,
             pages: vec![page.clone()],
         };
-        if let Some(sent) = node.pager.begin(bundle, &node.rota, waits, now) {
+        if let Some(sent) = node.pager.begin(bundle, &node.job_order, waits, now) {
             let failure = if machine == Mute {
                 Some(FailureKind::Passing(None))
             } else {

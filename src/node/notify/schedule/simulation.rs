@@ -12,7 +12,7 @@ use super::*;
 
 pub(super) const SECOND: i64 = 1_000_000;
 const STEP: i64 = SECOND / 4;
-use crate::rota::Candidate;
+use crate::job_order::Candidate;
 
 const USERS: u64 = 8;
 

@@ -20,8 +20,8 @@ use self::rounds::Rounds;
 pub(super) use self::unanswered::is_unanswered_reply;
 use super::slots::Slots;
 use crate::accounts::facts::Urgent;
+use crate::job_order::JobOrder;
 use crate::notify::end_of_rounds;
-use crate::rota::Rota;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::shared::urgent::{LISTED_MAX, UrgentState};
@@ -39,7 +39,7 @@ const ALARMS_MAX: usize = 10;
 struct Paging {
     shared: Arc<Shared>,
     rounds: Rounds,
-    rota: Rota,
+    job_order: JobOrder,
     revision: Option<u64>,
     /// The urgent messages of the last day that are not `over`. An unanswered message stays, because an acknowledgement
     /// may come late, or from a node that was cut off.
@@ -55,7 +55,7 @@ pub(super) async fn run(shared: Arc<Shared>) {
     shared.accounts.current().await;
     let waits = shared.notifier.options().waits;
     let mut paging = Paging {
-        rota: Rota::new(&shared.config.name, waits.settle, shared.now()),
+        job_order: JobOrder::new(&shared.config.name, waits.settle, shared.now()),
         rounds: Rounds {
             shared: Arc::clone(&shared),
             slots: Arc::new(Slots::new()),
@@ -82,7 +82,7 @@ pub(super) async fn run(shared: Arc<Shared>) {
         }
         sleep_until(look_at).await;
         if began.elapsed() > FROZEN.max(waits.settle) {
-            paging.rota.wake_up(paging.shared.now());
+            paging.job_order.wake_up(paging.shared.now());
         }
     }
 }
@@ -92,7 +92,7 @@ impl Paging {
         let shared = Arc::clone(&self.shared);
         let (waits, now) = (shared.notifier.options().waits, shared.now());
         let was_caught_up = shared.is_up_to_date(Need::CaughtUp);
-        let has_other_nodes = self.rota.observe(shared.candidates(), now);
+        let has_other_nodes = self.job_order.observe(shared.candidates(), now);
         self.update_watched(now);
         // A resolved message cannot change, so until its hour is over, only a node that joins needs to hear of it.
         let rests = |it: &&Urgent| {
@@ -119,7 +119,7 @@ impl Paging {
             }
             if it.state == Urgency::Open {
                 open.push(it);
-            } else if is_caught_up && self.rota.has_turn(end, waits.turn, now) {
+            } else if is_caught_up && self.job_order.has_turn(end, waits.turn, now) {
                 self.close(it);
             }
         }
@@ -127,7 +127,7 @@ impl Paging {
             .chunks(LISTED_MAX)
             .for_each(|it| tell_watchers(&shared, it));
         if is_caught_up {
-            let alarms = self.rounds.page(&self.rota, &open).await?;
+            let alarms = self.rounds.page(&self.job_order, &open).await?;
             let newest = alarms.into_iter().rev().take(ALARMS_MAX);
             shared.health.set_alarms("paging", newest);
         }

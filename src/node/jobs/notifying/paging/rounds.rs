@@ -12,9 +12,9 @@ use chat_protocol::register::{MessageKey, PagedRounds, Register};
 use chat_protocol::requests::UrgentAlert;
 use chat_protocol::{MessageId, Ts, Uid};
 
+use crate::job_order::{JobOrder, after};
 use crate::jobs::notifying::slots::Slots;
 use crate::notify::{Bundle, Content, Excerpt, FailureKind, Page, nobody_paged};
-use crate::rota::{Rota, after};
 use crate::shared::Shared;
 use crate::shared::urgent::UrgentState;
 use crate::store::{Reader, StoreError};
@@ -42,7 +42,7 @@ impl Rounds {
     /// Takes the open messages, the oldest first. Returns the alarms about those that have paged nobody.
     pub(super) async fn page(
         &self,
-        rota: &Rota,
+        job_order: &JobOrder,
         open: &[UrgentState],
     ) -> Result<Vec<Alarm>, StoreError> {
         let (shared, options) = (&self.shared, self.shared.notifier.options());
@@ -62,7 +62,8 @@ impl Rounds {
             .into_values()
             .filter(|it| options.offers(it.0.target.address.kind()))
         {
-            let Some(due) = lock(&shared.notifier.pager).begin(bundle, rota, options.waits, now)
+            let Some(due) =
+                lock(&shared.notifier.pager).begin(bundle, job_order, options.waits, now)
             else {
                 continue;
             };
@@ -75,7 +76,7 @@ impl Rounds {
         }
         Ok(open
             .iter()
-            .filter_map(|it| alarm(shared, rota, it))
+            .filter_map(|it| alarm(shared, job_order, it))
             .collect())
     }
 
@@ -242,7 +243,7 @@ async fn hear_stored_progress(shared: &Shared, open: &[Open<'_>]) -> Result<(), 
 
 /// Returns an alarm if no service has accepted a page for the message, or if nobody is left to page, as after a ban.
 /// Administrators read alarms, so it names nothing of a private room.
-fn alarm(shared: &Shared, rota: &Rota, (it, devices): &Open<'_>) -> Option<Alarm> {
+fn alarm(shared: &Shared, job_order: &JobOrder, (it, devices): &Open<'_>) -> Option<Alarm> {
     let (waits, now, urgent) = (shared.notifier.options().waits, shared.now(), &it.urgent);
     let patience = waits.turn * ALARM_AFTER_TURNS;
     let is_paged = {
@@ -261,7 +262,9 @@ fn alarm(shared: &Shared, rota: &Rota, (it, devices): &Open<'_>) -> Option<Alarm
                 .any(|(_, it)| it.rounds > 0)
     };
     let why = match devices.is_empty() {
-        _ if !rota.has_turn(after(urgent.since, patience), Default::default(), now) => return None,
+        _ if !job_order.has_turn(after(urgent.since, patience), Default::default(), now) => {
+            return None;
+        }
         false if is_paged => return None,
         false => "no push service or mail server has accepted it",
         true => "they have no notification device, are banned, or have silenced it",

@@ -11,8 +11,8 @@ use tokio::time::sleep;
 
 use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::Urgent;
+use crate::job_order::after;
 use crate::notify::end_of_rounds;
-use crate::rota::after;
 use crate::shared::Shared;
 use crate::shared::own_messages::{nonce_of, reply_id};
 use crate::shared::urgent::UrgentState;

@@ -32,16 +32,16 @@ fn named(nodes: &[Candidate]) -> Candidates {
         .collect()
 }
 
-fn rotas(nodes: [Candidate; 3]) -> [Rota; 3] {
+fn job_orders(nodes: [Candidate; 3]) -> [JobOrder; 3] {
     NAMES.map(|own| {
-        let mut rota = Rota::new(own, TURN, at(0));
-        rota.observe(named(&nodes), at(0));
-        rota
+        let mut job_order = JobOrder::new(own, TURN, at(0));
+        job_order.observe(named(&nodes), at(0));
+        job_order
     })
 }
 
 fn delays(nodes: [Candidate; 3]) -> [Option<u64>; 3] {
-    rotas(nodes).map(|rota| Some(rota.turns(Order::ByName, TURN)?.delay.as_secs()))
+    job_orders(nodes).map(|job_order| Some(job_order.turns(Order::ByName, TURN)?.delay.as_secs()))
 }
 
 #[test]
@@ -64,7 +64,8 @@ fn a_damaged_node_has_the_last_turn_unless_an_older_node_expects_it_in_its_place
 
 #[test]
 fn the_first_node_that_can_and_will_do_a_job_leads() {
-    let leaders = |nodes| rotas(nodes).map(|rota| rota.leads(Order::Preferring("b")));
+    let leaders =
+        |nodes| job_orders(nodes).map(|job_order| job_order.leads(Order::Preferring("b")));
     assert_eq!(leaders([FIT, OLDER, FIT]), [false, true, false]);
     assert_eq!(leaders([FIT, FULL, FIT]), [true, false, false]);
     assert_eq!(leaders([FIT, DAMAGED, FIT]), [true, false, false]);
@@ -74,18 +75,18 @@ fn the_first_node_that_can_and_will_do_a_job_leads() {
 
 #[test]
 fn a_node_whose_disk_has_recovered_waits_for_what_it_has_missed() {
-    let [mut rota, ..] = rotas([FULL, FIT, FIT]);
-    rota.observe(named(&[FIT; 3]), at(500));
-    assert!(!rota.has_turn(at(100), TURN, at(509)));
-    assert!(rota.has_turn(at(100), TURN, at(510)));
+    let [mut job_order, ..] = job_orders([FULL, FIT, FIT]);
+    job_order.observe(named(&[FIT; 3]), at(500));
+    assert!(!job_order.has_turn(at(100), TURN, at(509)));
+    assert!(job_order.has_turn(at(100), TURN, at(510)));
 }
 
 #[test]
 fn a_node_that_comes_and_goes_delays_a_job_by_three_turns_at_most() {
-    let [mut rota, ..] = rotas([FIT; 3]);
+    let [mut job_order, ..] = job_orders([FIT; 3]);
     let first = (100..200).find(|second| {
-        rota.observe(named(&[FIT; 3][..2 + *second as usize % 2]), at(*second));
-        rota.has_turn(at(110), TURN, at(*second))
+        job_order.observe(named(&[FIT; 3][..2 + *second as usize % 2]), at(*second));
+        job_order.has_turn(at(110), TURN, at(*second))
     });
     assert_eq!(first, Some(140));
 }

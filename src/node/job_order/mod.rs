@@ -3,7 +3,7 @@
 //!
 //! There is no election. Each node puts the nodes that it reaches into the same [`Order`], and they take turns. When its
 //! turn comes, a node does the job unless it has heard that the job is done. So a node that fails only delays a job,
-//! and a partition may double it. A job that has no end belongs to the node that [leads](Rota::leads).
+//! and a partition may double it. A job that has no end belongs to the node that [leads](JobOrder::leads).
 //!
 //! A node that cannot store does not learn what the others have done, so it has no turn while any of them can.
 //! A node with a damaged database may miss something, so it has the last turn.
@@ -45,7 +45,7 @@ pub(crate) enum Order<'a> {
 }
 
 /// One job's view of the nodes.
-pub(crate) struct Rota {
+pub(crate) struct JobOrder {
     own: String,
     nodes: Candidates,
     /// The time that news needs to arrive after a node's return.
@@ -74,9 +74,9 @@ impl Candidate {
     };
 }
 
-impl Rota {
-    pub(crate) fn new(own: &str, settle: Duration, now: Ts) -> Rota {
-        Rota {
+impl JobOrder {
+    pub(crate) fn new(own: &str, settle: Duration, now: Ts) -> JobOrder {
+        JobOrder {
             own: own.to_owned(),
             nodes: Candidates::from([(own.to_owned(), Candidate::FIT)]),
             settle,
