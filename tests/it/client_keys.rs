@@ -15,7 +15,8 @@ use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
 use crate::programs::{ProgramOutput, Workspace};
-use crate::remote_machine::{Relay, RemoteMachine};
+use crate::remote_machine::RemoteMachine;
+use crate::support::relay::Relay;
 use crate::support::{DEADLINE, TestNode, test_secret};
 
 async fn node_on(machine: &RemoteMachine, secret: u8) -> TestNode {
@@ -50,7 +51,7 @@ async fn a_program_remembers_the_key_and_refuses_another_one_or_none() {
         return;
     };
     let (node, other) = (node_on(&machine, b's').await, node_on(&machine, b'x').await);
-    let relay = Relay::start(machine.here, node.node.listen).await;
+    let relay = Relay::start_on(machine.here, node.node.listen).await;
     let space = Arc::new(Workspace::new());
     send(&space, &relay, "between us").await.assert_success();
     assert!(relay.has_read("\u{16}\u{3}") && !relay.has_read("between us"));
@@ -87,7 +88,7 @@ async fn a_changed_secret_signs_nobody_out_while_the_nodes_name_the_former_one()
         return;
     };
     let node = node_on(&machine, b's').await;
-    let relay = Relay::start(machine.here, node.node.listen).await;
+    let relay = Relay::start_on(machine.here, node.node.listen).await;
     let space = Arc::new(Workspace::new());
     send(&space, &relay, "before").await.assert_success();
     node.stop().await;
@@ -156,7 +157,7 @@ async fn a_node_without_tls_is_used_only_if_another_one_calls_it_old() {
     };
     let node = node_on(&machine, b's').await;
     for is_called_old in [true, false] {
-        let old = Relay::start(machine.here, node.node.listen).await;
+        let old = Relay::start_on(machine.here, node.node.listen).await;
         old.hide_tls(true);
         let first = TcpListener::bind((machine.here, 0)).await.unwrap();
         let addresses = vec![

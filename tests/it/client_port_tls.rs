@@ -14,7 +14,8 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
-use crate::remote_machine::{Relay, RemoteMachine};
+use crate::remote_machine::RemoteMachine;
+use crate::support::relay::Relay;
 use crate::support::{Client, DEADLINE, TestNode, config, test_secret, texts};
 use crate::web_support::{Browser, bridge_to, bridge_with, get, post};
 
@@ -191,7 +192,7 @@ async fn nobody_on_the_way_reads_the_link_of_a_bridge() {
         Tuning::default(),
     )
     .await;
-    let relay = Relay::start(machine.here, node.node.listen).await;
+    let relay = Relay::start_on(machine.here, node.node.listen).await;
     let bridge = bridge_to(&[relay.address]).await;
     assert_eq!(greeting_of(&bridge).await["secure"], true);
     let mut alice = Browser::user_in(bridge.address, "alice", "lobby").await;
@@ -203,7 +204,7 @@ async fn nobody_on_the_way_reads_the_link_of_a_bridge() {
 
     // The relay removes the node's offer of TLS, as an attacker between the two machines could. The node detects the
     // tampering and refuses the web bridge's link.
-    let tampered = Relay::start(machine.here, node.node.listen).await;
+    let tampered = Relay::start_on(machine.here, node.node.listen).await;
     tampered.hide_tls(true);
     let bridge = bridge_to(&[tampered.address]).await;
     let join = json!({"name": "alice2", "room": "lobby", "text": "in the open"});

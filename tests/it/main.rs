@@ -98,7 +98,6 @@ mod sick_disk;
 mod sighup;
 mod sign_on_node;
 mod slow_readers;
-mod small_packet_relay;
 mod smoke;
 mod ssh;
 mod ssh_child;

@@ -1,15 +1,12 @@
-//! Simulates a second machine, and a relay between two machines. Connections between machines have stricter rules than
-//! local ones: for example, they need TLS.
+//! Simulates a second machine. Connections between machines have stricter rules than local ones: for example, they need
+//! TLS.
 
 use std::fs::File;
 use std::net::{IpAddr, SocketAddr};
 use std::process::Command;
-use std::sync::{Arc, Mutex};
 
 use nix::sched::{CloneFlags, setns};
-use serde_json::Value;
-use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpStream;
 
 use crate::support::DEADLINE;
 
@@ -76,92 +73,4 @@ impl Drop for RemoteMachine {
 fn ip(arguments: &str) {
     let status = Command::new("ip").args(arguments.split(' ')).status();
     assert!(status.unwrap().success(), "ip {arguments}");
-}
-
-/// Forwards connections to a node, as a machine between a client and the node does, and records all bytes.
-pub struct Relay {
-    pub address: SocketAddr,
-    route: Arc<Mutex<Route>>,
-}
-
-struct Route {
-    node: SocketAddr,
-    /// If set, the relay changes the node's greeting: it removes the offer of TLS, and claims that the connection is
-    /// already secure.
-    hides_tls: bool,
-    read: Vec<u8>,
-}
-
-impl Relay {
-    pub async fn start(here: IpAddr, node: SocketAddr) -> Relay {
-        let listener = TcpListener::bind((here, 0)).await.unwrap();
-        let address = listener.local_addr().unwrap();
-        let route = Arc::new(Mutex::new(Route {
-            node,
-            hides_tls: false,
-            read: Vec::new(),
-        }));
-        let shared = Arc::clone(&route);
-        tokio::spawn(async move {
-            while let Ok((client, _)) = listener.accept().await {
-                tokio::spawn(relay(client, Arc::clone(&shared)));
-            }
-        });
-        Relay { address, route }
-    }
-
-    pub fn hide_tls(&self, hides_tls: bool) {
-        self.route.lock().unwrap().hides_tls = hides_tls;
-    }
-
-    /// Forwards all later connections to another node.
-    pub fn lead_to(&self, node: SocketAddr) {
-        self.route.lock().unwrap().node = node;
-    }
-
-    pub fn has_read(&self, text: &str) -> bool {
-        let route = self.route.lock().unwrap();
-        let mut parts = route.read.windows(text.len());
-        parts.any(|part| part == text.as_bytes())
-    }
-}
-
-async fn relay(client: TcpStream, route: Arc<Mutex<Route>>) {
-    let (node, hides_tls) = {
-        let route = route.lock().unwrap();
-        (route.node, route.hides_tls)
-    };
-    let mut node = BufReader::new(TcpStream::connect(node).await.unwrap());
-    let mut greeting = String::new();
-    node.read_line(&mut greeting).await.unwrap();
-    if hides_tls {
-        let mut frame: Value = serde_json::from_str(&greeting).unwrap();
-        frame.as_object_mut().unwrap().remove("tls").unwrap();
-        frame["secure"] = Value::Bool(true);
-        greeting = format!("{frame}\n");
-    }
-    let (mut from_client, mut to_client) = client.into_split();
-    let (mut from_node, mut to_node) = tokio::io::split(node);
-    if to_client.write_all(greeting.as_bytes()).await.is_err() {
-        return;
-    }
-    tokio::select! {
-        () = copy(&mut from_client, &mut to_node, &route) => {}
-        () = copy(&mut from_node, &mut to_client, &route) => {}
-    }
-}
-
-async fn copy(
-    from: &mut (dyn AsyncRead + Send + Unpin),
-    to: &mut (dyn AsyncWrite + Send + Unpin),
-    route: &Mutex<Route>,
-) {
-    let mut buffer = [0; 4096];
-    while let Ok(count @ 1..) = from.read(&mut buffer).await {
-        let bytes = &buffer[..count];
-        route.lock().unwrap().read.extend_from_slice(bytes);
-        if to.write_all(bytes).await.is_err() {
-            return;
-        }
-    }
 }

@@ -2,119 +2,31 @@
 //! twice.
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
-use std::sync::Arc;
 
 use serde_json::{Value, json};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::watch;
-use tokio::task::JoinSet;
 
 use crate::cluster::{ClusterNode, linked_pair};
 use crate::support::TestNode;
+use crate::support::relay::{Fault, Relay};
 use crate::web_support::{Browser, PollSession, bridge_to};
 
-/// A proxy in front of a node. The proxy can close or silence connections while the node keeps running.
-struct FaultyProxy {
-    address: SocketAddr,
-    state: Arc<watch::Sender<ProxyState>>,
-    _carrying: JoinSet<()>,
-}
-
-#[derive(Clone, Copy, PartialEq)]
-enum ProxyState {
-    Open,
-    /// Drops all data but keeps the connections open.
-    Silent,
-    /// Closes every connection and accepts none.
-    Cut,
-}
-
-impl FaultyProxy {
-    async fn start(node: SocketAddr) -> FaultyProxy {
-        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let address = listener.local_addr().unwrap();
-        let state = Arc::new(watch::Sender::new(ProxyState::Open));
-        let mut carrying = JoinSet::new();
-        let of_all = Arc::clone(&state);
-        carrying.spawn(async move {
-            let mut connections = JoinSet::new();
-            loop {
-                let (from, _) = listener.accept().await.unwrap();
-                if *of_all.borrow() != ProxyState::Cut {
-                    let state = of_all.subscribe();
-                    connections.spawn(forward_connection(from, node, state));
-                }
-            }
-        });
-        FaultyProxy {
-            address,
-            state,
-            _carrying: carrying,
-        }
-    }
-
-    fn set(&self, state: ProxyState) {
-        self.state.send_replace(state);
-    }
-}
-
-async fn forward_connection(
-    one: TcpStream,
-    node: SocketAddr,
-    mut state: watch::Receiver<ProxyState>,
-) {
-    let Ok(other) = TcpStream::connect(node).await else {
-        return;
-    };
-    let (mut one_read, mut one_write) = one.into_split();
-    let (mut other_read, mut other_write) = other.into_split();
-    let (to, from) = (state.clone(), state.clone());
-    tokio::select! {
-        () = forward_bytes(&mut one_read, &mut other_write, to) => {}
-        () = forward_bytes(&mut other_read, &mut one_write, from) => {}
-        () = async { drop(state.wait_for(|state| *state == ProxyState::Cut).await) } => {}
-    }
-}
-
-async fn forward_bytes(
-    from: &mut (impl AsyncReadExt + Unpin),
-    to: &mut (impl AsyncWriteExt + Unpin),
-    mut state: watch::Receiver<ProxyState>,
-) {
-    let mut bytes = vec![0; 4096];
-    loop {
-        let Ok(read @ 1..) = from.read(&mut bytes).await else {
-            return;
-        };
-        let open = state
-            .wait_for(|state| *state == ProxyState::Open)
-            .await
-            .is_ok();
-        if !open || to.write_all(&bytes[..read]).await.is_err() {
-            return;
-        }
-    }
-}
-
-/// Two linked nodes, and a web bridge that reaches the first one through the proxy.
+/// Two linked nodes, and a web bridge that reaches the first one through the relay.
 struct FailoverSetup {
     first: Option<ClusterNode>,
     second: ClusterNode,
-    proxy: FaultyProxy,
+    relay: Relay,
     bridge: chat::web::Bridge,
 }
 
 impl FailoverSetup {
     async fn start() -> FailoverSetup {
         let (first, second) = linked_pair().await;
-        let way = FaultyProxy::start(first.node.listen).await;
-        let bridge = bridge_to(&[way.address, second.node.listen]).await;
+        let relay = Relay::start(first.node.listen).await;
+        let bridge = bridge_to(&[relay.address, second.node.listen]).await;
         FailoverSetup {
             first: Some(first),
             second,
-            proxy: way,
+            relay,
             bridge,
         }
     }
@@ -249,9 +161,9 @@ async fn a_link_that_is_cut_again_and_again_loses_nothing() {
     let cutting = async {
         for round in 0..6 {
             carol.say("lobby", &format!("carol-{round}")).await;
-            system.proxy.set(ProxyState::Cut);
+            system.relay.set_fault(Fault::Cut);
             carol.say("lobby", &format!("carol-cut-{round}")).await;
-            system.proxy.set(ProxyState::Open);
+            system.relay.heal();
         }
     };
     tokio::join!(cutting, send_numbered(&mut alice, "alice", 0, 60));
@@ -268,7 +180,7 @@ async fn requests_to_a_hanging_node_are_answered_by_the_other_node() {
     let address = system.bridge.address;
     let mut alice = Browser::user_in(address, "alice", "lobby").await;
     let mut carol = system.second.user_in("carol", "lobby").await;
-    system.proxy.set(ProxyState::Silent);
+    system.relay.set_fault(Fault::Silent);
     let (sent, _) = tokio::join!(alice.say("lobby", "into the silence"), async {
         carol.say("lobby", "meanwhile").await
     });
@@ -291,9 +203,9 @@ async fn each_tab_of_a_user_gets_a_direct_message_once_during_a_failover() {
     tabs[0].say("lobby", "here I am").await;
     carol.next("new_message").await;
 
-    system.proxy.set(ProxyState::Silent);
+    system.relay.set_fault(Fault::Silent);
     carol.say("@alice", "between").await;
-    system.proxy.set(ProxyState::Cut);
+    system.relay.set_fault(Fault::Cut);
     system.first.take().unwrap().stop().await;
     for tab in &mut tabs {
         tab.next_where("between", |f| f["text"] == "between").await;
@@ -317,7 +229,7 @@ async fn direct_messages_reactions_and_topics_sent_during_a_failover_arrive() {
     carol.say("@alice", "before").await;
     alice.next_where("before", |f| f["text"] == "before").await;
 
-    system.proxy.set(ProxyState::Silent);
+    system.relay.set_fault(Fault::Silent);
     carol.say("@alice", "between").await;
     carol.say("lobby", "aloud").await;
     carol
@@ -326,7 +238,7 @@ async fn direct_messages_reactions_and_topics_sent_during_a_failover_arrive() {
     carol
         .request(json!({"type": "topic", "room": "lobby", "topic": "moving"}))
         .await;
-    system.proxy.set(ProxyState::Cut);
+    system.relay.set_fault(Fault::Cut);
     system.first.take().unwrap().stop().await;
     carol.say("@alice", "after").await;
 

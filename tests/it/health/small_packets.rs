@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::{SHORT_WAITS, health_where, node, person, wait_for_states};
 use crate::notify::service::get;
 use crate::programs::Workspace;
-use crate::small_packet_relay::{Direction, SmallPacketRelay};
+use crate::support::relay::{Direction, Fault, Relay};
 
 fn mtu_alarms(health: &Value) -> usize {
     let all = health["alarms"].as_array().unwrap().iter();
@@ -20,8 +20,10 @@ async fn a_node_that_gets_only_small_packets_is_not_up_and_the_alarm_names_the_m
     let space = Workspace::new();
     let n1 = node(&space, "n1", &[]);
     let mut olga = person(&space, &n1, "olga", "owner").await;
-    let relay = SmallPacketRelay::start(&n1.peer_address(), Direction::FromServer).await;
-    let join = [&SHORT_WAITS[..], &["--join", &relay.address]].concat();
+    let relay = Relay::start(n1.peer_address().parse().unwrap()).await;
+    relay.set_fault(Fault::LosesLargePackets(Direction::FromServer));
+    let address = relay.address.to_string();
+    let join = [&SHORT_WAITS[..], &["--join", &address]].concat();
     let _n2 = space.node("n2", &join);
     health_where(&mut olga, "the alarm", |it| mtu_alarms(it) == 1).await;
     wait_for_states(&mut olga, "nodes", &["up"]).await;
@@ -33,11 +35,10 @@ async fn a_node_that_gets_only_small_packets_is_not_up_and_the_alarm_names_the_m
 async fn assert_bridge_waits_for_large_packets(direction: Direction) {
     let space = Workspace::new();
     let n1 = node(&space, "n1", &[]);
-    let relay = SmallPacketRelay::start(&n1.address(), direction).await;
-    let bridge = space.start(
-        "chat-web",
-        &["--listen", "127.0.0.1:0", "--node", &relay.address],
-    );
+    let relay = Relay::start(n1.address().parse().unwrap()).await;
+    relay.set_fault(Fault::LosesLargePackets(direction));
+    let address = relay.address.to_string();
+    let bridge = space.start("chat-web", &["--listen", "127.0.0.1:0", "--node", &address]);
     let is_ready = async || {
         let answer = get(bridge.ready["web"].as_str().unwrap(), "/ready").await;
         answer.contains(r#""ready":true"#)

@@ -7,8 +7,8 @@ use super::servers::NatsServers;
 use crate::cluster::wait_until;
 use crate::notify::cluster::wait_up;
 use crate::programs::{RunningProgram, Workspace, path_str};
-use crate::small_packet_relay::{Direction, SmallPacketRelay};
 use crate::support::Client;
+use crate::support::relay::{Direction, Fault, Relay};
 
 fn node(space: &Workspace, name: &str, nats: &str) -> RunningProgram {
     let data = space.path(name);
@@ -25,9 +25,10 @@ fn node(space: &Workspace, name: &str, nats: &str) -> RunningProgram {
 
 async fn assert_cut_off_until_healed(direction: Direction) {
     let (space, servers) = (Workspace::new(), NatsServers::started().await);
-    let relay = SmallPacketRelay::start(&servers.address(0).to_string(), direction).await;
+    let relay = Relay::start(servers.address(0)).await;
+    relay.set_fault(Fault::LosesLargePackets(direction));
     let n1 = node(&space, "n1", &servers.urls());
-    let n2 = node(&space, "n2", &server_url(relay.address.parse().unwrap()));
+    let n2 = node(&space, "n2", &server_url(relay.address));
     wait_up(&[&n1, &n2]).await;
     let sender = if direction == Direction::ToServer {
         &n2
