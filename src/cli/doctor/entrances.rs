@@ -47,7 +47,7 @@ async fn check_port(port: &EntranceFigures, url: Option<&PublicUrl>) -> Finding 
         return Finding::ok(topic, state);
     };
     if is_local {
-        // Plain IRC on loopback is the usual way in for bots.
+        // Bots usually connect by plain IRC on loopback.
         if port.kind == EntranceKind::Irc {
             return Finding::ok(topic, state);
         }

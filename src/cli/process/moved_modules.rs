@@ -1,5 +1,5 @@
 //! Keeps the meaning of released log filters. A filter such as `chat::node::bridge=debug` names a module by its path,
-//! and some modules have moved: first into folders, then into crates.
+//! and some modules have moved: first into folders, then into crates, then to other names.
 
 /// The former path and the next path of each moved module that writes to the log.
 type Moves = &'static [(&'static str, &'static str)];
@@ -80,9 +80,16 @@ const INTO_CRATES: Moves = &[
     ("chat::web", "chat_web"),
 ];
 
+const RENAMED: Moves = &[(
+    "chat_node::dispatch::accounts::ways_in",
+    "chat_node::dispatch::accounts::credentials",
+)];
+
 /// Returns the filter with further directives for the moved modules that it names.
 pub(super) fn with_current_paths(filter: &str) -> String {
-    after_moves(&after_moves(filter, INTO_FOLDERS), INTO_CRATES)
+    let in_folders = after_moves(filter, INTO_FOLDERS);
+    let in_crates = after_moves(&in_folders, INTO_CRATES);
+    after_moves(&in_crates, RENAMED)
 }
 
 fn after_moves(filter: &str, moves: Moves) -> String {
@@ -149,6 +156,23 @@ mod tests {
     }
 
     #[test]
+    fn a_released_filter_selects_a_renamed_module() {
+        let credentials = "chat_node::dispatch::accounts::credentials";
+        assert!(logs(
+            "warn,chat_node::dispatch::accounts::ways_in=debug",
+            credentials
+        ));
+        assert!(logs(
+            "warn,chat::node::dispatch::accounts::ways_in=debug",
+            credentials
+        ));
+        assert!(!logs(
+            "debug,chat_node::dispatch::accounts::ways_in=off",
+            credentials
+        ));
+    }
+
+    #[test]
     fn the_more_specific_directive_wins_in_any_order() {
         for filter in [
             "chat::web::link=off,chat::web=debug",
@@ -170,7 +194,7 @@ mod tests {
     #[test]
     fn every_current_path_is_a_module() {
         let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-        for (_, current) in [INTO_FOLDERS, INTO_CRATES].concat() {
+        for (_, current) in [INTO_FOLDERS, INTO_CRATES, RENAMED].concat() {
             let module = current.replace("chat::", "").replace("chat_", "");
             let path = sources.join(module.replace("::", "/"));
             assert!(

@@ -145,7 +145,7 @@ impl AccountStore {
         accounts
     }
 
-    /// Names the secret of this node. From then on, only the ways in count that it trusts.
+    /// Names the secret of this node. From then on, only the credentials that it trusts count.
     pub(crate) fn set_secret(&self, secret: &Secret) {
         lock(&self.facts).set_secret(secret);
     }

@@ -9,7 +9,7 @@ use chat_protocol::text::parse_reason;
 use chat_protocol::{ErrorCode, Re, Refusal, UserName, answer, request};
 use futures_util::future::BoxFuture;
 
-use super::accounts::{external_members, second_factor, team, ways_in};
+use super::accounts::{credentials, external_members, second_factor, team};
 use super::admin::Admin;
 use super::calls::{acknowledging, groups, monitoring, uncalled, urgent};
 use super::rooms::room_states;
@@ -138,8 +138,8 @@ async fn run_handler(
             SetPicture(it) => preferences::set_picture(context()?, it.data).await?,
             Picture(it) => preferences::picture(context()?, &it.user)?,
             ListDevices(it) => accounts::devices_page(context()?, it.after).await?,
-            WaysIn(it) => ways_in::page(context()?, it.after)?,
-            EndAccess(it) => ways_in::end(context()?, it.id).await?,
+            WaysIn(it) => credentials::page(context()?, it.after)?,
+            EndAccess(it) => credentials::end(context()?, it.id).await?,
             SecondFactor(it) => second_factor::change(context()?, it, session.ok_or_else(needs_session)?.1).await?,
             SecondFactorPolicy(it) => second_factor::policy(shared, actor, it.required, it.reset).await?,
 

@@ -25,7 +25,7 @@ const KEPT_GUESTS_MAX: usize = 1000;
 pub(crate) struct TeamSetup {
     /// The value of `--team`.
     name: OnceLock<String>,
-    /// True once the node knows of a way in from other machines that its addresses do not show.
+    /// True once the node knows that other machines can reach it, although its addresses do not show that.
     is_reachable: AtomicBool,
     pub(super) trial: OnceLock<Arc<TrialControl>>,
 }

@@ -138,7 +138,7 @@ pub enum ExtensionChange {
     CodeNotMailed {
         uid: Uid,
     },
-    /// The ways in of the same fact were made while the cluster had the secret with this fingerprint.
+    /// The credentials of the same fact were made while the cluster had the secret with this fingerprint.
     MadeWithSecret {
         secret: String,
     },

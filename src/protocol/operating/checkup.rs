@@ -20,7 +20,7 @@ pub struct Checkup {
     pub public_url: Option<String>,
     /// Whether people get in without an invitation.
     pub is_open: bool,
-    /// Whether it is open, and the node knows of a way in from other machines.
+    /// Whether it is open, and the node knows that other machines can reach it.
     pub is_exposed: bool,
     /// The node's `--file-max` and `--keep-free`, in bytes.
     pub file_max: u64,

@@ -106,7 +106,10 @@ impl ExtensionBody {
                 messages.iter().map(UrgentMessage::line).collect()
             }
             ExtensionBody::Banned(banned) => banned.lines(time),
-            ExtensionBody::WaysIn { ways, .. } => ways.iter().map(|way| way.line(&time)).collect(),
+            ExtensionBody::WaysIn { ways, .. } => ways
+                .iter()
+                .map(|credential| credential.line(&time))
+                .collect(),
             ExtensionBody::AccessEnded { ended, more, nodes } => ended_lines(ended, *more, nodes),
             ExtensionBody::SecondFactor(status) => status.lines(),
             ExtensionBody::SecondFactorPolicy(policy) => policy.lines(),

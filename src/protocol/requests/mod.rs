@@ -9,7 +9,7 @@
 //! - `frames` writes the frames of the extensions as JSON and as text.
 //! - `entries` has the items of the lists in these frames.
 //! - `lists` joins the pages of long lists.
-//! - `second_factor` and `ways_in` have the frames about two-factor authentication, and about all that acts as a person.
+//! - `second_factor` and `credentials` have the frames about two-factor authentication, and about a person's credentials.
 //! - `calls` has followed threads, groups and urgent messages, and `personal` preferences and saved messages.
 //! - `rooms` has renamed and archived rooms, and external members.
 //! - `offline_copy` has the messages that clients keep for an outage, and `restore` which of them a restore has lost.
@@ -35,10 +35,10 @@ mod rooms;
 mod second_factor;
 #[macro_use]
 mod table_macro;
+mod credentials;
 pub mod table;
 mod team;
 mod typed;
-mod ways_in;
 
 use serde::Serialize;
 
@@ -46,6 +46,7 @@ pub use self::alerts::*;
 pub use self::answer::ExtensionBody;
 pub use self::apps::*;
 pub use self::calls::*;
+pub use self::credentials::*;
 pub use self::entries::*;
 pub use self::frames::*;
 pub use self::lists::*;
@@ -55,7 +56,6 @@ pub use self::second_factor::*;
 pub use self::table::{ClientFrameExt, ExtensionRequest, RIGHTS};
 pub use self::team::*;
 pub use self::typed::*;
-pub use self::ways_in::*;
 use super::decode::{Rejected, decode};
 use super::{ClientFrame, ErrorCode, Re, RoomName, RoomRef, ServerFrame};
 use crate::ServerFrameExt;

@@ -14,7 +14,7 @@ use crate::model::state::State;
 use crate::model::state::account::Ending;
 
 pub(super) fn devices(state: &mut State, _: &str) -> Outcome {
-    state.account.ways_in.clear();
+    state.account.credential_ids.clear();
     if !state.requests.are_sent {
         return ask(state, AccountRequest::Devices);
     }
@@ -28,21 +28,32 @@ pub(super) fn devices(state: &mut State, _: &str) -> Outcome {
             state
                 .ask_node(request::WaysIn { after: None })
                 .or_at(ErrorCode::UnknownType, |_| Ok(Vec::new()))
-                .then_all_pages(|state, all| show_ways_in(state, all.ways))
+                .then_all_pages(|state, all| show_credentials(state, all.ways))
         })
 }
 
 /// Continues the numbers of the devices for all that `/signout` can end.
-fn show_ways_in(state: &mut State, ways: Vec<WayIn>) {
-    let (numbered, others): (Vec<_>, Vec<_>) = ways.into_iter().partition(|way| way.can_end);
-    let line = |way: &WayIn| way.line(|ts| state.format_time(ts, "%Y-%m-%d %H:%M"));
+fn show_credentials(state: &mut State, credentials: Vec<WayIn>) {
+    let (numbered, others): (Vec<_>, Vec<_>) = credentials
+        .into_iter()
+        .partition(|credential| credential.can_end);
+    let line = |credential: &WayIn| credential.line(|ts| state.format_time(ts, "%Y-%m-%d %H:%M"));
     let numbers = (state.devices.len() + 1..).zip(&numbered);
-    let mut lines = Vec::from_iter(numbers.map(|(number, way)| format!("{number}  {}", line(way))));
-    lines.extend(others.iter().map(|way| format!("-  {}", line(way))));
+    let mut lines = Vec::from_iter(
+        numbers.map(|(number, credential)| format!("{number}  {}", line(credential))),
+    );
+    lines.extend(
+        others
+            .iter()
+            .map(|credential| format!("-  {}", line(credential))),
+    );
     lines.push(
         "/signout NUMBER revokes one; /signout all revokes everything but this device".to_owned(),
     );
-    state.account.ways_in = numbered.into_iter().map(|way| way.id).collect();
+    state.account.credential_ids = numbered
+        .into_iter()
+        .map(|credential| credential.id)
+        .collect();
     answers::show_lines(state, &lines);
 }
 
@@ -52,10 +63,10 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
         .ok()
         .and_then(|number| number.checked_sub(1));
     let device = at.and_then(|at| state.devices.get(at).cloned());
-    let way = at.and_then(|at| {
+    let credential = at.and_then(|at| {
         state
             .account
-            .ways_in
+            .credential_ids
             .get(at.checked_sub(state.devices.len())?)
             .cloned()
     });
@@ -78,9 +89,9 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
                 others: false,
             },
         ),
-        _ if way.is_some() => {
+        _ if credential.is_some() => {
             state
-                .ask_node(request::EndAccess { id: way })
+                .ask_node(request::EndAccess { id: credential })
                 .then(|state, ended| {
                     state.show_flash("done");
                     answers::show(state, ended);

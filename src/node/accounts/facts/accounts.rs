@@ -15,6 +15,7 @@ use chat_protocol::fact::{Author, Change, Fact, Forward, PasswordHash, Rank, Tic
 use chat_protocol::{NameKey, RoomName, Ts, Uid, UserName};
 
 use super::calls::{Groups, UrgentMessages};
+use super::credentials::CredentialKind;
 use super::decide::{Decision, Decisions};
 use super::erasures::Erasures;
 use super::former_users::FormerUserRecords;
@@ -32,7 +33,6 @@ use super::sign_outs::SignOuts;
 use super::ssh_keys::SshKeys;
 use super::team::Team;
 use super::tickets::{Ticket, TicketEnding};
-use super::ways_in::Way;
 
 /// How long a member's former name stays reserved after the member has chosen another one, in microseconds: 90 days.
 pub(super) const FORMER_NAME_US: i64 = 90 * 24 * 3600 * 1_000_000;
@@ -241,9 +241,9 @@ impl Accounts {
             let reads = app.is_some_and(|app| app.read);
             self.is_stopped(
                 if reads {
-                    Way::ReadingApps
+                    CredentialKind::ReadingApps
                 } else {
-                    Way::PrivateWebhooks
+                    CredentialKind::PrivateWebhooks
                 },
                 maker,
             )

@@ -10,6 +10,7 @@
 
 mod accounts;
 mod calls;
+mod credentials;
 mod decide;
 mod erasures;
 mod former_users;
@@ -34,7 +35,6 @@ mod team;
 mod tests;
 mod tickets;
 mod update;
-mod ways_in;
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -47,6 +47,7 @@ use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::index::{FactIndex, IndexedFact, is_short_form};
 use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::{Origin, Ts, Uid, VersionVector, VersionVectorExt};
+pub(crate) use credentials::{CredentialKind, Occasion, app_ending, link_ending};
 use decide::Judge;
 pub use former_users::FormerUserRecords;
 use history::History;
@@ -66,7 +67,6 @@ pub(crate) use standing::sessions::Denial;
 pub(crate) use standing::stricter_outcomes::StricterCause;
 pub use team::AccountsExt;
 pub use tickets::Ticket;
-pub(crate) use ways_in::{Occasion, Way, app_ending, link_ending};
 
 /// Maximum facts that are applied one by one. That happens under the lock of the accounts, a recalculation does not.
 const STEPS_MAX: usize = 500;

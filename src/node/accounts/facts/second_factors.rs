@@ -9,10 +9,10 @@ use chat_protocol::fact::extensions::{ExtensionChange, UsedCode};
 use chat_protocol::{ChangeExt, Uid};
 
 use super::accounts::Accounts;
+use super::credentials::CredentialKind;
 use super::decide::Decisions;
 use super::decide::latest;
 use super::secrets::Made;
-use super::ways_in::Way;
 
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct SecondFactors {
@@ -181,7 +181,7 @@ impl SecondFactors {
 impl Accounts {
     pub(crate) fn second_factor(&self, uid: &Uid) -> Option<&SecondFactor> {
         let factor = self.second_factors.by_user.get(uid);
-        factor.filter(|_| !self.has_ended(Way::Seed, uid))
+        factor.filter(|_| !self.has_ended(CredentialKind::Seed, uid))
     }
 
     /// Returns whether the user has a password that somebody knows.

@@ -1,4 +1,4 @@
-//! Whoever knows the cluster's secret can make a way in for any account. So a fact that makes one names the secret of
+//! Whoever knows the cluster's secret can make a credential for any account. So a fact that makes one names the secret of
 //! its time, and counts only while that secret is trusted. A start with a wrong secret therefore destroys nothing.
 //!
 //! A second factor's seed follows from that secret and a salt, and is stored nowhere.
@@ -27,7 +27,7 @@ pub(crate) struct Secrets {
     retirements: Vec<Arc<Fact>>,
 }
 
-/// When and under which secret a way in was made.
+/// When and under which secret a credential was made.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Made {
     pub fact: Arc<Fact>,
@@ -50,9 +50,9 @@ impl Made {
     }
 }
 
-/// Appends the name of the secret if the changes make a way in.
+/// Appends the name of the secret if the changes make a credential.
 pub(crate) fn name_secret(changes: &mut Vec<Change>, secret: &Secret) {
-    let makes_way_in = |change: &Change| {
+    let makes_credential = |change: &Change| {
         matches!(
             change,
             Change::Ticket { .. } | Change::App { token: Some(_), .. }
@@ -66,7 +66,7 @@ pub(crate) fn name_secret(changes: &mut Vec<Change>, secret: &Secret) {
             )
         )
     };
-    if changes.iter().any(makes_way_in) {
+    if changes.iter().any(makes_credential) {
         let secret = secret.fingerprint();
         changes.push(ExtensionChange::MadeWithSecret { secret }.into_change());
     }

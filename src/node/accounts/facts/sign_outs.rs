@@ -8,8 +8,8 @@ use chat_protocol::fact::{Change, Fact};
 use chat_protocol::{Ts, Uid};
 
 use super::accounts::{Account, Accounts, AppAccount};
+use super::credentials::CredentialKind;
 use super::decide::{Decision, Decisions, Register};
-use super::ways_in::Way;
 
 /// When a device signed in, and with which password.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -194,15 +194,15 @@ impl Accounts {
 
     /// Returns whether the app may sign in. One that reads stops with its maker, who could otherwise read through it.
     pub(super) fn may_run(&self, app: &AppAccount) -> bool {
-        let way = if app.read {
-            Way::ReadingApps
+        let kind = if app.read {
+            CredentialKind::ReadingApps
         } else {
-            Way::OpenWebhooks
+            CredentialKind::OpenWebhooks
         };
         let is_stopped = app
             .maker
             .as_ref()
-            .is_some_and(|maker| self.is_stopped(way, maker));
+            .is_some_and(|maker| self.is_stopped(kind, maker));
         app.token.is_some() && !is_stopped && self.secrets.can_recognise(&app.made)
     }
 }

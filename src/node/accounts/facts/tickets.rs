@@ -8,11 +8,11 @@ use chat_protocol::fact::{Change, Fact, Rank, TicketId, TicketPurpose};
 use chat_protocol::{AccessExt, RoomName, TicketIdExt, Ts, Uid};
 
 use super::accounts::Accounts;
+use super::credentials::CredentialKind;
 use super::decide::winner;
 use super::decide::{Decision, Decisions, author_of};
 use super::secrets::Made;
 use super::team::is_closing_start;
-use super::ways_in::Way;
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// A ticket: a secret with which somebody can sign in another device, join the chat, or choose a new password.
@@ -304,8 +304,10 @@ impl Accounts {
             return true;
         };
         let rank = self.rank(by);
-        let way = ticket.user().map_or(Way::OwnInvitations, |_| Way::Codes);
-        !self.is_stopped(way, by)
+        let kind = ticket
+            .user()
+            .map_or(CredentialKind::OwnInvitations, |_| CredentialKind::Codes);
+        !self.is_stopped(kind, by)
             && match &ticket.purpose {
                 TicketPurpose::Device { uid } => uid == by,
                 TicketPurpose::Invite { .. } => rank >= Rank::Administrator,

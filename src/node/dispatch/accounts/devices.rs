@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::ways_in::tell_of_team_link;
+use super::credentials::tell_of_team_link;
 use chat_protocol::accounts::DeviceInfo;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US, DEVICES_MAX};

@@ -6,10 +6,10 @@ use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::requests::{ACKNOWLEDGED, EndedInvitations, Erased, PIN};
 use chat_protocol::{ChangeErasure, ErrorCode, Refusal, Uid, answer};
 
+use super::credentials::removal_endings;
 use super::find_person;
 use super::imported_people::find_imported;
 use super::moderation::wait_for_confirmations;
-use super::ways_in::removal_endings;
 use crate::accounts::facts::Occasion;
 use crate::dispatch::actor::{Actor, forbidden};
 use crate::shared::Shared;

@@ -11,8 +11,8 @@ use chat_protocol::{
     ErrorCode, Refusal, RoomName, RoomNameExt, RoomRef, Ts, Uid, UserName, answer, request,
 };
 
+use super::credentials::removal_endings;
 use super::moderation::wait_for_confirmations;
-use super::ways_in::removal_endings;
 use super::{find_person, tickets};
 use crate::accounts::facts::{External, Occasion};
 use crate::dispatch::actor::{Actor, forbidden};

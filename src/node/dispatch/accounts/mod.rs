@@ -1,5 +1,6 @@
 //! Handles the requests about accounts: passwords, tickets, ranks, removing a user, and closing the chat to strangers.
 
+pub(super) mod credentials;
 pub(super) mod devices;
 pub(super) mod erasing;
 pub(super) mod external_members;
@@ -16,7 +17,6 @@ mod sign_on;
 mod ssh_keys;
 pub(super) mod team;
 pub(super) mod tickets;
-pub(super) mod ways_in;
 
 use std::sync::Arc;
 

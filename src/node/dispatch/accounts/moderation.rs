@@ -12,7 +12,7 @@ use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use chat_protocol::requests::{Banned, sort_people};
 use chat_protocol::{Refusal, Ts, Uid, UserName, answer};
 
-use super::ways_in::removal_endings;
+use super::credentials::removal_endings;
 use super::{AccountOutcome, external_members, find_person, find_user, tickets};
 use crate::AccountsExt;
 use crate::accounts::facts::{Accounts, DeviceSignIn, Occasion};

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::ways_in::tell_of_team_link;
+use super::credentials::tell_of_team_link;
 use chat_protocol::fact::{Author, Change, PasswordHash};
 use chat_protocol::password::Password;
 use chat_protocol::{ErrorCode, Refusal, ServerFrame, Ts, UserName};

@@ -15,12 +15,12 @@ use chat_protocol::{
     ErrorCode, PasswordExt, Refusal, RoomName, RoomRef, TicketIdExt, Ts, Uid, UserName,
 };
 
+use super::credentials::tell_of_team_link;
 use super::devices::make_room_for_device;
 use super::former_user::returns_as_guest;
 use super::imported_people::first_channel;
 use super::moderation::{check_not_removed, end_access, wait_for_confirmations};
 use super::password::when_queue_has_room;
-use super::ways_in::tell_of_team_link;
 use super::{AccountOutcome, find_user, second_factor};
 use crate::SharedTeam;
 use crate::accounts::facts::{Accounts, Occasion, Ticket};

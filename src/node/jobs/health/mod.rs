@@ -1,12 +1,12 @@
 //! Judges the chat's health each second, sends this node's report to the others, and saves what must outlast a restart.
-//! `fitness` judges this node. `owners` posts the messages about alarms, and `reminders` those to single members. `ways_in` finds alarms in the
+//! `fitness` judges this node. `owners` posts the messages about alarms, and `reminders` those to single members. `credentials` finds alarms in the
 //! accounts, and `mail` tries the mail server.
 
+mod credentials;
 mod fitness;
 mod mail;
 mod owners;
 mod reminders;
-mod ways_in;
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -101,7 +101,7 @@ pub async fn run(shared: Arc<Shared>) {
     });
     start_job(&shared, "disk usage", fitness::measure_disk);
     start_job(&shared, "health of older nodes", follow_released_nodes);
-    start_job(&shared, "account alarms", ways_in::watch);
+    start_job(&shared, "account alarms", credentials::watch);
     start_job(&shared, "account reminders", reminders::send);
     start_job(&shared, "mail check", mail::watch);
     start_job(&shared, "alarm messages", owners::tell);

@@ -21,7 +21,7 @@ pub(crate) struct Account {
     pub sign_on_reminder: Option<ExtensionBody>,
     pub factor: FactorExchange,
     /// The ids of what `/devices` has numbered after the devices.
-    pub ways_in: Vec<String>,
+    pub credential_ids: Vec<String>,
     /// Whether `end_access` follows the new password that the user is choosing.
     pub is_securing_account: bool,
     /// The code of the owner's link, while a guest chooses the password that an owner needs.

@@ -9,8 +9,8 @@ use chat_protocol::fact::{Change, Fact, RoomRole};
 use chat_protocol::{ChangeExt, FactExt, RoomName, RoomNameExt, Ts, Uid};
 
 use crate::accounts::facts::accounts::Accounts;
+use crate::accounts::facts::credentials::Occasion;
 use crate::accounts::facts::decide::{Decision, Decisions, latest};
-use crate::accounts::facts::ways_in::Occasion;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct External {
@@ -23,7 +23,7 @@ pub(crate) struct External {
     pub is_removal_stored: bool,
     /// Whether a node of 0.4.0 would lift any removal together with the end date.
     pub is_marked_as_ended: bool,
-    /// Whether no valid fact makes the person external, but their way in was void.
+    /// Whether no valid fact makes the person external, but their invitation was void.
     pub is_implied: bool,
     /// Whether a rule of single sign-on has decided it, and so may undo it.
     pub is_by_sign_on: bool,

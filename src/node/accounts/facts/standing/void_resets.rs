@@ -1,5 +1,5 @@
 //! An administrator who was demoted on the other side of a network partition can still reset a member's password. The
-//! reset turns out void, but whoever has used it may have added another way in meanwhile. Such an account is locked until
+//! reset turns out void, but whoever has used it may have added another credential meanwhile. Such an account is locked until
 //! its member gets a valid reset link.
 
 use chat_protocol::fact::extensions::{ChangeExt, ExtensionChange};
@@ -37,7 +37,7 @@ impl Facts {
             .iter()
             .filter_map(|it| self.void_reset(it));
         resets
-            .filter(move |it| self.has_left_way_in(it, now))
+            .filter(move |it| self.has_left_credential(it, now))
             .map(move |it| (it.uid, self.locking(&it, now)))
     }
 
@@ -72,7 +72,7 @@ impl Facts {
         })
     }
 
-    fn has_left_way_in(&self, reset: &VoidReset<'_>, now: Ts) -> bool {
+    fn has_left_credential(&self, reset: &VoidReset<'_>, now: Ts) -> bool {
         let (accounts, uid) = (self.accounts(), reset.uid);
         let still_works = |change: &Change| match change {
             Change::Password { .. } => true,
@@ -118,7 +118,7 @@ impl Facts {
         factor.is_some_and(|it| reset.covers(&it.made.fact))
     }
 
-    /// Returns the changes that revoke all ways into the account. No password has an empty hash.
+    /// Returns the changes that revoke all credentials of the account. No password has an empty hash.
     fn locking(&self, reset: &VoidReset<'_>, now: Ts) -> Vec<Change> {
         let uid = reset.uid.clone();
         let mut changes = self.accounts().endings(Occasion::Secure, &uid, None, now);

@@ -43,7 +43,7 @@ impl Cluster {
 }
 
 #[test]
-fn a_void_reset_locks_the_account_only_if_its_user_has_added_a_way_in() {
+fn a_void_reset_locks_the_account_only_if_its_user_has_added_a_credential() {
     let bot = || app("bot", &[public("ops")], true);
     let code = || ticket("code", TicketPurpose::Device { uid: uid("bob") });
     for (steps, locks) in [

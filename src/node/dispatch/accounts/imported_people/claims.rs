@@ -307,7 +307,7 @@ fn code_endings(shared: &Shared, person: &Uid) -> Vec<Change> {
     })
 }
 
-/// Returns the changes that end every way into an account that the wrong person has claimed by a code.
+/// Returns the changes that end every credential of an account that the wrong person has claimed by a code.
 fn account_endings(accounts: &Accounts, uid: &Uid, now: Ts) -> Vec<Change> {
     let mut changes = accounts.endings(Occasion::Secure, uid, None, now);
     // The links end below, without a limit that would remove the right owner later.

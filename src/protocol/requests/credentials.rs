@@ -1,4 +1,4 @@
-//! The frames about all that acts as a person, and about its end.
+//! The frames that list and revoke a person's credentials.
 
 use serde::{Deserialize, Serialize};
 

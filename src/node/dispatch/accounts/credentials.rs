@@ -1,4 +1,4 @@
-//! `ways_in` and `end_access`: all that acts as a member beside their devices, and its end.
+//! `ways_in` and `end_access`: lists and revokes a member's credentials other than their devices.
 
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, TicketId, TicketPurpose};
@@ -9,7 +9,7 @@ use chat_protocol::{ErrorCode, Refusal, RoomKey, Uid, answer};
 
 use super::moderation::wait_for_confirmations;
 use super::tickets::short_id;
-use crate::accounts::facts::{Accounts, Occasion, Ticket, Way, app_ending, link_ending};
+use crate::accounts::facts::{Accounts, CredentialKind, Occasion, Ticket, app_ending, link_ending};
 use crate::dispatch::RequestContext;
 use crate::dispatch::actor::{Actor, forbidden};
 use crate::dispatch::pages::{self, Page};
@@ -21,19 +21,19 @@ const AFTER_PASSWORD_US: i64 = 10 * MINUTE_US;
 /// Maximum entries that the answer to `end_access` names.
 const NAMED_MAX: usize = 100;
 
-/// A way in, and the changes that end it.
+/// A credential, and the changes that end it.
 struct Entry(WayIn, Vec<Change>);
 
 impl Entry {
     fn new(kind: &str, id: &str, text: String, ending: Vec<Change>) -> Entry {
-        let way = WayIn {
+        let credential = WayIn {
             id: format!("{kind}:{id}"),
             kind: kind.to_owned(),
             text,
             until: None,
             can_end: !ending.is_empty(),
         };
-        Entry(way, ending)
+        Entry(credential, ending)
     }
 }
 
@@ -42,8 +42,10 @@ pub(in crate::dispatch) fn page(
     context: &RequestContext,
     after: Option<String>,
 ) -> Result<answer::WaysIn, Refusal> {
-    let all = entries(context)?.into_iter().map(|Entry(way, _)| way);
-    let Page { items, next } = pages::page(all.collect(), after, |way| &way.id);
+    let all = entries(context)?
+        .into_iter()
+        .map(|Entry(credential, _)| credential);
+    let Page { items, next } = pages::page(all.collect(), after, |credential| &credential.id);
     Ok(answer::WaysIn { ways: items, next })
 }
 
@@ -57,7 +59,7 @@ pub(in crate::dispatch) async fn end(
         Some(id) => {
             let found = before
                 .iter()
-                .find(|Entry(way, _)| way.id == id && way.can_end);
+                .find(|Entry(credential, _)| credential.id == id && credential.can_end);
             let found = found.ok_or_else(|| {
                 Refusal::new(
                     ErrorCode::BadFrame,
@@ -73,13 +75,15 @@ pub(in crate::dispatch) async fn end(
         .await?;
     let nodes = wait_for_confirmations(shared).await;
     let left = entries(context)?;
-    before.retain(|Entry(way, _)| left.iter().all(|Entry(other, _)| other.id != way.id));
+    before.retain(|Entry(credential, _)| {
+        left.iter().all(|Entry(other, _)| other.id != credential.id)
+    });
     Ok(answer::AccessEnded {
         more: before.len().saturating_sub(NAMED_MAX) as u32,
         ended: before
             .into_iter()
             .take(NAMED_MAX)
-            .map(|Entry(way, _)| way.text)
+            .map(|Entry(credential, _)| credential.text)
             .collect(),
         nodes,
     })
@@ -109,7 +113,7 @@ fn entries(context: &RequestContext) -> Result<Vec<Entry>, Refusal> {
     let (shared, uid, now) = (&context.shared, &context.user.uid, context.shared.now());
     Actor::of(context).require_password("list their sessions, keys and tokens")?;
     let (mut entries, apps) = shared.accounts.look(|accounts| {
-        let mut entries = credentials(accounts, uid);
+        let mut entries = sign_in_entries(accounts, uid);
         let own = accounts
             .tickets(now)
             .filter(|(_, it)| it.by.as_ref() == Some(uid) || it.user() == Some(uid));
@@ -135,7 +139,7 @@ fn entries(context: &RequestContext) -> Result<Vec<Entry>, Refusal> {
 }
 
 /// Returns the password, the second factor, the links with providers, and the notification targets.
-fn credentials(accounts: &Accounts, uid: &Uid) -> Vec<Entry> {
+fn sign_in_entries(accounts: &Accounts, uid: &Uid) -> Vec<Entry> {
     let mut entries = Vec::new();
     if accounts.has_chosen_password(uid) {
         let text =
@@ -198,8 +202,8 @@ pub(super) fn removal_endings(
     shared.accounts.look(|accounts| {
         let mut ended = EndedInvitations::default();
         for (id, ticket) in accounts.tickets(now) {
-            match accounts.way_of_ticket(id, ticket, uid) {
-                None | Some(Way::Codes) => {}
+            match accounts.credential_kind_of_ticket(id, ticket, uid) {
+                None | Some(CredentialKind::Codes) => {}
                 Some(_) if accounts.team.has_invitation(id) => ended.team_link = true,
                 Some(_) => ended.others += 1,
             }

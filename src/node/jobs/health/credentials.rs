@@ -1,4 +1,4 @@
-//! Finds the ways in that need the operator: webhooks that have stopped, links that were used twice, empty groups,
+//! Finds the credentials that need the operator: webhooks that have stopped, links that were used twice, empty groups,
 //! and members whose sign-on is at another issuer than the bridges'.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,4 +1,4 @@
-//! The table of the ways into an account, and of what ends each. `docs/reference/ACCESS.md` shows it, and
+//! The table of an account's credentials, and of what ends each. `docs/reference/ACCESS.md` shows it, and
 //! `tests/it/access/table.rs` tries each cell.
 //!
 //! An occasion has its own change, such as a new password, whose meaning all versions share. What the table ends beyond
@@ -12,7 +12,7 @@ use super::accounts::{Accounts, AppAccount};
 use super::tickets::Ticket;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Way {
+pub(crate) enum CredentialKind {
     /// Each with its token, its file cookie, its SSH key and its notification targets.
     Devices,
     Password,
@@ -60,54 +60,62 @@ use Outcome::{Ends, Pauses, Stays};
 
 /// The columns are in the order of [`Occasion`].
 #[rustfmt::skip]
-const fn row(way: Way) -> [Outcome; 8] {
-    match way {
-        //                         sign-out  password  reset  secure  ban     lapse   erase  secret
-        Way::Devices =>           [Ends,     Ends,     Ends,  Ends,   Pauses, Pauses, Ends,  Ends],
-        Way::Password =>          [Stays,    Ends,     Ends,  Ends,   Pauses, Pauses, Ends,  Stays],
-        Way::Seed =>              [Stays,    Stays,    Stays, Stays,  Pauses, Pauses, Ends,  Ends],
-        Way::LinkByPassword =>    [Stays,    Ends,     Ends,  Ends,   Pauses, Stays,  Ends,  Ends],
-        Way::FirstLink =>         [Stays,    Stays,    Stays, Stays,  Pauses, Stays,  Ends,  Stays],
-        Way::Codes =>             [Ends,     Ends,     Ends,  Ends,   Ends,   Pauses, Ends,  Ends],
-        Way::OwnInvitations =>    [Ends,     Ends,     Ends,  Ends,   Ends,   Stays,  Ends,  Ends],
-        Way::SharedInvitations => [Stays,    Stays,    Stays, Stays,  Ends,   Stays,  Ends,  Ends],
-        Way::ReadingApps =>       [Stays,    Stays,    Stays, Ends,   Pauses, Pauses, Ends,  Ends],
-        Way::PrivateWebhooks =>   [Stays,    Stays,    Stays, Ends,   Pauses, Stays,  Ends,  Ends],
-        Way::OpenWebhooks =>      [Stays,    Stays,    Stays, Ends,   Stays,  Stays,  Stays, Ends],
+const fn row(kind: CredentialKind) -> [Outcome; 8] {
+    match kind {
+        //                                    sign-out  password  reset  secure  ban     lapse   erase  secret
+        CredentialKind::Devices =>           [Ends,     Ends,     Ends,  Ends,   Pauses, Pauses, Ends,  Ends],
+        CredentialKind::Password =>          [Stays,    Ends,     Ends,  Ends,   Pauses, Pauses, Ends,  Stays],
+        CredentialKind::Seed =>              [Stays,    Stays,    Stays, Stays,  Pauses, Pauses, Ends,  Ends],
+        CredentialKind::LinkByPassword =>    [Stays,    Ends,     Ends,  Ends,   Pauses, Stays,  Ends,  Ends],
+        CredentialKind::FirstLink =>         [Stays,    Stays,    Stays, Stays,  Pauses, Stays,  Ends,  Stays],
+        CredentialKind::Codes =>             [Ends,     Ends,     Ends,  Ends,   Ends,   Pauses, Ends,  Ends],
+        CredentialKind::OwnInvitations =>    [Ends,     Ends,     Ends,  Ends,   Ends,   Stays,  Ends,  Ends],
+        CredentialKind::SharedInvitations => [Stays,    Stays,    Stays, Stays,  Ends,   Stays,  Ends,  Ends],
+        CredentialKind::ReadingApps =>       [Stays,    Stays,    Stays, Ends,   Pauses, Pauses, Ends,  Ends],
+        CredentialKind::PrivateWebhooks =>   [Stays,    Stays,    Stays, Ends,   Pauses, Stays,  Ends,  Ends],
+        CredentialKind::OpenWebhooks =>      [Stays,    Stays,    Stays, Ends,   Stays,  Stays,  Stays, Ends],
     }
 }
 
 impl Occasion {
-    fn outcome(self, way: Way) -> Outcome {
-        row(way)[self as usize]
+    fn outcome(self, kind: CredentialKind) -> Outcome {
+        row(kind)[self as usize]
     }
 
-    /// Returns whether the way ends, and needs a change of its own for that.
-    fn needs_change(self, way: Way) -> bool {
+    /// Returns whether a credential of this kind ends, and needs a change of its own for that.
+    fn needs_change(self, kind: CredentialKind) -> bool {
         let is_implied = match self {
-            Occasion::NewPassword | Occasion::Reset => matches!(way, Way::Devices | Way::Password),
+            Occasion::NewPassword | Occasion::Reset => {
+                matches!(kind, CredentialKind::Devices | CredentialKind::Password)
+            }
             // Nothing lifts the removal of an erased person.
             Occasion::Erase => !matches!(
-                way,
-                Way::Codes | Way::OwnInvitations | Way::SharedInvitations
+                kind,
+                CredentialKind::Codes
+                    | CredentialKind::OwnInvitations
+                    | CredentialKind::SharedInvitations
             ),
             // These are hashed with the secret.
-            Occasion::NewSecret => !matches!(way, Way::Devices | Way::LinkByPassword),
+            Occasion::NewSecret => !matches!(
+                kind,
+                CredentialKind::Devices | CredentialKind::LinkByPassword
+            ),
             Occasion::SignOut | Occasion::Secure | Occasion::Ban | Occasion::Lapse => false,
         };
-        self.outcome(way) == Ends && !is_implied
+        self.outcome(kind) == Ends && !is_implied
     }
 }
 
 impl Accounts {
-    /// Returns whether the user's removal keeps this way of theirs from working.
-    pub(super) fn is_stopped(&self, way: Way, uid: &Uid) -> bool {
-        self.removal(uid).is_some_and(|it| it.outcome(way) != Stays)
+    /// Returns whether the user's removal keeps their credentials of this kind from working.
+    pub(super) fn is_stopped(&self, kind: CredentialKind, uid: &Uid) -> bool {
+        self.removal(uid)
+            .is_some_and(|it| it.outcome(kind) != Stays)
     }
 
     /// Like [`Accounts::is_stopped`], but for good.
-    pub(super) fn has_ended(&self, way: Way, uid: &Uid) -> bool {
-        self.removal(uid).is_some_and(|it| it.outcome(way) == Ends)
+    pub(super) fn has_ended(&self, kind: CredentialKind, uid: &Uid) -> bool {
+        self.removal(uid).is_some_and(|it| it.outcome(kind) == Ends)
     }
 
     fn removal(&self, uid: &Uid) -> Option<Occasion> {
@@ -121,7 +129,7 @@ impl Accounts {
 
     /// Returns whether the occasion calls for a new password, which only the member can choose.
     pub(crate) fn needs_new_password(&self, occasion: Occasion, uid: &Uid) -> bool {
-        occasion.needs_change(Way::Password) && self.has_chosen_password(uid)
+        occasion.needs_change(CredentialKind::Password) && self.has_chosen_password(uid)
     }
 
     /// Returns the changes that go with the occasion's own. `device` is the one that stays signed in.
@@ -133,21 +141,21 @@ impl Accounts {
         now: Ts,
     ) -> Vec<Change> {
         let mut changes = Vec::new();
-        if occasion.needs_change(Way::Devices) {
+        if occasion.needs_change(CredentialKind::Devices) {
             // No device has signed in at this very microsecond.
             let (uid, kept) = (uid.clone(), device.unwrap_or(now));
             changes.push(Change::OtherDevicesSignedOut { uid, kept });
         }
-        let way_of = |by_password| {
+        let kind_of = |by_password| {
             if by_password {
-                Way::LinkByPassword
+                CredentialKind::LinkByPassword
             } else {
-                Way::FirstLink
+                CredentialKind::FirstLink
             }
         };
         if self
             .sign_on_links(uid)
-            .any(|link| occasion.needs_change(way_of(link.by_password)))
+            .any(|link| occasion.needs_change(kind_of(link.by_password)))
         {
             changes.extend(link_ending(uid));
         }
@@ -158,19 +166,24 @@ impl Accounts {
         // The occasion's own change ends those with which one gets into this very account, unless it is a removal.
         let is_removal = matches!(occasion, Occasion::Ban | Occasion::Erase);
         let tickets = self.unspent_tickets(now).filter(|(id, ticket)| {
-            let way = self.way_of_ticket(id, ticket, uid);
-            way.is_some_and(|way| occasion.needs_change(way))
+            let kind = self.credential_kind_of_ticket(id, ticket, uid);
+            kind.is_some_and(|kind| occasion.needs_change(kind))
                 && (is_removal || ticket.user() != Some(uid))
         });
         changes.extend(tickets.map(|(id, _)| Change::TicketRevoked { id: id.clone() }));
         let apps = self.apps_made_by(uid);
-        let apps = apps.filter(|(_, app)| occasion.needs_change(self.way_of_app(app)));
+        let apps = apps.filter(|(_, app)| occasion.needs_change(self.credential_kind_of_app(app)));
         changes.extend(apps.map(|(app, _)| app_ending(app)));
         changes
     }
 
-    /// Returns what the ticket is to this user, if anything.
-    pub(crate) fn way_of_ticket(&self, id: &TicketId, ticket: &Ticket, uid: &Uid) -> Option<Way> {
+    /// Returns which kind of credential the ticket is for this user, if any.
+    pub(crate) fn credential_kind_of_ticket(
+        &self,
+        id: &TicketId,
+        ticket: &Ticket,
+        uid: &Uid,
+    ) -> Option<CredentialKind> {
         let is_own = ticket.by.as_ref() == Some(uid);
         let could_see = || {
             let has_administered = self.get(uid).is_some_and(|account| {
@@ -179,21 +192,20 @@ impl Accounts {
             has_administered && self.team.has_invitation(id)
         };
         match ticket.purpose {
-            TicketPurpose::Invite { .. } if is_own => Some(Way::OwnInvitations),
-            TicketPurpose::Invite { .. } => {
-                (ticket.was_used_by(uid) || could_see()).then_some(Way::SharedInvitations)
-            }
+            TicketPurpose::Invite { .. } if is_own => Some(CredentialKind::OwnInvitations),
+            TicketPurpose::Invite { .. } => (ticket.was_used_by(uid) || could_see())
+                .then_some(CredentialKind::SharedInvitations),
             TicketPurpose::Device { .. } | TicketPurpose::Password { .. } => {
-                (is_own || ticket.user() == Some(uid)).then_some(Way::Codes)
+                (is_own || ticket.user() == Some(uid)).then_some(CredentialKind::Codes)
             }
         }
     }
 
-    fn way_of_app(&self, app: &AppAccount) -> Way {
+    fn credential_kind_of_app(&self, app: &AppAccount) -> CredentialKind {
         match app.rooms.iter().any(|room| self.rooms.is_private(room)) {
-            _ if app.read => Way::ReadingApps,
-            true => Way::PrivateWebhooks,
-            false => Way::OpenWebhooks,
+            _ if app.read => CredentialKind::ReadingApps,
+            true => CredentialKind::PrivateWebhooks,
+            false => CredentialKind::OpenWebhooks,
         }
     }
 }
@@ -222,29 +234,38 @@ mod tests {
     #[test]
     fn the_manual_shows_this_table() {
         let manual = include_str!("../../../../docs/reference/ACCESS.md");
-        for (title, way) in [
-            ("tokens of other devices", Way::Devices),
-            ("file cookies", Way::Devices),
-            ("SSH keys", Way::Devices),
-            ("notification devices and addresses", Way::Devices),
-            ("the old password", Way::Password),
-            ("the authenticator app's seed", Way::Seed),
+        for (title, kind) in [
+            ("tokens of other devices", CredentialKind::Devices),
+            ("file cookies", CredentialKind::Devices),
+            ("SSH keys", CredentialKind::Devices),
+            (
+                "notification devices and addresses",
+                CredentialKind::Devices,
+            ),
+            ("the old password", CredentialKind::Password),
+            ("the authenticator app's seed", CredentialKind::Seed),
             (
                 "single sign-on that was connected with the password",
-                Way::LinkByPassword,
+                CredentialKind::LinkByPassword,
             ),
-            ("single sign-on that created the account", Way::FirstLink),
-            ("sign-in codes and reset links", Way::Codes),
-            ("invitations that the person created", Way::OwnInvitations),
+            (
+                "single sign-on that created the account",
+                CredentialKind::FirstLink,
+            ),
+            ("sign-in codes and reset links", CredentialKind::Codes),
+            (
+                "invitations that the person created",
+                CredentialKind::OwnInvitations,
+            ),
             (
                 "shared invitations that the person knows",
-                Way::SharedInvitations,
+                CredentialKind::SharedInvitations,
             ),
-            ("apps that read", Way::ReadingApps),
-            ("webhooks of private rooms", Way::PrivateWebhooks),
-            ("webhooks of public rooms", Way::OpenWebhooks),
+            ("apps that read", CredentialKind::ReadingApps),
+            ("webhooks of private rooms", CredentialKind::PrivateWebhooks),
+            ("webhooks of public rooms", CredentialKind::OpenWebhooks),
         ] {
-            let cells = row(way).map(|outcome| match outcome {
+            let cells = row(kind).map(|outcome| match outcome {
                 Stays => "stays",
                 Pauses => "paused",
                 Ends => "revoked",
