@@ -1,6 +1,7 @@
 //! Starts the built programs with separate folders and on free ports.
 
 use std::io::{BufRead, BufReader, Read, Write};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, ExitStatus, Output, Stdio};
 use std::sync::mpsc::{Receiver, sync_channel};
@@ -9,6 +10,8 @@ use std::time::{Duration, Instant};
 use chat_common::timers;
 use serde_json::Value;
 use tempfile::TempDir;
+
+use crate::support::Client;
 
 /// The time limit for everything that a test waits for. It is generous, because only a failing test reaches it.
 pub const DEADLINE: Duration = Duration::from_secs(60);
@@ -89,6 +92,13 @@ impl Workspace {
     /// Starts a node on free ports, without rate limits.
     pub fn node(&self, name: &str, more: &[&str]) -> RunningProgram {
         RunningProgram::new(&mut self.node_command(name, more))
+    }
+
+    /// Starts a web bridge to this node, on a free port.
+    pub fn bridge(&self, node: &RunningProgram, more: &[&str]) -> RunningProgram {
+        let address = node.address();
+        let usual = ["--listen", "127.0.0.1:0", "--node", address.as_str()];
+        self.start("chat-web", &[&usual[..], more].concat())
     }
 
     pub fn node_command(&self, name: &str, more: &[&str]) -> Command {
@@ -211,6 +221,19 @@ impl RunningProgram {
             .as_str()
             .unwrap()
             .to_owned()
+    }
+
+    /// Connects a client to the program's first node, without signing in.
+    pub async fn connect(&self) -> Client {
+        Client::connect(self.address().parse().unwrap()).await
+    }
+
+    /// Returns the address of one of a bridge's ports, such as `web` or `irc`.
+    pub fn port(&self, kind: &str) -> SocketAddr {
+        let Some(address) = self.ready[kind].as_str() else {
+            panic!("no port {kind} in {}", self.ready)
+        };
+        address.parse().unwrap()
     }
 
     pub fn peer_address(&self) -> String {

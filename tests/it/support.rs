@@ -1,5 +1,6 @@
 //! Test helpers: a node on a free port with a temporary data folder, and a client that sends and reads JSON lines.
 
+pub mod fixture;
 pub mod relay;
 
 use std::collections::VecDeque;

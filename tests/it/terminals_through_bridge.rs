@@ -2,46 +2,28 @@
 
 use serde_json::{Value, json};
 
-use crate::programs::{RunningProgram, Workspace, path_str};
-use crate::support::Client;
+use crate::programs::{Workspace, path_str};
+use crate::support::fixture::{Chat, ChatBuilder};
 use crate::tui_support::{HomeDir, Terminal};
 use crate::web_tls::CertificateFiles;
 
-/// A node, and a web bridge that speaks https.
-struct PublicChat {
-    space: Workspace,
-    files: CertificateFiles,
-    node: RunningProgram,
-    bridge: RunningProgram,
+/// Starts a chat whose bridge speaks https, with a certificate that it writes to `files`.
+fn start_with_https(files: &CertificateFiles) -> Chat {
+    files.renew();
+    let certificate = files.certificate();
+    let key = files.key();
+    let options = [
+        "--tls-cert",
+        path_str(&certificate),
+        "--tls-key",
+        path_str(&key),
+    ];
+    ChatBuilder::default().bridge(&options).start()
 }
 
-impl PublicChat {
-    fn start() -> PublicChat {
-        let (space, files) = (Workspace::new(), CertificateFiles::new());
-        files.renew();
-        let node = space.node("n1", &[]);
-        let (certificate, key) = (files.certificate(), files.key());
-        let at = node.address();
-        let options = [
-            ["--listen", "127.0.0.1:0"],
-            ["--node", &at],
-            ["--tls-cert", path_str(&certificate)],
-            ["--tls-key", path_str(&key)],
-        ];
-        let bridge = space.start("chat-web", options.as_flattened());
-        PublicChat {
-            space,
-            files,
-            node,
-            bridge,
-        }
-    }
-
-    /// Returns the https URL that users enter.
-    fn address(&self) -> String {
-        let listen = self.bridge.ready["web"].as_str().unwrap();
-        format!("https://localhost:{}", listen.rsplit(':').next().unwrap())
-    }
+/// Returns the URL that users enter.
+fn https_url(chat: &Chat) -> String {
+    format!("https://localhost:{}", chat.port("web").port())
 }
 
 #[test]
@@ -58,18 +40,18 @@ fn a_self_signed_certificate_of_the_wrong_kind_is_explained() {
     assert!(openssl.output().unwrap().status.success());
     let node = space.node("n1", &[]);
     let tls = ["--tls-cert", certificate, "--tls-key", key];
-    let addresses = ["--listen", "127.0.0.1:0", "--node", &node.address()];
-    let bridge = space.start("chat-web", &[&addresses[..], &tls].concat());
-    let listen = bridge.ready["web"].as_str().unwrap();
-    let address = format!("https://{}", listen.replace("127.0.0.1", "localhost"));
+    let bridge = space.bridge(&node, &tls);
+    let address = format!("https://localhost:{}", bridge.port("web").port());
     let refused = space.run("chat", &["status", "--node", &address, "--ca", certificate]);
     refused.assert_error(1, &["not trusted", "CA:FALSE"]);
 }
 
 #[test]
 fn scripts_send_read_and_check_through_the_https_address() {
-    let chat = PublicChat::start();
-    let (address, authority) = (chat.address(), chat.files.certificate());
+    let files = CertificateFiles::new();
+    let chat = start_with_https(&files);
+    let address = https_url(&chat);
+    let authority = files.certificate();
     let run = |command: &str, more: &[&str]| {
         let common = [command, "--node", &address, "--ca", path_str(&authority)];
         chat.space.run("chat", &[&common, more].concat())
@@ -84,14 +66,16 @@ fn scripts_send_read_and_check_through_the_https_address() {
     let unknown = ["send", "--node", &address, "--room", "ops", "hello"];
     let refused = chat.space.run("chat", &unknown);
     refused.assert_error(1, &["certificate", "not trusted", "--ca"]);
-    assert!(chat.bridge.stop().success());
+    assert!(chat.bridge.unwrap().stop().success());
     assert!(chat.node.stop().success());
 }
 
 #[test]
 fn the_terminal_client_talks_through_the_https_address() {
-    let chat = PublicChat::start();
-    let (address, authority) = (chat.address(), chat.files.certificate());
+    let files = CertificateFiles::new();
+    let chat = start_with_https(&files);
+    let address = https_url(&chat);
+    let authority = files.certificate();
     let home = HomeDir::new();
     let link = format!("{address}/");
     let options = [&link, "--ca", path_str(&authority), "--name", "alice"];
@@ -107,13 +91,15 @@ fn the_terminal_client_talks_through_the_https_address() {
 
 #[tokio::test]
 async fn a_link_with_a_code_signs_in_at_the_start() {
-    let chat = PublicChat::start();
-    let (address, authority) = (chat.address(), chat.files.certificate());
+    let files = CertificateFiles::new();
+    let chat = start_with_https(&files);
+    let address = https_url(&chat);
+    let authority = files.certificate();
     let start = |home: &HomeDir, link: &str| {
         let options = [link, "--ca", path_str(&authority), "--name", "guest"];
         Terminal::run(home, &options.map(str::to_owned), (80, 24), &[])
     };
-    let mut zoe = Client::connect(chat.node.address().parse().unwrap()).await;
+    let mut zoe = chat.node.connect().await;
     zoe.user_join(json!({"name": "zoe"})).await;
     let mut link = async || {
         let code = zoe
@@ -143,7 +129,7 @@ fn a_script_takes_the_http_address_of_a_page_on_this_machine() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);
     let at = node.address();
-    let bridge = space.start("chat-web", &["--listen", "127.0.0.1:0", "--node", &at]);
+    let bridge = space.bridge(&node, &[]);
     let page = format!("http://{}/", bridge.ready["web"].as_str().unwrap());
     let send = ["send", "--node", &page, "--room", "ops", "by http"];
     space.run("chat", &send).assert_success();

@@ -1,14 +1,13 @@
 //! Changes of a person's standing take effect on time, and hold no surprises.
 
 use super::*;
-use crate::moderation::at_shell;
-use crate::programs::{RunningProgram, Workspace, path_str};
+use crate::programs::{Workspace, path_str};
 use crate::sick_disk::SickDisk;
+use crate::support::fixture::{Chat, ChatBuilder};
 
 /// An invite-only chat. Olga owns it, and Bob works with the external Cleo in `design`.
 struct Team {
-    node: RunningProgram,
-    space: Workspace,
+    chat: Chat,
     disk: SickDisk,
     at: SocketAddr,
     olga: Client,
@@ -30,23 +29,20 @@ impl Team {
             ],
         );
         let at = node.address().parse().unwrap();
-        let (mut olga, mut bob) = (member(at, "olga").await, member(at, "bob").await);
-        at_shell(
-            &space.path("n1"),
-            json!({"type": "rank", "user": "olga", "rank": "owner"}),
-        )
-        .await;
-        olga.join("design").await;
-        bob.join("design").await;
-        accepted(&mut olga, set_access("closed")).await;
+        let (chat, [mut olga, bob]) = ChatBuilder::default()
+            .running_node(space, node)
+            .owner("olga", &["design"])
+            .member("bob", &["design"])
+            .invite_only()
+            .start_with_people()
+            .await;
         let cleo = connect(
             at,
             invitation(&mut olga, "cleo", for_external("design")).await,
         )
         .await;
         Team {
-            node,
-            space,
+            chat,
             disk,
             at,
             olga,
@@ -55,11 +51,10 @@ impl Team {
         }
     }
 
-    fn chat(&self, words: &[&str]) -> ProgramOutput {
-        self.space.run(
-            "chat",
-            &[words, &["--data", path_str(&self.space.path("n1"))]].concat(),
-        )
+    fn run(&self, words: &[&str]) -> ProgramOutput {
+        let data = self.chat.data();
+        let arguments = [words, &["--data", path_str(&data)]].concat();
+        self.chat.space.run("chat", &arguments)
     }
 }
 
@@ -83,8 +78,8 @@ async fn an_end_date_ends_an_open_session_while_the_disk_hangs() {
 #[tokio::test]
 async fn an_external_member_stays_marked_after_losing_access() {
     let mut team = Team::start().await;
-    team.chat(&["ban", "cleo"]).assert_success();
-    let people = team.chat(&["people"]).assert_success();
+    team.run(&["ban", "cleo"]).assert_success();
+    let people = team.run(&["people"]).assert_success();
     assert!(
         people
             .lines()
@@ -99,7 +94,7 @@ async fn an_external_member_stays_marked_after_losing_access() {
 #[tokio::test]
 async fn removing_a_room_demotes_no_full_member_and_a_demotion_says_what_it_costs() {
     let mut team = Team::start().await;
-    team.chat(&["external", "bob", "--remove", "design"])
+    team.run(&["external", "bob", "--remove", "design"])
         .assert_error(1, &["bob is a full member"]);
     team.bob.join("ops").await;
     accepted(
@@ -109,7 +104,7 @@ async fn removing_a_room_demotes_no_full_member_and_a_demotion_says_what_it_cost
     .await;
     crate::people_support::room_with(&mut team.bob, &["olga"]).await;
     let said = team
-        .chat(&["external", "bob", "--add", "design"])
+        .run(&["external", "bob", "--add", "design"])
         .assert_success();
     assert!(
         said.contains("have stopped: ci") && said.contains("no longer moderates &leads"),
@@ -126,7 +121,7 @@ async fn people_delete_their_messages_where_they_may_no_longer_write() {
         team.bob.say("launch", "another").await,
     );
     let direct = team.cleo.say("@bob", "a password").await;
-    team.chat(&["room", "archive", "launch"]).assert_success();
+    team.run(&["room", "archive", "launch"]).assert_success();
     accepted(
         &mut team.olga,
         json!({"type": "mute", "user": "bob", "minutes": 5}),
@@ -154,7 +149,7 @@ async fn a_room_is_not_removed_while_an_outsider_would_get_its_successor() {
     assert_says(&team.olga.request(remove.clone()).await, "external members");
     connect(team.at, invited).await;
     assert_says(&team.olga.request(remove.clone()).await, "external members");
-    team.chat(&["external", "dan", "--remove", "deal"])
+    team.run(&["external", "dan", "--remove", "deal"])
         .assert_success();
     accepted(&mut team.olga, remove).await;
 }
@@ -162,7 +157,7 @@ async fn a_room_is_not_removed_while_an_outsider_would_get_its_successor() {
 #[tokio::test]
 async fn nobody_takes_the_name_of_a_group() {
     let mut team = Team::start().await;
-    team.chat(&["group", "set", "oncall", "bob"])
+    team.run(&["group", "set", "oncall", "bob"])
         .assert_success();
     assert_says(
         &team
@@ -184,14 +179,14 @@ async fn a_member_is_told_when_their_second_factor_is_turned_off_or_reset() {
     .await;
     is_told(&mut team.bob, "was turned off").await;
     Authenticator::set_up(&mut team.bob).await;
-    team.chat(&["2fa", "--reset", "bob"]).assert_success();
+    team.run(&["2fa", "--reset", "bob"]).assert_success();
     is_told(&mut team.bob, "has reset").await;
 }
 
 #[tokio::test]
 async fn a_password_alone_links_no_sign_on_while_a_second_factor_is_required() {
     let team = Team::start().await;
-    team.chat(&["2fa", "--required"]).assert_success();
+    team.run(&["2fa", "--required"]).assert_success();
     let link = sign_on("somebody", 14, json!({"name": "bob", "password": PASSWORD}));
     assert_says(
         &ask_as_bridge(team.at, b's', link).await,
@@ -207,13 +202,12 @@ async fn a_ban_outlasts_an_unlink_or_an_erasure_and_a_new_secret() {
         ("eric", &["erase", "eric"]),
     ] {
         ask_as_bridge(team.at, b's', sign_on(name, 14, json!({"name": name}))).await;
-        team.chat(&["ban", name]).assert_success();
-        team.chat(then).assert_success();
+        team.run(&["ban", name]).assert_success();
+        team.run(then).assert_success();
     }
-    team.node.stop();
-    let node = team
-        .space
-        .node("n1", &["--secret-file", &secret_file(&team.space, b'n')]);
+    team.chat.node.stop();
+    let space = &team.chat.space;
+    let node = space.node("n1", &["--secret-file", &secret_file(space, b'n')]);
     let returns = |subject| {
         ask_as_bridge(
             node.address().parse().unwrap(),
@@ -229,8 +223,8 @@ async fn a_ban_outlasts_an_unlink_or_an_erasure_and_a_new_secret() {
 #[tokio::test]
 async fn banning_the_only_owner_prints_a_warning() {
     let team = Team::start().await;
-    assert_eq!(team.chat(&["ban", "bob"]).err, "");
-    assert!(team.chat(&["ban", "olga"]).err.contains("no owner now"));
+    assert_eq!(team.run(&["ban", "bob"]).err, "");
+    assert!(team.run(&["ban", "olga"]).err.contains("no owner now"));
 }
 
 #[tokio::test]

@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 
 use crate::people_support::{LEADS, PASSWORD, accepted, data, ranked, room_with};
 use crate::programs::{ProgramOutput, Workspace, path_str};
+use crate::support::fixture::ChatBuilder;
 use crate::support::{Client, TestNode};
 
 const LISTS: [&str; 8] = [
@@ -37,16 +38,12 @@ struct Team {
 
 impl Team {
     async fn start() -> Team {
-        let node = TestNode::start().await;
-        let (mut olga, mut bob) = (
-            ranked(&node, "olga", "owner").await,
-            ranked(&node, "bob", "member").await,
-        );
-        for room in ["ops", "design"] {
-            olga.join(room).await;
-        }
-        bob.join("ops").await;
-        accepted(&mut olga, json!({"type": "access", "access": "closed"})).await;
+        let (node, [olga, bob]) = ChatBuilder::default()
+            .owner("olga", &["lobby", "ops", "design"])
+            .member("bob", &["lobby", "ops"])
+            .invite_only()
+            .start_in_process()
+            .await;
         Team {
             node,
             olga,

@@ -14,9 +14,10 @@ use std::net::SocketAddr;
 use chat::web::Bridge;
 use serde_json::{Value, json};
 
-use crate::people_support::{accepted, ranked};
+use crate::people_support::accepted;
+use crate::support::fixture::ChatBuilder;
 use crate::support::{Client, TestNode};
-use crate::web_support::{node_and_bridge, request};
+use crate::web_support::{bridge_to, request};
 
 /// Ann is in `ops` and `finance`, and has made two apps for `ops`: `robot` reads, and `cron` only sends.
 struct Team {
@@ -35,12 +36,11 @@ struct Api {
 
 impl Team {
     async fn start() -> Team {
-        let (node, bridge) = node_and_bridge().await;
-
-        let mut ann = ranked(&node, "ann", "owner").await;
-        for room in ["ops", "finance"] {
-            ann.join(room).await;
-        }
+        let (node, [mut ann]) = ChatBuilder::default()
+            .owner("ann", &["lobby", "ops", "finance"])
+            .start_in_process()
+            .await;
+        let bridge = bridge_to(&[node.node.listen]).await;
         let robot = Api::of_new_app(&mut ann, bridge.address, "robot", true).await;
         let cron = Api::of_new_app(&mut ann, bridge.address, "cron", false).await;
         Team {

@@ -2,14 +2,14 @@
 
 use serde_json::json;
 
-use super::{Chat, at_node, bearer, bearer_of, curl};
+use super::{Chat, at_node, bearer, bearer_of, curl, start_chat};
 use crate::moderation::{at_shell, promote};
 use crate::people_support::{LEADS, PASSWORD, accepted, room_with, sign_in};
 use crate::support::Client;
 
 /// Returns the header with the user's cookie.
 fn cookie(chat: &Chat, user: &Client) -> String {
-    let pass = format!("{}/files/pass", chat.url);
+    let pass = format!("{}/files/pass", chat.url());
     let answer = curl(&["-X", "POST", "-H", &bearer(user), &pass]);
     let (cookie, rest) = answer
         .header("set-cookie")
@@ -22,7 +22,7 @@ fn cookie(chat: &Chat, user: &Client) -> String {
 
 #[tokio::test]
 async fn somebody_outside_a_private_room_gets_the_answer_for_an_invented_link() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let node = chat.node.address().parse().unwrap();
     let (mut ann, mut carol) = (chat.user("ann").await, chat.user("carol").await);
     let mut dan = chat.user("dan").await;
@@ -33,7 +33,7 @@ async fn somebody_outside_a_private_room_gets_the_answer_for_an_invented_link() 
         .await;
     room_with(&mut ann, &["carol"]).await;
     let file = at_node::post(node, &mut ann, LEADS, "a", b"the plan").await;
-    let url = format!("{}{}", chat.url, file.path);
+    let url = format!("{}{}", chat.url(), file.path);
     let (token, cookie) = (bearer(&carol), cookie(&chat, &carol));
     for credentials in [&token, &cookie] {
         assert_eq!(curl(&["-H", credentials, &url]).body, b"the plan");
@@ -56,11 +56,11 @@ async fn somebody_outside_a_private_room_gets_the_answer_for_an_invented_link() 
 
 #[tokio::test]
 async fn the_cookie_only_reads_files_and_ends_with_its_user() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let node = chat.node.address().parse().unwrap();
     let (mut ann, bob) = (chat.user("ann").await, chat.user("bob").await);
     let file = at_node::post(node, &mut ann, "@bob", "a", b"for bob").await;
-    let (url, cookie) = (format!("{}{}", chat.url, file.path), cookie(&chat, &bob));
+    let (url, cookie) = (format!("{}{}", chat.url(), file.path), cookie(&chat, &bob));
     assert_eq!(curl(&["-H", &cookie, &url]).body, b"for bob");
     assert_eq!(
         chat.put("a?room=ops&nonce=a", b"x", &["-H", &cookie])
@@ -79,7 +79,7 @@ async fn the_cookie_only_reads_files_and_ends_with_its_user() {
 
 #[tokio::test]
 async fn an_app_keeps_to_its_rooms_and_a_closed_chat_needs_a_sign_in() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let url = chat.post("a.txt", b"open to all");
     let app = async |name: &str, read: bool| {
         let app = json!({"type": "app", "name": name, "rooms": ["ops"], "read": read});
@@ -102,7 +102,7 @@ async fn an_app_keeps_to_its_rooms_and_a_closed_chat_needs_a_sign_in() {
 
 #[tokio::test]
 async fn a_foreign_page_a_muted_user_and_a_bridge_without_the_key_are_refused() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let token = bearer(&chat.user("ann").await);
     let target = "a?room=ops&nonce=a";
     let foreign = ["-H", &token, "-H", "Origin: https://example.org"];

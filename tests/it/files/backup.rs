@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::{Chat, at_node, bridge_to, content, curl, stored_in};
+use super::{Chat, at_node, bridge_to, content, curl, start_chat, stored_in};
 use crate::cluster::wait_until;
 use crate::moderation::at_shell;
 use crate::people_support::accepted;
@@ -20,7 +20,7 @@ fn backup(chat: &Chat, name: &str, more: &[&str]) -> ProgramOutput {
 
 #[tokio::test]
 async fn a_restored_node_serves_the_same_bytes_and_has_nothing_that_was_deleted() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let (node, mut ann) = (chat.node.address().parse().unwrap(), chat.user("ann").await);
     let mut files = Vec::new();
     for size in [0, 1 << 20, 2_500_000] {
@@ -57,7 +57,7 @@ async fn a_restored_node_serves_the_same_bytes_and_has_nothing_that_was_deleted(
 
 #[tokio::test]
 async fn an_older_log_keeps_the_files_of_the_messages_that_it_lacks() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     backup(&chat, "early", &["--without-files"]).assert_success();
     chat.post("late", b"late");
     let is_marked = |data: &std::path::Path| stored_in(data)[0].with_file_name("sent").exists();
@@ -82,7 +82,7 @@ async fn an_older_log_keeps_the_files_of_the_messages_that_it_lacks() {
 
 #[test]
 fn a_backup_names_the_files_that_are_missing_or_damaged() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     chat.post("a", b"one");
     chat.post("b", b"two");
     let stored = stored_in(&chat.data());
@@ -97,12 +97,12 @@ fn a_backup_names_the_files_that_are_missing_or_damaged() {
 
 #[tokio::test]
 async fn an_export_links_to_its_files_and_an_import_brings_them_until_it_is_undone() {
-    let (old, new, bytes) = (Chat::start(&[]), Chat::start(&[]), content(2_500_000));
+    let (old, new, bytes) = (start_chat(&[]), start_chat(&[]), content(2_500_000));
     let url = old.post("a%20b.bin", &bytes);
     old.post("empty", b"");
     let export = |format: &str| {
         let options = ["--files", "saved", "--format", format];
-        old.run("export", &old.url, &options).assert_success()
+        old.run("export", &old.url(), &options).assert_success()
     };
     let (_, path) = url.split_once("/files/").unwrap();
     assert!(export("html").contains(&format!("href=\"saved/{path}\"")));
@@ -123,7 +123,7 @@ async fn an_export_links_to_its_files_and_an_import_brings_them_until_it_is_undo
         let said = new.space.run("chat", &import).assert_success();
         assert!(said.contains(stored), "{said}");
     }
-    assert!(curl(&[&url.replace(&old.url, &new.url)]).body == bytes);
+    assert!(curl(&[&url.replace(&old.url(), &new.url())]).body == bytes);
 
     let undo = |run: &str| {
         let arguments = ["import", "--data", path_str(&data), "--undo", run];

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde_json::json;
 
-use super::{Chat, at_node, bridge_to, content, curl, stored_in};
+use super::{Chat, at_node, bridge_to, content, curl, start_chat, stored_in};
 use crate::cluster::{cut_link, linked_pair, wait_linked, wait_until};
 use crate::programs::{RunningProgram, Workspace, path_str};
 use crate::support::Client;
@@ -20,7 +20,7 @@ fn join(chat: &Chat, name: &str, more: &[&str]) -> RunningProgram {
 
 #[test]
 fn after_the_loss_of_its_node_a_download_continues_at_another() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let other = join(&chat, "n2", &[]);
     let (_bridge, other_url) = bridge_to(&chat.space, &other);
     let bytes = content(3_000_000);
@@ -28,8 +28,8 @@ fn after_the_loss_of_its_node_a_download_continues_at_another() {
         .put("a?room=ops&send=true&name=cron", &bytes, &[])
         .frames();
     assert_eq!(sent[1]["file"]["copies"], 2);
-    let url = super::address_in(&sent[1]["file"]["link"]).replace(&chat.url, &other_url);
-    let metrics = curl(&[&format!("{}/metrics", chat.url)]).body;
+    let url = super::address_in(&sent[1]["file"]["link"]).replace(&chat.url(), &other_url);
+    let metrics = curl(&[&format!("{}/metrics", chat.url())]).body;
     let metrics = String::from_utf8(metrics).unwrap();
     assert!(
         metrics.contains(r#"chat_node_files_bytes{node="n2"} 3000000"#),
@@ -70,7 +70,7 @@ async fn an_upload_during_a_partition_has_one_copy_and_gets_the_second_afterward
 
 #[tokio::test]
 async fn a_file_that_no_node_has_is_unavailable_and_listed_as_wanted() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let (kept, lost) = (
         chat.post("kept", &content(2048)),
         chat.post("lost", b"lost"),
@@ -91,7 +91,7 @@ fn list(space: &Workspace, data: &Path) -> String {
 
 #[tokio::test]
 async fn a_cache_counts_as_no_copy_and_drops_what_was_read_longest_ago() {
-    let chat = Chat::start(&["--copies", "2"]);
+    let chat = start_chat(&["--copies", "2"]);
     let cache = join(&chat, "n2", &["--file-cache", "250kB", "--copies", "1"]);
     let (address, data) = (cache.address().parse().unwrap(), chat.space.path("n2"));
     let (mut ann, mut paths) = (chat.user("ann").await, Vec::new());
@@ -111,7 +111,7 @@ async fn a_cache_counts_as_no_copy_and_drops_what_was_read_longest_ago() {
 
 #[tokio::test]
 async fn only_an_administrator_gets_the_figures_of_all_nodes() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let _other = join(&chat, "n2", &[]);
     chat.post("a", b"seven b");
     let (mut ann, ask) = (chat.user("ann").await, json!({"type": "extra_figures"}));

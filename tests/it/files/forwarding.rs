@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{Chat, address_in, bearer, bearer_of, curl};
+use super::{Chat, address_in, bearer, bearer_of, curl, start_chat};
 use crate::moderation::{at_shell, promote};
 use crate::people_support::{PASSWORD, accepted, room_with};
 use crate::support::Client;
@@ -27,7 +27,7 @@ fn copy_target(address: &str) -> String {
 
 #[tokio::test]
 async fn a_copy_opens_for_the_other_room_and_outlives_its_original() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let (mut ann, id, original) = with_private_file(&chat).await;
     let sent = chat.put(&copy_target(&original), b"", &["-H", &bearer(&ann)]);
     let copy = address_in(&sent.frames()[1]["file"]["link"]);
@@ -41,7 +41,7 @@ async fn a_copy_opens_for_the_other_room_and_outlives_its_original() {
 
 #[tokio::test]
 async fn only_a_reader_of_a_file_can_copy_it() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let (_ann, _, original) = with_private_file(&chat).await;
     let bob = bearer(&chat.user("bob").await);
     assert_eq!(
@@ -52,7 +52,7 @@ async fn only_a_reader_of_a_file_can_copy_it() {
 
 #[tokio::test]
 async fn a_sender_learns_whether_a_room_can_open_a_link() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let (ann, _, private) = with_private_file(&chat).await;
     let (open, _bob) = (chat.post("a.txt", b"a"), chat.user("bob").await);
     for (address, room, status) in [
@@ -73,7 +73,7 @@ async fn a_sender_learns_whether_a_room_can_open_a_link() {
 
 #[tokio::test]
 async fn a_copy_counts_towards_the_quota() {
-    let chat = Chat::start(&["--files-per-day", "100KiB"]);
+    let chat = start_chat(&["--files-per-day", "100KiB"]);
     let target = copy_target(&chat.post("a.txt", &[b'a'; 60 << 10]));
     let ann = bearer(&chat.user("ann").await);
     assert_eq!(chat.put(&target, b"", &["-H", &ann]).status, 429);
@@ -81,7 +81,7 @@ async fn a_copy_counts_towards_the_quota() {
 
 #[tokio::test]
 async fn an_app_copies_only_what_it_reads_and_asks_only_about_its_rooms() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let file = chat.post("a.txt", b"a");
     let app = async |name: &str, read: bool| {
         let app = json!({"type": "app", "name": name, "rooms": ["ops"], "read": read});
@@ -96,7 +96,7 @@ async fn an_app_copies_only_what_it_reads_and_asks_only_about_its_rooms() {
 
 #[tokio::test]
 async fn an_external_member_counts_as_a_reader_until_their_removal() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let file = chat.post("a.txt", b"a");
     let mut olga = chat.user("olga").await;
     promote(&chat.data(), &mut olga, "olga", "owner").await;

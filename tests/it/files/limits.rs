@@ -4,7 +4,7 @@ use serde_json::json;
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 
-use super::{Chat, at_node, bearer, content, stored_in};
+use super::{Chat, at_node, bearer, content, start_chat, stored_in};
 use crate::cluster::wait_until;
 use crate::moderation::promote;
 use crate::people_support::{PASSWORD, accepted};
@@ -15,7 +15,7 @@ use crate::web_support::read_response;
 async fn refusal(chat: &Chat, user: &Client, size: usize) -> (u16, String) {
     let head = at_node::upload_head(user, "ops", "a", size);
     let more = "Host: localhost\r\nExpect: 100-continue\r\nConnection: close";
-    let bridge = chat.url.trim_start_matches("http://").parse().unwrap();
+    let bridge = chat.port("web");
     let request = format!("{head}\r\n{more}\r\n\r\n");
     let answer = crate::web_support::send_raw(bridge, request.as_bytes()).await;
     (answer.status, answer.json()["message"].to_string())
@@ -23,7 +23,7 @@ async fn refusal(chat: &Chat, user: &Client, size: usize) -> (u16, String) {
 
 #[tokio::test]
 async fn a_large_file_and_a_used_up_quota_are_refused_before_the_body() {
-    let chat = Chat::start(&["--file-max", "1MiB", "--files-per-day", "1500KiB"]);
+    let chat = start_chat(&["--file-max", "1MiB", "--files-per-day", "1500KiB"]);
     let mut ann = chat.user("ann").await;
     let (status, words) = refusal(&chat, &ann, (1 << 20) + 1).await;
     assert!(status == 413 && words.contains("1 MiB"), "{words}");
@@ -44,7 +44,7 @@ async fn a_large_file_and_a_used_up_quota_are_refused_before_the_body() {
 /// Caddy passes `Expect` on, and sends the body without waiting. If it cannot write all of it, it answers 502.
 #[tokio::test]
 async fn a_client_that_sends_the_body_of_a_refused_request_anyway_gets_the_refusal() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let body = vec![b' '; 20 << 20];
     for (line, more, status) in [
         ("PUT /files/a?room=ops&nonce=a", "", 401),
@@ -55,7 +55,7 @@ async fn a_client_that_sends_the_body_of_a_refused_request_anyway_gets_the_refus
         ),
         ("POST /send", "", 413),
     ] {
-        let bridge = chat.url.trim_start_matches("http://");
+        let bridge = chat.port("web");
         let mut stream = TcpStream::connect(bridge).await.unwrap();
         let size = body.len();
         let head =
@@ -68,7 +68,7 @@ async fn a_client_that_sends_the_body_of_a_refused_request_anyway_gets_the_refus
 
 #[tokio::test]
 async fn asking_whether_a_file_would_be_taken_stores_nothing_and_costs_no_quota() {
-    let chat = Chat::start(&["--file-max", "1MiB", "--files-per-day", "1MiB"]);
+    let chat = start_chat(&["--file-max", "1MiB", "--files-per-day", "1MiB"]);
     let token = bearer(&chat.user("ann").await);
     let ask = |size: &str| {
         let target = format!("a?room=ops&nonce=a&check={size}");
@@ -81,7 +81,7 @@ async fn asking_whether_a_file_would_be_taken_stores_nothing_and_costs_no_quota(
 
 #[tokio::test]
 async fn a_password_brings_a_quota_of_ones_own_only_in_an_invite_only_chat() {
-    let chat = Chat::start(&["--files-per-day", "100KiB"]);
+    let chat = start_chat(&["--files-per-day", "100KiB"]);
     let (node, bytes) = (chat.node.address().parse().unwrap(), content(100 << 10));
     let (mut ann, mut olga) = (chat.user("ann").await, chat.user("olga").await);
     at_node::post(node, &mut ann, "ops", "first", &bytes).await;
@@ -103,7 +103,7 @@ async fn a_password_brings_a_quota_of_ones_own_only_in_an_invite_only_chat() {
 
 #[tokio::test]
 async fn a_nearly_full_disk_takes_messages_but_no_files_and_raises_an_alarm() {
-    let chat = Chat::start(&["--keep-free", "10000TiB"]);
+    let chat = start_chat(&["--keep-free", "10000TiB"]);
     let mut ann = chat.user("ann").await;
     let (status, words) = refusal(&chat, &ann, 1).await;
     assert!(status == 503 && words.contains("too full"), "{words}");
@@ -120,7 +120,7 @@ async fn a_nearly_full_disk_takes_messages_but_no_files_and_raises_an_alarm() {
 
 #[tokio::test]
 async fn wrong_names_nonces_and_options_are_refused_in_words() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let mut ann = chat.user("ann").await;
     let send = json!({"type": "send", "room": "ops", "text": "no file", "nonce": "used"});
     ann.request(send).await;

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{Chat, at_node};
+use super::{at_node, start_chat};
 use crate::cluster::wait_until;
 use crate::people_support::{LEADS, accepted, room_with};
 use crate::support::{Client, TestNode};
@@ -65,7 +65,7 @@ async fn a_room_lists_its_own_current_files_newest_first() {
 
 #[tokio::test]
 async fn a_search_finds_a_file_by_its_name_and_not_by_its_address() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let mut ann = chat.user("ann").await;
     let target = "Gr%C3%B6%C3%9Fe%20%282%29%20%5Bfinal%5D.pdf?room=ops&send=true&name=cron&nonce=a";
     chat.put(target, b"bytes", &[]);
@@ -86,7 +86,7 @@ async fn a_search_finds_a_file_by_its_name_and_not_by_its_address() {
 
 #[tokio::test]
 async fn a_file_that_is_named_like_somebody_is_no_mention() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let mut ann = chat.user("ann").await;
     chat.post("ann.txt", b"");
     let unread = accepted(&mut ann, json!({"type": "unread", "room": "ops"})).await;

@@ -7,7 +7,7 @@ use serde_json::json;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
-use super::{Chat, address_in, at_node, content, image, stored_in};
+use super::{address_in, at_node, content, image, start_chat, stored_in};
 use crate::programs::path_str;
 use crate::support::texts;
 
@@ -43,7 +43,7 @@ fn export(files: &[(&str, &[u8])]) -> Vec<u8> {
 
 #[tokio::test]
 async fn attached_files_come_once_and_those_that_cannot_are_named() {
-    let chat = Chat::start(&["--file-max", "2MiB"]);
+    let chat = start_chat(&["--file-max", "2MiB"]);
     let (plain, report) = (image(ImageFormat::Jpeg, 40, 30), content(2 << 20));
     let photo = [&plain[..2], b"\xff\xe1\0\x08Berlin", &plain[2..]].concat();
     let film = content((2 << 20) + 1);
@@ -85,7 +85,7 @@ async fn attached_files_come_once_and_those_that_cannot_are_named() {
     for (line, bytes) in [(lines[3], plain), (lines[4], report)] {
         let path = address_in(&json!(line))
             .replace("http://localhost:8080", "")
-            .replace(&chat.url, "");
+            .replace(&chat.url(), "");
         let served = at_node::get(chat.node.address().parse().unwrap(), &path).await;
         assert!(served.body == bytes, "{line}");
     }

@@ -21,36 +21,19 @@ use serde_json::Value;
 
 use crate::programs::{ProgramOutput, RunningProgram, Workspace, path_str};
 use crate::support::Client;
+use crate::support::fixture::{Chat, ChatBuilder};
 use crate::web_support::{Response, parse_response};
 
-/// A node and its bridge, each in a process of its own.
-struct Chat {
-    space: Workspace,
-    node: RunningProgram,
-    _bridge: RunningProgram,
-    /// The bridge's address, without a slash at its end.
-    url: String,
+fn start_chat(node_options: &[&str]) -> Chat {
+    ChatBuilder::default()
+        .node_options(node_options)
+        .bridge(&[])
+        .start()
 }
 
 impl Chat {
-    fn start(node_options: &[&str]) -> Chat {
-        let space = Workspace::new();
-        let node = space.node("n1", node_options);
-        let (_bridge, url) = bridge_to(&space, &node);
-        Chat {
-            space,
-            node,
-            _bridge,
-            url,
-        }
-    }
-
-    fn data(&self) -> PathBuf {
-        self.space.path("n1")
-    }
-
     async fn user(&self, name: &str) -> Client {
-        let mut client = Client::connect(self.node.address().parse().unwrap()).await;
+        let mut client = self.node.connect().await;
         client.user_join(serde_json::json!({"name": name})).await;
         client.join("ops").await;
         client
@@ -71,7 +54,8 @@ impl Chat {
 
     /// Uploads with curl. `target` is `NAME?QUERY`.
     fn put(&self, target: &str, bytes: &[u8], more: &[&str]) -> Response {
-        let (file, url) = (self.write("upload", bytes), &self.url);
+        let file = self.write("upload", bytes);
+        let url = self.url();
         curl(&[&["-T", &file, &format!("{url}/files/{target}")], more].concat())
     }
 
@@ -83,9 +67,8 @@ impl Chat {
 }
 
 fn bridge_to(space: &Workspace, node: &RunningProgram) -> (RunningProgram, String) {
-    let options = ["--listen", "127.0.0.1:0", "--node", &node.address()];
-    let bridge = space.start("chat-web", &options);
-    let url = format!("http://{}", bridge.ready["web"].as_str().unwrap());
+    let bridge = space.bridge(node, &[]);
+    let url = format!("http://{}", bridge.port("web"));
     (bridge, url)
 }
 

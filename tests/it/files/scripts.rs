@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::{Chat, address_in, bearer, bearer_of, content, curl, stored_in};
+use super::{Chat, address_in, bearer, bearer_of, content, curl, start_chat, stored_in};
 use crate::moderation::at_shell;
 use crate::people_support::PASSWORD;
 use crate::programs::ProgramOutput;
@@ -18,10 +18,10 @@ fn newest_text(chat: &Chat) -> Value {
 
 #[test]
 fn a_file_goes_from_a_script_to_a_script_through_a_node_and_a_bridge() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let (bytes, name) = (content(3_000_000), "Größe (2) [final].pdf");
     let file = chat.write("source", &bytes);
-    for (server, user) in [(chat.node.address(), "ann"), (chat.url.clone(), "bob")] {
+    for (server, user) in [(chat.node.address(), "ann"), (chat.url(), "bob")] {
         let options = [
             "--name",
             user,
@@ -55,7 +55,7 @@ fn a_file_goes_from_a_script_to_a_script_through_a_node_and_a_bridge() {
 
 #[test]
 fn standard_input_and_an_empty_file_share_a_message() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let (node, empty) = (chat.node.address(), chat.write("empty.txt", b""));
     let files = ["--file", &empty, "--file", "-", "--file-name", "out.log"];
     let send = [&["send", "--node", &node, "--room", "ops"][..], &files].concat();
@@ -70,7 +70,7 @@ fn standard_input_and_an_empty_file_share_a_message() {
 
 #[test]
 fn a_wrong_command_line_or_a_missing_file_sends_nothing() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let (node, file) = (chat.node.address(), chat.write("a.txt", b"a"));
     let send = |more: &[&str]| chat.run("send", &node, &[&["--room", "ops"], more].concat());
     send(&["--file", &file, "--file", "nowhere"]).assert_error(1, &["nowhere"]);
@@ -87,7 +87,7 @@ fn a_wrong_command_line_or_a_missing_file_sends_nothing() {
 
 #[tokio::test]
 async fn curl_sends_a_file_in_one_call_and_a_search_finds_its_name() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let mut ann = chat.user("ann").await;
     let app = json!({"type": "app", "name": "ci", "rooms": ["ops"]});
     let app = bearer_of(&at_shell(&chat.data(), app).await);
@@ -101,7 +101,7 @@ async fn curl_sends_a_file_in_one_call_and_a_search_finds_its_name() {
     let text = ann.next("new_message").await["text"].clone();
     let link = sent["file"]["link"].as_str().unwrap();
     assert_eq!(text, format!("it is green\n{link}"));
-    assert!(address_in(&text).starts_with(&chat.url));
+    assert!(address_in(&text).starts_with(&chat.url()));
     assert!(curl(&[&address_in(&text)]).body == bytes);
     let found = ann
         .request(json!({"type": "search", "query": "report"}))
@@ -111,7 +111,7 @@ async fn curl_sends_a_file_in_one_call_and_a_search_finds_its_name() {
 
 #[test]
 fn ten_long_names_share_a_message_and_stay_whole_in_a_copy_and_a_download() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let node = chat.node.address();
     let name = |nth: usize| format!("{} [{nth}] {}.pdf", "я".repeat(61), "ю".repeat(62));
     let paths: Vec<String> = (0..10)
@@ -144,7 +144,7 @@ fn ten_long_names_share_a_message_and_stay_whole_in_a_copy_and_a_download() {
 
 #[test]
 fn the_sender_of_a_video_with_a_location_is_warned() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let video = chat.write(
         "a.mov",
         b"\0\0\0\x0cftypqt  \0\0\0\x10moov\0\0\0\x08\xa9xyz",
@@ -163,7 +163,7 @@ fn the_sender_of_a_video_with_a_location_is_warned() {
 
 #[tokio::test]
 async fn the_operator_of_a_team_exports_its_files_without_an_account() {
-    let chat = Chat::start(&["--team", "Acme"]);
+    let chat = start_chat(&["--team", "Acme"]);
     let printed = chat.space.run("chat", &["owner"]).assert_success();
     let (_, ticket) = printed.split_once("#code=").expect(&printed);
     let ticket = ticket.split_whitespace().next();

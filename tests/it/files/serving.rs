@@ -2,11 +2,11 @@
 
 use image::ImageFormat;
 
-use super::{Chat, address_in, at_node, content, curl, image, stored_in};
+use super::{address_in, at_node, content, curl, image, start_chat, stored_in};
 
 #[test]
 fn html_and_svg_are_text_whatever_their_name() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let url = chat.post("a.png", b"<svg onload='alert(1)'></svg>");
     let served = curl(&[&url.replace("a.png", "renamed.html")]);
     for (name, value) in [
@@ -34,7 +34,7 @@ fn html_and_svg_are_text_whatever_their_name() {
 
 #[test]
 fn a_player_gets_the_range_that_it_asks_for() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let video = [&b"\0\0\0\x18ftypisom"[..], &content(599_988)].concat();
     let url = chat.post("film", &video);
     let head = curl(&["-I", &url]);
@@ -57,7 +57,7 @@ fn a_player_gets_the_range_that_it_asks_for() {
 
 #[test]
 fn a_photo_has_its_size_in_the_link_a_preview_and_no_metadata_unless_it_is_the_original() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let plain = image(ImageFormat::Jpeg, 1000, 50);
     let photo = [&plain[..2], b"\xff\xe1\0\x08Berlin", &plain[2..]].concat();
     let url = chat.post("a.jpg", &photo);
@@ -74,7 +74,7 @@ fn a_photo_has_its_size_in_the_link_a_preview_and_no_metadata_unless_it_is_the_o
 
 #[test]
 fn a_cut_off_image_is_a_plain_attachment() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let whole = image(ImageFormat::Jpeg, 200, 200);
     let url = chat.post("a.jpg", &whole[..whole.len() / 2]);
     let served = curl(&[&url]);
@@ -87,7 +87,7 @@ fn a_cut_off_image_is_a_plain_attachment() {
 
 #[test]
 fn an_image_that_cannot_be_decoded_is_tried_once() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let mut damaged = image(ImageFormat::Png, 200, 200);
     damaged[41..100].fill(0xff);
     let url = chat.post("a.png", &damaged);
@@ -99,9 +99,9 @@ fn an_image_that_cannot_be_decoded_is_tried_once() {
 
 #[tokio::test]
 async fn a_nearly_full_disk_serves_an_image_and_makes_its_preview_later() {
-    let chat = Chat::start(&[]);
+    let chat = start_chat(&[]);
     let url = chat.post("a.png", &image(ImageFormat::Png, 20, 20));
-    let (path, mut node) = (url.replace(&chat.url, ""), chat.node);
+    let (path, mut node) = (url.replace(&chat.url(), ""), chat.node);
     for (keep_free, status) in [("10000TiB", 503), ("0", 200)] {
         node.kill();
         node = chat.space.node("n1", &["--keep-free", keep_free]);

@@ -6,12 +6,13 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use super::{node, person, same_person};
+use super::{node, same_person};
 use crate::notify::cluster::wait_up;
 use crate::notify::service::Service;
 use crate::people_support::accepted;
 use crate::programs::{RunningProgram, Workspace, path_str};
 use crate::support::Client;
+use crate::support::fixture::ChatBuilder;
 
 const PUSHING: [&str; 4] = [
     "--push-allow",
@@ -21,7 +22,7 @@ const PUSHING: [&str; 4] = [
 ];
 
 /// The node n1, whose owner olga has a phone. Bob's urgent message to her is in the middle of `ops`.
-struct Chat {
+struct Scene {
     space: Workspace,
     service: Service,
     olga: Client,
@@ -29,27 +30,30 @@ struct Chat {
     urgent: Value,
 }
 
-impl Chat {
-    async fn start() -> (Chat, RunningProgram) {
-        let (space, service) = (Workspace::new(), Service::start().await);
+impl Scene {
+    async fn start() -> (Scene, RunningProgram) {
+        let space = Workspace::new();
         let n1 = node(&space, "n1", &PUSHING);
-        let mut olga = person(&space, &n1, "olga", "owner").await;
-        let mut bob = person(&space, &n1, "bob", "member").await;
-        olga.join("ops").await;
-        bob.join("ops").await;
+        let (chat, [mut olga, mut bob]) = ChatBuilder::default()
+            .running_node(space, n1)
+            .owner("olga", &["ops"])
+            .member("bob", &["ops"])
+            .start_with_people()
+            .await;
+        let service = Service::start().await;
         fill_pages(&mut bob).await;
         let urgent = page(&mut bob, "@olga the first incident").await;
         fill_pages(&mut bob).await;
         let phone = json!({"type": "notify_target", "kind": "ntfy", "url": service.url("olga")});
         accepted(&mut olga, phone).await;
-        let chat = Chat {
-            space,
+        let scene = Scene {
+            space: chat.space,
             service,
             olga,
             bob,
             urgent,
         };
-        (chat, n1)
+        (scene, chat.node)
     }
 
     async fn acknowledge(&mut self) {
@@ -170,38 +174,38 @@ fn leaves(file: &[u8], page_size: usize, page: u32) -> Vec<usize> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn after_a_crash_a_bad_page_of_messages_stops_no_later_one_and_the_owner_is_told() {
-    let (mut chat, n1) = Chat::start().await;
+    let (mut scene, n1) = Scene::start().await;
     // An insertion also reads the pages beside its own, so the damaged one must be further away.
-    fill_pages(&mut chat.bob).await;
-    chat.acknowledge().await;
-    chat.add_webhook();
+    fill_pages(&mut scene.bob).await;
+    scene.acknowledge().await;
+    scene.add_webhook();
     n1.kill();
-    damage(&chat.database(), "events", "first incident");
-    let n1 = chat.start_again().await;
-    chat.expect(&[("olga", "database damaged")]).await;
+    damage(&scene.database(), "events", "first incident");
+    let n1 = scene.start_again().await;
+    scene.expect(&[("olga", "database damaged")]).await;
     // The command waits until the node has looked for the files of all messages.
     let wait = ["status", "--wait", "--node", &n1.address()];
-    chat.space.run("chat", &wait).assert_success();
-    assert!(chat.can_store().await);
-    chat.assert_pages_notifies_and_posts().await;
-    let listed = accepted(&mut chat.bob, json!({"type": "urgent_messages"})).await;
+    scene.space.run("chat", &wait).assert_success();
+    assert!(scene.can_store().await);
+    scene.assert_pages_notifies_and_posts().await;
+    let listed = accepted(&mut scene.bob, json!({"type": "urgent_messages"})).await;
     assert!(listed.to_string().contains("second incident"), "{listed}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_unreadable_message_still_pages_and_reminds() {
-    let (mut chat, n1) = Chat::start().await;
+    let (mut scene, n1) = Scene::start().await;
     let soon = jiff::Timestamp::now().as_microsecond() + 3_000_000;
-    let save = json!({"type": "save", "id": chat.urgent, "remind_at": soon});
-    accepted(&mut chat.olga, save).await;
+    let save = json!({"type": "save", "id": scene.urgent, "remind_at": soon});
+    accepted(&mut scene.olga, save).await;
     n1.stop();
-    damage(&chat.database(), "events", "first incident");
-    chat.service = Service::start().await;
-    let n1 = chat.start_again().await;
-    let phone = json!({"type": "notify_target", "kind": "ntfy", "url": chat.service.url("olga")});
-    accepted(&mut same_person(&n1, &chat.olga).await, phone).await;
-    chat.expect(&[("olga", "cannot read the message")]).await;
-    let mut olga = same_person(&n1, &chat.olga).await;
+    damage(&scene.database(), "events", "first incident");
+    scene.service = Service::start().await;
+    let n1 = scene.start_again().await;
+    let phone = json!({"type": "notify_target", "kind": "ntfy", "url": scene.service.url("olga")});
+    accepted(&mut same_person(&n1, &scene.olga).await, phone).await;
+    scene.expect(&[("olga", "cannot read the message")]).await;
+    let mut olga = same_person(&n1, &scene.olga).await;
     accepted(&mut olga, json!({"type": "acknowledge"})).await;
     crate::cluster::wait_until("the reminder", async || {
         let history = olga
@@ -214,60 +218,61 @@ async fn an_unreadable_message_still_pages_and_reminds() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_acknowledgement_counts_although_no_reaction_can_be_stored() {
-    let (mut chat, n1) = Chat::start().await;
+    let (mut scene, n1) = Scene::start().await;
     n1.stop();
-    damage(&chat.database(), "reactions", "");
-    let n1 = chat.start_again().await;
-    chat.olga = same_person(&n1, &chat.olga).await;
-    chat.acknowledge().await;
-    let listed = accepted(&mut chat.bob, json!({"type": "urgent_messages"})).await;
+    damage(&scene.database(), "reactions", "");
+    let n1 = scene.start_again().await;
+    scene.olga = same_person(&n1, &scene.olga).await;
+    scene.acknowledge().await;
+    let listed = accepted(&mut scene.bob, json!({"type": "urgent_messages"})).await;
     assert_eq!(listed["messages"][0]["state"], "acknowledged");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_webhook_passes_over_the_unreadable_messages_of_its_backlog() {
-    let (mut chat, n1) = Chat::start().await;
-    chat.acknowledge().await;
-    chat.add_webhook();
+    let (mut scene, n1) = Scene::start().await;
+    scene.acknowledge().await;
+    scene.add_webhook();
     for text in ["the lost one", "the last one"] {
-        fill_pages(&mut chat.bob).await;
-        chat.bob.say("ops", text).await;
+        fill_pages(&mut scene.bob).await;
+        scene.bob.say("ops", text).await;
     }
     n1.stop();
-    damage(&chat.database(), "events", "the lost one");
-    let _n1 = chat.start_again().await;
-    chat.expect(&[("hook", "the last one")]).await;
+    damage(&scene.database(), "events", "the lost one");
+    let _n1 = scene.start_again().await;
+    scene.expect(&[("hook", "the last one")]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_damaged_node_leaves_the_page_to_one_that_can_read_the_message() {
-    let (mut chat, n1) = Chat::start().await;
+    let (mut scene, n1) = Scene::start().await;
     let n2 = node(
-        &chat.space,
+        &scene.space,
         "n2",
         &[&PUSHING[..], &["--join", &n1.peer_address()]].concat(),
     );
-    chat.space
+    scene
+        .space
         .run("chat", &["status", "--wait", "--node", &n2.address()])
         .assert_success();
     n1.stop();
-    damage(&chat.database(), "events", "first incident");
+    damage(&scene.database(), "events", "first incident");
     let n1 = node(
-        &chat.space,
+        &scene.space,
         "n1",
         &[&PUSHING[..], &["--join", &n2.peer_address()]].concat(),
     );
     wait_up(&[&n1, &n2]).await;
-    let mut olga = same_person(&n2, &chat.olga).await;
+    let mut olga = same_person(&n2, &scene.olga).await;
     super::health_where(&mut olga, "the damage", |it| {
         it.to_string().contains("log_damaged")
     })
     .await;
-    chat.service = Service::start().await;
-    let phone = json!({"type": "notify_target", "kind": "ntfy", "url": chat.service.url("olga")});
+    scene.service = Service::start().await;
+    let phone = json!({"type": "notify_target", "kind": "ntfy", "url": scene.service.url("olga")});
     accepted(&mut olga, phone).await;
     let first_page = loop {
-        let push = chat.service.take().await;
+        let push = scene.service.take().await;
         if push.query("priority").as_deref() == Some("5") && !push.text.contains("Alarm") {
             break push.text;
         }
@@ -310,40 +315,40 @@ fn tables_and_indexes(database: &Path) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn with_a_bad_page_in_any_table_a_running_node_pages_or_tells_the_owner_that_it_cannot() {
-    let (chat, n1) = Chat::start().await;
+    let (scene, n1) = Scene::start().await;
     n1.stop();
-    let mut trees = tables_and_indexes(&chat.database());
+    let mut trees = tables_and_indexes(&scene.database());
     trees.retain(|it| !READ_AT_START.contains(&it.as_str()));
     for tree in trees {
         println!("a bad page of {tree}");
-        let (mut chat, n1) = Chat::start().await;
-        chat.acknowledge().await;
-        chat.add_webhook();
+        let (mut scene, n1) = Scene::start().await;
+        scene.acknowledge().await;
+        scene.add_webhook();
         n1.stop();
-        damage(&chat.database(), &tree, "");
-        let _n1 = chat.start_again().await;
-        if chat.can_store().await {
-            chat.assert_pages_notifies_and_posts().await;
+        damage(&scene.database(), &tree, "");
+        let _n1 = scene.start_again().await;
+        if scene.can_store().await {
+            scene.assert_pages_notifies_and_posts().await;
         } else {
             assert!(NEEDED_TO_STORE.contains(&tree.as_str()));
-            chat.expect(&[("olga", "database damaged")]).await;
+            scene.expect(&[("olga", "database damaged")]).await;
         }
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_whose_write_has_met_damage_sends_people_away_only_while_a_sound_node_runs() {
-    let (mut chat, n1) = Chat::start().await;
-    chat.acknowledge().await;
-    let n2 = super::joining(&chat.space, "n2", &n1);
+    let (mut scene, n1) = Scene::start().await;
+    scene.acknowledge().await;
+    let n2 = super::joining(&scene.space, "n2", &n1);
     let wait = ["status", "--wait", "--node", &n2.address()];
-    chat.space.run("chat", &wait).assert_success();
+    scene.space.run("chat", &wait).assert_success();
     n1.stop();
-    damage(&chat.database(), "thread_turns", "");
-    let n1 = super::joining(&chat.space, "n1", &n2);
-    let mut bob = same_person(&n1, &chat.bob).await;
+    damage(&scene.database(), "thread_turns", "");
+    let n1 = super::joining(&scene.space, "n1", &n2);
+    let mut bob = same_person(&n1, &scene.bob).await;
     bob.join("ops").await;
-    let reply = json!({"type": "send", "room": "ops", "text": "on it", "reply_to": chat.urgent});
+    let reply = json!({"type": "send", "room": "ops", "text": "on it", "reply_to": scene.urgent});
     assert_eq!(bob.request(reply).await["code"], "internal");
     // After any other failed write, a node is fit again by this time.
     tokio::time::sleep(Duration::from_secs(6)).await;

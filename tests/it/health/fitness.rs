@@ -4,9 +4,7 @@ use std::net::SocketAddr;
 
 use serde_json::json;
 
-use super::{
-    SHORT_WAITS, bridge, joining, node, person, same_person, wait_for_alarms, wait_for_states,
-};
+use super::{SHORT_WAITS, joining, node, person, same_person, wait_for_alarms, wait_for_states};
 use crate::cluster::wait_until;
 use crate::notify::service::Service;
 use crate::people_support::accepted;
@@ -32,7 +30,7 @@ async fn a_bridge_leaves_a_hung_disk_with_the_waiting_message_and_does_not_come_
     let (n1, disk) = SickDisk::node(&space, "n1", &SHORT_WAITS);
     let n2 = joining(&space, "n2", &n1);
     let mut olga = same_person(&n2, &person(&space, &n1, "olga", "owner").await).await;
-    let bridge = bridge(&space, &n1, &["--node", &n2.address()]);
+    let bridge = space.bridge(&n1, &["--node", &n2.address()]);
     let mut ann = Browser::user_in(web_address(&bridge), "ann", "ops").await;
     disk.hang();
     ann.say("ops", "is anybody there?").await;
@@ -72,7 +70,7 @@ async fn the_only_node_tells_its_clients_the_load_balancer_and_the_owners_phone_
     )
     .await;
     olga.join("ops").await;
-    let bridge = bridge(&space, &n1, &[]);
+    let bridge = space.bridge(&n1, &[]);
     let web = web_address(&bridge);
     assert_eq!(
         olga.request(json!({"type": "fitness"})).await["state"],
@@ -98,7 +96,7 @@ async fn a_lone_survivor_takes_messages_and_says_that_it_may_be_cut_off() {
     let others = [joining(&space, "n2", &n1), joining(&space, "n3", &n1)];
     let mut olga = person(&space, &n1, "olga", "owner").await;
     wait_for_states(&mut olga, "nodes", &["up"; 3]).await;
-    let bridge = bridge(&space, &n1, &[]);
+    let bridge = space.bridge(&n1, &[]);
     let mut ann = Browser::user_in(web_address(&bridge), "ann", "ops").await;
     assert_eq!(
         ann.request(json!({"type": "fitness"})).await["state"],

@@ -33,13 +33,8 @@ fn joining(space: &Workspace, name: &str, first: &RunningProgram) -> RunningProg
     node(space, name, &["--join", &first.peer_address()])
 }
 
-fn bridge(space: &Workspace, node: &RunningProgram, more: &[&str]) -> RunningProgram {
-    let usual = ["--listen", "127.0.0.1:0", "--node", &node.address()];
-    space.start("chat-web", &[&usual[..], more].concat())
-}
-
 async fn guest(node: &RunningProgram, name: &str) -> Client {
-    let mut client = Client::connect(node.address().parse().unwrap()).await;
+    let mut client = node.connect().await;
     client.user_join(json!({"name": name})).await;
     client
 }
@@ -56,7 +51,7 @@ async fn person(space: &Workspace, n1: &RunningProgram, name: &str, rank: &str) 
 }
 
 async fn same_person(node: &RunningProgram, client: &Client) -> Client {
-    let mut again = Client::connect(node.address().parse().unwrap()).await;
+    let mut again = node.connect().await;
     again
         .user_join(json!({"token": client.session["token"]}))
         .await;

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::{bridge, node, person, wait_for_alarms};
+use super::{node, person, wait_for_alarms};
 use crate::people_support::{LEADS, accepted, room_with};
 use crate::programs::{Workspace, path_str};
 use crate::support::reusable_address;
@@ -23,7 +23,7 @@ async fn a_sign_on_provider_that_is_dead_is_an_alarm() {
         path_str(&secret),
     ];
     let more = ["--public-url", "http://localhost", "--signon-allow", "any"];
-    let _web = bridge(&space, &n1, &[&provider[..], &more].concat());
+    let _web = space.bridge(&n1, &[&provider[..], &more].concat());
     let alarm = &wait_for_alarms(&mut olga, &["sign_on_fails"]).await[0];
     assert!(
         alarm["fix"].as_str().unwrap().contains("--oidc-issuer"),

@@ -6,8 +6,7 @@ use std::process::Stdio;
 use serde_json::json;
 
 use super::{
-    SHORT_WAITS, alarms, bridge, joining, node, person, same_person, wait_for_alarms,
-    wait_for_states,
+    SHORT_WAITS, alarms, joining, node, person, same_person, wait_for_alarms, wait_for_states,
 };
 use crate::doctor::finding;
 use crate::programs::{Workspace, path_str};
@@ -58,7 +57,7 @@ async fn a_node_that_does_not_return_from_a_power_cut_is_missed_until_it_is_forg
 async fn a_dead_bridge_fails_the_status_but_not_the_wait_for_nodes() {
     let space = Workspace::new();
     let n1 = node(&space, "n1", &[]);
-    let web = bridge(&space, &n1, &[]);
+    let web = space.bridge(&n1, &[]);
     let mut olga = person(&space, &n1, "olga", "owner").await;
     wait_for_states(&mut olga, "bridges", &["up"]).await;
     web.kill();
@@ -74,7 +73,7 @@ async fn a_dead_bridge_fails_the_status_but_not_the_wait_for_nodes() {
         .assert_success();
 
     // It comes back on another port.
-    let _web = bridge(&space, &n1, &[]);
+    let _web = space.bridge(&n1, &[]);
     let health = wait_for_states(&mut olga, "bridges", &["up"]).await;
     assert!(alarms(&health).is_empty(), "{health}");
 }
@@ -100,7 +99,7 @@ async fn a_node_that_stays_stopped_is_an_alarm_and_public_routes_tell_only_its_k
     let space = Workspace::new();
     let n1 = node(&space, "n1", &[]);
     let gone = joining(&space, "basement", &n1);
-    let web = bridge(&space, &n1, &[]);
+    let web = space.bridge(&n1, &[]);
     let mut olga = person(&space, &n1, "olga", "owner").await;
     wait_for_states(&mut olga, "nodes", &["up", "up"]).await;
     gone.stop();

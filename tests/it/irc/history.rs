@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use super::Chat;
 use super::client::{ALL, has, tag, text, texts};
+use super::{chat_with_node, start_chat};
 use crate::people_support::{PASSWORD, accepted};
 use crate::programs::{Workspace, path_str};
 use crate::support::Client;
@@ -31,7 +31,7 @@ async fn unread_in_ops(client: &mut Client) -> Value {
 
 #[tokio::test]
 async fn unread_messages_are_played_once_and_stay_unread_until_one_writes() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let (mut phone, mut carol) = (chat.member("alice").await, chat.member("carol").await);
     let mut expected = write_numbers(&mut carol, 30).await;
     carol.say("@alice", "call me").await;
@@ -72,11 +72,11 @@ async fn unread_messages_are_played_once_and_stay_unread_until_one_writes() {
 
 #[tokio::test]
 async fn what_a_client_has_got_does_not_come_again_at_another_machine() {
-    let first = Chat::start();
+    let first = start_chat();
     let (space, peer) = (&first.space, first.node.peer_address());
     let n2 = space.node("n2", &["--join", &peer]);
     let secret = space.path(".local/share/chat/secret");
-    let second = Chat::with_node(Workspace::new(), n2, &["--secret-file", path_str(&secret)]);
+    let second = chat_with_node(Workspace::new(), n2, &["--secret-file", path_str(&secret)]);
     let (_phone, mut carol) = (first.member("alice").await, first.member("carol").await);
     write_numbers(&mut carol, 3).await;
     let mut irc = first.irc_member("alice", PASSWORD, "").await;
@@ -98,7 +98,7 @@ async fn what_a_client_has_got_does_not_come_again_at_another_machine() {
 
 #[tokio::test]
 async fn a_mention_from_another_room_waits_for_the_client_and_joining_shows_what_was_said() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let (_phone, mut carol) = (chat.member("alice").await, chat.member("carol").await);
     carol.join("billing").await;
     carol.say("billing", "@alice the invoices are stuck").await;
@@ -124,7 +124,7 @@ async fn a_mention_from_another_room_waits_for_the_client_and_joining_shows_what
 
 #[tokio::test]
 async fn playback_has_two_hundred_messages_and_says_that_there_are_more() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let (_phone, mut carol) = (chat.member("alice").await, chat.member("carol").await);
     let numbers = write_numbers(&mut carol, 201).await;
     let lines = chat
@@ -140,7 +140,7 @@ async fn playback_has_two_hundred_messages_and_says_that_there_are_more() {
 
 #[tokio::test]
 async fn chathistory_pages_through_a_thousand_messages_in_both_directions() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let numbers = write_numbers(&mut chat.member("carol").await, 1_000).await;
     let mut irc = chat.irc_guest("alice", ALL, "#ops").await;
     for (reference, key) in [("timestamp", "time"), ("msgid", "msgid")] {
@@ -176,7 +176,7 @@ async fn chathistory_pages_through_a_thousand_messages_in_both_directions() {
 
 #[tokio::test]
 async fn a_member_who_has_never_read_the_lobby_is_in_it_until_they_leave_it() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let (mut terminal, mut carol) = (chat.member("alice").await, chat.member("carol").await);
     terminal.join("lobby").await;
     carol.join("lobby").await;
@@ -196,7 +196,7 @@ async fn a_member_who_has_never_read_the_lobby_is_in_it_until_they_leave_it() {
 
 #[tokio::test]
 async fn chathistory_finds_the_messages_around_one_and_between_two() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let (mut carol, mut after) = (chat.member("carol").await, 0);
     for number in 0..7 {
         // `after` gives each message another millisecond.
@@ -224,7 +224,7 @@ async fn chathistory_finds_the_messages_around_one_and_between_two() {
 
 #[tokio::test]
 async fn read_markers_move_between_irc_and_other_devices() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let (mut phone, mut carol) = (chat.member("alice").await, chat.member("carol").await);
     let mut irc = chat.irc_member("alice", PASSWORD, ALL).await;
     assert!(has(&irc.ask("").await, " MARKREAD #ops *"));
@@ -259,7 +259,7 @@ async fn read_markers_move_between_irc_and_other_devices() {
 
 #[tokio::test]
 async fn the_pins_command_shows_pinned_messages_whole() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut bob = chat.member("bob").await;
     bob.join("ops").await;
     for text in ["runbook\nrestart the queue", "ann is on call"] {
@@ -288,7 +288,7 @@ async fn the_pins_command_shows_pinned_messages_whole() {
 
 #[tokio::test]
 async fn a_search_error_names_no_field_of_the_protocol() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut alice = chat.irc_guest("alice", "", "#ops").await;
     let lines = alice.ask("PRIVMSG *chat :search before:soon").await;
     assert!(has(&lines, " :before: needs a date"), "{lines:#?}");

@@ -2,14 +2,14 @@
 
 use serde_json::json;
 
-use super::Chat;
 use super::client::{ALL, has, tag, text, texts, without_tags};
+use super::{chat_with_node, start_chat};
 use crate::people_support::{PASSWORD, accepted};
 use crate::programs::{Workspace, path_str};
 
 #[tokio::test]
 async fn people_talk_in_a_room_and_directly_and_see_each_message_once() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut carol = chat.member("carol").await;
     let mut alice = chat.irc_guest("alice", "", "#ops").await;
     let mut bob = chat.irc_guest("bob", "echo-message", "#OPS").await;
@@ -53,7 +53,7 @@ async fn people_talk_in_a_room_and_directly_and_see_each_message_once() {
 
 #[tokio::test]
 async fn long_texts_and_code_arrive_whole_and_no_text_is_a_command() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut carol = chat.member("carol").await;
     let mut plain = chat.irc_guest("plain", "", "#ops").await;
     let mut modern = chat.irc_guest("modern", ALL, "#ops").await;
@@ -86,7 +86,7 @@ async fn long_texts_and_code_arrive_whole_and_no_text_is_a_command() {
 
 #[tokio::test]
 async fn replies_edits_reactions_and_deletions_suit_each_client() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut carol = chat.member("carol").await;
     let old = carol.say("ops", "before they came").await["id"].clone();
     let mut plain = chat.irc_guest("plain", "", "#ops").await;
@@ -152,7 +152,7 @@ async fn replies_edits_reactions_and_deletions_suit_each_client() {
 
 #[tokio::test]
 async fn an_irc_client_replies_reacts_types_and_deletes() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut carol = chat.member("carol").await;
     let mut alice = chat.irc_guest("alice", ALL, "#ops").await;
     carol.say("ops", "lunch?").await;
@@ -199,7 +199,7 @@ async fn an_irc_client_replies_reacts_types_and_deletes() {
 
 #[tokio::test]
 async fn what_one_writes_on_another_device_arrives_under_ones_own_nick() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let (mut phone, _bob) = (chat.member("alice").await, chat.member("bob").await);
     let mut irc = chat.irc_member("alice", PASSWORD, "").await;
     irc.line(" 366 ").await;
@@ -223,7 +223,7 @@ async fn sixty_pasted_lines_pass_the_rate_limit_in_order_although_the_client_has
         path_str(&data),
     ];
     let node = space.start("chat-node", &arguments);
-    let chat = Chat::with_node(space, node, &[]);
+    let chat = chat_with_node(space, node, &[]);
     let mut carol = chat.member("carol").await;
     let mut script = chat.irc_guest("script", "", "#ops").await;
     let paste = Vec::from_iter((0..60).map(|number| format!("PRIVMSG #ops :{number}")));
@@ -236,7 +236,7 @@ async fn sixty_pasted_lines_pass_the_rate_limit_in_order_although_the_client_has
 
 #[tokio::test]
 async fn a_large_room_lists_everybody_and_names_those_who_leave() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut crowd = Vec::new();
     for number in 0..110 {
         crowd.push(chat.irc_guest(&format!("guest-{number}"), "", "#all").await);
@@ -256,7 +256,7 @@ async fn a_large_room_lists_everybody_and_names_those_who_leave() {
 
 #[tokio::test]
 async fn an_urgent_message_comes_from_the_gateway_too_and_is_acknowledged_there() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let (mut ann, _bob) = (chat.member("ann").await, chat.member("bob").await);
     let mut irc = chat
         .irc_member("bob", crate::people_support::PASSWORD, "")

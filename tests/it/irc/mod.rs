@@ -8,54 +8,31 @@ mod people;
 mod private_rooms;
 mod signing_in;
 
-use std::net::SocketAddr;
-
 use serde_json::json;
 
 use self::client::Irc;
 use crate::people_support::{PASSWORD, accepted};
 use crate::programs::{RunningProgram, Workspace};
 use crate::support::Client;
+use crate::support::fixture::{Chat, ChatBuilder};
 
-/// A node and a bridge with a plain IRC port.
-struct Chat {
-    bridge: RunningProgram,
-    node: RunningProgram,
-    space: Workspace,
+/// The bridge's options for a plain IRC port.
+const IRC: [&str; 2] = ["--irc", "127.0.0.1:0"];
+
+fn start_chat() -> Chat {
+    ChatBuilder::default().bridge(&IRC).start()
+}
+
+/// Starts a bridge with a plain IRC port for a running node.
+fn chat_with_node(space: Workspace, node: RunningProgram, options: &[&str]) -> Chat {
+    let options = [&IRC[..], options].concat();
+    ChatBuilder::default()
+        .running_node(space, node)
+        .bridge(&options)
+        .start()
 }
 
 impl Chat {
-    fn start() -> Chat {
-        let space = Workspace::new();
-        let node = space.node("n1", &[]);
-        Chat::with_node(space, node, &[])
-    }
-
-    fn with_node(space: Workspace, node: RunningProgram, options: &[&str]) -> Chat {
-        let usual = [
-            "--listen",
-            "127.0.0.1:0",
-            "--irc",
-            "127.0.0.1:0",
-            "--node",
-            &node.address(),
-        ];
-        let bridge = space.start("chat-web", &[&usual, options].concat());
-        Chat {
-            bridge,
-            node,
-            space,
-        }
-    }
-
-    fn port(&self, kind: &str) -> SocketAddr {
-        let address = self.bridge.ready[kind].as_str();
-        address
-            .unwrap_or_else(|| panic!("{}", self.bridge.ready))
-            .parse()
-            .unwrap()
-    }
-
     async fn connect(&self) -> Irc {
         Irc::connect(self.port("irc")).await
     }
@@ -83,7 +60,7 @@ impl Chat {
 }
 
 async fn member_at(node: &RunningProgram, name: &str) -> Client {
-    let mut client = Client::connect(node.address().parse().unwrap()).await;
+    let mut client = node.connect().await;
     client.user_join(json!({"name": name})).await;
     accepted(&mut client, json!({"type": "password", "new": PASSWORD})).await;
     client.join("ops").await;

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::client::{has, texts};
-use super::{Chat, member_at};
+use super::{Chat, chat_with_node, member_at, start_chat};
 use crate::cluster::wait_until;
 use crate::programs::{Workspace, path_str};
 use crate::support::reusable_address;
@@ -14,8 +14,8 @@ async fn nobody_notices_that_the_node_is_killed_while_both_sides_write() {
     let space = Workspace::new();
     let first = space.node("n1", &[]);
     let second = space.node("n2", &["--join", &first.peer_address()]);
-    let chat = Chat::with_node(space, first, &[]);
-    let web = chat.bridge.ready["web"].as_str().unwrap().parse().unwrap();
+    let chat = chat_with_node(space, first, &[]);
+    let web = chat.port("web");
     wait_until("the bridge knows both nodes", async || {
         let health = get(web, "/health").await.json();
         health["status"] == "ok" && health["nodes"].as_array().unwrap().len() == 2
@@ -62,10 +62,10 @@ async fn nobody_notices_that_the_node_is_killed_while_both_sides_write() {
 
 #[tokio::test]
 async fn a_client_that_did_not_read_for_a_while_misses_nothing() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut carol = chat.member("carol").await;
     let mut alice = chat.irc_guest("alice", "", "#ops").await;
-    let web = chat.bridge.ready["web"].as_str().unwrap().parse().unwrap();
+    let web = chat.port("web");
     let has_dropped = async || {
         let metrics = String::from_utf8(get(web, "/metrics").await.body).unwrap();
         let mut lines = metrics.lines().filter(|line| line.starts_with("chat_web_"));
@@ -106,7 +106,7 @@ async fn a_message_waits_while_the_only_node_restarts() {
         path_str(&data),
     ];
     let node = space.start("chat-node", &arguments);
-    let chat = Chat::with_node(space, node, &[]);
+    let chat = chat_with_node(space, node, &[]);
     let mut alice = chat.irc_guest("alice", "echo-message", "#ops").await;
     let mut reader = chat.irc_guest("reader", "", "#ops").await;
     chat.node.kill();

@@ -2,14 +2,14 @@
 
 use serde_json::json;
 
-use super::Chat;
 use super::client::{has, text};
+use super::start_chat;
 use crate::moderation::at_shell;
 use crate::people_support::{PASSWORD, accepted};
 
 #[tokio::test]
 async fn others_see_who_is_online_and_who_is_away() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut alice = chat.irc_guest("alice", "away-notify", "#ops").await;
     let mut bob = chat.irc_guest("bob", "", "#ops").await;
     alice.line(":bob!").await;
@@ -27,7 +27,7 @@ async fn others_see_who_is_online_and_who_is_away() {
 
 #[tokio::test]
 async fn an_offline_colleague_is_found_and_invited_but_not_by_an_external_member() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let (mut page, mut bob) = (chat.member("alice").await, chat.member("bob").await);
     let _cleo = chat.member("cleo").await;
     accepted(
@@ -54,7 +54,7 @@ async fn an_offline_colleague_is_found_and_invited_but_not_by_an_external_member
     }
 
     let rank = json!({"type": "rank", "user": "alice", "rank": "owner"});
-    assert_eq!(at_shell(&chat.space.path("n1"), rank).await["type"], "ok");
+    assert_eq!(at_shell(&chat.data(), rank).await["type"], "ok");
     accepted(&mut page, json!({"type": "access", "access": "closed"})).await;
     page.join("design").await;
     let external =

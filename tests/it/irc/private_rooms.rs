@@ -2,14 +2,14 @@
 
 use serde_json::json;
 
-use super::Chat;
 use super::client::{ALL, has};
+use super::start_chat;
 use crate::moderation::at_shell;
 use crate::people_support::{LEADS, PASSWORD, accepted, room_with};
 
 #[tokio::test]
 async fn for_a_stranger_a_private_room_does_not_exist() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut carol = chat.member("carol").await;
     room_with(&mut carol, &[]).await;
     let id = carol.say(LEADS, "secret").await["id"]
@@ -56,7 +56,7 @@ async fn for_a_stranger_a_private_room_does_not_exist() {
 
 #[tokio::test]
 async fn a_manager_invites_promotes_and_kicks() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let _devices = (chat.member("alice").await, chat.member("bob").await);
     let mut alice = chat.irc_member("alice", PASSWORD, "").await;
     let mut bob = chat.irc_member("bob", PASSWORD, "").await;
@@ -99,10 +99,10 @@ async fn a_manager_invites_promotes_and_kicks() {
 
 #[tokio::test]
 async fn an_administrator_silences_and_bans() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut page = chat.member("alice").await;
     let rank = json!({"type": "rank", "user": "alice", "rank": "owner"});
-    assert_eq!(at_shell(&chat.space.path("n1"), rank).await["type"], "ok");
+    assert_eq!(at_shell(&chat.data(), rank).await["type"], "ok");
     let mut alice = chat.irc_member("alice", PASSWORD, "").await;
     alice.line(" 353 alice = #ops :@alice").await;
     let mut troll = chat.irc_guest("troll", "", "#ops").await;
@@ -131,7 +131,7 @@ async fn an_administrator_silences_and_bans() {
 
 #[tokio::test]
 async fn rooms_that_one_was_added_to_while_offline_are_joined_and_left_ones_are_not() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let (mut phone, _dan) = (chat.member("alice").await, chat.member("dan").await);
     let mut carol = chat.member("carol").await;
     room_with(&mut carol, &["alice"]).await;

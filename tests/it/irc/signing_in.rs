@@ -9,8 +9,8 @@ use serde_json::json;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 
-use super::Chat;
 use super::client::{Irc, has, text};
+use super::{chat_with_node, start_chat};
 use crate::access::Authenticator;
 use crate::moderation::at_shell;
 use crate::people_support::{PASSWORD, accepted};
@@ -26,7 +26,7 @@ fn sasl(name: &str, secret: &str) -> String {
 
 #[tokio::test]
 async fn a_guest_needs_a_free_and_valid_nick_and_has_it_again_after_reconnecting() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let _carol = chat.member("carol").await;
     let mut irc = chat.connect().await;
     assert!(has(&irc.ask("JOIN #ops").await, " 451 "));
@@ -61,7 +61,7 @@ async fn sasl_over_tls_takes_a_password_and_the_nick_becomes_the_name() {
         "--tls-key",
         path_str(&key),
     ];
-    let chat = Chat::with_node(space, node, &options);
+    let chat = chat_with_node(space, node, &options);
     let _phone = chat.member("alice").await;
     for protocols in [vec![], vec![b"irc".to_vec()]] {
         let provider = Arc::new(rustls::crypto::ring::default_provider());
@@ -91,7 +91,7 @@ async fn sasl_over_tls_takes_a_password_and_the_nick_becomes_the_name() {
 
 #[tokio::test]
 async fn a_code_and_ten_reconnects_by_token_are_one_device_that_can_be_signed_out() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut phone = chat.member("alice").await;
     let code = accepted(&mut phone, json!({"type": "ticket", "for": "device"})).await;
     let mut irc = chat
@@ -117,10 +117,10 @@ async fn a_code_and_ten_reconnects_by_token_are_one_device_that_can_be_signed_ou
 
 #[tokio::test]
 async fn a_closed_chat_refuses_a_mere_nick_and_says_how_to_get_in() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut owner = chat.member("alice").await;
     let rank = json!({"type": "rank", "user": "alice", "rank": "owner"});
-    assert_eq!(at_shell(&chat.space.path("n1"), rank).await["type"], "ok");
+    assert_eq!(at_shell(&chat.data(), rank).await["type"], "ok");
     accepted(&mut owner, json!({"type": "access", "access": "closed"})).await;
     let mut irc = chat.connect().await;
     irc.send("NICK eve\nUSER u 0 * :U").await;
@@ -138,7 +138,7 @@ async fn a_closed_chat_refuses_a_mere_nick_and_says_how_to_get_in() {
 
 #[tokio::test]
 async fn an_app_is_put_into_its_rooms_and_gets_no_old_commands() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut carol = chat.member("carol").await;
     carol.say("ops", "!old").await;
     let app = accepted(
@@ -173,9 +173,9 @@ async fn an_app_is_put_into_its_rooms_and_gets_no_old_commands() {
 
 #[tokio::test]
 async fn a_stopping_bridge_says_so() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut irc = chat.irc_guest("alice", "", "#ops").await;
-    assert!(chat.bridge.stop().success());
+    assert!(chat.bridge.unwrap().stop().success());
     assert_eq!(
         irc.line("ERROR ").await,
         "ERROR :the bridge is being stopped"
@@ -184,7 +184,7 @@ async fn a_stopping_bridge_says_so() {
 
 #[tokio::test]
 async fn a_members_nick_command_renames_nobody_and_a_saved_sign_in_outlives_a_rename() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let _carol = chat.member("carol").await;
     let mut irc = chat.irc_member("carol", PASSWORD, "").await;
     assert!(has(&irc.ask("NICK carol_away").await, " 447 carol "));
@@ -197,7 +197,7 @@ async fn a_members_nick_command_renames_nobody_and_a_saved_sign_in_outlives_a_re
 
 #[tokio::test]
 async fn with_two_factor_authentication_a_token_signs_in_and_the_password_does_not() {
-    let chat = Chat::start();
+    let chat = start_chat();
     let mut carol = chat.member("carol").await;
     Authenticator::set_up(&mut carol).await;
     let mut irc = chat.connect().await;

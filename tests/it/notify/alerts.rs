@@ -150,7 +150,7 @@ async fn the_open_message_of_a_bridge_of_0_5_0_neither_pages_twice_nor_stays_ope
     ]);
     let key = hash(&[blake3::hash(identity.to_string().as_bytes()).as_bytes()]);
     let nonce = &hash(&[b"message", key.as_bytes(), &[0]]).to_hex()[..24];
-    let mut old_bridge = sign_in(&team.node, json!({"token": team.token})).await;
+    let mut old_bridge = sign_in(&team.chat.node, json!({"token": team.token})).await;
     let sent = accepted(
         &mut old_bridge,
         json!({"type": "send", "room": "ops", "text": "@oncall firing", "nonce": nonce}),

@@ -24,6 +24,7 @@ use self::service::Service;
 use crate::people_support::{PASSWORD, accepted};
 use crate::programs::{RunningProgram, Workspace};
 use crate::support::Client;
+use crate::support::fixture::ChatBuilder;
 
 /// Everything is pushed at once.
 const AT_ONCE: &str = "idle=0,active=0,settle=0,room=0,test=0,retry=50,request=30000";
@@ -49,13 +50,17 @@ struct Scene {
 
 impl Scene {
     async fn new(waits: &str) -> Scene {
-        let (space, service) = (Workspace::new(), Service::start().await);
-        let node = start_node(&space, "n1", waits, &[]);
-        let (mut ann, bob) = (member(&node, "ann").await, member(&node, "bob").await);
+        let (chat, [mut ann, bob]) = ChatBuilder::default()
+            .node_options(&options(waits))
+            .member("ann", &["ops"])
+            .member("bob", &["ops"])
+            .start_with_people()
+            .await;
+        let service = Service::start().await;
         let target = add_topic(&mut ann, &service.url("ann")).await;
         Scene {
-            node,
-            space,
+            node: chat.node,
+            space: chat.space,
             service,
             ann,
             bob,
@@ -95,7 +100,7 @@ fn options(waits: &str) -> [&str; 4] {
 
 /// Signs in with these fields of `user_join`, and joins `ops`.
 async fn sign_in(node: &RunningProgram, fields: Value) -> Client {
-    let mut client = Client::connect(node.address().parse().unwrap()).await;
+    let mut client = node.connect().await;
     client.user_join(fields).await;
     client.join("ops").await;
     client

@@ -91,7 +91,7 @@ async fn the_shifts_are_in_the_rotations_zone_and_a_wrong_command_changes_nothin
 #[tokio::test]
 async fn a_day_before_a_shift_without_a_phone_that_person_and_the_owner_hear_of_it() {
     let mut team = Team::start(300_000).await;
-    let mut cy = member(&team.node, "cy").await;
+    let mut cy = member(&team.chat.node, "cy").await;
     team.run("group rotate oncall ann cy --every 1d --zone UTC");
     is_told(&mut cy, "no notification device").await;
     is_told(&mut team.olga, "cy is on call for @oncall").await;

@@ -1,22 +1,19 @@
 //! A team with the room `ops`, the group `oncall`, and the webhook `alerts`.
 
-use std::net::SocketAddr;
-
 use serde_json::{Value, json};
 
 use super::service::{Push, Service};
 use super::urgent::states;
-use super::{add_topic, member, start_node};
+use super::{add_topic, start_node};
 use crate::cluster::wait_until;
-use crate::programs::{ProgramOutput, RunningProgram, Workspace, path_str};
+use crate::programs::{ProgramOutput, Workspace, path_str};
 use crate::support::Client;
+use crate::support::fixture::{Chat, ChatBuilder};
 use crate::web_support::request;
 
 /// Ann is on call. She and bo have phones, and the owner olga has none.
 pub(super) struct Team {
-    pub node: RunningProgram,
-    bridge: RunningProgram,
-    pub space: Workspace,
+    pub chat: Chat,
     pub service: Service,
     pub olga: Client,
     pub ann: Client,
@@ -27,25 +24,22 @@ pub(super) struct Team {
 impl Team {
     /// `round_ms` stands for five minutes. No ordinary notification is sent.
     pub(super) async fn start(round_ms: u32) -> Team {
-        let (space, service) = (Workspace::new(), Service::start().await);
+        let space = Workspace::new();
         let waits = format!(
             "idle=0,active=600000,settle=0,room=0,turn=200,retry=50,request=30000,urgent={round_ms}"
         );
         let node = start_node(&space, "n1", &waits, &["--alarm-minute", "2000"]);
-        let bridge = space.start(
-            "chat-web",
-            &["--listen", "127.0.0.1:0", "--node", &node.address()],
-        );
-        let (olga, ann, bo) = tokio::join!(
-            member(&node, "olga"),
-            member(&node, "ann"),
-            member(&node, "bo")
-        );
+        let (chat, [olga, ann, bo]) = ChatBuilder::default()
+            .running_node(space, node)
+            .bridge(&[])
+            .owner("olga", &["ops"])
+            .member("ann", &["ops"])
+            .member("bo", &["ops"])
+            .start_with_people()
+            .await;
         let mut team = Team {
-            node,
-            bridge,
-            space,
-            service,
+            chat,
+            service: Service::start().await,
             olga,
             ann,
             bo,
@@ -53,14 +47,13 @@ impl Team {
         };
         add_topic(&mut team.ann, &team.service.url("ann")).await;
         add_topic(&mut team.bo, &team.service.url("bo")).await;
-        team.run("user role olga owner --yes");
         team.run("group set oncall ann");
         team.token = team.run("app create alerts --room ops");
         team
     }
 
     pub(super) fn try_run(&self, line: &str) -> ProgramOutput {
-        operate(&self.space, "n1", line)
+        operate(&self.chat.space, "n1", line)
     }
 
     pub(super) fn run(&self, line: &str) -> String {
@@ -71,9 +64,8 @@ impl Team {
 
     /// `rest` follows the token in the URL.
     pub(super) async fn post(&self, rest: &str, body: Value) {
-        let web: SocketAddr = self.bridge.ready["web"].as_str().unwrap().parse().unwrap();
         let answer = request(
-            web,
+            self.chat.port("web"),
             &format!("POST /hook/{}{rest}", self.token),
             &[],
             &body.to_string(),

@@ -6,6 +6,7 @@ use crate::cluster::wait_until;
 use crate::moderation::at_shell;
 use crate::people_support::sign_in;
 use crate::private_rooms::requests_about_a_room;
+use crate::support::fixture::ChatBuilder;
 use crate::support::golden_requests;
 use crate::web_support::{bridge_to, request};
 
@@ -20,14 +21,13 @@ struct Team {
 
 impl Team {
     async fn start() -> Team {
-        let (node, mut olga) = chat_with(&["design", "finance"]).await;
-        let (mut bob, mut fred) = (
-            ranked(&node, "bob", "member").await,
-            ranked(&node, "fred", "member").await,
-        );
-        bob.join("design").await;
-        fred.join("finance").await;
-        accepted(&mut olga, json!({"type": "access", "access": "closed"})).await;
+        let (node, [mut olga, bob, fred]) = ChatBuilder::default()
+            .owner("olga", &["lobby", "design", "finance"])
+            .member("bob", &["lobby", "design"])
+            .member("fred", &["lobby", "finance"])
+            .invite_only()
+            .start_in_process()
+            .await;
         accepted(&mut olga, json!({"type": "set_team", "rooms": ["finance"]})).await;
         let mut cleo = invited(&node, &mut olga, "cleo", json!({"rooms": ["design"]})).await;
         cleo.join("design").await;

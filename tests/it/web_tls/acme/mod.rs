@@ -21,20 +21,20 @@ use crate::support::{Client, DEADLINE};
 const HOST: &str = "chat.example.test";
 
 /// A running `chat up --https`.
-struct Chat {
+struct ChatUp {
     program: RunningProgram,
     log: PathBuf,
     data: PathBuf,
 }
 
-impl Chat {
+impl ChatUp {
     /// `authority` adds the option `--acme-directory`.
     fn start(
         space: &Workspace,
         host: &str,
         web: SocketAddr,
         authority: impl FnOnce(&mut Command),
-    ) -> Chat {
+    ) -> ChatUp {
         let (log, data) = (space.path("log"), space.path("data"));
         let mut command = space.command("chat", &["up", "--ports", "0", "--ready-fd", "1"]);
         command.args(["--https", host, "--web", &web.to_string()]);
@@ -42,7 +42,7 @@ impl Chat {
         authority(&mut command);
         assert!(command.get_args().any(|given| given == "--acme-directory"));
         let program = RunningProgram::new(command.stderr(std::fs::File::create(&log).unwrap()));
-        Chat { program, log, data }
+        ChatUp { program, log, data }
     }
 
     /// Waits for the first line of the log that has these words.

@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::pebble::Pebble;
 use super::visitor::Visitor;
-use super::{Chat, HOST, stored_files};
+use super::{ChatUp, HOST, stored_files};
 use crate::cluster::wait_until;
 use crate::programs::{RunningProgram, Workspace, path_str};
 use crate::support::reusable_address;
@@ -18,8 +18,8 @@ const SHORT_S: u64 = 9;
 const READY: &str = "is ready: it expires";
 const ORDERED: &str = "Added order";
 
-fn start(space: &Workspace, pebble: &Pebble) -> (Chat, Visitor) {
-    let chat = Chat::start(space, HOST, pebble.checks_at, |chat| {
+fn start(space: &Workspace, pebble: &Pebble) -> (ChatUp, Visitor) {
+    let chat = ChatUp::start(space, HOST, pebble.checks_at, |chat| {
         pebble.serve(chat.args(["--acme-email", "ops@example.test"]));
     });
     (chat, Visitor::new(pebble.checks_at, &pebble.root()))
@@ -150,7 +150,7 @@ async fn without_the_authority_the_bridge_keeps_serving_pauses_and_raises_the_al
 async fn a_port_that_the_authority_cannot_reach_is_explained_and_a_restart_keeps_the_pause() {
     let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
     let elsewhere = reusable_address();
-    let chat = Chat::start(&space, HOST, elsewhere, |chat| pebble.serve(chat));
+    let chat = ChatUp::start(&space, HOST, elsewhere, |chat| pebble.serve(chat));
     let failure = chat.logged("there is no certificate").await;
     for words in ["proxy blocks port 443", &elsewhere.to_string(), "kill -HUP"] {
         assert!(failure.contains(words), "{failure}");
@@ -190,7 +190,7 @@ async fn damaged_files_are_replaced_and_another_authority_gets_its_own() {
 #[ignore = "needs pebble: ./test e2e runs it"]
 async fn the_terminal_client_connects_to_the_host_name() {
     let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
-    let chat = Chat::start(&space, "localhost", pebble.checks_at, |chat| {
+    let chat = ChatUp::start(&space, "localhost", pebble.checks_at, |chat| {
         pebble.serve(chat)
     });
     chat.logged(READY).await;

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
 
-use super::{Chat, HOST, stored_files};
+use super::{ChatUp, HOST, stored_files};
 use crate::cluster::wait_until;
 use crate::programs::{Workspace, path_str};
 use crate::support::reusable_address;
@@ -41,8 +41,8 @@ impl Stub {
         format!("http://{}/dir", self.address)
     }
 
-    fn chat(&self, space: &Workspace, web: SocketAddr) -> Chat {
-        Chat::start(space, HOST, web, |chat| {
+    fn chat(&self, space: &Workspace, web: SocketAddr) -> ChatUp {
+        ChatUp::start(space, HOST, web, |chat| {
             chat.args(["--acme-directory", &self.directory()]);
         })
     }

@@ -7,7 +7,7 @@ use axum::{Json, Router};
 use serde_json::json;
 use tokio::net::TcpListener;
 
-use super::{Chat, HOST};
+use super::{ChatUp, HOST};
 use crate::cluster::wait_until;
 use crate::programs::Workspace;
 use crate::support::reusable_address;
@@ -60,8 +60,8 @@ impl Authority {
         Authority { url, paths }
     }
 
-    fn chat(&self, space: &Workspace) -> Chat {
-        Chat::start(space, HOST, reusable_address(), |chat| {
+    fn chat(&self, space: &Workspace) -> ChatUp {
+        ChatUp::start(space, HOST, reusable_address(), |chat| {
             chat.args(["--acme-directory", &format!("{}/dir", self.url)]);
         })
     }
