@@ -123,6 +123,22 @@ describe("completion", () => {
     );
   });
 
+  test.each([
+    ["fixed in #3", false],
+    ["it returns :ok", false],
+    ["git push origin :dev", false],
+    ["pass :key", false],
+    ["see #demo1", false],
+    ["see #dem", true],
+  ])("in a sentence, Enter completes only an unfinished room name: %j", (text, isCompleted) => {
+    const { state, lobby } = twoRooms();
+    for (const name of ["tier3", "demo1"]) state.otherRooms.push({ name, topic: "", total: 1 });
+    const trigger = findTrigger(text, text.length);
+    expect(trigger && isCompletedByEnter(trigger, findCompletions(state, lobby, trigger, emoji))).toBe(
+      isCompleted,
+    );
+  });
+
   test("Enter does not replace a complete name with a longer one", () => {
     const { state, lobby } = twoRooms();
     state.otherRooms.push({ name: "deploys-2", topic: "", total: 0 });

@@ -6,7 +6,7 @@ import type { OutboxEntry } from "../../machine/model/outboxEntry";
 import type { Room } from "../../machine/model/room";
 import { currentRoom } from "../../machine/model/state";
 import { leaveRoom, openRoom } from "../../machine/rooms/rooms";
-import { signOut } from "../../machine/session/session";
+import { chooseName, signOut } from "../../machine/session/session";
 import { errorFrame, OWN, sessionFrame } from "../../machine/testFrames";
 import type { ErrorCode } from "../../protocol/generated";
 import { linkedFiles } from "../../text/fileLinks";
@@ -133,6 +133,20 @@ test.each<[string, () => void]>([
     chat.state.toasts,
     browser.fire("beforeunload"),
   ]).toEqual([true, [[imageUrl]], [], true]);
+});
+
+test("after a session has ended, the next user does not get the files of the draft", async () => {
+  await attach("diary.txt");
+  await finish();
+  browser.node.refuse("user_join", "bad_token");
+  await browser.reconnect();
+  expect([chat.state.me, statuses()]).toEqual([null, ["done"]]);
+
+  browser.node.override("user_join", () => ({ ...sessionFrame(undefined), user: "otto", uid: "otto" }));
+  chat.run(chooseName, "otto");
+  await browser.pass(1000);
+  expect([chat.state.me?.name, chat.state.current]).toEqual(["otto", "lobby"]);
+  expect([uploads.of(currentRoom(chat.state) as Room), browser.uploads.length]).toEqual([[], 1]);
 });
 
 test("Enter repeats a failed upload, and a failure in another room gets a toast", async () => {

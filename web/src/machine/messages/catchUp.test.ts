@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { ClientFrame, WireMessage, ServerFrame } from "../../protocol/frames";
 import { openRoom } from "../rooms/rooms";
 import { TestClient } from "../testClient";
-import { newMessageFrame, ORIGIN, roomFrame, wireMessage, wireMessages } from "../testFrames";
+import { newMessageFrame, only, ORIGIN, roomFrame, wireMessage, wireMessages } from "../testFrames";
 
 function historyPage(
   frame: ClientFrame | undefined,
@@ -68,6 +68,18 @@ describe("catching up with missed events", () => {
     expect(client.lobby.catchUpPages).toBeNull();
     client.receive(newMessageFrame(10));
     expect(client.lobby.since).toEqual({ [ORIGIN]: 10 });
+  });
+
+  test("hundreds of missed messages and one that was written offline appear once, and in order", () => {
+    const client = TestClient.inLobby(wireMessages(1, 3));
+    client.loseConnection();
+    client.submitText("m305", "NONCE");
+    expect(client.messages().at(-1)).toMatchObject({ text: "m305", status: "pending" });
+    client.node.messages.push(...wireMessages(4, 304));
+    const requests = [...client.connect(), ...client.settle()];
+    expect(client.texts()).toEqual(wireMessages(1, 305).map(({ text }) => text));
+    expect(client.messages().at(-1)?.status).toBe("sent");
+    expect(only("send", requests)).toHaveLength(1);
   });
 
   test("missed events also update messages that the new node does not have", () => {

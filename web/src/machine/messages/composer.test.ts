@@ -136,6 +136,12 @@ test("a full-width sign before a known name becomes a mention, except in code", 
   expect(client.texts().at(-1)).toBe("@bob @here ＠home `＠bob`");
 });
 
+test("a full-width sign within a word stays, also beside a mention of the room", () => {
+  const client = start();
+  client.submitText("＠room 会議＠東京 `＠room`", "n1");
+  expect(only("send", client.answer())).toMatchObject([{ text: "@room 会議＠東京 `＠room`" }]);
+});
+
 test("a forwarded message is quoted below the draft, unless the user is editing", () => {
   const client = start();
   const results: boolean[] = [];
