@@ -88,6 +88,10 @@ mod reserved_names;
 mod resume;
 mod retention;
 mod retired_logs;
+/// The seeded random numbers of the fault tests.
+#[allow(dead_code)]
+#[path = "../faults/rng.rs"]
+mod rng;
 mod room_access;
 mod rooms;
 mod seam;

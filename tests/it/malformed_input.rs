@@ -9,6 +9,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
+use crate::rng::Rng;
 use crate::support::{Client, DEADLINE, TestNode, golden_requests};
 
 /// The number of damaged lines to send, over all connections.
@@ -16,18 +17,6 @@ const LINES: usize = 100_000;
 
 /// The seed of the random damage to the lines; the test prints it with a failure.
 const SEED: u64 = 0x5eed_0001;
-
-/// A random number generator (Marsaglia's xorshift). With the same seed, every run damages the lines in the same way.
-struct Rng(u64);
-
-impl Rng {
-    fn below(&mut self, n: usize) -> usize {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        (self.0 % n as u64) as usize
-    }
-}
 
 /// Returns every request, aimed at the room `den` and its message `id`. Leaves out those that end the session, and
 /// those that make the node wait or hash a password, because thousands of them would take minutes.
@@ -107,7 +96,7 @@ async fn a_hundred_thousand_damaged_lines_disturb_nobody() {
     let attacks = (0..4).map(|n| {
         let frames = valid_frames(&id);
         tokio::spawn(async move {
-            let mut chance = Rng(SEED + n);
+            let mut chance = Rng::new(SEED + n);
             let mut left = LINES / 4;
             while left > 0 {
                 let name = format!("m{n}-{left}");

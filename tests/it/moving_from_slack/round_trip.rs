@@ -6,6 +6,7 @@ use std::os::unix::fs::PermissionsExt;
 
 use super::*;
 use crate::cli_import::assert_contains;
+use crate::rng::Rng;
 
 const NAMES: [&str; 4] = ["aash", "bberg", "gus", "kim"];
 
@@ -17,16 +18,6 @@ const TEXTS: [&str; 6] = [
     "a | b\n-|-\n1 | 2",
     "日本語 :smile: <@U1>",
 ];
-
-struct Random(blake3::OutputReader);
-
-impl Random {
-    fn below(&mut self, count: usize) -> usize {
-        let mut bytes = [0; 2];
-        self.0.fill(&mut bytes);
-        usize::from(u16::from_le_bytes(bytes)) % count
-    }
-}
 
 /// Returns a chat that has come from Slack, and the people of `NAMES`. Carl has not arrived, and Max is banned.
 async fn team() -> (Move, Vec<Client>) {
@@ -121,7 +112,7 @@ fn is_with_chat(room: &Value) -> bool {
 }
 
 /// Some of these requests are rejected, such as the edit of another person's message.
-async fn act(client: &mut Client, random: &mut Random) {
+async fn act(client: &mut Client, random: &mut Rng) {
     let mut rooms = rooms(client).await;
     rooms.retain(|room| !is_with_chat(room));
     let room = rooms[random.below(rooms.len())]["room"].as_str().unwrap();
@@ -204,7 +195,7 @@ async fn view(client: &mut Client) -> BTreeMap<String, Value> {
 #[tokio::test]
 async fn each_person_sees_the_same_after_an_export_and_an_import() {
     let seed = std::env::var("CHAT_EXPORT_SEED").unwrap_or_else(|_| "1".to_owned());
-    let mut random = Random(blake3::Hasher::new().update(seed.as_bytes()).finalize_xof());
+    let mut random = Rng::new(seed.parse().expect("the seed is a number"));
     let (old, mut people) = team().await;
     for _ in 0..300 {
         act(&mut people[random.below(NAMES.len())], &mut random).await;

@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use crate::cluster::{ClusterNode, cut_link, linked_pair, wait_until};
 use crate::moderation::at_shell;
 use crate::people_support::{PASSWORD, accepted, mend, wait_agreed};
+use crate::rng::Rng;
 use crate::support::Client;
 
 const ROOMS: [&str; 2] = ["dev", "ops"];
@@ -36,7 +37,7 @@ struct Written {
 }
 
 struct Run {
-    state: u64,
+    rng: Rng,
     nodes: [ClusterNode; 2],
     /// Ann's devices, and one other writer, on each node.
     devices: Vec<Client>,
@@ -98,7 +99,7 @@ impl Run {
             enter(&two, json!({"name": "cy"})).await,
         ];
         Run {
-            state: seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1,
+            rng: Rng::new(seed),
             nodes: [one, two],
             devices: vec![laptop, phone],
             others,
@@ -109,18 +110,11 @@ impl Run {
         }
     }
 
-    fn below(&mut self, end: usize) -> usize {
-        self.state ^= self.state << 13;
-        self.state ^= self.state >> 7;
-        self.state ^= self.state << 17;
-        (self.state >> 8) as usize % end
-    }
-
     /// Chooses a message that was written on this node, and that is still there.
     fn choose(&mut self, node: usize) -> Option<usize> {
         let is_there = |at: &usize| self.messages[*at].node == node && !self.messages[*at].is_gone;
         let there: Vec<usize> = (0..self.messages.len()).filter(is_there).collect();
-        (!there.is_empty()).then(|| there[self.below(there.len())])
+        (!there.is_empty()).then(|| there[self.rng.below(there.len())])
     }
 
     fn author(&mut self, node: usize, is_own: bool) -> &mut Client {
@@ -132,8 +126,8 @@ impl Run {
     }
 
     async fn step(&mut self) {
-        let (node, room) = (self.below(2), self.below(2));
-        match self.below(25) {
+        let (node, room) = (self.rng.below(2), self.rng.below(2));
+        match self.rng.below(25) {
             0..=8 => self.send(node, ROOMS[room]).await,
             9..=12 => self.change(node).await,
             13 | 14 => self.read(node, room).await,
@@ -158,10 +152,10 @@ impl Run {
     }
 
     async fn send(&mut self, node: usize, room: &'static str) {
-        let (is_own, text) = (self.below(5) == 0, TEXTS[self.below(TEXTS.len())]);
-        let parent = self.choose(node).filter(|_| self.below(3) > 0);
+        let (is_own, text) = (self.rng.below(5) == 0, TEXTS[self.rng.below(TEXTS.len())]);
+        let parent = self.choose(node).filter(|_| self.rng.below(3) > 0);
         let room = parent
-            .filter(|_| self.below(5) > 0)
+            .filter(|_| self.rng.below(5) > 0)
             .map_or(room, |at| self.messages[at].room);
         let reply_to = parent.map(|at| &self.messages[at].sent["id"]);
         let send = json!({"type": "send", "room": room, "text": text, "reply_to": reply_to});
@@ -183,7 +177,7 @@ impl Run {
     /// Edits or deletes a message.
     async fn change(&mut self, node: usize) {
         let Some(at) = self.choose(node) else { return };
-        let (deletes, text) = (self.below(3) == 0, TEXTS[self.below(TEXTS.len())]);
+        let (deletes, text) = (self.rng.below(3) == 0, TEXTS[self.rng.below(TEXTS.len())]);
         let message = &mut self.messages[at];
         (message.is_gone, message.text) = (deletes, text);
         let kind = if deletes { "delete" } else { "edit" };
