@@ -17,7 +17,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("node::monitoring", "busy_rooms linked_bridges metrics"),
     (
         "node::jobs",
-        "supervision apps erasing files retention import forwarding notifying on_call calls publish housekeeping unused_rooms room_changes restore_record external_members standing health",
+        "supervision apps erasing files retention import forwarding notifying on_call mention_notices publish housekeeping unused_rooms room_changes restore_record external_members standing health",
     ),
     (
         "node::transport",
@@ -37,7 +37,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::rows",
-        "table_layout text_renderer list_rows quote_rows call_rows file_rows timeline_view viewport scrolling screen",
+        "table_layout text_renderer list_rows quote_rows footer_rows file_rows timeline_view viewport scrolling screen",
     ),
     (
         "tui::reading",
@@ -58,11 +58,11 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::commands",
-        "support target administration room_states account_security people private_rooms retention rooms settings reading messages profile notifications calls later trial",
+        "support target administration room_states account_security people private_rooms retention rooms settings reading messages profile notifications attention later trial",
     ),
     (
         "tui::view",
-        "drawing picker files opening selected_message composer rooms messages people status calls card heading command_list message_list help key_question link lost_room name_prompt factor_prompt reactions search switcher monitor",
+        "drawing picker files opening selected_message composer rooms messages people status attention card heading command_list message_list help key_question link lost_room name_prompt factor_prompt reactions search switcher monitor",
     ),
     (
         "tui::controls",
@@ -70,7 +70,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::update",
-        "files responses retention follow_ups calls incoming user_activity room_answers extensions client_events mouse",
+        "files responses retention follow_ups attention_sync incoming user_activity room_answers extensions client_events mouse",
     ),
 ];
 

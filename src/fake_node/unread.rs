@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use chat_markup::Calls;
+use chat_markup::Mentions;
 use chat_protocol::requests::Membership;
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Ts};
@@ -29,7 +29,7 @@ impl FakeNode {
             Some(asked) => asked == *name,
             None => {
                 room.membership(name) != Membership::Outside
-                    || room.unread(&filter).any(|it| filter.calls(it))
+                    || room.unread(&filter).any(|it| filter.notifies(it))
             }
         });
         let rooms = Value::from_iter(
@@ -52,7 +52,7 @@ impl FakeNode {
         let rooms = self.rooms.iter().filter(|(name, _)| !name.starts_with('@'));
         let mut messages = Vec::from_iter(rooms.flat_map(|(_, room)| &room.messages));
         messages.retain(|it| {
-            filter.counts(it) && filter.calls(it) && before.is_none_or(|ts| it.ts < ts)
+            filter.counts(it) && filter.notifies(it) && before.is_none_or(|ts| it.ts < ts)
         });
         messages.sort_by_key(|it| Reverse(it.ts));
         messages.truncate(MENTIONS_MAX);
@@ -124,9 +124,9 @@ impl Filter {
         !message.deleted && message.uid != uid("alice") && !self.ignored.iter().any(is_author)
     }
 
-    fn calls(&self, message: &Message) -> bool {
+    fn notifies(&self, message: &Message) -> bool {
         let text = message.text.as_deref().unwrap_or_default();
-        Calls::of(text, &["alice".to_owned()], &self.words) != Calls::default()
+        Mentions::of(text, &["alice".to_owned()], &self.words) != Mentions::default()
     }
 }
 
@@ -147,7 +147,7 @@ impl Room {
     /// Returns the room's entry in the answer to `unread`.
     fn counts(&self, name: &str, filter: &Filter, folded: Option<bool>) -> Value {
         let is_mention =
-            |it: &Message| name.starts_with('@') || self.group.is_some() || filter.calls(it);
+            |it: &Message| name.starts_with('@') || self.group.is_some() || filter.notifies(it);
         let is_reply = |it: &Message| it.reply_to.iter().any(|id| self.message(id).is_some());
         let (left_out, unread): (Vec<_>, Vec<_>) = self
             .unread(filter)

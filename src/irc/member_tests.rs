@@ -93,7 +93,7 @@ fn replying(mut reply: Value, answered: &Value) -> Value {
 }
 
 #[test]
-fn calls_that_lack_the_nick_get_it() {
+fn notifying_messages_that_lack_the_nick_get_it() {
     let mut node = node_with(&[], &[]);
     let mut client = sign_in(&node);
     let groups = json!({"type": "groups", "groups": [
@@ -137,7 +137,7 @@ fn a_reply_in_a_followed_thread_highlights_once() {
 fn unread_mentions_highlight_in_their_channel_and_those_of_other_rooms_are_reported_or_counted() {
     let mut mentions =
         Vec::from_iter((1..=205).map(|seq| said(seq, "billing", "bob", &format!("@alice {seq}"))));
-    // Only the node knows whether an earlier `@here` has called alice.
+    // Only the node knows whether an earlier `@here` has notified alice.
     mentions.push(message(300, "@here found it"));
     let output = connect(&mut node_with(&[], &mentions)).output();
     let shown = texts(&output);

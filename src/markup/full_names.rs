@@ -5,8 +5,8 @@ use std::ops::Range;
 
 use chat_protocol::is_name_char;
 
-use super::calls::{fold_name, group_words, signed_mentions};
 use super::mention_match::{is_signed_mention_at, name_end};
+use super::mentions::{fold_name, group_words, signed_mentions};
 
 /// Maximum full names in one text, because each one parses the text again.
 const FOUND_MAX: usize = 50;
@@ -44,8 +44,8 @@ pub fn with_user_names(
     for mention in full_name_mentions(text, people).into_iter().rev() {
         let mut replacements = Vec::from_iter(mention.owners.iter().map(|it| format!("@{it}")));
         let word = mention.first_word();
-        let calls_others = is_taken(word) || group_words().any(|it| it == fold_name(word));
-        if calls_others && !mention.begins_with_owner() {
+        let mentions_others = is_taken(word) || group_words().any(|it| it == fold_name(word));
+        if mentions_others && !mention.begins_with_owner() {
             // Right after a command such as `/msg`, a comma would begin a list of people.
             let before = text[..mention.range.start].trim();
             let gap = if before.starts_with('/') && !before.contains(' ') {

@@ -5,13 +5,13 @@
 //! time is linear in the length of the text.
 
 mod blocks;
-mod calls;
 pub mod compose;
 mod extract;
 pub mod full_names;
 mod inline;
 mod links;
 mod mention_match;
+mod mentions;
 mod quoted_text;
 pub mod slack_markup;
 mod spans;
@@ -23,11 +23,11 @@ mod verbatim_tests;
 mod word_index;
 
 pub use blocks::{Block, ListItem, parse_blocks};
-pub use calls::{Calls, fold_name, group_words, signed_mentions, signed_names};
 use chat_protocol::limits::TEXT_CHARS_MAX;
 pub use extract::{excerpt, link_addresses, plain_text, prose};
 pub use inline::{Inline, Link, Mark};
 pub use mention_match::{is_unspaced, mentions_in, name_prefix};
+pub use mentions::{Mentions, fold_name, group_words, signed_mentions, signed_names};
 pub use quoted_text::{convert_guarding_bots, without_bot_mentions};
 pub use table::{Alignment, Table};
 pub use word_index::WordIndex;

@@ -87,16 +87,16 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::Calls;
+    use crate::Mentions;
 
     fn assert_same_as_the_rule(word: &str, text: &str) {
         let mut index = WordIndex::default();
         index.insert(word, ());
         let found = index.find(text).first().map(|(_, is_signed)| *is_signed);
-        let calls = Calls::of(text, &[word.to_owned()], &[]);
+        let mentions = Mentions::of(text, &[word.to_owned()], &[]);
         assert_eq!(
             found,
-            calls.word.then_some(calls.signed_name),
+            mentions.word.then_some(mentions.signed_name),
             "{word} in {text}"
         );
     }

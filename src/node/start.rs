@@ -26,8 +26,8 @@ use super::files::FileSettings;
 use super::health::HealthOptions;
 use super::jobs::supervision::start_job;
 use super::jobs::{
-    calls, erasing, external_members, files, forwarding, health, housekeeping, notifying, on_call,
-    publish, restore_record, retention, room_changes, unused_rooms,
+    erasing, external_members, files, forwarding, health, housekeeping, mention_notices, notifying,
+    on_call, publish, restore_record, retention, room_changes, unused_rooms,
 };
 use super::notify::NotifyOptions;
 use super::online::names::Names;
@@ -206,11 +206,11 @@ fn start_account_upkeep(shared: &Arc<Shared>, tasks: &TaskTracker) {
 
 /// Starts the publishing task, and the jobs to which it passes the messages.
 fn start_publishing(shared: &Arc<Shared>, commits: Commits, tasks: &TaskTracker) {
-    let (calls, calling) = calls::start(Arc::clone(shared));
-    tasks.spawn_boxed(calling);
+    let (mentions, delivering) = mention_notices::start(Arc::clone(shared));
+    tasks.spawn_boxed(delivering);
     let (messages, notifying) = notifying::start(Arc::clone(shared));
     tasks.spawn_boxed(notifying);
-    let publishing = publish::run(Arc::clone(shared), commits, calls, messages);
+    let publishing = publish::run(Arc::clone(shared), commits, mentions, messages);
     tasks.spawn_boxed(critical_task::run_or_abort("publishing", publishing));
 }
 

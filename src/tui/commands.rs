@@ -10,7 +10,7 @@ use crate::model::state::{Overlay, State};
 mod account_security;
 
 pub(crate) mod administration;
-mod calls;
+mod attention;
 mod later;
 mod messages;
 mod notifications;
@@ -51,17 +51,17 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["reply", "r"], "TEXT", "reply to the marked message, or to the newest of somebody else", messages::reply),
     command(&["also"], "[TEXT]", "reply, and also send the reply to the room; without a text, your last reply", messages::also),
     command(&["thread"], "", "open the newest thread", reading::thread),
-    command(&["threads"], "", "the threads that you follow", calls::threads),
-    command(&["follow"], "", "follow this thread: each reply notifies you", calls::follow),
-    command(&["unfollow"], "", "stop following this thread", calls::unfollow),
+    command(&["threads"], "", "the threads that you follow", attention::threads),
+    command(&["follow"], "", "follow this thread: each reply notifies you", attention::follow),
+    command(&["unfollow"], "", "stop following this thread", attention::unfollow),
     command(&["replies"], "[fold|show]", "fold replies into their threads, or show them", reading::replies),
     command(&["react"], "EMOJI", "react to the newest message, or remove your reaction", messages::react),
     command(&["edit", "e"], "[TEXT]", "edit your last message", messages::edit),
     command(&["delete"], "[NAME]", "delete your last message, or a person's", messages::delete),
     command(&["me"], "TEXT", "say what you are doing, in italics", messages::send_action),
-    command(&["urgent"], "TEXT", "notify the mentioned people repeatedly, until one acknowledges", calls::urgent),
-    command(&["ack"], "[all]", "acknowledge the urgent message that is shown, or all that wait for you", calls::acknowledge),
-    command(&["resolve"], "", "resolve your newest open urgent message", calls::resolve),
+    command(&["urgent"], "TEXT", "notify the mentioned people repeatedly, until one acknowledges", attention::urgent),
+    command(&["ack"], "[all]", "acknowledge the urgent message that is shown, or all that wait for you", attention::acknowledge),
+    command(&["resolve"], "", "resolve your newest open urgent message", attention::resolve),
     command(&["oncall"], "", "who is on call, now and next; cover a shift", crate::admin::open_shifts),
     command(&["file", "attach", "upload"], "PATH", "attach a file to your next message", messages::file),
     command(&["files"], "", "the files of this room", messages::files),
@@ -80,7 +80,7 @@ pub const COMMANDS: &[SlashCommand] = &[
     command(&["who", "names", "members"], "", "the members of this room, online or not", rooms::who),
     command(&["whois", "whowas"], "NAME", "a person's card: who they are, and when they last wrote", people::whois),
     command(&["invite"], "[NAME…|ROOM…]", "bring people into this room; with rooms or nothing: an invitation to the chat; add external [until DATE] for an outsider", rooms::invite),
-    command(&["group"], "[NAME [PERSON…|off]]", "groups such as @oncall; for administrators: set one's people, or remove it", calls::group),
+    command(&["group"], "[NAME [PERSON…|off]]", "groups such as @oncall; for administrators: set one's people, or remove it", attention::group),
     command(&["ignore"], "[NAME]", "hide a person's messages, or show them again", people::ignore),
     command(&["topic"], "[TEXT]", "show or set the room's topic; - clears it", rooms::topic),
     command(&["create"], "&ROOM [NAME…]", "create a private room, which only you and these people see", private_rooms::create),

@@ -80,10 +80,21 @@ const INTO_CRATES: Moves = &[
     ("chat::web", "chat_web"),
 ];
 
-const RENAMED: Moves = &[(
-    "chat_node::dispatch::accounts::ways_in",
-    "chat_node::dispatch::accounts::credentials",
-)];
+const RENAMED: Moves = &[
+    (
+        "chat_node::dispatch::calls::acknowledging",
+        "chat_node::dispatch::urgent::acknowledging",
+    ),
+    (
+        "chat_node::dispatch::calls::urgent",
+        "chat_node::dispatch::urgent::messages",
+    ),
+    ("chat_node::jobs::calls", "chat_node::jobs::mention_notices"),
+    (
+        "chat_node::dispatch::accounts::ways_in",
+        "chat_node::dispatch::accounts::credentials",
+    ),
+];
 
 /// Returns the filter with further directives for the moved modules that it names.
 pub(super) fn with_current_paths(filter: &str) -> String {
@@ -169,6 +180,10 @@ mod tests {
         assert!(!logs(
             "debug,chat_node::dispatch::accounts::ways_in=off",
             credentials
+        ));
+        assert!(logs(
+            "warn,chat_node::dispatch::calls=debug",
+            "chat_node::dispatch::urgent::messages"
         ));
     }
 

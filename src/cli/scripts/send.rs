@@ -220,7 +220,7 @@ fn read_markdown(args: &Send, is_urgent: bool) -> Result<String, ExitError> {
         Some(_) | None => stdin::read(args.encoding)?,
     };
     let is_markdown = is_markdown(args);
-    // Within a block of code, the names would call nobody.
+    // Within a block of code, the names would notify nobody.
     Ok(
         match text
             .split_once('\n')

@@ -148,7 +148,7 @@ impl Translator {
         }
         // The usual case: all clients of one style get the same lines.
         let is_reply = message.reply_to.is_some() && !self.shows_replies();
-        match is_reply || is_direct || self.is_called(message, Age::New) {
+        match is_reply || is_direct || self.is_notified_by(message, Age::New) {
             true => self
                 .out
                 .send(&self.message_lines(at, message, Age::New, &[])),
@@ -283,7 +283,7 @@ impl Translator {
                 None => post.address(&name),
             }
         }
-        if self.is_called(message, age) {
+        if self.is_notified_by(message, age) {
             self.highlight(&mut post.text);
         }
         if age != Age::New && !style.time {

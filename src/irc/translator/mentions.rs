@@ -3,7 +3,7 @@
 
 use std::collections::VecDeque;
 
-use chat_markup::{Calls, fold_name, mentions_in};
+use chat_markup::{Mentions, fold_name, mentions_in};
 use chat_protocol::notify::NotifySettings;
 use chat_protocol::requests::{Group, IgnoredUser, Membership, RoomUnread};
 use chat_protocol::server::Message;
@@ -85,20 +85,21 @@ impl Translator {
         self.attention.ignored.iter().any(|it| it.name == name)
     }
 
-    /// Returns whether a message in a channel calls the user, perhaps without naming them.
-    pub(super) fn is_called(&self, message: &Message, age: Age) -> bool {
+    /// Returns whether a message in a channel notifies the user, perhaps without naming them.
+    pub(super) fn is_notified_by(&self, message: &Message, age: Age) -> bool {
         let (attention, text) = (&self.attention, message.text.as_deref().unwrap_or_default());
         let mut unread = attention.waiting.iter().flat_map(|it| &it.messages);
         if unread.any(|it| it.id == message.id) {
             return true;
         }
-        let may_call = text.contains('@') || !attention.keywords.is_empty();
-        if !may_call || age == Age::ReadBack || message.room.starts_with('@') {
+        let may_mention = text.contains('@') || !attention.keywords.is_empty();
+        if !may_mention || age == Age::ReadBack || message.room.starts_with('@') {
             return false;
         }
-        let calls = Calls::of(text, &attention.groups, &[]);
-        let calls_many = calls.signed_name || calls.room || (calls.here && age == Age::New);
-        (calls_many || Calls::of(text, &[], &attention.keywords).word)
+        let mentions = Mentions::of(text, &attention.groups, &[]);
+        let mentions_many =
+            mentions.signed_name || mentions.room || (mentions.here && age == Age::New);
+        (mentions_many || Mentions::of(text, &[], &attention.keywords).word)
             && !self.is_me(&message.uid)
             && !self.is_app()
     }
@@ -117,7 +118,7 @@ impl Translator {
         let is_highlighted = reply.room.starts_with('@')
             || reply.reply_to.iter().any(|id| self.is_me(&id.uid()))
             || !mentions_in(text, self.nick()).is_empty()
-            || self.is_called(reply, Age::New);
+            || self.is_notified_by(reply, Age::New);
         if is_highlighted || self.ignores(&reply.uid, &reply.from) {
             return;
         }
@@ -133,7 +134,7 @@ impl Translator {
         }
     }
 
-    /// Handles a message that calls the user to a room that the client is not in. A conversation of several people that
+    /// Handles a message that mentions the user in a room that the client is not in. A conversation of several people that
     /// was closed opens again, and so does a lobby that did not exist when the client connected.
     pub(super) fn mentioned(&mut self, message: &Message) {
         let room = RoomRef::parse(&message.room).ok();
@@ -197,9 +198,11 @@ impl Translator {
     pub(super) fn fetch_mentions(&mut self) {
         self.ask_all_pages(request::Unread::default(), |this, answer| match answer {
             Ok(all) => {
-                let calls = |it: &RoomUnread| it.mentions > 0 && it.people.is_none();
+                let has_mentions = |it: &RoomUnread| it.mentions > 0 && it.people.is_none();
                 let waiting = this.attention.waiting.get_or_insert_default();
-                waiting.rooms.extend(all.rooms.into_iter().filter(calls));
+                waiting
+                    .rooms
+                    .extend(all.rooms.into_iter().filter(has_mentions));
                 if !waiting.rooms.is_empty() {
                     this.fetch_mention_page(None, PAGES_MAX);
                 }

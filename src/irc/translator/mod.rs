@@ -6,7 +6,6 @@
 //! the answer ([`requests`]). Live frames pass meanwhile. Only messages may follow each other without
 //! waiting ([`pipelining`]).
 
-mod calls;
 mod channels;
 mod commands;
 mod directory;
@@ -30,6 +29,7 @@ mod sending;
 mod service;
 mod sign_in;
 mod updates;
+mod urgent_and_groups;
 
 use std::collections::{HashMap, VecDeque};
 use std::net::IpAddr;

@@ -10,7 +10,7 @@ use chat_protocol::text::{clean, clean_to_edit};
 
 use crate::spans::{SpanKind, spans};
 use crate::{
-    Block, Calls, Inline, ListItem, Mark, fold_name, mentions_in, parse_blocks, signed_names,
+    Block, Inline, ListItem, Mark, Mentions, fold_name, mentions_in, parse_blocks, signed_names,
 };
 
 /// Finds Slack's ids of users and channels. Names have no `@` or `#`.
@@ -141,18 +141,18 @@ impl Converter<'_> {
         pieces.collect()
     }
 
-    /// In a script without spaces, `text` may go on after the name. The longest name that calls somebody counts.
+    /// In a script without spaces, `text` may go on after the name. The longest name that mentions somebody counts.
     fn mention(&self, text: &str) -> String {
         let reference = |word: &str| {
             let (names, folded) = ([word.to_owned()], fold_name(word));
-            let calls = || Calls::of(self.text, &names, &[]);
+            let mentions = || Mentions::of(self.text, &names, &[]);
             match (folded.as_str(), self.ids.user(word)) {
                 _ if mentions_in(text, word).is_empty() => None,
                 _ if self.is_in_quote && self.ids.is_app(word) => None,
-                (_, Some(id)) => calls().signed_name.then(|| format!("@{id}")),
-                ("here", None) => calls().here.then(|| "!here".to_owned()),
+                (_, Some(id)) => mentions().signed_name.then(|| format!("@{id}")),
+                ("here", None) => mentions().here.then(|| "!here".to_owned()),
                 ("room" | "channel" | "all" | "everyone", None) => {
-                    calls().room.then(|| "!channel".to_owned())
+                    mentions().room.then(|| "!channel".to_owned())
                 }
                 _ => None,
             }

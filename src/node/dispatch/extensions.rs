@@ -11,16 +11,16 @@ use futures_util::future::BoxFuture;
 
 use super::accounts::{credentials, external_members, second_factor, team};
 use super::admin::Admin;
-use super::calls::{acknowledging, groups, monitoring, uncalled, urgent};
 use super::rooms::room_states;
 use super::team::{
     conversations, directory, offline_copy, preferences, receipts, room_members, saved, settings,
     targets,
 };
 use super::unread::{self, MessageFilter, ThreadAction};
+use super::urgent::{self, acknowledging, monitoring};
 use super::{
-    Actor, RequestContext, RequestError, accounts, audit, bots, health, message_links, node_status,
-    pins, room_list, rooms, search, threads, trial,
+    Actor, RequestContext, RequestError, accounts, audit, bots, groups, health, message_links,
+    node_status, pins, room_list, rooms, search, threads, trial, uncalled,
 };
 use crate::session::{CodeExchange, Handling, NodeSession, PendingReply, Reply, Rights};
 use crate::shared::Shared;
@@ -123,8 +123,8 @@ async fn run_handler(
             Groups(_) => shared.groups(),
             SetGroup(it) => groups::set(shared, actor, &it.name, &it.users).await?,
             Uncalled(it) => uncalled::words(context()?, it.id).await?,
-            Urgent(it) => urgent::change(context()?, it).await?,
-            UrgentMessages(_) => urgent::list(context()?).await?,
+            Urgent(it) => urgent::messages::change(context()?, it).await?,
+            UrgentMessages(_) => urgent::messages::list(context()?).await?,
             Acknowledge(it) => acknowledging::acknowledge(context()?, it.id).await?,
             Unpageable(it) => monitoring::unpageable(context()?, it)?,
             OpenAlerts(it) => monitoring::open_alerts(context()?, it).await?,

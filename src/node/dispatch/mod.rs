@@ -12,9 +12,9 @@ mod audit;
 mod retention;
 
 mod bots;
-mod calls;
 mod extensions;
 pub(crate) mod files;
+mod groups;
 mod health;
 mod incoming;
 mod login;
@@ -34,7 +34,9 @@ pub(crate) mod team_export;
 pub(super) mod tests;
 mod threads;
 mod trial;
+mod uncalled;
 mod unread;
+mod urgent;
 mod writes;
 
 use std::sync::Arc;
@@ -61,7 +63,7 @@ pub(crate) use node_status::pong_frame;
 use rooms::room_removal;
 pub(super) use rooms::{leave_room, resume};
 pub(super) use unread::{
-    ReplyEffect, count_calls, is_read_apart, reply_effect, states_for_followers,
+    ReplyEffect, count_mentions, is_read_apart, reply_effect, states_for_followers,
 };
 
 use super::online::people::RoomView;

@@ -2,7 +2,6 @@
 //! notifications and imports.
 
 pub(crate) mod apps;
-pub(super) mod calls;
 pub(super) mod erasing;
 pub(super) mod external_members;
 pub(super) mod files;
@@ -10,6 +9,7 @@ pub(super) mod forwarding;
 pub mod health;
 pub(super) mod housekeeping;
 pub(super) mod import;
+pub(super) mod mention_notices;
 pub(super) mod notifying;
 pub(super) mod on_call;
 pub(crate) mod publish;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use chat_protocol::{RoomKey, RoomName, VersionVector};
 
-use super::calls::CallQueue;
+use super::mention_notices::MentionQueue;
 use super::notifying::MessageQueue;
 use crate::online::people::RoomView;
 use crate::rooms::ring::RING_LINES_MAX;
@@ -31,12 +31,12 @@ struct ChannelBatch<'a> {
 pub(crate) async fn run(
     shared: Arc<Shared>,
     mut commits: Commits,
-    calls: CallQueue,
+    mentions: MentionQueue,
     messages: MessageQueue,
 ) {
     while let Some(batch) = commits.next().await {
         let published = publish_waiting(&shared, batch, &mut commits);
-        calls.offer(&published);
+        mentions.offer(&published);
         messages.offer(&published);
     }
 }

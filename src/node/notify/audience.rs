@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-use chat_markup::{Calls, WordIndex};
+use chat_markup::{Mentions, WordIndex};
 use chat_protocol::fact::targets::{Target, TargetId};
 use chat_protocol::notify::QuietHours;
 use chat_protocol::{MessageId, Ts, Uid, UserName};
@@ -75,9 +75,9 @@ impl Recipient {
     }
 
     /// The text has one of the user's names without `@`.
-    fn is_called_without_sign(&self, text: &str) -> bool {
+    fn is_mentioned_without_sign(&self, text: &str) -> bool {
         let names = || Vec::from_iter(self.names.iter().map(ToString::to_string));
-        !self.settings.needs_at_sign || Calls::of_person(text, &names(), &[], false).word
+        !self.settings.needs_at_sign || Mentions::of_person(text, &names(), &[], false).word
     }
 
     pub fn is_quiet_at(&self, ts: Ts) -> bool {
@@ -131,7 +131,7 @@ impl Audience {
         let mut mentioned = BTreeMap::new();
         for (users, is_signed) in self.words.find(text) {
             for (uid, is_name) in users {
-                if *is_name && !is_signed && !self.recipients[uid].is_called_without_sign(text) {
+                if *is_name && !is_signed && !self.recipients[uid].is_mentioned_without_sign(text) {
                     continue;
                 }
                 let reason = mentioned.entry(uid.clone()).or_insert(Reason::Mention);
@@ -145,7 +145,7 @@ impl Audience {
 }
 
 impl QuietTime {
-    /// Returns `None` also if this machine does not know the zone. The user is then notified, rather than missing a call.
+    /// Returns `None` also if this machine does not know the zone. The user is then notified, rather than missing a message.
     pub fn new(hours: QuietHours, zone: &str) -> Option<QuietTime> {
         Some(QuietTime(hours, TimeZone::get(zone).ok()?))
     }

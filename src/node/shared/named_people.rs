@@ -1,4 +1,4 @@
-//! Whom the words with `@` in a text name, and which of them call nobody.
+//! Whom the words with `@` in a text name, and which of them notify nobody.
 
 use std::collections::BTreeSet;
 
@@ -84,7 +84,7 @@ impl Shared {
     }
 
     /// Returns whether a mention in the room reaches the user.
-    pub(crate) fn can_be_called(&self, uid: &Uid, room: &RoomKey) -> bool {
+    pub(crate) fn can_be_notified(&self, uid: &Uid, room: &RoomKey) -> bool {
         self.accounts
             .look(|it| !it.is_app(uid) && !it.is_removed(uid))
             && self.access().may_see(room, uid)
@@ -99,12 +99,12 @@ impl Shared {
     ) -> Vec<UncalledWord> {
         let is_bot_here =
             |uid: &Uid| self.accounts.look(|it| it.is_bot(uid)) && self.access().may_see(room, uid);
-        let calls = |word: &String| {
+        let notifies = |word: &String| {
             group_words().any(|all| all == fold_name(word))
                 || self
                     .people_named(word, ts)
                     .iter()
-                    .any(|uid| self.can_be_called(uid, room) || is_bot_here(uid))
+                    .any(|uid| self.can_be_notified(uid, room) || is_bot_here(uid))
         };
         let mut full_names =
             full_name_mentions(text, |start| self.full_names_from(start, room, author));
@@ -119,7 +119,7 @@ impl Shared {
         mentions.dedup();
         let uncalled = mentions
             .iter()
-            .filter(|readings| !readings.iter().any(calls));
+            .filter(|readings| !readings.iter().any(notifies));
         let explained = uncalled.filter_map(|readings| {
             let known = readings
                 .iter()
@@ -129,7 +129,7 @@ impl Shared {
         });
         let misread = full_names.iter().map(|it| {
             let named = self.people_named(it.first_word(), ts);
-            explain_full_name(it, named.iter().any(|uid| self.can_be_called(uid, room)))
+            explain_full_name(it, named.iter().any(|uid| self.can_be_notified(uid, room)))
         });
         misread.chain(explained).take(UNCALLED_MAX).collect()
     }
@@ -141,7 +141,7 @@ impl Shared {
             Vec::from_iter(users.map(|uid| (uid.clone(), accounts.full_name(uid))))
         });
         found.retain(|(uid, _)| {
-            self.can_be_called(uid, room) && self.access().may_know(author, uid)
+            self.can_be_notified(uid, room) && self.access().may_know(author, uid)
         });
         let named = found.into_iter().map(|(uid, full_name)| FullName {
             user: self.named_user(&uid).name,
@@ -222,7 +222,7 @@ impl Shared {
                 .collect()
         });
         similar.retain(|(.., uid)| match uid {
-            Some(uid) => self.can_be_called(uid, room) && self.access().may_know(author, uid),
+            Some(uid) => self.can_be_notified(uid, room) && self.access().may_know(author, uid),
             None => !self.access().is_external(author),
         });
         let best = similar
@@ -258,8 +258,8 @@ impl Shared {
     }
 }
 
-fn explain_full_name(mention: &FullNameMention<'_>, calls_first_word: bool) -> UncalledWord {
-    let notified = match calls_first_word {
+fn explain_full_name(mention: &FullNameMention<'_>, notifies_first_word: bool) -> UncalledWord {
+    let notified = match notifies_first_word {
         true => format!("@{}", fold_name(mention.first_word())),
         false => "nobody".to_owned(),
     };

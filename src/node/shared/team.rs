@@ -207,7 +207,7 @@ impl Shared {
         })
     }
 
-    /// In a team's chat, the name of a new member calls them within a sentence only with `@`: "I will check" is not for Will.
+    /// In a team's chat, the name of a new member notifies them within a sentence only with `@`: "I will check" is not for Will.
     pub(super) fn defaults_of(&self, newcomers: &[Uid]) -> Vec<Change> {
         let is_team =
             !newcomers.is_empty() && self.accounts.look(|accounts| accounts.team.is_started());

@@ -69,7 +69,7 @@ impl State {
 #[derive(Default)]
 struct Watcher {
     /// The rooms in which the user has an unread mention without being in them.
-    called_from: HashSet<RoomName>,
+    mentioned_in: HashSet<RoomName>,
     /// Whether the user has a list of rooms, and has not yet heard that it is out of date.
     awaits_room_change: bool,
     has_all_rooms: bool,
@@ -215,11 +215,11 @@ impl Watchers {
 
     /// Records whether a watcher has an unread mention in a room without being in it. Such a user does not see the room's
     /// edits and deletions, which can end the mention.
-    pub fn set_called_from(&self, uid: &Uid, room: &RoomName, is_called: bool) {
+    pub fn set_mentioned_in(&self, uid: &Uid, room: &RoomName, has_mentions: bool) {
         if let Some(watcher) = lock(&self.0).users.get_mut(uid) {
-            match is_called {
-                true => watcher.called_from.insert(room.clone()),
-                false => watcher.called_from.remove(room),
+            match has_mentions {
+                true => watcher.mentioned_in.insert(room.clone()),
+                false => watcher.mentioned_in.remove(room),
             };
         }
     }
@@ -249,12 +249,12 @@ impl Watchers {
             .is_some_and(|watcher| std::mem::take(&mut watcher.awaits_room_change))
     }
 
-    pub fn called_from(&self, room: &RoomName) -> Vec<Uid> {
+    pub fn mentioned_in(&self, room: &RoomName) -> Vec<Uid> {
         let watchers = &lock(&self.0).users;
-        let called = watchers
+        let mentioned = watchers
             .iter()
-            .filter(|(_, watcher)| watcher.called_from.contains(room));
-        called.map(|(uid, _)| uid.clone()).collect()
+            .filter(|(_, watcher)| watcher.mentioned_in.contains(room));
+        mentioned.map(|(uid, _)| uid.clone()).collect()
     }
 }
 

@@ -101,7 +101,7 @@ pub struct Broadcast(pub bool);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct PagedRounds(pub u32);
 
-/// From when on replies call those who follow their thread.
+/// From when on replies notify those who follow their thread.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct FollowingSince(pub Option<Ts>);
 

@@ -10,7 +10,7 @@ use crate::{Origin, RoomKey, Seq, Ts, Uid, VersionVector};
 const USER_PREFIX: &str = "unreadmarksof";
 
 /// So many messages with `@here` are remembered for each user and room.
-const HERE_CALLS: usize = 8;
+const HERE_MENTIONS: usize = 8;
 
 /// The time of "mark as unread" can go back, but a row can only grow. So each half of the time's bits has a row, below
 /// a counter of the changes.
@@ -23,7 +23,7 @@ const TIE_BITS: u32 = 16;
 static JOINED: LazyLock<Origin> = LazyLock::new(|| slot("joined"));
 static DISMISSED: LazyLock<Origin> = LazyLock::new(|| slot("dismissed"));
 static MARKED: LazyLock<[Origin; 2]> = LazyLock::new(|| ["marked-high", "marked-low"].map(slot));
-static HERE: LazyLock<[Origin; HERE_CALLS]> =
+static HERE: LazyLock<[Origin; HERE_MENTIONS]> =
     LazyLock::new(|| std::array::from_fn(|at| slot(&format!("here-{at}"))));
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -36,7 +36,7 @@ pub struct UnreadMarks {
     pub marked: Option<Ts>,
     changes_of_marked: Seq,
     /// The times of the last messages with `@here` that came while the user was online in the room.
-    here: [Ts; HERE_CALLS],
+    here: [Ts; HERE_MENTIONS],
 }
 
 impl UnreadMarks {
@@ -159,12 +159,12 @@ mod tests {
     }
 
     #[test]
-    fn the_ninth_call_with_here_replaces_the_first() {
+    fn the_ninth_mention_with_here_replaces_the_first() {
         let (mut stored, mut marks) = (VersionVector::new(), UnreadMarks::default());
-        for call in 0..=8 {
-            marks = merge(&mut stored, register().here_row(&marks, Ts(NOON + call)));
+        for mention in 0..=8 {
+            marks = merge(&mut stored, register().here_row(&marks, Ts(NOON + mention)));
         }
         assert!(!marks.was_here_at(Ts(NOON)));
-        assert!((1..=8).all(|call| marks.was_here_at(Ts(NOON + call))));
+        assert!((1..=8).all(|mention| marks.was_here_at(Ts(NOON + mention))));
     }
 }

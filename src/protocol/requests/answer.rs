@@ -149,7 +149,7 @@ extension_frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         only_read: Option<bool>,
     },
-    /// A new message calls the user, who is not in its room.
+    /// A new message notifies the user, who is not in its room.
     Mentioned { message: Box<Message> },
     /// Comes instead of `mentioned` if some session of the user is in the room. It is for the other sessions.
     Called { message: Box<Message> },
@@ -225,7 +225,7 @@ extension_frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         next: Option<Ts>,
     },
-    /// A new reply calls the user, who follows its thread.
+    /// A new reply notifies the user, who follows its thread.
     ThreadCalled {
         /// The thread's first message.
         thread: MessageId,
@@ -247,7 +247,7 @@ extension_frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         warning: Option<String>,
     },
-    /// The user's new message has words with `@` that call nobody. Also answers `uncalled`.
+    /// The user's new message has words with `@` that notify nobody. Also answers `uncalled`.
     Uncalled {
         room: String,
         id: MessageId,

@@ -10,7 +10,7 @@
 //! - `entries` has the items of the lists in these frames.
 //! - `lists` joins the pages of long lists.
 //! - `second_factor` and `credentials` have the frames about two-factor authentication, and about a person's credentials.
-//! - `calls` has followed threads, groups and urgent messages, and `personal` preferences and saved messages.
+//! - `attention` has followed threads, groups and urgent messages, and `personal` preferences and saved messages.
 //! - `rooms` has renamed and archived rooms, and external members.
 //! - `offline_copy` has the messages that clients keep for an outage, and `restore` which of them a restore has lost.
 //! - `apps` has an app's rooms and events.
@@ -22,7 +22,7 @@ mod answer_macros;
 mod alerts;
 pub mod answer;
 mod apps;
-mod calls;
+mod attention;
 mod entries;
 mod fields;
 mod frames;
@@ -45,7 +45,7 @@ use serde::Serialize;
 pub use self::alerts::*;
 pub use self::answer::ExtensionBody;
 pub use self::apps::*;
-pub use self::calls::*;
+pub use self::attention::*;
 pub use self::credentials::*;
 pub use self::entries::*;
 pub use self::frames::*;

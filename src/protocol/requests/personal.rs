@@ -10,9 +10,9 @@ use crate::server::Message;
 pub struct UserPreferences {
     /// Rooms and conversations.
     pub favourites: Vec<String>,
-    /// In these, only calls count as unread.
+    /// In these, only mentions count as unread.
     pub muted: Vec<String>,
-    /// Whether the user's name without `@` calls them within a sentence too.
+    /// Whether the user's name without `@` notifies them within a sentence too.
     pub bare_names: bool,
     /// Whether urgent messages notify in quiet hours and pauses.
     pub urgent_when_quiet: bool,

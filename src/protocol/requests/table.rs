@@ -207,7 +207,7 @@ requests! {
         "groups" Groups {} -> Groups => AppReads, Other, NoRoom, Forward;
         /// Replaces a group's members. Without any, the group is gone.
         "set_group" SetGroup { name: String, users: Vec<UserRef> } -> Groups => Person, Other, NoRoom, Forward;
-        /// Lists the words with `@` that call nobody in a message of the user.
+        /// Lists the words with `@` that notify nobody in a message of the user.
         "uncalled" Uncalled { id: MessageId } -> Uncalled => AppSends, Other, NoRoom, Forward;
         /// Makes the user's own message urgent; with `on` false, resolves it. `continued` says that it replaces an unanswered one.
         "urgent" Urgent { id: MessageId, on: Option<bool>, continued: Option<bool> } -> UrgentMessages => AppSends, Other, NoRoom, Forward;

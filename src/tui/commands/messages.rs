@@ -57,7 +57,7 @@ pub(super) fn reply(state: &mut State, arguments: &str) -> Outcome {
 
 /// Handles `/also`, which sends a reply to the room too.
 pub(super) fn also(state: &mut State, text: &str) -> Outcome {
-    state.check_has_calls()?;
+    state.check_v0_4_requests()?;
     if text.is_empty() {
         return broadcast_own_reply(state);
     }

@@ -23,7 +23,7 @@ pub(super) fn whois(state: &mut State, arguments: &str) -> Outcome {
     if let Some(person) = state
         .directory
         .find(name.as_str())
-        .filter(|_| state.has_calls())
+        .filter(|_| state.has_v0_4_requests())
     {
         return card::open(state, person.uid.clone());
     }

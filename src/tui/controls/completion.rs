@@ -244,7 +244,7 @@ fn word_candidates(words: &[&str], begun: &str) -> Vec<Candidate> {
 
 fn group_candidates(state: &State, begun: &str, sign: &str) -> Vec<Candidate> {
     let groups = state
-        .calls
+        .attention
         .groups
         .iter()
         .filter(|group| starts_with(&group.name, begun));

@@ -232,7 +232,7 @@ fn with_ascii_mentions(state: &State, typed: &str) -> String {
         let changed = format!("{}@{rest}", &text[..at]);
         if state
             .room()
-            .is_some_and(|room| state.calls_somebody(room, &mention))
+            .is_some_and(|room| state.mentions_somebody(room, &mention))
             && signed_mentions(&changed).len() > signed_mentions(&text).len()
         {
             text = changed;

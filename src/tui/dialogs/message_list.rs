@@ -47,7 +47,7 @@ pub fn open_files(state: &mut State) -> Outcome {
 }
 
 pub fn open_saved(state: &mut State) -> Outcome {
-    state.check_has_calls()?;
+    state.check_v0_4_requests()?;
     open(state, ListKind::Saved)
 }
 

@@ -117,7 +117,7 @@ fn open_selected(state: &mut State) -> Vec<Effect> {
     let (room, id) = (message.room.clone(), message.id.clone());
     state.monitor.open = false;
     // The search closes after the jump, so that going back returns to its results.
-    let effects = match state.has_calls() {
+    let effects = match state.has_v0_4_requests() {
         true => links::go_to(state, &room, &id),
         false => jump::to(state, &room, &id),
     };
@@ -139,7 +139,7 @@ fn start_search(state: &mut State) -> Vec<Effect> {
 }
 
 fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
-    let (online, can_find) = (state.is_online(), state.has_calls());
+    let (online, can_find) = (state.is_online(), state.has_v0_4_requests());
     let search = &mut state.search;
     search.request_id = search.request_id.wrapping_add(1);
     if !online {

@@ -15,13 +15,15 @@ use crate::model::state::asking::Topic;
 use crate::threads::{following, pane};
 
 pub fn open(state: &mut State) -> Outcome {
-    state.check_has_calls()?;
+    state.check_v0_4_requests()?;
     request(state, None)?;
     let mut threads = ThreadList {
         is_loading: true,
         ..ThreadList::default()
     };
-    threads.list.set_items(state.calls.unread_threads.clone());
+    threads
+        .list
+        .set_items(state.attention.unread_threads.clone());
     state.panel = Some(Panel::Threads(Box::new(threads)));
     Ok(Vec::new())
 }
@@ -56,7 +58,7 @@ fn apply_newest(state: &mut State, mut page: Vec<ThreadState>, next: Option<Ts>)
     let Some(Panel::Threads(threads)) = &mut state.panel else {
         return;
     };
-    let (list, unread) = (&mut threads.list, &state.calls.unread_threads);
+    let (list, unread) = (&mut threads.list, &state.attention.unread_threads);
     let chosen = list.chosen().map(|it| it.id.clone());
     list.found.retain_mut(|known| {
         if let Some(at) = page.iter().position(|it| it.id == known.id) {

@@ -392,9 +392,9 @@ pub fn former_title(name: &str) -> String {
 
 /// Returns the sum of all rooms' unread counts, and how many of these messages are mentions or direct messages.
 pub fn total_attention(rooms: &[TuiRoom]) -> (u32, u32) {
-    rooms.iter().fold((0, 0), |(calling, urgent), room| {
+    rooms.iter().fold((0, 0), |(unread, urgent), room| {
         let urgent = u32::saturating_add(urgent, room.personal_unread());
-        (calling.saturating_add(room.attention_count()), urgent)
+        (unread.saturating_add(room.attention_count()), urgent)
     })
 }
 

@@ -42,7 +42,7 @@ use crate::text::theme::Theme;
 pub(crate) mod account;
 pub(crate) mod asking;
 mod attached;
-pub(crate) mod calls;
+pub(crate) mod attention;
 mod drafts;
 pub(crate) mod flash;
 mod former_fields;
@@ -229,7 +229,7 @@ pub struct State {
     pub(crate) drafted_threads: Vec<ThreadPane>,
     pub(crate) links: links::PendingLinks,
     pub(crate) intent: intent::Intent,
-    pub(crate) calls: calls::CallState,
+    pub(crate) attention: attention::AttentionState,
     pub(crate) personal: personal::Personal,
     pub(crate) files: Files,
     pub(crate) offline: offline::Offline,
@@ -426,7 +426,7 @@ impl State {
             drafted_threads: Vec::new(),
             links: Default::default(),
             intent: Default::default(),
-            calls: Default::default(),
+            attention: Default::default(),
             personal: Default::default(),
             files: Files::default(),
             offline: Default::default(),

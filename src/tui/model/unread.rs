@@ -8,8 +8,8 @@ use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Origin, Seq, Ts, Uid, VersionVector};
 use serde::{Deserialize, Serialize};
 
-/// Maximum number of remembered calls. The frames about one message follow each other closely.
-pub(crate) const RECENT_CALLS_MAX: usize = 256;
+/// Maximum number of remembered notifications. The frames about one message follow each other closely.
+pub(crate) const RECENT_NOTIFICATIONS_MAX: usize = 256;
 
 /// A room's unread messages: the node's last count, and the messages that it does not include.
 #[derive(Clone, Debug, Default)]
@@ -72,12 +72,12 @@ pub(crate) struct Counting {
     pub are_all_stale: bool,
     /// Rooms that are not open, and that the answer may open.
     pub stale_rooms: BTreeSet<String>,
-    /// The newest message that has called the user to each such room. It rings once the room is listed.
-    pub calls: Vec<Message>,
+    /// The newest message that has notified the user in each such room. It rings once the room is listed.
+    pub pending_notifications: Vec<Message>,
     /// The messages that have notified from outside their rooms. Each may come again, in another notice or after a join.
     pub announced: RecentIds,
     /// The replies that are mentions, and whose `new_message` may still be on its way.
-    pub calling_replies: RecentIds,
+    pub notifying_replies: RecentIds,
     /// When a request has last failed, so that the next one waits.
     pub failed_at: Option<Ts>,
     /// The log that the node writes, if it has named that in this session.
@@ -102,7 +102,7 @@ pub(crate) enum CountSource {
 
 impl RecentIds {
     pub fn push(&mut self, id: MessageId) {
-        self.0.truncate(RECENT_CALLS_MAX - 1);
+        self.0.truncate(RECENT_NOTIFICATIONS_MAX - 1);
         self.0.push_front(id);
     }
 

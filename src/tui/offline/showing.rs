@@ -99,7 +99,7 @@ fn restore_reader(state: &mut State) {
     let (Some(stamp), Some(name)) = (&copy.stamp, &copy.user_name) else {
         return;
     };
-    state.calls.groups.clone_from(&copy.groups);
+    state.attention.groups.clone_from(&copy.groups);
     state.offline.reader = Some(Me {
         name: name.clone(),
         uid: stamp.uid.clone(),

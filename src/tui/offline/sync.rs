@@ -361,7 +361,7 @@ fn apply(state: &mut State, answer: CopyPage) {
     offline.synced_at = Some(state.now);
     offline.copy.user_name = Some(me.name.clone());
     let groups = state
-        .calls
+        .attention
         .groups
         .iter()
         .filter(|group| group.members.iter().any(|it| it.uid == me.uid));

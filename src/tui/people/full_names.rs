@@ -15,7 +15,7 @@ pub(crate) fn resolve(state: &State, text: &str) -> Result<String, AmbiguousName
         state.directory.on_demand.lacks_people
             || state.directory.find(word).is_some()
             || state
-                .calls
+                .attention
                 .groups
                 .iter()
                 .any(|group| same_name(&group.name, word))

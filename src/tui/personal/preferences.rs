@@ -1,4 +1,4 @@
-//! Favourites, muted rooms, and the two settings about calls. Muting also works without a connection and at an older
+//! Favourites, muted rooms, and the two settings about notifications. Muting also works without a connection and at an older
 //! node, because each change waits on this device until a node has taken it.
 
 use chat_client::extensions::Priority;
@@ -11,7 +11,7 @@ use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
-use crate::model::state::calls::Support;
+use crate::model::state::attention::Support;
 
 /// After a failure, the next attempt to send a muted room waits for this many microseconds.
 const RETRY_US: i64 = 5_000_000;
@@ -22,9 +22,9 @@ pub fn request(state: &mut State) {
         .ask_node(request::Preferences::default())
         .queued(Some(Priority::High));
     let asking = asking.on_failure(|state, failure| match failure.code {
-        Some(ErrorCode::UnknownType) => state.calls.support = Support::No,
+        Some(ErrorCode::UnknownType) => state.attention.support = Support::No,
         // Without the answer, the client would act as at an older node for the whole session.
-        Some(code) if code.is_passing() => state.calls.refused_at = Some(state.now),
+        Some(code) if code.is_passing() => state.attention.refused_at = Some(state.now),
         Some(_) | None => {}
     });
     let _ = asking.then(apply);
@@ -38,7 +38,7 @@ fn save(state: &mut State, change: request::Preferences, done: String) -> Outcom
 }
 
 pub fn apply(state: &mut State, preferences: UserPreferences) -> Vec<Effect> {
-    let was_known = std::mem::replace(&mut state.calls.support, Support::Yes) == Support::Yes;
+    let was_known = std::mem::replace(&mut state.attention.support, Support::Yes) == Support::Yes;
     let before = std::mem::replace(&mut state.personal.preferences, preferences.clone());
     state.counting.are_all_stale |= was_known && before.bare_names != preferences.bare_names;
     let is_new_conversation =
@@ -144,7 +144,7 @@ pub fn lines(state: &State) -> Vec<String> {
     lines
         .into_iter()
         .chain(alarms)
-        .filter(|_| state.has_calls())
+        .filter(|_| state.has_v0_4_requests())
         .collect()
 }
 
@@ -195,7 +195,7 @@ pub fn send_muting(state: &mut State) {
         .device
         .unsent_muting
         .first_key_value()
-        .filter(|_| state.has_calls())
+        .filter(|_| state.has_v0_4_requests())
     else {
         return;
     };

@@ -9,7 +9,7 @@ use crate::model::event::{DesktopNotification, Effect};
 pub use crate::model::held_back::HeldBack;
 pub use crate::model::quiet::Quiet;
 use crate::model::state::State;
-use crate::model::unread::RECENT_CALLS_MAX;
+use crate::model::unread::RECENT_NOTIFICATIONS_MAX;
 use crate::text::file_lines;
 use crate::text::sanitize::truncate;
 use crate::text::unread_label::unread_label;
@@ -25,7 +25,7 @@ const BODY_CELLS_MAX: usize = 200;
 pub(crate) fn is_wanted(state: &State, at: usize, message: &Message) -> bool {
     match state.level_of(&state.rooms[at]) {
         NotifyLevel::All => true,
-        NotifyLevel::Mentions => state.is_called_by(message, true),
+        NotifyLevel::Mentions => state.is_notified_by(message, true),
         NotifyLevel::None => false,
     }
 }
@@ -72,27 +72,34 @@ pub fn ring(state: &mut State, at: usize, message: &Message) -> Vec<Effect> {
     notice_effects(state, notice)
 }
 
-/// Notifies the user once of a message from a room that the session is not in, or of an edit that calls them.
+/// Notifies the user once of a message from a room that the session is not in, or of an edit that mentions them.
 pub(crate) fn announce(state: &mut State, message: Message) -> Vec<Effect> {
     let counting = &mut state.counting;
     if message.edited.is_none() && counting.announced.contains(&message.id) {
         return Vec::new();
     }
     counting.announced.push(message.id.clone());
-    counting.calls.retain(|it| it.room != message.room);
-    counting.calls.truncate(RECENT_CALLS_MAX - 1);
-    counting.calls.insert(0, message);
-    ring_for_calls(state)
+    counting
+        .pending_notifications
+        .retain(|it| it.room != message.room);
+    counting
+        .pending_notifications
+        .truncate(RECENT_NOTIFICATIONS_MAX - 1);
+    counting.pending_notifications.insert(0, message);
+    ring_for_pending(state)
 }
 
 /// Rings for the announced messages whose rooms are listed by now, and so have a title and a level.
-pub(crate) fn ring_for_calls(state: &mut State) -> Vec<Effect> {
+pub(crate) fn ring_for_pending(state: &mut State) -> Vec<Effect> {
     let mut effects = Vec::new();
-    for call in std::mem::take(&mut state.counting.calls).into_iter().rev() {
-        match state.index_of(&call.room) {
+    for message in std::mem::take(&mut state.counting.pending_notifications)
+        .into_iter()
+        .rev()
+    {
+        match state.index_of(&message.room) {
             Some(at) if state.level_of(&state.rooms[at]) == NotifyLevel::None => {}
-            Some(at) => effects.extend(ring(state, at, &call)),
-            None => state.counting.calls.insert(0, call),
+            Some(at) => effects.extend(ring(state, at, &message)),
+            None => state.counting.pending_notifications.insert(0, message),
         }
     }
     effects

@@ -23,7 +23,7 @@ pub fn follow_up(state: &mut State) {
 
 /// Tells the node up to which message the screen shows the room or the thread, if that is further than before.
 pub fn report(state: &mut State) {
-    if !state.has_calls() || !state.has_node() || !visibility::is_watching(state) {
+    if !state.has_v0_4_requests() || !state.has_node() || !visibility::is_watching(state) {
         return;
     }
     match state.thread.is_some() {
@@ -34,14 +34,14 @@ pub fn report(state: &mut State) {
 
 /// Reads the message alone to which the user has jumped in the room at index `at`.
 pub fn jumped(state: &mut State, at: usize, id: &MessageId) {
-    if !state.has_calls() {
+    if !state.has_v0_4_requests() {
         return;
     }
     let room = &mut state.rooms[at];
     room.count.has_jumped = true;
     state.personal.screen_checked_at = None;
     let has_unread_thread = state
-        .calls
+        .attention
         .unread_threads
         .iter()
         .any(|thread| thread.room == room.name);

@@ -11,7 +11,7 @@ use super::visibility::is_reading;
 use super::{on_screen, unread};
 use crate::model::event::Effect;
 use crate::model::room::TuiRoom;
-use crate::model::state::calls::Support;
+use crate::model::state::attention::Support;
 use crate::model::state::{RoomRequest, State};
 
 /// The shortest interval, in microseconds, between two read markers that the client sends while new messages arrive in
@@ -150,7 +150,7 @@ fn send_folded(state: &mut State, at: usize) {
             .queued(priority)
             .on_failure(move |state, failure| {
                 if failure.is_too_old() {
-                    state.calls.support = Support::No;
+                    state.attention.support = Support::No;
                 }
                 if let Some(room) = state.find(&name) {
                     room.timeline.may_have_unread_replies = true;

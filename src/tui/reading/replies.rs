@@ -31,7 +31,7 @@ pub(crate) fn fold(state: &mut State) {
         .filter(|_| layout::has_thread_column(state.size));
     let open_thread = beside.map(|pane| &pane.root);
     let unread = state
-        .calls
+        .attention
         .unread_threads
         .iter()
         .filter(|it| it.room == room.name);
@@ -40,8 +40,8 @@ pub(crate) fn fold(state: &mut State) {
         open_thread: open_thread.cloned(),
         is_on: state.folds_replies_in(room),
         first_unread: room.first_unread.clone(),
-        urgent_messages: state.calls.urgent.len(),
-        groups: state.calls.groups.len(),
+        urgent_messages: state.attention.urgent.len(),
+        groups: state.attention.groups.len(),
     };
     if room.timeline.folded.inputs.as_ref() == Some(&inputs) {
         return;
@@ -94,7 +94,7 @@ fn note_read_threads(state: &mut State) {
     for (last, pointer) in &room.timeline.folded.pointers {
         if pointer.new_replies > 0
             && state
-                .calls
+                .attention
                 .unread_threads
                 .iter()
                 .all(|it| it.id != pointer.root)

@@ -1,6 +1,6 @@
 //! Keeps the counts of unread messages and mentions current between two answers of the node.
 
-use chat_markup::Calls;
+use chat_markup::Mentions;
 use chat_protocol::requests::FirstUnread;
 use chat_protocol::server::{Message, MessageUpdate, ReadMoved, RoomInfo};
 use chat_protocol::{MessageId, Ts};
@@ -113,8 +113,8 @@ pub fn message_changes(state: &mut State, at: usize, update: &MessageUpdate) {
         let former = room.timeline.message(&update.id);
         match former.and_then(|message| message.text.as_deref()) {
             _ if room.is_conversation() => false,
-            Some(former) => state.calls_in(former) != state.calls_in(text),
-            None => room.mentions > 0 || state.calls_in(text) != Calls::default(),
+            Some(former) => state.mentions_in(former) != state.mentions_in(text),
+            None => room.mentions > 0 || state.mentions_in(text) != Mentions::default(),
         }
     };
     let is_stale = match update.deleted {

@@ -119,7 +119,7 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
         return room_states::renamed(state, room, now);
     }
     state.threads_may_have_fallen(Some(room));
-    state.calls.unread_threads.retain(|it| it.room != room);
+    state.attention.unread_threads.retain(|it| it.room != room);
     if now.is_none() {
         close_viewer_of(state, room);
     }

@@ -41,12 +41,12 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
     })?;
     let (theme, area) = (state.theme, layout::search(state.size).list);
     let renderer = TextRenderer {
-        calls_me: &|_| false,
+        mentions_me: &|_| false,
         theme,
         base: theme.plain(),
         me: None,
         is_room: &|_| false,
-        calls_somebody: &|_| true,
+        mentions_somebody: &|_| true,
         links: &state.links.on_screen,
         cells: usize::from(area.width).saturating_sub(3).max(2),
     };

@@ -1,7 +1,7 @@
 //! Turns a room's timeline into rows of the screen, and finds the rows that are visible.
 
-mod call_rows;
 pub(super) mod file_rows;
+mod footer_rows;
 pub(super) mod list_rows;
 mod quote_rows;
 pub(super) mod screen;

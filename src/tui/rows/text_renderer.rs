@@ -33,10 +33,10 @@ pub struct TextRenderer<'a> {
     pub me: Option<&'a Me>,
     /// Returns whether a room with this name exists. Only then is `#name` highlighted in a text.
     pub is_room: &'a dyn Fn(&str) -> bool,
-    /// Returns whether the mention at the start of a text calls somebody. Only then is it highlighted.
-    pub calls_somebody: &'a dyn Fn(&str) -> bool,
+    /// Returns whether the mention at the start of a text notifies somebody. Only then is it highlighted.
+    pub mentions_somebody: &'a dyn Fn(&str) -> bool,
     /// Returns whether a mention, such as `@room` or that of a group, includes the user.
-    pub calls_me: &'a dyn Fn(&str) -> bool,
+    pub mentions_me: &'a dyn Fn(&str) -> bool,
     pub links: &'a Hyperlinks,
     /// The width of a row in cells.
     pub cells: usize,
@@ -204,8 +204,8 @@ impl TextRenderer<'_> {
             TextKind::Link => base.patch(theme.link()),
             TextKind::Address => theme.quiet(),
             TextKind::Warning => theme.warning(),
-            TextKind::Mention if (self.calls_me)(text) => base.patch(theme.accent()),
-            TextKind::Mention if (self.calls_somebody)(text) => base.patch(theme.strong()),
+            TextKind::Mention if (self.mentions_me)(text) => base.patch(theme.accent()),
+            TextKind::Mention if (self.mentions_somebody)(text) => base.patch(theme.strong()),
             TextKind::Room if (self.is_room)(text.trim_start_matches('#')) => {
                 base.patch(theme.strong())
             }
@@ -227,12 +227,12 @@ impl TextRenderer<'_> {
     /// Appends `text` to the list `to` as styled pieces, with the mentions of the signed-in user highlighted.
     fn push_mentions<'p>(&self, text: &'p str, style: Style, to: &mut Vec<(Cow<'p, str>, Style)>) {
         let mut from = 0;
-        for call in self.me.map_or(Vec::new(), |me| me.mentions_in(text)) {
-            if call.start > from {
-                to.push((text[from..call.start].into(), style));
+        for mention in self.me.map_or(Vec::new(), |me| me.mentions_in(text)) {
+            if mention.start > from {
+                to.push((text[from..mention.start].into(), style));
             }
-            from = call.end;
-            to.push((text[call].into(), style.patch(self.theme.own_name())));
+            from = mention.end;
+            to.push((text[mention].into(), style.patch(self.theme.own_name())));
         }
         if from < text.len() {
             to.push((text[from..].into(), style));

@@ -11,7 +11,7 @@ use ratatui::text::{Line, Span};
 
 use super::quote_rows;
 use super::text_renderer::TextRenderer;
-use super::{call_rows, file_rows};
+use super::{file_rows, footer_rows};
 use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::Action;
 use crate::model::event::OutboxEntry;
@@ -315,8 +315,8 @@ impl<'a> TimelineView<'a> {
         self.push_body(Some(message.ts), writer, text, found, rows);
         self.push_reactions(message, rows);
         let (state, cells) = (self.state, self.text_cells());
-        let mut marks = call_rows::urgency(state, &message.id, cells);
-        marks.extend(call_rows::replies(state, self.room, &message.id, cells));
+        let mut marks = footer_rows::urgency(state, &message.id, cells);
+        marks.extend(footer_rows::replies(state, self.room, &message.id, cells));
         self.push_body(None, None, marks, false, rows);
     }
 
@@ -389,9 +389,9 @@ impl<'a> TimelineView<'a> {
             base,
             me,
             is_room: &|name| self.state.rooms.iter().any(|room| room.name == name),
-            calls_somebody: &|mention| self.state.calls_somebody(self.room, mention),
-            calls_me: &|mention| {
-                me.is_some() && self.state.calls_in(mention) != chat_markup::Calls::default()
+            mentions_somebody: &|mention| self.state.mentions_somebody(self.room, mention),
+            mentions_me: &|mention| {
+                me.is_some() && self.state.mentions_in(mention) != chat_markup::Mentions::default()
             },
             links: &self.state.links.on_screen,
             cells: self.text_cells(),

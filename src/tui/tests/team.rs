@@ -65,8 +65,8 @@ fn in_lobby(messages: Vec<Message>) -> TestClient {
     in_team(&["lobby"]).started(messages)
 }
 
-/// Like [`in_lobby`], on a screen of 80 by 24. Alice and ivo are `@oncall`, and her bare name does not call her.
-fn with_calls(messages: Vec<Message>) -> TestClient {
+/// Like [`in_lobby`], on a screen of 80 by 24. Alice and ivo are `@oncall`, and her bare name does not notify her.
+fn with_oncall_group(messages: Vec<Message>) -> TestClient {
     let mut alice = in_lobby(messages);
     alice.state.size = (80, 24);
     let oncall = json!({"name": "oncall", "members": [named("alice"), named("ivo")]});

@@ -1,4 +1,4 @@
-//! Followed threads: following and stopping, the threads with unread replies, and the replies that call the user.
+//! Followed threads: following and stopping, the threads with unread replies, and the replies that notify the user.
 
 use chat_protocol::requests::ThreadState;
 use chat_protocol::server::Message;
@@ -44,14 +44,15 @@ pub fn follow_or_ask(state: &mut State, thread: ThreadState) -> Outcome {
 
 /// Asks for the threads with unread replies, if they may have changed. The client calls this after each event.
 pub fn request(state: &mut State) {
-    let is_due = state.calls.are_threads_stale && state.has_calls() && state.is_online();
+    let is_due =
+        state.attention.are_threads_stale && state.has_v0_4_requests() && state.is_online();
     if is_due && !state.is_asking(Topic::UnreadThreads) {
         request_unread(state);
     }
 }
 
 pub fn request_unread(state: &mut State) {
-    state.calls.are_threads_stale = false;
+    state.attention.are_threads_stale = false;
     let request = request::FollowedThreads {
         before: None,
         unread: Some(true),
@@ -59,14 +60,14 @@ pub fn request_unread(state: &mut State) {
     let asking = state.ask_in_background(request).about(Topic::UnreadThreads);
     let _ = asking
         .on_failure(|state, it| {
-            state.calls.unread_threads.retain(|_| !it.is_too_old());
+            state.attention.unread_threads.retain(|_| !it.is_too_old());
             // The rooms' counts lack these replies, so the request has to be repeated.
             if it.code.is_some() && it.is_passing() {
-                state.calls.refused_at = Some(state.now);
+                state.attention.refused_at = Some(state.now);
             }
         })
         .then_all_pages(|state, all| {
-            state.calls.unread_threads = all.threads;
+            state.attention.unread_threads = all.threads;
             state.refresh_thread_list();
         });
 }
@@ -75,23 +76,23 @@ pub fn request_unread(state: &mut State) {
 pub fn changed(state: &mut State, thread: Option<&ThreadState>) {
     state.refresh_thread_list();
     let Some(thread) = thread else {
-        state.calls.are_threads_stale = true;
+        state.attention.are_threads_stale = true;
         return;
     };
-    state.calls.are_threads_stale |= state.is_asking(Topic::UnreadThreads);
+    state.attention.are_threads_stale |= state.is_asking(Topic::UnreadThreads);
     let mut thread = thread.clone();
     if state.has_pending_read(&thread.room) && thread.unread > 0 {
         match thread.unread == 1 && state.has_read_past(&thread) {
             true => thread.unread = 0,
-            false => state.calls.are_threads_stale = true,
+            false => state.attention.are_threads_stale = true,
         }
     }
     state.apply_thread_state(&thread);
 }
 
 /// Handles a reply in a followed thread. The same message also arrives in its room, where it may ring.
-pub fn called(state: &mut State, root: &MessageId, message: &Message) -> Vec<Effect> {
-    state.calls.fresh_reply = Some(message.id.clone());
+pub fn notify_of_reply(state: &mut State, root: &MessageId, message: &Message) -> Vec<Effect> {
+    state.attention.fresh_reply = Some(message.id.clone());
     let is_open = state.thread.as_ref().is_some_and(|pane| pane.root == *root);
     if state.ignored.hides(&message.uid, &message.from)
         || (is_open && visibility::is_watching(state))

@@ -31,9 +31,9 @@ pub fn show(state: &mut State) -> Vec<Effect> {
         let own_room = state.index_of(&thread.room).map(|at| &state.rooms[at]);
         let first = thread.first_unread.as_ref();
         (has_room || own_room.is_some_and(|room| room.unread > 0))
-            && first.is_some_and(|id| state.calls.passed_replies.contains(id))
+            && first.is_some_and(|id| state.attention.passed_replies.contains(id))
     };
-    let mut threads = state.calls.unread_threads.iter();
+    let mut threads = state.attention.unread_threads.iter();
     let thread = threads.find(|it| Some(&it.id) != open && !is_passed(it));
     match thread.filter(|_| !has_mention && state.has_node()).cloned() {
         Some(thread) => pane::open_in(state, &thread.room, thread.id),
@@ -85,7 +85,7 @@ fn continue_thread(state: &mut State) -> bool {
     if pane.room.position == ScrollPosition::Newest {
         // A thread that is still loading has shown nothing yet.
         if pane.reload_at.is_none() && !pane.room.holes {
-            state.calls.passed_replies.push(first);
+            state.attention.passed_replies.push(first);
         }
         return false;
     }

@@ -15,7 +15,7 @@ use crate::model::event::Effect;
 use crate::model::room::JoinPlan;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
-use crate::model::state::calls::Support;
+use crate::model::state::attention::Support;
 use crate::model::unread::{CountSource, Opening};
 use crate::people::{directory, groups, members, notify};
 use crate::reading::{attention, refresh, unread, visibility};
@@ -52,7 +52,7 @@ pub fn session_started(state: &mut State) {
 fn use_room_list(state: &mut State) {
     refresh::origin_named(state, None);
     (state.counting.source, state.lists_rooms) = (CountSource::RoomList, true);
-    state.calls.support = Support::No;
+    state.attention.support = Support::No;
 }
 
 /// Notes that the counts of a room have changed, or those of all rooms.
@@ -66,7 +66,7 @@ pub fn changed(state: &mut State, room: Option<String>) {
 
 /// Notes that the counts of a room can only have fallen.
 pub fn fallen(state: &mut State, name: String) {
-    state.calls.fresh_reply = None;
+    state.attention.fresh_reply = None;
     // An answer that is under way may still have the higher counts.
     if state.is_asking(Topic::Unread) || state.find(&name).is_some_and(|room| room.unread > 0) {
         changed(state, Some(name));
@@ -75,7 +75,7 @@ pub fn fallen(state: &mut State, name: String) {
 
 /// Counts a reply in a followed thread as a mention, unless it is left to its thread. Its `new_message` may come
 /// before or after this.
-pub fn reply_called(state: &mut State, name: String, id: MessageId) {
+pub fn count_reply_as_mention(state: &mut State, name: String, id: MessageId) {
     let is_current = state.is_in_room(&name) && !state.is_asking(Topic::Unread);
     let is_folded = state.counting.separates_replies && !state.device.shows_replies;
     // Only the node can correct a count of its own that may include the reply.
@@ -84,13 +84,13 @@ pub fn reply_called(state: &mut State, name: String, id: MessageId) {
             || room.count.unread == 0
             || (is_folded && room.count.mentions == 0)
     });
-    state.counting.calling_replies.push(id);
+    state.counting.notifying_replies.push(id);
     if !(is_current && is_settled) {
         changed(state, Some(name));
     }
 }
 
-/// Handles a message that calls the user to a room that the client has not joined.
+/// Handles a message that notifies the user in a room that the client has not joined.
 pub fn mentioned(state: &mut State, message: Message) -> Vec<Effect> {
     if state.ignored.hides(&message.uid, &message.from) {
         return Vec::new();
@@ -144,7 +144,7 @@ pub fn request(state: &mut State) {
 
 fn is_due(state: &State, at: usize) -> bool {
     let room = &state.rooms[at];
-    // Joining moves the read marker, so a room that the user was called to keeps its count until it has opened.
+    // Joining moves the read marker, so a room in which the user was mentioned keeps its count until it has opened.
     let is_opening = || {
         room.count.is_known
             && room.count.opening != Opening::Done
@@ -198,7 +198,7 @@ fn apply(
         (state.counting.source, state.lists_rooms) = (CountSource::Node, true);
         directory::request(state);
         crate::people::team::request(state);
-        state.calls.is_due = true;
+        state.attention.is_due = true;
     }
     let saved = state.save_rooms();
     let (mut effects, mut listed) = (Vec::new(), HashSet::new());
@@ -215,7 +215,7 @@ fn apply(
             store(state, at, Some(entry), &since);
         }
     }
-    effects.extend(attention::ring_for_calls(state));
+    effects.extend(attention::ring_for_pending(state));
     for at in (0..state.rooms.len()).rev() {
         let room = &state.rooms[at];
         if asked.is_none() && !room.count.is_stale && !listed.contains(&room.name) {
@@ -230,10 +230,10 @@ fn apply(
         room.count.is_known = true;
     }
     effects.extend(Some(state.save_rooms()).filter(|now| *now != saved));
-    // A call whose room this answer has not listed was read elsewhere, and must not ring when the room opens later.
+    // A notification whose room this answer has not listed was read elsewhere, and must not ring when the room opens later.
     let counting = &mut state.counting;
     counting
-        .calls
+        .pending_notifications
         .retain(|it| counting.stale_rooms.contains(&it.room));
     effects
 }
@@ -271,8 +271,12 @@ fn place(
     let is_own = entry.membership == Membership::Member && opens_own;
     let known = state.index_of(name);
     // A folded reply leaves no count here, but its room is listed until it has rung.
-    let rings =
-        entry.has_folded == Some(true) && state.counting.calls.iter().any(|it| it.room == name);
+    let rings = entry.has_folded == Some(true)
+        && state
+            .counting
+            .pending_notifications
+            .iter()
+            .any(|it| it.room == name);
     if is_leaving
         || RoomRef::parse(name).is_err()
         || (known.is_none() && !is_own && entry.mentions == 0 && !rings)

@@ -85,5 +85,5 @@ fn mark(state: &mut State, request: impl TypedRequest) -> Outcome {
         state.flash_news(failure.why);
         super::counts::changed(state, None);
     });
-    asking.then(|state, _| state.calls.are_threads_stale = true)
+    asking.then(|state, _| state.attention.are_threads_stale = true)
 }

@@ -213,7 +213,7 @@ fn forget_previous_user(state: &mut State) {
     state.is_new_device = true;
     state.close_thread();
     state.directory.groups.clear();
-    (state.calls, state.personal) = Default::default();
+    (state.attention, state.personal) = Default::default();
     for room in &mut state.rooms {
         (room.read, room.read_lost) = (VersionVector::new(), false);
         if room.is_direct() {

@@ -4,7 +4,7 @@ use chat_client::fitness_text::fitness_notice;
 use chat_protocol::request;
 use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionFrame, may_be_cut};
 
-use super::{calls, responses, retention, room_answers};
+use super::{attention_sync, responses, retention, room_answers};
 use crate::controls::switcher;
 use crate::dialogs::{answers, factor_prompt};
 use crate::model::event::Effect;
@@ -53,7 +53,7 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
             room: Some(room),
             reply: Some(id),
             ..
-        } => counts::reply_called(state, room, id),
+        } => counts::count_reply_as_mention(state, room, id),
         Body::UnreadChanged {
             room: Some(room),
             only_read: Some(true),
@@ -94,7 +94,7 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
         Body::MemberChanged { room, user, member } => {
             return members::changed(state, &room, user, member);
         }
-        body => return calls::notice(state, body),
+        body => return attention_sync::notice(state, body),
     }
     Vec::new()
 }

@@ -7,7 +7,7 @@ use chat_protocol::{ErrorCode, MessageId, Nonce, Ts, request};
 use crate::model::device_settings::{FollowUp, FollowUpKind};
 use crate::model::state::State;
 use crate::model::state::asking::{Handled, Keepable, Topic};
-use crate::model::state::calls::Support;
+use crate::model::state::attention::Support;
 use crate::model::unsent;
 use crate::personal::saved;
 use crate::text::sanitize::{sanitize_text, truncate};
@@ -40,12 +40,12 @@ pub(super) fn request(state: &mut State) {
         return;
     };
     let has_just_failed = state
-        .calls
+        .attention
         .follow_up_failed_at
         .is_some_and(|at| at.is_within(RETRY_US, state.now));
     if has_just_failed
         || state.is_asking(Topic::FollowUp)
-        || state.calls.support == Support::Unknown
+        || state.attention.support == Support::Unknown
     {
         return;
     }
@@ -58,7 +58,8 @@ pub(super) fn request(state: &mut State) {
                 continued: None,
             };
             ask(state, wish.clone(), request, move |state, answer| {
-                if let Some((_, first)) = state.calls.replacing.take_if(|it| it.0 == wish.nonce) {
+                if let Some((_, first)) = state.attention.replacing.take_if(|it| it.0 == wish.nonce)
+                {
                     let _ = alerts::resolve(state, Some(first));
                 }
                 alerts::apply(state, answer.messages)
@@ -103,7 +104,7 @@ fn ask<R: TypedRequest, H: Handled>(
 
 /// Handles a request that has failed. `code` is absent if the answer was lost.
 fn failed(state: &mut State, wish: &FollowUp, code: Option<ErrorCode>, why: &str) {
-    let former_failure = state.calls.follow_up_failed_at.replace(state.now);
+    let former_failure = state.attention.follow_up_failed_at.replace(state.now);
     let wishes = &mut state.device.follow_ups;
     let (Some(at), Some(code)) = (wishes.iter().position(|it| it == wish), code) else {
         return;
@@ -116,10 +117,10 @@ fn failed(state: &mut State, wish: &FollowUp, code: Option<ErrorCode>, why: &str
     }
     let (room, now) = (wishes.remove(at).room, state.now);
     // The next message may be the corrected one, and must not wait.
-    state.calls.follow_up_failed_at = former_failure;
+    state.attention.follow_up_failed_at = former_failure;
     let lack = match wish.kind {
         FollowUpKind::Urgent => {
-            state.calls.not_urgent = state
+            state.attention.not_urgent = state
                 .me
                 .as_ref()
                 .map(|me| MessageId::new(&me.uid, &wish.nonce));

@@ -205,7 +205,7 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
     reader::count_new_message(room);
     if !reading {
         unread::add(room, &message, is_mention);
-        if state.counting.calling_replies.contains(&message.id) {
+        if state.counting.notifying_replies.contains(&message.id) {
             unread::make_mention(room, &message.id);
         }
     }
@@ -215,8 +215,8 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
 /// Returns whether a message of the room at index `at` counts as a mention of the user.
 fn is_for_me(state: &State, at: usize, message: &Message, is_live: bool) -> bool {
     state.rooms[at].is_conversation()
-        || state.is_called_by(message, is_live)
-        || state.counting.calling_replies.contains(&message.id)
+        || state.is_notified_by(message, is_live)
+        || state.counting.notifying_replies.contains(&message.id)
 }
 
 pub(super) fn message_update(state: &mut State, update: &MessageUpdate) {

@@ -2,7 +2,7 @@
 //! to the state start here. The runtime ([`super::runtime`]) changes the state directly only when it starts the client,
 //! collects the drafts, or shows that data could not be saved.
 
-mod calls;
+mod attention_sync;
 pub(super) mod client_events;
 mod extensions;
 mod files;
@@ -224,7 +224,7 @@ fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     effects.extend(monitor::update_subscription(state));
     effects.extend(conversation::follow_up(state));
     state.number_rooms();
-    calls::request(state);
+    attention_sync::request(state);
     effects.extend(attention::title(state));
 }
 

@@ -17,7 +17,7 @@ const KEPT_MAX: usize = 500;
 /// Applies the whole list of a new session. What it lacks has ended, or is not this user's to see.
 pub fn replace(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
     state
-        .calls
+        .attention
         .urgent
         .retain(|known| messages.iter().any(|urgent| urgent.id == known.id));
     apply(state, messages)
@@ -46,7 +46,7 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
             let title = format!("Urgent: {}", origin(state, &urgent));
             effects = attention::alert(state, &title, &urgent.text);
         }
-        let all = &mut state.calls.urgent;
+        let all = &mut state.attention.urgent;
         all.retain(|known| known.id != urgent.id);
         all.insert(
             all.partition_point(|known| known.since <= urgent.since),
@@ -73,8 +73,8 @@ pub fn origin(state: &State, urgent: &UrgentMessage) -> String {
 
 /// Acknowledges this message, or else the one that is shown above the room.
 pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
-    state.check_has_calls()?;
-    let not_yet_mine = state.calls.urgent.iter().filter(|it| {
+    state.check_v0_4_requests()?;
+    let not_yet_mine = state.attention.urgent.iter().filter(|it| {
         it.may_acknowledge == Some(true)
             && (id.is_some() || state.room().is_some_and(|room| room.name == it.room))
     });
@@ -130,10 +130,10 @@ fn acknowledge_later(state: &mut State, room: String, id: MessageId) -> Vec<Effe
 
 /// Ends this urgent message, or else the user's newest that waits. The node lets administrators end those of others.
 pub fn resolve(state: &mut State, id: Option<MessageId>) -> Outcome {
-    state.check_has_calls()?;
+    state.check_v0_4_requests()?;
     let is_own = |urgent: &&UrgentMessage| urgent.state.waits() && state.is_me(&urgent.id.uid());
     let newest = state
-        .calls
+        .attention
         .urgent
         .iter()
         .rfind(is_own)

@@ -15,7 +15,7 @@ pub fn offer(state: &mut State, id: &MessageId, text: &str) {
     let is_urgent = state
         .urgent_message(id)
         .is_some_and(|it| it.state != Urgency::Resolved)
-        || state.calls.not_urgent.as_ref() == Some(id);
+        || state.attention.not_urgent.as_ref() == Some(id);
     let Some(room) = state.room().filter(|_| is_urgent) else {
         return;
     };
@@ -26,14 +26,14 @@ pub fn offer(state: &mut State, id: &MessageId, text: &str) {
     if !added.is_empty() {
         let added = added.join(", @");
         state.add_note(&room, format!("an edit pages nobody. To page @{added} with the corrected text, and stop the first page, type /urgent"));
-        state.calls.corrected = Some(id.clone());
+        state.attention.corrected = Some(id.clone());
     }
 }
 
 /// Handles `/urgent` without a text.
 pub fn page_again(state: &mut State) -> Outcome {
     let corrected = state
-        .calls
+        .attention
         .corrected
         .as_ref()
         .and_then(|id| state.room()?.timeline.message(id));
@@ -45,8 +45,8 @@ pub fn page_again(state: &mut State) -> Outcome {
         .map(str::to_owned)
         .or(message.text);
     let effects = sending::send(state, &text.unwrap_or_default())?;
-    state.calls.corrected = None;
-    state.calls.replacing = state
+    state.attention.corrected = None;
+    state.attention.replacing = state
         .unsent
         .last()
         .map(|own| (own.nonce.clone(), message.id));

@@ -94,7 +94,7 @@ fn facts(state: &State, card: &Card, person: &Person) -> Vec<(String, Style)> {
         }
     });
     let groups = state
-        .calls
+        .attention
         .groups
         .iter()
         .filter(|group| group.members.iter().any(|member| member.uid == person.uid));

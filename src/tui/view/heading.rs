@@ -8,7 +8,7 @@ use ratatui::widgets::Widget;
 
 use super::drawing::{draw_lines, key_hint};
 use super::rooms::room_unread_label;
-use super::{calls, people, status};
+use super::{attention, people, status};
 use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::Action;
 use crate::model::room::TuiRoom;
@@ -27,10 +27,10 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     let Some(room) = state.room() else { return };
     let theme = state.theme;
     buffer.set_style(area, theme.heading());
-    let threads = calls::thread_count_area(state, area);
+    let threads = attention::thread_count_area(state, area);
     draw_lines(
         [Line::from(Span::styled(
-            calls::thread_count(state),
+            attention::thread_count(state),
             theme.accent(),
         ))],
         threads,

@@ -1,7 +1,7 @@
 //! Draws the state. Nothing here changes the state, and every text from other users or from a node passes through
 //! [`sanitize`](super::text::sanitize).
 
-mod calls;
+mod attention;
 mod card;
 mod command_list;
 mod composer;
@@ -35,7 +35,7 @@ use super::model::panel::Panel;
 use super::model::state::{Overlay, State};
 use crate::rows::screen;
 
-pub(crate) use calls::thread_count_area;
+pub(crate) use attention::thread_count_area;
 pub use rooms::first_in_sight as first_room_in_sight;
 pub(crate) use status::room_tab_at;
 
@@ -62,7 +62,7 @@ fn draw_parts(state: &State, frame: &mut Frame<'_>) {
     rooms::draw(state, parts.rooms, frame.buffer_mut());
     heading::draw(state, parts.topic, frame.buffer_mut());
 
-    calls::draw_urgent(state, screen::urgent_line(&parts), frame.buffer_mut());
+    attention::draw_urgent(state, screen::urgent_line(&parts), frame.buffer_mut());
     messages::draw(state, parts.messages, frame.buffer_mut());
     if let Some(beside) = screen::room_beside_thread(state) {
         heading::draw_beside_thread(state, beside, frame.buffer_mut());
@@ -96,7 +96,7 @@ fn draw_overlay(state: &State, cursor: Option<Position>, frame: &mut Frame<'_>) 
             factor_prompt::draw(state, prompt, frame.area(), frame.buffer_mut())
         }
         Some(Panel::Threads(threads)) => {
-            calls::draw_threads(state, threads, frame.buffer_mut());
+            attention::draw_threads(state, threads, frame.buffer_mut());
             None
         }
         Some(Panel::Admin(panel)) => {

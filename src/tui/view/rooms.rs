@@ -222,7 +222,7 @@ pub fn tabs(state: &State, cells: usize) -> Vec<(Option<usize>, Line<'static>)> 
         let line = tab(state, at);
         let reserved = match &rooms[nth + 1..] {
             [] => 0,
-            others => OTHERS_CELLS + width(&calls_among(state, others)),
+            others => OTHERS_CELLS + width(&mentions_among(state, others)),
         };
         if line.width() + reserved > left {
             break;
@@ -232,7 +232,7 @@ pub fn tabs(state: &State, cells: usize) -> Vec<(Option<usize>, Line<'static>)> 
     }
     let others = &rooms[fitting.len()..];
     let others = (!others.is_empty()).then(|| {
-        let label = format!(" +{}{} ", others.len(), calls_among(state, others));
+        let label = format!(" +{}{} ", others.len(), mentions_among(state, others));
         (None, Line::from(count_spans(state, &label)))
     });
     fitting.sort_by_key(|(place, ..)| *place);
@@ -243,15 +243,15 @@ pub fn tabs(state: &State, cells: usize) -> Vec<(Option<usize>, Line<'static>)> 
         .collect()
 }
 
-/// Returns a label such as ` !3` for the calls in rooms that have no tab.
-fn calls_among(state: &State, rooms: &[(usize, usize)]) -> String {
+/// Returns a label such as ` !3` for the mentions in rooms that have no tab.
+fn mentions_among(state: &State, rooms: &[(usize, usize)]) -> String {
     match rooms
         .iter()
         .map(|(_, at)| state.rooms[*at].personal_unread())
         .sum()
     {
         0 => String::new(),
-        calls => format!(" {}", unread_label(calls, calls, true)),
+        mentions => format!(" {}", unread_label(mentions, mentions, true)),
     }
 }
 

@@ -206,7 +206,7 @@ fn hints(state: &State) -> Vec<Hint> {
         }
         let features = features
             .into_iter()
-            .chain(newer.into_iter().filter(|_| state.has_calls()))
+            .chain(newer.into_iter().filter(|_| state.has_v0_4_requests()))
             .skip(usize::from(state.thread.is_some()));
         hints.extend(features.filter_map(|(action, words)| {
             Some((state.keys.first_key(KeyAction::Feature(action))?, words))

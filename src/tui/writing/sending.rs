@@ -81,7 +81,7 @@ pub(crate) fn send_parts(
         });
     }
     // A node that knows groups tells the author by itself.
-    if !state.has_calls()
+    if !state.has_v0_4_requests()
         && let Some(hint) = room_members::describe_missing_readers(state, &whole)
     {
         state.flash_news(hint);

@@ -1,7 +1,7 @@
 //! Converts request bodies in the format of each tool, and checks the resulting messages.
 
 use axum::http::{HeaderMap, HeaderName};
-use chat_markup::Calls;
+use chat_markup::Mentions;
 use chat_protocol::limits::TEXT_CHARS_MAX;
 use serde_json::{Value, json};
 
@@ -370,9 +370,9 @@ fn every_part_of_a_made_up_body_is_shown() {
 
 #[test]
 fn a_forge_mentions_nobody_but_an_alert_does() {
-    let calls = |text: &str| {
-        let calls = Calls::of(text, &["cy".to_owned()], &[]);
-        calls.signed_name || calls.room || calls.here
+    let mentions_somebody = |text: &str| {
+        let mentions = Mentions::of(text, &["cy".to_owned()], &[]);
+        mentions.signed_name || mentions.room || mentions.here
     };
     let comment = |said: &str| {
         let issue = json!({"number": 7, "title": said});
@@ -392,13 +392,13 @@ fn a_forge_mentions_nobody_but_an_alert_does() {
         "[ a](ftp:)@all",
         "[ a](http://b.example)`@all",
     ] {
-        assert!(!calls(&comment(said)), "{}", comment(said));
+        assert!(!mentions_somebody(&comment(said)), "{}", comment(said));
         let push = json!({"ref": "refs/heads/@all", "commits": [{"id": "0f", "message": said}]});
-        assert!(!calls(&from_github("push", push)), "{said}");
+        assert!(!mentions_somebody(&from_github("push", push)), "{said}");
     }
     let mut alert = alert("db1");
     alert["annotations"]["summary"] = json!("@cy is on call");
-    assert!(calls(&shown(json!({"alerts": [alert]}))));
+    assert!(mentions_somebody(&shown(json!({"alerts": [alert]}))));
 }
 
 #[test]

@@ -1,14 +1,14 @@
 //! The chat's Markdown, and its conversion from and to the markup of Slack and Mattermost.
 
 use chat_markup::slack_markup::{self, Ids, NoNames};
-use chat_markup::{Calls, excerpt, link_addresses, mentions_in, plain_text, signed_mentions};
+use chat_markup::{Mentions, excerpt, link_addresses, mentions_in, plain_text, signed_mentions};
 
 pub fn markdown(input: &[u8]) {
     let text = &String::from_utf8_lossy(input);
     plain_text(text);
     excerpt(text);
     signed_mentions(text);
-    Calls::of(text, &["ann".to_owned()], &["größe".to_owned()]);
+    Mentions::of(text, &["ann".to_owned()], &["größe".to_owned()]);
     for mention in mentions_in(text, "ann") {
         assert!(text.get(mention).is_some(), "a mention splits a character");
     }

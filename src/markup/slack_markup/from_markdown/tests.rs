@@ -6,7 +6,7 @@ use super::{Ids, as_typed, from_markdown};
 use crate::slack_markup::property_tests::config;
 use crate::slack_markup::references::decoded;
 use crate::slack_markup::{Names, emoji, emoji_name, mrkdwn};
-use crate::{Calls, fold_name, link_addresses};
+use crate::{Mentions, fold_name, link_addresses};
 
 /// Any mix of real mentions and links, of their look-alikes in Slack's markup, and of the signs around them.
 #[rustfmt::skip]
@@ -16,7 +16,7 @@ const NOISE: &[&str] = &[
     "-", "[", "[", "]", "\\", " ", " ", " ", "\n", "\n> ", "\n- ",
 ];
 
-/// Words that call somebody, and words that only look so.
+/// Words that mention somebody, and words that only look so.
 #[rustfmt::skip]
 const WORDS: &[&str] = &[
     "a", "@ann", "@here", "@all", "`@ann`", "`@all`", "<@UANN>", "<!channel>", "&lt;!here&gt;", "a@ann", "**@ann**",
@@ -45,8 +45,8 @@ impl Names for Team {
     }
 }
 
-fn calls(text: &str) -> Calls {
-    Calls::of(text, &["ann".to_owned()], &[])
+fn mentions(text: &str) -> Mentions {
+    Mentions::of(text, &["ann".to_owned()], &[])
 }
 
 #[test]
@@ -134,9 +134,9 @@ proptest! {
         prop_assert_eq!(converted.matches('<').count(), converted.matches('>').count(), "{:?}", converted);
         for reference in converted.split('<').skip(1) {
             let was_there = match reference.split(['|', '>']).next().unwrap() {
-                "@UANN" => calls(&text).signed_name,
-                "!here" => calls(&text).here,
-                "!channel" => calls(&text).room,
+                "@UANN" => mentions(&text).signed_name,
+                "!here" => mentions(&text).here,
+                "!channel" => mentions(&text).room,
                 "#COPS" => text.contains("#ops"),
                 address => {
                     links.push(decoded(address).replace("%7C", "|"));
@@ -159,10 +159,10 @@ proptest! {
     }
 
     #[test]
-    fn a_bot_that_repeats_a_text_calls_the_same_people(pieces in vec(select(WORDS), 1..6)) {
+    fn a_bot_that_repeats_a_text_mentions_the_same_people(pieces in vec(select(WORDS), 1..6)) {
         let text = pieces.join(" ");
         let repeated = mrkdwn(&from_markdown(&text, &Team), &Team);
-        prop_assert_eq!(calls(&repeated), calls(&text), "{:?}", repeated);
+        prop_assert_eq!(mentions(&repeated), mentions(&text), "{:?}", repeated);
         prop_assert_eq!(link_addresses(&repeated), link_addresses(&text), "{:?}", repeated);
     }
 }

@@ -14,13 +14,13 @@ use chat_protocol::fact::targets::PushKey;
 use chat_protocol::fact::{Author, Change, Fact, Forward, PasswordHash, Rank, TicketId, TokenId};
 use chat_protocol::{NameKey, RoomName, Ts, Uid, UserName};
 
-use super::calls::{Groups, UrgentMessages};
 use super::credentials::CredentialKind;
 use super::decide::{Decision, Decisions};
 use super::erasures::Erasures;
 use super::former_users::FormerUserRecords;
 use super::imported_people::ImportedPeople;
 use super::lost_passwords::LostPasswords;
+use super::paging::{Groups, UrgentMessages};
 use super::personal_settings::PersonalSettings;
 use super::private_rooms::PrivateRooms;
 use super::retention::Retention;

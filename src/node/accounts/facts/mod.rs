@@ -9,7 +9,6 @@
 //! tickets that it names are calculated again. Otherwise everything is, by the same code.
 
 mod accounts;
-mod calls;
 mod credentials;
 mod decide;
 mod erasures;
@@ -18,6 +17,7 @@ mod history;
 mod imported_people;
 mod lapses;
 mod lost_passwords;
+mod paging;
 mod personal_settings;
 mod private_rooms;
 mod retention;
@@ -42,7 +42,6 @@ use std::sync::Arc;
 pub(crate) use accounts::name_words::has_prefix;
 pub use accounts::{Account, Accounts};
 pub(crate) use accounts::{AppAccount, AppStop};
-pub(crate) use calls::Urgent;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::index::{FactIndex, IndexedFact, is_short_form};
 use chat_protocol::fact::{Author, Change, Fact};
@@ -55,6 +54,7 @@ pub use imported_people::ImportedPeople;
 pub(crate) use imported_people::decided_here::{DecidedHere, Decider};
 pub(crate) use lapses::SignOnLimit;
 pub use lost_passwords::NotReplaced;
+pub(crate) use paging::Urgent;
 pub(crate) use personal_settings::PersonalSettings;
 pub use private_rooms::{PrivateRoom, PrivateRoomMember, PrivateRooms};
 pub use retention::{Retention, RetentionLimit};

@@ -23,7 +23,7 @@ pub(crate) struct PersonalSettings {
     pub status_until: Option<Ts>,
     /// When it was set, and a JPEG in base64.
     pub picture: Option<(Ts, Arc<str>)>,
-    /// Whether the user's name within a sentence calls them only with `@`.
+    /// Whether the user's name within a sentence notifies them only with `@`.
     pub needs_at_sign: bool,
     pub forbids_urgent_when_quiet: bool,
     pub alarms_when_quiet: bool,

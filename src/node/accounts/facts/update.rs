@@ -11,13 +11,13 @@ use chat_protocol::fact::{Change, Rank};
 use chat_protocol::{ChangeExt, FactExt, Ts, Uid, UserName};
 
 use super::accounts::{Account, Accounts, AppAccount};
-use super::calls::heartbeats;
 use super::decide::{Decision, Decisions, author_of};
 use super::erasures::Erasures;
 use super::former_users::FormerUserRecords;
 use super::history::{History, Subject};
 use super::imported_people::{ImportedPeople, undoes_claim};
 use super::lapses::{has_ban, is_only_lapsed, removals_in_force, was_banned_when_erased};
+use super::paging::heartbeats;
 use super::personal_settings::{PersonalSettings, push_keys};
 use super::retention::Retention;
 use super::room_access::external_members::External;

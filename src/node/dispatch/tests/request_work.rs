@@ -85,7 +85,7 @@ async fn answer_and_follow_up(
         let effect = shared
             .store
             .read(move |reader| reply_effect(&node, reader, &ops(), &id, ts));
-        assert_eq!(effect.await.unwrap().unwrap().called.len(), 5);
+        assert_eq!(effect.await.unwrap().unwrap().notified.len(), 5);
     }
     answer
 }

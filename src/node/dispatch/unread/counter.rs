@@ -88,7 +88,7 @@ impl ReadState {
             && self.unread.contains(origin, seq, logs)
     }
 
-    /// Returns from when on the user must have taken part in a thread, for a reply of this time to call them.
+    /// Returns from when on the user must have taken part in a thread, for a reply of this time to notify them.
     pub fn follows_from(&self, reply: Ts) -> Ts {
         if reply < self.member_since {
             self.marks.dismissed
@@ -101,7 +101,7 @@ impl ReadState {
         self.marks.marked.is_some_and(|from| ts >= from)
     }
 
-    /// Returns whether every message calls the user.
+    /// Returns whether every message notifies the user.
     pub fn is_conversation(&self) -> bool {
         match &self.room {
             RoomKey::Room(name) => name.is_of_conversation(),
@@ -369,19 +369,20 @@ impl Counter<'_> {
                         .is_none_or(|own| own.marks.read < *ts))))
     }
 
-    /// Returns whether a message would call the user even if it were no reply.
+    /// Returns whether a message would notify the user even if it were no reply.
     pub(super) fn mentions(&self, state: &ReadState, message: &ScannedMessage<'_>) -> bool {
         if state.is_conversation() {
             return true;
         }
-        let calls = self.filter.calls_in(message.text, message.ts);
-        let is_of_room =
-            calls.word || calls.room || (calls.here && state.marks.was_here_at(message.ts));
-        calls.signed_name || (message.ts >= state.member_since && is_of_room)
+        let mentions = self.filter.mentions_in(message.text, message.ts);
+        let is_of_room = mentions.word
+            || mentions.room
+            || (mentions.here && state.marks.was_here_at(message.ts));
+        mentions.signed_name || (message.ts >= state.member_since && is_of_room)
     }
 
-    /// Returns whether a message that the filter accepts calls the user.
-    pub(super) fn calls(
+    /// Returns whether a message that the filter accepts notifies the user.
+    pub(super) fn notifies(
         &self,
         state: &ReadState,
         message: &ScannedMessage<'_>,
@@ -438,7 +439,7 @@ impl Counter<'_> {
                 } else if (is_accepted || is_marked) && self.is_unread(state, message)? {
                     let is_mention = is_accepted
                         && state.counts_mentions
-                        && self.calls_in_room(state, message)?;
+                        && self.notifies_in_room(state, message)?;
                     counted.add(message, is_mention)?;
                     counted.in_threads +=
                         u32::from(is_mention && self.counts_in_thread(state, message)?);
@@ -446,16 +447,16 @@ impl Counter<'_> {
                 Ok(ControlFlow::Continue(()))
             })?;
         }
-        // Before the membership and beyond the limit, the mention index finds the calls with `@`.
+        // Before the membership and beyond the limit, the mention index finds the mentions with `@`.
         let before = uncovered.max(state.outside_since)..from;
         if state.counts_mentions && !before.is_empty() {
             self.add_mentions(state, before.clone(), &self.filter.signed_words(), counted)?;
             self.scan_followed(state, before, true, |message| {
-                self.add_call(state, message, counted)
+                self.add_if_notifying(state, message, counted)
             })?;
         }
         if state.counts_mentions && end != NEVER {
-            self.add_mentions(state, end..NEVER, &self.filter.calling_words(), counted)?;
+            self.add_mentions(state, end..NEVER, &self.filter.mention_words(), counted)?;
         }
         Ok(())
     }
@@ -467,23 +468,23 @@ impl Counter<'_> {
         words: &[String],
         counted: &mut Counted,
     ) -> Result<(), StoreError> {
-        let add = |message: &ScannedMessage<'_>| self.add_call(state, message, counted);
+        let add = |message: &ScannedMessage<'_>| self.add_if_notifying(state, message, counted);
         self.reader
             .scan_mentions(&state.room, time, words, add)
             .map(drop)
     }
 
-    fn add_call(
+    fn add_if_notifying(
         &self,
         state: &ReadState,
         message: &ScannedMessage<'_>,
         counted: &mut Counted,
     ) -> Result<(), StoreError> {
         let is_news = self.filter.accepts(message) && self.is_unread(state, message)?;
-        if is_news && self.calls_in_room(state, message)? {
+        if is_news && self.notifies_in_room(state, message)? {
             counted.add(message, true)?;
             counted.in_threads += u32::from(self.counts_in_thread(state, message)?);
-        } else if is_news && self.calls(state, message)? {
+        } else if is_news && self.notifies(state, message)? {
             counted.has_folded = true;
         }
         Ok(())

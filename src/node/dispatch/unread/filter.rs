@@ -1,8 +1,8 @@
-//! Whose messages a user sees, and by which words others call the user.
+//! Whose messages a user sees, and by which words others mention the user.
 
 use std::ops::Range;
 
-use chat_markup::{Calls, group_words};
+use chat_markup::{Mentions, group_words};
 use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::{IGNORED_MAX, KEYWORD_CHARS_MAX, KEYWORDS_MAX};
 use chat_protocol::text::parse_line;
@@ -84,19 +84,19 @@ impl MessageFilter {
     }
 
     /// A group in which the user was at the time `ts` counts as the user's name with `@`.
-    pub(super) fn calls_in(&self, text: &str, ts: Ts) -> Calls {
-        let mut calls = Calls::of_person(text, &self.names, &self.keywords, self.bare_names);
+    pub(super) fn mentions_in(&self, text: &str, ts: Ts) -> Mentions {
+        let mut mentions = Mentions::of_person(text, &self.names, &self.keywords, self.bare_names);
         let is_by_group = text.contains('@')
             && self.groups.iter().any(|(name, times)| {
                 times.iter().any(|time| time.contains(&ts))
-                    && Calls::of(text, std::slice::from_ref(name), &[]).signed_name
+                    && Mentions::of(text, std::slice::from_ref(name), &[]).signed_name
             });
-        calls.signed_name |= is_by_group;
-        calls.word |= is_by_group;
-        calls
+        mentions.signed_name |= is_by_group;
+        mentions.word |= is_by_group;
+        mentions
     }
 
-    /// Returns the words that can call the user in any room if an `@` stands before them.
+    /// Returns the words that can mention the user in any room if an `@` stands before them.
     pub(super) fn signed_words(&self) -> Vec<String> {
         self.names
             .iter()
@@ -105,8 +105,8 @@ impl MessageFilter {
             .collect()
     }
 
-    /// Returns the words that can call a member of a room if an `@` stands before them.
-    pub(super) fn calling_words(&self) -> Vec<String> {
+    /// Returns the words that can mention a member of a room if an `@` stands before them.
+    pub(super) fn mention_words(&self) -> Vec<String> {
         let signed = self.signed_words();
         let own = signed.iter().chain(&self.keywords);
         let own = own.map(|word| word.trim_start_matches('@').to_owned());

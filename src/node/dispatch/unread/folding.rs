@@ -26,14 +26,14 @@ impl Counter<'_> {
     }
 
     /// Returns whether an unread message is among the room's mentions.
-    pub(super) fn calls_in_room(
+    pub(super) fn notifies_in_room(
         &self,
         state: &ReadState,
         message: &ScannedMessage<'_>,
     ) -> Result<bool, StoreError> {
         match self.filter.folds_replies {
             true => Ok(self.mentions(state, message)),
-            false => self.calls(state, message),
+            false => self.notifies(state, message),
         }
     }
 

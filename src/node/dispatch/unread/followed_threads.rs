@@ -77,7 +77,7 @@ pub(in crate::dispatch) async fn change_thread(
     Ok(state?)
 }
 
-/// Returns the state of a new reply's thread for each watcher whom the reply calls.
+/// Returns the state of a new reply's thread for each watcher whom the reply notifies.
 pub(crate) fn states_for_followers(
     shared: &Shared,
     reader: &Reader,
@@ -87,7 +87,7 @@ pub(crate) fn states_for_followers(
 ) -> HashMap<Uid, ThreadState> {
     let mut states = HashMap::new();
     for uid in effect
-        .called
+        .notified
         .iter()
         .filter(|it| shared.watchers.contains(it))
     {
@@ -145,7 +145,7 @@ pub(in crate::dispatch) async fn followed_threads(
 }
 
 impl Counter<'_> {
-    /// Returns the replies that have called the user, and that the user has read neither in the thread nor in the room.
+    /// Returns the replies that have notified the user, and that the user has read neither in the thread nor in the room.
     fn unread_replies(
         &self,
         own: &UserThread,
@@ -154,7 +154,7 @@ impl Counter<'_> {
         let (since, mut unread) = (self.following_since()?, Vec::new());
         let followed = own.followed_time();
         let new_from = self
-            .calls_unread_from(state)?
+            .mentions_unread_from(state)?
             .min(own.marks.held_from().unwrap_or(NEVER));
         let from = new_from
             .max(own.marks.read)
@@ -164,7 +164,7 @@ impl Counter<'_> {
             from.max(followed.start)..followed.end,
             REPLIES_MAX,
         )? {
-            let is_call = reply.ts >= since
+            let is_notification = reply.ts >= since
                 && own.follows_anew(state.follows_from(reply.ts), reply.ts)
                 && self
                     .filter
@@ -172,7 +172,7 @@ impl Counter<'_> {
             let is_new = own.marks.holds(reply.ts)
                 || state.is_new(reply.ts, &reply.origin, reply.seq, self.logs);
             let is_unread = is_new && reply.ts > own.marks.read;
-            if is_call
+            if is_notification
                 && (state.is_marked(reply.ts)
                     || (is_unread && !self.is_read_alone(&state.room, reply.ts)?))
             {

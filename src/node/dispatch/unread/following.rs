@@ -29,11 +29,11 @@ pub(crate) struct ReplyEffect {
     pub thread: MessageId,
     /// Whether the mark that also sends it to the room has arrived before it.
     pub is_broadcast: bool,
-    /// They may read the reply, but need not be members of its room.
-    pub called: Vec<Uid>,
-    /// Those among them whom it calls even if they are no members.
-    pub called_outside: Vec<Uid>,
-    /// They have stopped following, so the reply does not call them even if it answers them.
+    /// The users whom the reply notifies. They may read it, but need not be members of its room.
+    pub notified: Vec<Uid>,
+    /// Those among them whom it notifies even if they are no members.
+    pub notified_outside: Vec<Uid>,
+    /// They have stopped following, so the reply does not notify them even if it answers them.
     pub stopped: Vec<Uid>,
     /// The node stores these. Usually there are none.
     pub rows: Vec<SoftRow>,
@@ -105,13 +105,13 @@ impl UserThread {
     }
 }
 
-/// Returns from when on replies call followers: the first start of a node that knows of that.
+/// Returns from when on replies notify followers: the first start of a node that knows of that.
 pub(super) fn following_since(shared: &Shared, reader: &Reader) -> Result<Ts, StoreError> {
     let stored = reader.register(&Register::following_since())?.0;
     Ok(stored.unwrap_or(Ts(i64::MAX)).min(shared.health.started()))
 }
 
-/// Returns `None` for a reply that is in no thread, or from before replies called followers.
+/// Returns `None` for a reply that is in no thread, or from before replies notified followers.
 pub(crate) fn reply_effect(
     shared: &Shared,
     reader: &Reader,
@@ -132,8 +132,8 @@ pub(crate) fn reply_effect(
     let mut effect = ReplyEffect {
         thread: thread.id.clone(),
         is_broadcast: reader.is_broadcast(std::slice::from_ref(room), id)?,
-        called: Vec::new(),
-        called_outside: Vec::new(),
+        notified: Vec::new(),
+        notified_outside: Vec::new(),
         stopped: Vec::new(),
         rows: Vec::new(),
     };
@@ -158,9 +158,9 @@ pub(crate) fn reply_effect(
                     reply.is_some_and(|it| filter.accepts_author(id.uid().as_str(), &it.from));
 
                 effect
-                    .called_outside
+                    .notified_outside
                     .extend((is_heard && own.follows_anew(own.dismissed, ts)).then(|| uid.clone()));
-                effect.called.extend(is_heard.then_some(uid));
+                effect.notified.extend(is_heard.then_some(uid));
             }
             Some(false) => effect.stopped.push(uid),
             None => {}

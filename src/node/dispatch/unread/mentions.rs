@@ -1,4 +1,4 @@
-//! The request `mentions`: the messages in all rooms that call the user, read or not.
+//! The request `mentions`: the messages in all rooms that notify the user, read or not.
 
 use std::cmp::Reverse;
 use std::ops::{ControlFlow, Range};
@@ -140,7 +140,7 @@ impl Search<'_> {
     fn add(&mut self, state: &ReadState, message: &ScannedMessage<'_>) -> Result<(), StoreError> {
         if !message.origin.is_of_import()
             && self.counter.filter.accepts(message)
-            && self.counter.calls(state, message)?
+            && self.counter.notifies(state, message)?
         {
             let own = self.counter.thread_of(state, message)?;
             let is_held =

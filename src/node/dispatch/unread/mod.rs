@@ -1,6 +1,6 @@
 //! Unread messages and mentions. The node alone counts them; a client adds only the messages that arrive afterwards.
 //!
-//! - `filter` says whose messages a user sees, and which of them call the user.
+//! - `filter` says whose messages a user sees, and which of them notify the user.
 //! - `counter` counts in one room, and `folding` says which replies count there.
 //! - `following` says who follows a thread, `thread_lists` finds a user's threads, and `followed_threads` has the requests about that.
 //! - `marks` has the requests that mark messages as unread or read, and `mentions` the list of mentions.
@@ -60,12 +60,12 @@ pub(super) async fn counts(
         .into_iter()
         .filter(|counted| shared.access().may_see(&counted.room, uid))
     {
-        let is_called = counted.mentions > 0 || counted.has_folded;
+        let has_mentions = counted.mentions > 0 || counted.has_folded;
         // A session in the room must not end the notices for one outside.
         if let RoomKey::Room(name) = &counted.room
-            && (!is_called || !context.user.is_in(name))
+            && (!has_mentions || !context.user.is_in(name))
         {
-            shared.watchers.set_called_from(uid, name, is_called);
+            shared.watchers.set_mentioned_in(uid, name, has_mentions);
         }
         rooms.push(RoomUnread {
             room: context.room_label(&counted.room),
@@ -89,7 +89,11 @@ pub(super) async fn counts(
 }
 
 /// Counts the unread mentions and direct messages of a user who need not be online, for the icon of their app.
-pub(crate) fn count_calls(shared: &Shared, reader: &Reader, uid: &Uid) -> Result<u32, StoreError> {
+pub(crate) fn count_mentions(
+    shared: &Shared,
+    reader: &Reader,
+    uid: &Uid,
+) -> Result<u32, StoreError> {
     let counter = Counter {
         reader,
         shared,

@@ -80,7 +80,7 @@ impl Counter<'_> {
             if self.shared.access().may_see(room, self.uid) {
                 let state = self.read_state(room, room.clone())?;
                 let start = if may_be_unread {
-                    self.calls_unread_from(&state)?
+                    self.mentions_unread_from(&state)?
                 } else {
                     Ts(0)
                 };
@@ -109,8 +109,8 @@ impl Counter<'_> {
         Ok(threads)
     }
 
-    /// Returns from which time on the room may have unread messages that call the user.
-    pub(super) fn calls_unread_from(&self, state: &ReadState) -> Result<Ts, StoreError> {
+    /// Returns from which time on the room may have unread messages that notify the user.
+    pub(super) fn mentions_unread_from(&self, state: &ReadState) -> Result<Ts, StoreError> {
         let (uncovered, from) = self.unread_from(state)?;
         Ok(from.min(uncovered.max(state.outside_since)))
     }
@@ -145,7 +145,10 @@ impl Counter<'_> {
             )? {
                 reader.scan_forward(room, reply.ts..Ts(reply.ts.0 + 1), |message| {
                     if message.seq == reply.seq
-                        && !self.filter.calls_in(message.text, message.ts).signed_name
+                        && !self
+                            .filter
+                            .mentions_in(message.text, message.ts)
+                            .signed_name
                     {
                         visit(message)?;
                     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
-use chat_markup::Calls;
+use chat_markup::Mentions;
 use chat_protocol::notify::{NotifyLevel, TargetKind};
 use chat_protocol::server::Message;
 use chat_protocol::{
@@ -25,7 +25,7 @@ pub(super) struct Noting {
     /// The revision of the facts from which `audience` was made.
     revision: Option<u64>,
     /// For each room, the time of the last message whose `@room` has gone to targets.
-    everybody_called: HashMap<RoomKey, Ts>,
+    everybody_notified: HashMap<RoomKey, Ts>,
     recent: RecentMentions,
 }
 
@@ -42,7 +42,7 @@ impl Noting {
             shared,
             audience: Arc::default(),
             revision: None,
-            everybody_called: HashMap::new(),
+            everybody_notified: HashMap::new(),
             // After a start, the job reads the recent messages from the store.
             recent: RecentMentions::since(Ts(0)),
         }
@@ -63,9 +63,9 @@ impl Noting {
         if audience.is_empty() || event.body.is_tombstone() || now.0 - event.ts.0 > MAIL_FRESH_US {
             return;
         }
-        let (called, edited) = match &event.body {
+        let (notified, edited) = match &event.body {
             Body::Message { text, reply_to } => (
-                self.called_by_message(event, text.as_str(), reply_to.as_ref())
+                self.notified_by_message(event, text.as_str(), reply_to.as_ref())
                     .await,
                 None,
             ),
@@ -85,7 +85,7 @@ impl Noting {
             _ => return,
         };
         let mut dropped = 0;
-        for (uid, reason) in called {
+        for (uid, reason) in notified {
             let Some(recipient) = audience.get(&uid) else {
                 continue;
             };
@@ -107,7 +107,7 @@ impl Noting {
         }
     }
 
-    async fn called_by_message(
+    async fn notified_by_message(
         &mut self,
         event: &Event,
         text: &str,
@@ -123,9 +123,9 @@ impl Noting {
             false => None,
         };
         let text = edited.as_deref().unwrap_or(text);
-        let mut called = audience.mentioned(text);
-        call(
-            &mut called,
+        let mut notified = audience.mentioned(text);
+        add_reason(
+            &mut notified,
             self.shared.people_named_in(text, event.ts),
             Reason::SignedName,
         );
@@ -134,34 +134,37 @@ impl Noting {
             let has_stopped = effect
                 .as_ref()
                 .is_some_and(|it| it.stopped.contains(&answered));
-            call(
-                &mut called,
+            add_reason(
+                &mut notified,
                 (!has_stopped).then_some(answered),
                 Reason::Mention,
             );
             if let Some(effect) = effect {
-                call(&mut called, effect.called, Reason::Mention);
-                call(&mut called, effect.called_outside, Reason::SignedName);
+                add_reason(&mut notified, effect.notified, Reason::Mention);
+                add_reason(&mut notified, effect.notified_outside, Reason::SignedName);
             }
         }
-        if text.contains('@') && Calls::of(text, &[], &[]).room && self.may_call_everybody(event) {
-            call(&mut called, audience.users().cloned(), Reason::Mention);
+        if text.contains('@')
+            && Mentions::of(text, &[], &[]).room
+            && self.may_notify_everybody(event)
+        {
+            add_reason(&mut notified, audience.users().cloned(), Reason::Mention);
         }
         // The other reasons may not have reached the person, who need not be in the room.
-        let mentioned = called
+        let mentioned = notified
             .iter()
             .filter(|it| *it.1 == Reason::SignedName)
             .map(|it| it.0.clone())
             .collect();
         self.recent
             .record(&id, event.ts, mentioned, self.shared.now());
-        call(&mut called, self.followers(&event.room), Reason::Written);
-        called.remove(&event.uid);
+        add_reason(&mut notified, self.followers(&event.room), Reason::Written);
+        notified.remove(&event.uid);
         // The paged people have had twelve notifications about that message, and the owners get their own.
         if let Some(page) = reply_to.filter(|page| is_unanswered_reply(&id, page)) {
-            called.retain(|uid, _| *uid == page.uid());
+            notified.retain(|uid, _| *uid == page.uid());
         }
-        called
+        notified
     }
 
     async fn effect_of_reply(&self, event: &Event) -> Option<ReplyEffect> {
@@ -186,7 +189,7 @@ impl Noting {
     }
 
     /// Returns whether the message's `@room` goes to targets. Otherwise any stranger could wake everybody.
-    fn may_call_everybody(&mut self, event: &Event) -> bool {
+    fn may_notify_everybody(&mut self, event: &Event) -> bool {
         let shared = &self.shared;
         let is_guest = shared
             .accounts
@@ -196,13 +199,13 @@ impl Noting {
         }
         let pause_us = shared.notifier.options().waits.everybody.as_micros() as i64;
         let ts = event.ts.min(shared.now());
-        let last = self.everybody_called.get(&event.room);
+        let last = self.everybody_notified.get(&event.room);
         if last.is_some_and(|last| (ts.0 - last.0).abs() < pause_us) {
             return false;
         }
         let oldest = shared.now().0 - MAIL_FRESH_US;
-        self.everybody_called.retain(|_, last| last.0 > oldest);
-        self.everybody_called.insert(event.room.clone(), ts);
+        self.everybody_notified.retain(|_, last| last.0 > oldest);
+        self.everybody_notified.insert(event.room.clone(), ts);
         true
     }
 
@@ -313,9 +316,13 @@ pub(super) fn is_paused_at(shared: &Shared, uid: &Uid, ts: Ts) -> bool {
     written < shared.pause_of(uid).end_of_pause()
 }
 
-fn call(called: &mut BTreeMap<Uid, Reason>, users: impl IntoIterator<Item = Uid>, reason: Reason) {
+fn add_reason(
+    notified: &mut BTreeMap<Uid, Reason>,
+    users: impl IntoIterator<Item = Uid>,
+    reason: Reason,
+) {
     for uid in users {
-        let known = called.entry(uid).or_insert(reason);
+        let known = notified.entry(uid).or_insert(reason);
         *known = reason.max(*known);
     }
 }

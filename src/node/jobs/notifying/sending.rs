@@ -21,7 +21,7 @@ use super::recording::Recording;
 use super::slots::Slots;
 use crate::accounts::facts::Accounts;
 use crate::clock::unless_future;
-use crate::dispatch::{count_calls, is_read_apart};
+use crate::dispatch::{count_mentions, is_read_apart};
 use crate::notify::{Attempt, Audience, Content, Excerpt, FailureKind, Note};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
@@ -131,7 +131,7 @@ async fn send(
         let excerpts = check(&node, reader, &audience, &mut checked, now)?;
         let counts = has_icon && has_time && !excerpts.is_empty();
         let unread = counts
-            .then(|| reader.unless_damaged(count_calls(&node, reader, &checked.key.uid)))
+            .then(|| reader.unless_damaged(count_mentions(&node, reader, &checked.key.uid)))
             .transpose()?;
         Ok((checked, excerpts, unread.flatten()))
     };

@@ -165,7 +165,7 @@ impl Shared {
             .iter()
             .flatten()
             .any(|ignored| ignored.uid == *author);
-        if is_ignored || uid == author || !self.can_be_called(uid, room) {
+        if is_ignored || uid == author || !self.can_be_notified(uid, room) {
             UrgentAlert::None
         } else if settings.forbids_urgent_when_quiet && self.undisturbed_until(uid).is_some() {
             UrgentAlert::Show

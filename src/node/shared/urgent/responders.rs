@@ -65,7 +65,7 @@ impl Shared {
         }
         people
             .into_iter()
-            .filter(|uid| uid != author && self.can_be_called(uid, room))
+            .filter(|uid| uid != author && self.can_be_notified(uid, room))
             .collect()
     }
 
@@ -104,7 +104,7 @@ impl Shared {
         };
         added.sort_by_key(|(_, from)| *from);
         for (uid, from) in added {
-            if uid != author && !responders.pages(&uid) && self.can_be_called(&uid, room) {
+            if uid != author && !responders.pages(&uid) && self.can_be_notified(&uid, room) {
                 responders.paged.push((uid, from));
             }
         }

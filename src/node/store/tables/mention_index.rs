@@ -1,5 +1,5 @@
 //! The mention index: for each word that follows an `@`, the rooms and times of the messages that have it now. It names
-//! only candidates, which readers check against the log. Imported messages call nobody, and are left out.
+//! only candidates, which readers check against the log. Imported messages notify nobody, and are left out.
 
 use std::collections::BTreeSet;
 use std::ops::Range;

@@ -39,11 +39,11 @@ impl Me {
     pub fn mentions_in(&self, text: &str) -> Vec<Range<usize>> {
         let names = std::iter::once(&self.name).chain(self.words.iter());
         let mut found: Vec<Range<usize>> = names.flat_map(|name| mentions_in(text, name)).collect();
-        found.sort_by_key(|call| (call.start, call.end));
+        found.sort_by_key(|mention| (mention.start, mention.end));
         let mut end = 0;
-        found.retain(|call| {
-            let is_apart = call.start >= end;
-            end = end.max(call.end);
+        found.retain(|mention| {
+            let is_apart = mention.start >= end;
+            end = end.max(mention.end);
             is_apart
         });
         found

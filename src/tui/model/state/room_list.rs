@@ -120,7 +120,7 @@ impl State {
         order
     }
 
-    /// The shown room, and every room that calls the user, stay in the list whatever the user has folded.
+    /// The shown room, and every room that notifies the user, stay in the list whatever the user has folded.
     pub(crate) fn is_listed(&self, at: usize) -> bool {
         let room = &self.rooms[at];
         let section = self.section_of(room);

@@ -4,7 +4,7 @@ use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Ts};
 
 use super::State;
-use super::calls::Support;
+use super::attention::Support;
 use crate::model::room::{ScrollPosition, TuiRoom};
 use crate::model::unread::CountSource;
 
@@ -32,7 +32,7 @@ impl State {
     pub(crate) fn folds_replies_in(&self, room: &TuiRoom) -> bool {
         let has_threads = self.requests.are_sent
             && self.counting.source != CountSource::RoomList
-            && self.calls.support != Support::No;
+            && self.attention.support != Support::No;
         has_threads && !self.device.shows_replies && !room.is_conversation()
     }
 

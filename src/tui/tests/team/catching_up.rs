@@ -1,4 +1,4 @@
-//! Tests the node's counts, calls, and where a room opens.
+//! Tests the node's counts, mentions, and where a room opens.
 
 use chat_protocol::server::History;
 use chat_protocol::{HistoryRange, Re};
@@ -73,14 +73,14 @@ fn at_an_old_node_a_reply_is_a_mention_and_rings() {
 }
 
 #[test]
-fn group_calls_are_mentions_and_ring() {
-    let calls = [
+fn mentions_of_many_people_count_and_ring() {
+    let mentions = [
         message(1, "bob", "@here look"),
         message(1, "bob", "@everyone"),
     ];
-    for call in calls {
+    for mention in mentions {
         let mut alice = with_ops();
-        alice.receive_message(in_room("ops", call));
+        alice.receive_message(in_room("ops", mention));
         assert_eq!(alice.counts("ops"), (1, 1));
         assert!(alice.take_effects().contains(&Effect::Bell));
     }
@@ -209,13 +209,13 @@ fn a_mark_from_another_device_is_not_read_away() {
     assert!(!alice.has_sent_read());
 }
 
-fn called_to_dev() -> TestClient {
+fn mentioned_in_dev() -> TestClient {
     let mut alice = in_lobby(Vec::new()).holding(&["unread"]);
-    let call = in_room("dev", message(1, "bob", "@alice?"));
-    alice.hear(json!({"type": "mentioned", "message": call}));
+    let mention = in_room("dev", message(1, "bob", "@alice?"));
+    alice.hear(json!({"type": "mentioned", "message": mention}));
     alice.counted(
         json!([with(
-            entry("dev", 1, 1, Some(&call)),
+            entry("dev", 1, 1, Some(&mention)),
             "membership",
             json!("outside")
         )]),
@@ -226,7 +226,7 @@ fn called_to_dev() -> TestClient {
 
 #[test]
 fn a_mention_in_another_room_rings_and_opening_the_room_joins_it() {
-    let mut alice = called_to_dev();
+    let mut alice = mentioned_in_dev();
     let effects = alice.take_effects();
     assert!(effects.contains(&Effect::Bell));
     assert_eq!(joins(effects), []);
@@ -239,7 +239,7 @@ fn a_mention_in_another_room_rings_and_opening_the_room_joins_it() {
 
 #[test]
 fn a_mention_in_another_room_can_be_dismissed() {
-    let mut alice = called_to_dev().holding(&["mark_read"]);
+    let mut alice = mentioned_in_dev().holding(&["mark_read"]);
     alice.submit("/read dev");
     assert_eq!(alice.request("mark_read").unwrap()["room"], "dev");
     assert_eq!(alice.listed(), ["#lobby"]);
@@ -248,7 +248,7 @@ fn a_mention_in_another_room_can_be_dismissed() {
 #[test]
 fn the_list_of_mentions_reads_past_empty_pages_and_leads_to_the_message() {
     let mut alice = in_lobby(Vec::new()).holding(&["mentions"]);
-    let call = in_room("dev", message(1, "bob", "@alice \x1b[31mlook"));
+    let mention = in_room("dev", message(1, "bob", "@alice \x1b[31mlook"));
     alice.alt(KeyCode::Char('i'));
     alice.answer(
         "mentions",
@@ -256,13 +256,13 @@ fn the_list_of_mentions_reads_past_empty_pages_and_leads_to_the_message() {
     );
     let request = alice.answer(
         "mentions",
-        json!({"type": "mentions", "messages": [call], "unread": [call.id]}),
+        json!({"type": "mentions", "messages": [mention], "unread": [mention.id]}),
     );
     assert_eq!(request["before"], 5);
     alice.sees("bob in #dev");
     alice.does_not_see("\x1b");
 
     alice.press(KeyCode::Enter);
-    alice.joined("dev", vec![call], false);
+    alice.joined("dev", vec![mention], false);
     alice.sees("09:01▸");
 }

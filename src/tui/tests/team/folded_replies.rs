@@ -24,7 +24,7 @@ fn load_thread(alice: &mut TestClient, replies: &[Message]) {
 
 #[test]
 fn a_reply_is_folded_before_the_node_names_its_thread_unless_the_setting_says_otherwise() {
-    let mut alice = with_calls(vec![question()]).holding(&["threads"]);
+    let mut alice = with_oncall_group(vec![question()]).holding(&["threads"]);
     alice.receive_message(answer(2, "in the vault"));
     alice.sees("↳ 1 reply · lena");
     alice.does_not_see("vault");
@@ -34,7 +34,8 @@ fn a_reply_is_folded_before_the_node_names_its_thread_unless_the_setting_says_ot
 
 #[test]
 fn unread_replies_to_an_old_message_get_one_line_that_opens_the_thread() {
-    let mut alice = with_calls(vec![question(), message(2, "ivo", "lunch?")]).holding(&["thread"]);
+    let mut alice =
+        with_oncall_group(vec![question(), message(2, "ivo", "lunch?")]).holding(&["thread"]);
     alice.looks_away();
     let replies = [answer(3, "in the vault"), answer(4, "top shelf")];
     for reply in &replies {
@@ -56,7 +57,7 @@ fn unread_replies_to_an_old_message_get_one_line_that_opens_the_thread() {
 
 #[test]
 fn a_live_mention_is_pointed_to_and_urgent_replies_and_alarms_are_shown_whole() {
-    let mut alice = with_calls(vec![question()]);
+    let mut alice = with_oncall_group(vec![question()]);
     alice.receive_message(answer(2, "@oncall do you?"));
     tell_unread(&mut alice, &[answer(2, "")]);
     alice.sees("↳ 1 new reply (mentions you) in the thread above");
@@ -96,7 +97,7 @@ fn a_reply_without_a_first_message_is_shown_once_the_node_says_so() {
 #[test]
 fn a_reply_by_command_opens_its_thread_and_is_not_skipped_by_delete() {
     let mut alice =
-        with_calls(vec![message(0, "alice", "keep this"), question()]).holding(&["thread"]);
+        with_oncall_group(vec![message(0, "alice", "keep this"), question()]).holding(&["thread"]);
     alice.submit("/reply I do");
     alice.sees("thread in #lobby");
     alice.sees("I do");
@@ -110,7 +111,7 @@ fn a_reply_by_command_opens_its_thread_and_is_not_skipped_by_delete() {
 #[test]
 fn a_link_to_a_reply_opens_a_long_thread_at_that_reply() {
     let replies = Vec::from_iter((2..1002).map(|n| answer(n, &format!("reply {n}."))));
-    let mut alice = with_calls([&[question()], &replies[..]].concat()).holding(&[
+    let mut alice = with_oncall_group([&[question()], &replies[..]].concat()).holding(&[
         "locate",
         "read_thread",
         "thread",
@@ -128,7 +129,7 @@ fn a_link_to_a_reply_opens_a_long_thread_at_that_reply() {
 
 #[test]
 fn a_thread_longer_than_the_window_does_not_push_the_room_out() {
-    let mut alice = with_calls(
+    let mut alice = with_oncall_group(
         [question()]
             .into_iter()
             .chain((2..1990).map(|n| answer(n, "more")))
@@ -162,7 +163,7 @@ fn a_linked_message_is_quoted_until_it_is_deleted() {
 
 #[test]
 fn a_full_width_sign_mentions_a_known_person_except_in_code() {
-    let mut alice = with_calls(Vec::new());
+    let mut alice = with_oncall_group(Vec::new());
     alice.submit("＠bobさん ＠home `＠bob`");
     assert_eq!(
         alice.pending_messages(0)[0].text(),
@@ -172,7 +173,7 @@ fn a_full_width_sign_mentions_a_known_person_except_in_code() {
 
 #[test]
 fn the_marker_is_folded_only_while_it_may_pass_replies() {
-    let mut alice = with_calls(vec![question()]).holding(&["read_up_to"]);
+    let mut alice = with_oncall_group(vec![question()]).holding(&["read_up_to"]);
     alice.receive_message(answer(2, "in the vault"));
     alice.wait(2);
     alice.refuse("read_up_to", "unavailable", "busy");
@@ -190,7 +191,7 @@ fn the_marker_is_folded_only_while_it_may_pass_replies() {
 
 #[test]
 fn a_folded_mention_rings_in_the_shown_room_unless_its_thread_is_open() {
-    let mut alice = with_calls(vec![question()]).holding(&["thread", "read_thread"]);
+    let mut alice = with_oncall_group(vec![question()]).holding(&["thread", "read_thread"]);
     alice.receive_message(answer(2, "@alice?"));
     alice.receive_message(answer(3, "@alice!"));
     alice.wait(3);
@@ -204,7 +205,7 @@ fn a_folded_mention_rings_in_the_shown_room_unless_its_thread_is_open() {
 
 #[test]
 fn a_pointer_goes_beside_its_thread_and_stays_new_if_nobody_was_looking() {
-    let mut alice = with_calls(vec![question()]).holding(&["thread", "read_thread"]);
+    let mut alice = with_oncall_group(vec![question()]).holding(&["thread", "read_thread"]);
     alice.state.size = (200, 50);
     alice.submit("/thread");
     load_thread(&mut alice, &[]);
@@ -233,7 +234,7 @@ fn a_node_without_followed_threads_gets_no_folding() {
 #[test]
 fn also_sends_a_reply_to_the_room_even_if_an_answer_is_lost() {
     let mut alice =
-        with_calls(vec![question()]).holding(&["thread", "read_thread", "broadcast_reply"]);
+        with_oncall_group(vec![question()]).holding(&["thread", "read_thread", "broadcast_reply"]);
     alice.submit("/also I do");
     assert!(alice.state.unsent.is_empty());
     alice.submit("/thread");
@@ -262,7 +263,7 @@ fn also_sends_a_reply_to_the_room_even_if_an_answer_is_lost() {
 fn a_reply_that_was_also_sent_to_the_room_is_not_folded() {
     let (found, mut alice) = (
         answer(2, "found it"),
-        with_calls(vec![question()]).holding(&["threads"]),
+        with_oncall_group(vec![question()]).holding(&["threads"]),
     );
     alice.receive_message(found.clone());
     let mut live = alice.clone();

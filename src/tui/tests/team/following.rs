@@ -19,17 +19,17 @@ fn thread(following: bool, unread: u32) -> Value {
         "replies": 2, "last": go_ahead().ts, "following": following, "unread": unread, "first_unread": go_ahead().id})
 }
 
-fn called(alice: &mut TestClient, reply: Message) {
+fn hear_thread_called(alice: &mut TestClient, reply: Message) {
     alice.receive_message(reply.clone());
     alice.hear(json!({"type": "thread_called", "thread": question().id, "message": reply}));
 }
 
 /// Returns a client whose user has asked a question, and has not seen its last reply.
 fn with_unread_reply() -> TestClient {
-    let mut alice = with_calls(vec![question(), looking(), message(3, "ivo", "lunch?")])
+    let mut alice = with_oncall_group(vec![question(), looking(), message(3, "ivo", "lunch?")])
         .holding(&["followed_threads", "thread", "read_thread"]);
     alice.looks_away();
-    called(&mut alice, go_ahead());
+    hear_thread_called(&mut alice, go_ahead());
     alice.answer(
         "followed_threads",
         json!({"type": "followed_threads", "threads": [thread(true, 1)]}),
@@ -61,7 +61,7 @@ fn a_session_asks_for_four_things_and_goes_on_at_an_older_node() {
 }
 
 #[test]
-fn a_reply_to_somebody_else_calls_the_one_who_asked() {
+fn a_reply_to_somebody_else_notifies_the_one_who_asked() {
     let mut alice = with_unread_reply();
     assert_eq!(alice.bells(), 1);
     insta::assert_snapshot!(alice.screen());
@@ -69,9 +69,9 @@ fn a_reply_to_somebody_else_calls_the_one_who_asked() {
 
 #[test]
 fn a_reply_rings_once_and_not_at_all_after_unfollowing() {
-    let mut alice = with_calls(vec![question()]).holding(&["follow_thread"]);
+    let mut alice = with_oncall_group(vec![question()]).holding(&["follow_thread"]);
     alice.looks_away();
-    called(
+    hear_thread_called(
         &mut alice,
         reply(&question(), message(2, "bob", "@alice looking")),
     );
@@ -128,7 +128,7 @@ fn reading_a_room_with_folded_replies_leaves_them_unread_in_their_thread() {
 
 #[test]
 fn one_key_follows_the_thread_of_the_selected_message() {
-    let mut alice = with_calls(vec![question()]).holding(&["thread_state", "follow_thread"]);
+    let mut alice = with_oncall_group(vec![question()]).holding(&["thread_state", "follow_thread"]);
     alice.alt(KeyCode::Char('m'));
     alice.press(KeyCode::Char('f'));
     alice.answer("thread_state", thread(false, 0));
@@ -170,17 +170,17 @@ fn requests_after_reply(alice: &mut TestClient, is_message_first: bool) -> Vec<S
 fn a_reply_with_its_state_costs_two_requests_in_the_shown_room() {
     for is_message_first in [true, false] {
         for (shows_replies, read, unread_threads) in [(false, "read_up_to", 1), (true, "read", 0)] {
-            let mut alice = with_calls(vec![question(), looking()]);
+            let mut alice = with_oncall_group(vec![question(), looking()]);
             alice.state.device.shows_replies = shows_replies;
             assert_eq!(
                 requests_after_reply(&mut alice, is_message_first),
                 [read, "threads"]
             );
             alice.hear(json!({"type": "unread_changed", "room": "lobby", "only_read": true}));
-            assert_eq!(alice.state.calls.unread_threads.len(), unread_threads);
+            assert_eq!(alice.state.attention.unread_threads.len(), unread_threads);
             alice.hear(json!({"type": "threads_changed", "state": thread(true, 0)}));
             assert!(
-                alice.state.calls.unread_threads.is_empty() && alice.take_requests().is_empty()
+                alice.state.attention.unread_threads.is_empty() && alice.take_requests().is_empty()
             );
         }
     }
@@ -189,7 +189,7 @@ fn a_reply_with_its_state_costs_two_requests_in_the_shown_room() {
 #[test]
 fn a_reply_with_its_state_counts_and_rings_without_a_request_from_another_room() {
     for (is_message_first, count) in [(true, 0), (false, 0), (true, 1), (false, 1)] {
-        let mut alice = with_calls(vec![question(), looking()]);
+        let mut alice = with_oncall_group(vec![question(), looking()]);
         alice.state.device.shows_replies = count > 0;
         alice.join("ops");
         alice.joined("ops", Vec::new(), false);
@@ -203,8 +203,11 @@ fn a_reply_with_its_state_counts_and_rings_without_a_request_from_another_room()
 
 #[test]
 fn a_reply_in_the_open_thread_is_only_reported_as_read() {
-    let mut alice =
-        with_calls(vec![question(), looking()]).holding(&["thread", "read_thread", "thread_state"]);
+    let mut alice = with_oncall_group(vec![question(), looking()]).holding(&[
+        "thread",
+        "read_thread",
+        "thread_state",
+    ]);
     alice.submit("/thread");
     alice.answer("thread", json!({"type": "thread", "room": "lobby", "id": question().id, "messages": [question(), looking()], "more": false}));
     assert_eq!(requests_after_reply(&mut alice, true), ["read_thread"]);
@@ -249,7 +252,7 @@ fn a_mention_in_a_followed_thread_counts_once_in_the_title() {
 
 #[test]
 fn a_folded_reply_rings_from_a_room_that_the_user_is_not_in() {
-    let mut alice = with_calls(Vec::new()).holding(&["unread"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["unread"]);
     alice.hear(json!({"type": "mentioned", "message": in_room("ops", looking())}));
     alice.counted(json!([{"room": "ops", "membership": "outside", "count": 0, "mentions": 0, "in_threads": 0, "has_folded": true, "last": 0}]), 9);
     assert_eq!((alice.bells(), alice.listed().len()), (1, 1));

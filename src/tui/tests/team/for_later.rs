@@ -18,7 +18,7 @@ fn saved(entries: Value) -> Value {
 
 #[test]
 fn saving_a_saved_message_forgets_it_even_if_it_is_on_a_later_page() {
-    let mut alice = with_calls(vec![review()]).holding(&["saved", "save"]);
+    let mut alice = with_oncall_group(vec![review()]).holding(&["saved", "save"]);
     alice.submit("/save");
     alice.answer("saved", saved(json!([])));
     assert_eq!(alice.answer("save", json!({"type": "done"}))["on"], true);
@@ -36,7 +36,7 @@ fn saving_a_saved_message_forgets_it_even_if_it_is_on_a_later_page() {
 #[test]
 fn a_reminder_is_set_for_the_selected_message_and_listed() {
     let mut alice =
-        with_calls(vec![review(), message(2, "ivo", "lunch?")]).holding(&["save", "saved"]);
+        with_oncall_group(vec![review(), message(2, "ivo", "lunch?")]).holding(&["save", "saved"]);
     alice.alt(KeyCode::Char('m'));
     alice.press(KeyCode::Up);
     alice.press(KeyCode::Char('m'));
@@ -90,7 +90,7 @@ fn the_time_of_a_reminder_lies_ahead() {
 
 #[test]
 fn a_note_to_oneself_stays_in_one_conversation_and_is_not_unread() {
-    let mut alice = with_calls(Vec::new());
+    let mut alice = with_oncall_group(Vec::new());
     alice.submit("/msg alice buy milk");
     let nonce = alice.pending_messages(1)[0].nonce.clone();
     alice.acknowledge_in("@alice", &nonce, 1);
@@ -102,7 +102,7 @@ fn a_note_to_oneself_stays_in_one_conversation_and_is_not_unread() {
 
 #[test]
 fn a_card_says_who_somebody_is_and_leads_to_a_conversation() {
-    let mut alice = with_calls(vec![message(1, "ivo", "lunch?")]).holding(&["find"]);
+    let mut alice = with_oncall_group(vec![message(1, "ivo", "lunch?")]).holding(&["find"]);
     let ivo = json!({"name": "ivo", "uid": uid("ivo"), "presence": "away", "full_name": "Ivo Novak", "status": "in Brno"});
     alice.hear(json!({"type": "directory", "people": [ivo], "apps": []}));
     alice.submit("/whois ivo");
@@ -128,7 +128,7 @@ fn even_noise_becomes_a_small_square_picture() {
     assert!(jpeg.len() <= 8192 && (picture.width(), picture.height()) == (96, 96));
     assert_eq!(profile_picture(b"no image"), None);
 
-    let mut alice = with_calls(Vec::new()).holding(&["set_picture"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["set_picture"]);
     alice.submit("/picture ~/me.png");
     assert_eq!(
         alice.state.files.jobs.pop_front(),
@@ -145,7 +145,7 @@ fn even_noise_becomes_a_small_square_picture() {
 
 #[test]
 fn a_reminder_with_a_text_is_a_note_to_oneself_and_needs_an_account() {
-    let mut alice = with_calls(Vec::new()).holding(&["save"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["save"]);
     alice.submit("/remind 20m check");
     assert!(alice.state.unsent.is_empty());
     alice.state.me.as_mut().unwrap().member = true;
@@ -171,7 +171,7 @@ fn no_part_of_a_time_passes_for_the_text_of_a_reminder() {
         ("tomorrow at 3 call", None),
         ("tomorrow 3pm call", None),
     ] {
-        let mut alice = with_calls(Vec::new());
+        let mut alice = with_oncall_group(Vec::new());
         alice.state.me.as_mut().unwrap().member = true;
         alice.submit(&format!("/remind {typed}"));
         assert_eq!(

@@ -15,7 +15,7 @@ fn visit(alice: &mut TestClient, room: &str) {
 
 #[test]
 fn next_unread_shows_every_message_of_every_room_and_ends() {
-    let mut alice = with_calls(Vec::new());
+    let mut alice = with_oncall_group(Vec::new());
     let rooms = ["db", "ops"];
     for room in rooms {
         visit(&mut alice, room);
@@ -41,7 +41,7 @@ fn next_unread_shows_every_message_of_every_room_and_ends() {
 
 #[test]
 fn a_room_opens_at_its_first_unread_message_and_back_returns_to_the_old_place() {
-    let mut alice = with_calls(steps(80));
+    let mut alice = with_oncall_group(steps(80));
     alice.press(KeyCode::PageUp);
     let place = alice.message_rows();
     visit(&mut alice, "ops");
@@ -67,7 +67,7 @@ fn back_returns_to_the_place_in_a_thread() {
     all.extend(steps(60).into_iter().map(|it| reply(&root, it)));
     let thread =
         json!({"type": "thread", "room": "lobby", "id": root.id, "messages": all, "more": false});
-    let mut alice = with_calls(all).holding(&["thread", "read_thread"]);
+    let mut alice = with_oncall_group(all).holding(&["thread", "read_thread"]);
     alice.submit("/thread");
     alice.answer("thread", thread.clone());
     alice.press(KeyCode::PageUp);
@@ -97,7 +97,7 @@ fn back_returns_to_the_results_and_loads_the_place_below_them_again() {
 
 #[test]
 fn a_search_without_results_shows_its_notes() {
-    let mut alice = with_calls(Vec::new()).holding(&["find"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["find"]);
     alice.submit("/search from:zed");
     alice.answer("find", json!({"type": "found", "messages": [], "more": false, "indexed": true, "notes": ["Nobody is named zed."]}));
     alice.sees("Nobody is named zed.");

@@ -1,4 +1,4 @@
-//! Tests groups, and that only what calls somebody looks like a mention.
+//! Tests groups, and that only a word that notifies somebody looks like a mention.
 
 use ratatui::style::Modifier;
 
@@ -18,8 +18,8 @@ fn is_bold(alice: &TestClient, word: &str) -> bool {
 }
 
 #[test]
-fn only_a_mention_that_calls_somebody_is_marked() {
-    let mut alice = with_calls(vec![message(
+fn only_a_mention_that_notifies_somebody_is_marked() {
+    let mut alice = with_oncall_group(vec![message(
         1,
         "alice",
         "@Lena, @oncall @here @noor @cron",
@@ -40,8 +40,8 @@ fn only_a_mention_that_calls_somebody_is_marked() {
 }
 
 #[test]
-fn a_group_calls_its_members_and_a_bare_name_only_those_who_want_that() {
-    let mut alice = with_calls(Vec::new()).holding(&["preferences"]);
+fn a_group_notifies_its_members_and_a_bare_name_only_those_who_want_that() {
+    let mut alice = with_oncall_group(Vec::new()).holding(&["preferences"]);
     alice.looks_away();
     let texts = [
         "@oncall disk full",
@@ -68,7 +68,7 @@ fn a_group_calls_its_members_and_a_bare_name_only_those_who_want_that() {
 
 #[test]
 fn groups_are_listed_completed_set_and_removed() {
-    let mut alice = with_calls(Vec::new()).holding(&["set_group"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["set_group"]);
     alice.submit("/group");
     alice.sees("@oncall: alice, ivo");
     alice.type_text("@onc");

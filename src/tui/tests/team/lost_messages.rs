@@ -35,7 +35,8 @@ fn lost_texts(alice: &TestClient) -> Vec<&str> {
 
 /// Returns a client that had all three messages on its screen, and has heard of the restore.
 fn after_restore() -> TestClient {
-    let mut alice = with_calls(vec![kept(), frozen(), own()]).holding(&["offline_copy", "history"]);
+    let mut alice =
+        with_oncall_group(vec![kept(), frozen(), own()]).holding(&["offline_copy", "history"]);
     let mut notice = restore();
     notice["type"] = json!("restored");
     alice.hear(notice);
@@ -54,7 +55,7 @@ fn lost_messages_leave_the_room_and_stay_readable_in_their_list() {
 
 #[test]
 fn a_client_that_was_closed_finds_them_in_its_copy_even_if_their_room_is_lost_too() {
-    let mut alice = with_calls(Vec::new()).holding(&["offline_copy"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["offline_copy"]);
     send_copy(&mut alice, &[&[kept(), frozen()]], Value::Null);
     alice.state.offline.copy.drop_room("lobby");
     alice.hear(json!({"type": "offline_copy_changed"}));
@@ -106,7 +107,7 @@ fn serves_backup() -> Value {
 
 /// Returns a client whose copy has a message from after the backup, and which has heard these notices.
 fn after_notices(notices: &[&Value]) -> TestClient {
-    let mut alice = with_calls(Vec::new()).holding(&["offline_copy"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["offline_copy"]);
     send_copy(&mut alice, &[&[kept(), frozen()]], Value::Null);
     for notice in notices {
         alice.hear(Value::clone(notice));

@@ -30,7 +30,7 @@ fn send_copy(alice: &mut TestClient, retention: Option<u32>) {
 }
 
 fn with_copy(retention: Option<u32>) -> TestClient {
-    let mut alice = with_calls(vec![recent()]).holding(&["offline_copy"]);
+    let mut alice = with_oncall_group(vec![recent()]).holding(&["offline_copy"]);
     alice.wait(2);
     send_copy(&mut alice, retention);
     alice
@@ -88,7 +88,7 @@ fn after_the_outage_the_copy_leaves_the_screen_and_only_changes_are_requested() 
 
 #[test]
 fn a_deletion_that_overlaps_the_request_is_not_undone_by_the_answer() {
-    let mut alice = with_calls(Vec::new()).holding(&["offline_copy"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["offline_copy"]);
     alice.wait(2);
     alice.hear(update(&runbook(), 9, "deleted", json!(true)));
     send_copy(&mut alice, None);
@@ -219,7 +219,7 @@ fn an_import_makes_the_room_load_again() {
 
 #[test]
 fn an_unjoined_room_is_checked_every_five_minutes_even_after_an_error() {
-    let mut alice = with_calls(Vec::new()).holding(&["offline_copy"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["offline_copy"]);
     alice.wait(2);
     let room =
         json!({"room": "ops", "reset": {"key": "k", "from": 0, "saved": []}, "messages": []});

@@ -180,7 +180,7 @@ fn a_text_has_56_columns_on_a_screen_of_80() {
 
 #[test]
 fn a_status_expires_unless_the_node_is_too_old() {
-    let mut alice = with_calls(Vec::new()).holding(&["profile"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["profile"]);
     let me = json!({"name": "alice", "uid": uid("alice"), "presence": "online", "guest": false, "status": "at lunch"});
     let directory = |me| json!({"type": "directory", "people": [me], "apps": []});
     alice.submit("/status --for 1m at lunch");

@@ -76,7 +76,7 @@ fn a_jump_past_unread_messages_reads_its_target_alone() {
 
 #[test]
 fn a_mark_as_unread_outlasts_a_restart_in_its_room() {
-    let mut alice = with_calls(backlog()).holding(&["mark_unread"]);
+    let mut alice = with_oncall_group(backlog()).holding(&["mark_unread"]);
     alice.submit("/unread");
     let mut again = TestClient::restarted(80, 24, Vec::new(), &[], None).holding(&["unread"]);
     again.state.device = alice.state.device.clone();
@@ -95,7 +95,7 @@ fn a_mark_as_unread_outlasts_a_restart_in_its_room() {
 
 #[test]
 fn a_search_names_the_day_in_the_users_zone_and_opens_a_room_that_the_user_has_left() {
-    let mut alice = with_calls(Vec::new()).holding(&["find"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["find"]);
     alice.state.zone = jiff::tz::TimeZone::fixed(jiff::tz::offset(1));
     alice.submit("/search migration from:me On:2026-11-22");
     let decision = in_room("apollo", message(1, "alice", "Migrations run at night"));

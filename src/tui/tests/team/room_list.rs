@@ -2,9 +2,9 @@
 
 use super::*;
 
-/// Returns a client in the lobby with 60 more rooms. Something is unread in two, and the last one calls alice.
+/// Returns a client in the lobby with 60 more rooms. Something is unread in two, and the last one mentions alice.
 fn with_60_rooms() -> TestClient {
-    let mut alice = with_calls(Vec::new()).holding(&["unread"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["unread"]);
     alice.hear(json!({"type": "unread_changed"}));
     let counts = |n| match n {
         7 | 30 => (4, 0),
@@ -18,7 +18,7 @@ fn with_60_rooms() -> TestClient {
 }
 
 #[test]
-fn favourites_come_first_and_a_call_below_the_edge_is_counted_there() {
+fn favourites_come_first_and_a_mention_below_the_edge_is_counted_there() {
     let mut alice = with_60_rooms().holding(&["preferences"]);
     alice.submit("/star team-42");
     let request = alice.answer(
@@ -33,7 +33,7 @@ fn favourites_come_first_and_a_call_below_the_edge_is_counted_there() {
 }
 
 #[test]
-fn a_folded_section_keeps_the_shown_room_and_those_that_call() {
+fn a_folded_section_keeps_the_shown_room_and_those_with_mentions() {
     let mut alice = with_60_rooms();
     alice.alt(KeyCode::Char('o'));
     assert_eq!(alice.listed(), ["#lobby", "#team-60"]);
@@ -47,7 +47,7 @@ fn a_folded_section_keeps_the_shown_room_and_those_that_call() {
 }
 
 #[test]
-fn tabs_count_the_calls_that_they_have_no_space_for() {
+fn tabs_count_the_mentions_that_they_have_no_space_for() {
     let mut alice = with_60_rooms();
     alice.state.size = (80, 24);
     alice.state.rooms[1..11]

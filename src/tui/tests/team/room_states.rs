@@ -8,7 +8,7 @@ use super::*;
 
 /// Returns a client that shows `desgin`, with one message.
 fn in_desgin() -> TestClient {
-    let mut alice = with_calls(Vec::new());
+    let mut alice = with_oncall_group(Vec::new());
     alice.join("desgin");
     let sketch = in_room("desgin", message(1, "bob", "a sketch"));
     alice.joined("desgin", vec![sketch], false);
@@ -121,7 +121,7 @@ fn an_external_member_begins_in_their_room_without_an_error() {
 
 #[test]
 fn an_external_member_is_marked_at_their_messages_and_where_one_writes() {
-    let mut alice = with_calls(vec![message(1, "bob", "hello")]);
+    let mut alice = with_oncall_group(vec![message(1, "bob", "hello")]);
     let bob = json!({"name": "bob", "uid": uid("bob"), "presence": "online", "external": true});
     alice.hear(json!({"type": "directory", "people": [bob], "apps": []}));
     alice.sees("bob external");

@@ -8,7 +8,7 @@ fn status(on: bool) -> Value {
 
 /// Returns a client whose user has typed the password, and is asked for the first code.
 fn setting_up(issuer: &str) -> TestClient {
-    let mut alice = with_calls(Vec::new()).holding(&["second_factor"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["second_factor"]);
     alice.state.theme.colour = true;
     alice.submit("/2fa on");
     let url = format!("otpauth://totp/alice?secret=GEZDGNBV&issuer={issuer}");
@@ -21,7 +21,7 @@ fn setting_up(issuer: &str) -> TestClient {
 
 #[test]
 fn the_code_after_a_wrong_one_does_not_go_to_the_room() {
-    let mut alice = with_calls(Vec::new()).holding(&["second_factor"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["second_factor"]);
     alice.submit("/2fa off");
     alice.submit("111111");
     alice.refuse("second_factor", "bad_password", "the code is wrong");
@@ -59,7 +59,7 @@ fn a_setup_says_when_the_window_is_too_small_for_its_qr_code() {
 
 #[test]
 fn signing_out_everywhere_says_that_the_second_factor_stays() {
-    let mut alice = with_calls(Vec::new()).holding(&["second_factor", "end_access"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["second_factor", "end_access"]);
     alice.submit("/signout all");
     alice.answer("second_factor", status(true));
     alice.answer(

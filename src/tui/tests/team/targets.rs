@@ -20,7 +20,7 @@ fn written(lines: &[Value], first: u64) -> Vec<Message> {
 }
 
 fn start() -> TestClient {
-    let mut alice = with_calls(written(&cases("before"), 1));
+    let mut alice = with_oncall_group(written(&cases("before"), 1));
     alice.node.room("deploys");
     alice.state.known_rooms.push("deploys".to_owned());
     alice.holding(&[
@@ -177,7 +177,7 @@ fn tab_completes_a_full_name_and_chooses_among_the_meanings_of_an_ambiguous_one(
 #[test]
 fn after_an_edit_that_names_somebody_else_urgent_pages_them_and_resolves_the_first_message() {
     let own = message(1, "alice", "@ivo the shop is down");
-    let mut alice = with_calls(vec![own.clone()]).holding(&["urgent"]);
+    let mut alice = with_oncall_group(vec![own.clone()]).holding(&["urgent"]);
     let first = json!({"room": "lobby", "id": own.id, "from": "alice", "text": "", "people": [named("ivo")], "since": own.ts, "state": "open", "round": 0});
     alice.hear(json!({"type": "urgent_messages", "messages": [first]}));
     alice.submit("/edit @lena the shop is down");

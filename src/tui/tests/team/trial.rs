@@ -52,7 +52,7 @@ fn a_cancelled_code_is_forgotten_and_a_member_needs_no_new_password() {
 
 #[test]
 fn the_empty_lobby_of_a_trial_leads_to_its_steps() {
-    let mut alice = with_calls(Vec::new()).holding(&["trial"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["trial"]);
     alice.state.shell.is_chat_open = true;
     alice.state.shell.chat_command = Some("chat".to_owned());
     alice.does_not_see("/trial");

@@ -84,7 +84,7 @@ fn messages() -> Vec<Message> {
 }
 
 fn owner() -> TestClient {
-    let mut alice = with_calls(messages()).holding(&Vec::from_iter(HELD.split(' ')));
+    let mut alice = with_oncall_group(messages()).holding(&Vec::from_iter(HELD.split(' ')));
     alice.state.rank = Rank::Owner;
     alice.state.me.as_mut().unwrap().admin = true;
     alice

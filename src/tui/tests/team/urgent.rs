@@ -26,7 +26,7 @@ fn send(alice: &mut TestClient) {
 
 #[test]
 fn an_urgent_message_stays_in_sight_and_alerts_at_each_round_until_it_is_taken() {
-    let mut alice = with_calls(vec![outage()]).holding(&["acknowledge"]);
+    let mut alice = with_oncall_group(vec![outage()]).holding(&["acknowledge"]);
     alice.hear(update(&outage(), 5, "reactions", json!({"🚨": ["bob"]})));
     for (round, bells) in [(0, 1), (0, 0), (1, 1)] {
         alice.hear(urgent("open", round));
@@ -45,7 +45,7 @@ fn an_urgent_message_stays_in_sight_and_alerts_at_each_round_until_it_is_taken()
 
 #[test]
 fn the_key_acknowledges_only_the_shown_message_and_then_the_next_is_shown() {
-    let mut alice = with_calls(vec![outage()]).holding(&["acknowledge"]);
+    let mut alice = with_oncall_group(vec![outage()]).holding(&["acknowledge"]);
     let mut hidden = urgent("open", 0);
     hidden["messages"][0]["id"] = json!(message(2, "bob", "").id);
     hidden["messages"][0]["text"] = json!("the disk is full");
@@ -64,7 +64,7 @@ fn the_key_acknowledges_only_the_shown_message_and_then_the_next_is_shown() {
 #[test]
 fn the_node_decides_whether_a_message_alerts() {
     for (alert, bells, is_shown) in [("notify", 1, true), ("show", 0, true), ("none", 0, false)] {
-        let (mut alice, mut frame) = (with_calls(vec![outage()]), urgent("open", 0));
+        let (mut alice, mut frame) = (with_oncall_group(vec![outage()]), urgent("open", 0));
         frame["messages"][0]["alert"] = json!(alert);
         alice.hear(frame);
         assert_eq!(
@@ -77,7 +77,7 @@ fn the_node_decides_whether_a_message_alerts() {
 
 #[test]
 fn a_pause_silences_urgent_messages_only_for_those_who_want_that() {
-    let mut alice = with_calls(vec![outage()]).holding(&["notify", "preferences"]);
+    let mut alice = with_oncall_group(vec![outage()]).holding(&["notify", "preferences"]);
     alice.submit("/dnd 1h");
     alice.hear(urgent("open", 0));
     assert_eq!(alice.bells(), 1);
@@ -93,7 +93,7 @@ fn a_pause_silences_urgent_messages_only_for_those_who_want_that() {
 
 #[test]
 fn a_message_becomes_urgent_after_a_lost_connection_and_after_a_restart() {
-    let mut alice = with_calls(Vec::new());
+    let mut alice = with_oncall_group(Vec::new());
     send(&mut alice);
     let lost = alice.request("urgent").unwrap();
     alice.offline();
@@ -105,7 +105,7 @@ fn a_message_becomes_urgent_after_a_lost_connection_and_after_a_restart() {
     assert_eq!(alice.request("urgent").unwrap()["id"], lost["id"]);
 
     let saved = serde_json::to_string(&alice.state.device).unwrap();
-    let mut alice = with_calls(Vec::new());
+    let mut alice = with_oncall_group(Vec::new());
     alice.hold(&["urgent"]);
     alice.state.device = serde_json::from_str(&saved).unwrap();
     alice.wait(1);
@@ -116,7 +116,7 @@ fn a_message_becomes_urgent_after_a_lost_connection_and_after_a_restart() {
 
 #[test]
 fn a_refusal_says_that_the_message_was_sent_all_the_same() {
-    let mut alice = with_calls(Vec::new());
+    let mut alice = with_oncall_group(Vec::new());
     send(&mut alice);
     alice.refuse("urgent", "forbidden", "guests cannot");
     alice.sees("“@ivo the shop is down” was sent, but is not urgent:");
@@ -127,7 +127,7 @@ fn a_refusal_says_that_the_message_was_sent_all_the_same() {
 
 #[test]
 fn the_message_after_a_refused_one_is_made_urgent_at_once() {
-    let mut alice = with_calls(Vec::new());
+    let mut alice = with_oncall_group(Vec::new());
     send(&mut alice);
     alice.refuse("urgent", "forbidden", "it names nobody");
     send(&mut alice);
@@ -136,7 +136,7 @@ fn the_message_after_a_refused_one_is_made_urgent_at_once() {
 
 #[test]
 fn an_urgent_text_that_names_nobody_stays_in_the_composer() {
-    let mut alice = with_calls(Vec::new());
+    let mut alice = with_oncall_group(Vec::new());
     alice.submit("/urgent the shop is down");
     alice.sees("must mention a person");
     assert!(alice.sent_writes().is_empty());
@@ -144,7 +144,7 @@ fn an_urgent_text_that_names_nobody_stays_in_the_composer() {
 
 #[test]
 fn ack_all_takes_the_unanswered_page_too_but_none_that_arrives_during_typing() {
-    let mut alice = with_calls(vec![outage()]).holding(&["acknowledge"]);
+    let mut alice = with_oncall_group(vec![outage()]).holding(&["acknowledge"]);
     let id = |number| json!(message(number, "bob", "").id);
     let page = |number, state| {
         let mut frame = urgent(state, 0);
@@ -165,7 +165,7 @@ fn ack_all_takes_the_unanswered_page_too_but_none_that_arrives_during_typing() {
 
 #[test]
 fn a_page_stays_in_sight_while_the_shifts_fill_the_screen() {
-    let mut alice = with_calls(vec![outage()]).holding(&["admin_list"]);
+    let mut alice = with_oncall_group(vec![outage()]).holding(&["admin_list"]);
     alice.submit("/oncall");
     assert_eq!(alice.request("admin_list").unwrap()["list"], "shifts");
     alice.hear(urgent("open", 0));

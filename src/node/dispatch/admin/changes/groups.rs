@@ -6,7 +6,7 @@ use chat_protocol::requests::Group;
 
 use super::{Attempt, Outcome, invalid, report};
 use crate::dispatch::admin::lists::find_group;
-use crate::dispatch::calls::groups;
+use crate::dispatch::groups;
 
 pub(super) async fn set(it: &Attempt<'_>, name: &str, members: &[String]) -> Outcome {
     groups::check_not_rotating(it.admin.shared, name)?;

@@ -11,7 +11,7 @@ use crate::accounts::ALARMS_APP;
 use crate::dispatch::accounts::wait_for_confirmations;
 use crate::dispatch::admin::on_call::{duration_text, parse_seconds};
 use crate::dispatch::apps::find_app;
-use crate::dispatch::calls::groups::{MEMBERS_MAX, device_warnings};
+use crate::dispatch::groups::{MEMBERS_MAX, device_warnings};
 
 const FEATURE: &str = "a heartbeat";
 

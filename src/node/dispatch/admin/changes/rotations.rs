@@ -17,7 +17,7 @@ use crate::dispatch::admin::lists::find_group;
 use crate::dispatch::admin::on_call::{
     DAY_S, DAYS_DEFAULT, ESCALATE_DEFAULT_S, Rotating, parse_moment, parse_seconds, parse_zone,
 };
-use crate::dispatch::calls::groups::{MEMBERS_MAX, check_new, device_warnings};
+use crate::dispatch::groups::{MEMBERS_MAX, check_new, device_warnings};
 use crate::dispatch::team::find_recipient;
 use crate::on_call::{Schedule, continue_from};
 

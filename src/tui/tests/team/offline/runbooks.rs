@@ -23,7 +23,7 @@ fn pinned_file(n: u64, size: u64) -> Message {
 }
 
 fn copied(messages: &[Message], threads: Value) -> TestClient {
-    let mut alice = with_calls(Vec::new()).holding(&["offline_copy", "linked_message"]);
+    let mut alice = with_oncall_group(Vec::new()).holding(&["offline_copy", "linked_message"]);
     alice.wait(2);
     let scope = json!({"key": "k", "from": 0, "saved": []});
     let room = json!({"room": "lobby", "reset": scope, "messages": messages, "threads": threads});

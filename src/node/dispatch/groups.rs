@@ -13,9 +13,9 @@ use crate::shared::Shared;
 
 /// With these limits, all groups fit into one frame.
 const GROUPS_MAX: usize = 100;
-pub(in crate::dispatch) const MEMBERS_MAX: usize = 50;
+pub(super) const MEMBERS_MAX: usize = 50;
 
-pub(in crate::dispatch) async fn set(
+pub(super) async fn set(
     shared: &Shared,
     actor: &Actor,
     name: &str,
@@ -66,7 +66,7 @@ pub(in crate::dispatch) async fn set(
     })
 }
 
-pub(in crate::dispatch) fn check_not_rotating(shared: &Shared, name: &str) -> Result<(), Refusal> {
+pub(super) fn check_not_rotating(shared: &Shared, name: &str) -> Result<(), Refusal> {
     let name = name.trim().trim_start_matches('@');
     match shared.schedule(name).rotation() {
         None => Ok(()),
@@ -80,7 +80,7 @@ pub(in crate::dispatch) fn check_not_rotating(shared: &Shared, name: &str) -> Re
     }
 }
 
-pub(in crate::dispatch) fn device_warnings(shared: &Shared, people: &[Uid]) -> Vec<String> {
+pub(super) fn device_warnings(shared: &Shared, people: &[Uid]) -> Vec<String> {
     let lacking = people.iter().filter(|uid| !shared.has_device(uid));
     lacking
         .map(|uid| format!("{} has no notification device", shared.named_user(uid).name))
@@ -103,7 +103,7 @@ fn find_members(shared: &Shared, users: &[UserRef]) -> Result<(Vec<Uid>, Vec<Str
     Ok((members, banned))
 }
 
-pub(in crate::dispatch) fn check_new(
+pub(super) fn check_new(
     shared: &Shared,
     name: &str,
     is_empty: bool,

@@ -1,4 +1,4 @@
-//! The frames about whom messages call: followed threads, groups, mentions of nobody, and urgent messages.
+//! The frames about whom messages notify: followed threads, groups, mentions of nobody, and urgent messages.
 
 use serde::{Deserialize, Serialize};
 
@@ -29,7 +29,7 @@ pub struct ThreadState {
     /// The time of the newest message.
     pub last: Ts,
     pub following: bool,
-    /// The replies that have called the user, and are unread.
+    /// The replies that have notified the user, and are unread.
     pub unread: u32,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub first_unread: Option<MessageId>,
@@ -47,7 +47,7 @@ pub struct ReplyExcerpt {
     pub text: String,
 }
 
-/// A name such as `@oncall` that calls several people.
+/// A name such as `@oncall` that mentions several people.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Group {
@@ -56,7 +56,7 @@ pub struct Group {
     pub members: Vec<NamedUser>,
 }
 
-/// A word with `@` that has called nobody.
+/// A word with `@` that has notified nobody.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct UncalledWord {

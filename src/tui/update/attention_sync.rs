@@ -20,22 +20,22 @@ const RETRY_US: i64 = 5_000_000;
 pub(super) fn request(state: &mut State) {
     let now = state.now;
     let is_retry = state
-        .calls
+        .attention
         .refused_at
         .take_if(|at| !at.is_within(RETRY_US, now))
         .is_some();
-    if std::mem::take(&mut state.calls.is_due) || is_retry {
+    if std::mem::take(&mut state.attention.is_due) || is_retry {
         preferences::request(state);
         // An older node would never end what a newer one has begun.
         let _ = state
             .ask_in_background(request::Groups {})
-            .on_failure(|state, it| state.calls.groups.retain(|_| !it.is_too_old()))
-            .then(|state, all| state.calls.groups = all.groups);
+            .on_failure(|state, it| state.attention.groups.retain(|_| !it.is_too_old()))
+            .then(|state, all| state.attention.groups = all.groups);
         following::request_unread(state);
         let _ = state
             .ask_node(request::UrgentMessages {})
             .queued(Some(Priority::High))
-            .on_failure(|state, it| state.calls.urgent.retain(|_| !it.is_too_old()))
+            .on_failure(|state, it| state.attention.urgent.retain(|_| !it.is_too_old()))
             .then(|state, all| alerts::replace(state, all.messages));
     }
     following::request(state);
@@ -53,10 +53,10 @@ pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {
             state: told,
         } => {
             following::changed(state, told.as_deref());
-            return following::called(state, &thread, &message);
+            return following::notify_of_reply(state, &thread, &message);
         }
         Body::ThreadsChanged { state: told } => following::changed(state, told.as_deref()),
-        Body::Groups { groups, .. } => state.calls.groups = groups,
+        Body::Groups { groups, .. } => state.attention.groups = groups,
         Body::Uncalled { room, words, .. } => show_uncalled(state, &room, &words),
         Body::UrgentMessages { messages } => return alerts::apply(state, messages),
         Body::Preferences(new) => return preferences::apply(state, new),
@@ -65,7 +65,7 @@ pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {
     Vec::new()
 }
 
-/// Tells the author which mentions have called nobody: below the message, or else on the bottom line.
+/// Tells the author which mentions have notified nobody: below the message, or else on the bottom line.
 fn show_uncalled(state: &mut State, room: &str, words: &[UncalledWord]) {
     let lines = Vec::from_iter(words.iter().map(|word| sanitize_text(&word.text, false)));
     let now = state.now;

@@ -1,6 +1,6 @@
-//! Whom messages call: the user's names and groups, followed threads, and urgent messages.
+//! The state that decides which messages need the user's attention: the user's names and groups, followed threads, and urgent messages.
 
-use chat_markup::{Calls, fold_name, group_words, signed_names};
+use chat_markup::{Mentions, fold_name, group_words, signed_names};
 use chat_protocol::Nonce;
 use chat_protocol::requests::ACKNOWLEDGED;
 use chat_protocol::requests::{Group, ThreadState, Urgency, UrgentAlert, UrgentMessage};
@@ -15,7 +15,7 @@ use crate::model::room::{TuiRoom, total_attention};
 use crate::model::unread::RecentIds;
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct CallState {
+pub(crate) struct AttentionState {
     pub support: Support,
     /// Whether the client has yet to ask this session for preferences, groups, threads and urgent messages.
     pub is_due: bool,
@@ -52,21 +52,21 @@ pub(crate) enum Support {
 
 impl State {
     /// Returns whether the node has followed threads, groups, urgent messages, preferences and `find`.
-    pub(crate) fn has_calls(&self) -> bool {
-        self.calls.support == Support::Yes
+    pub(crate) fn has_v0_4_requests(&self) -> bool {
+        self.attention.support == Support::Yes
     }
 
     /// Returns an error for the user if the node is known to lack them.
-    pub(crate) fn check_has_calls(&self) -> Result<(), &'static str> {
-        (self.calls.support != Support::No)
+    pub(crate) fn check_v0_4_requests(&self) -> Result<(), &'static str> {
+        (self.attention.support != Support::No)
             .then_some(())
             .ok_or(super::asking::NODE_TOO_OLD)
     }
 
-    /// Returns the ways in which a text calls the user.
-    pub(crate) fn calls_in(&self, text: &str) -> Calls {
+    /// Returns the ways in which a text mentions the user.
+    pub(crate) fn mentions_in(&self, text: &str) -> Mentions {
         let Some(me) = self.reader() else {
-            return Calls::default();
+            return Mentions::default();
         };
         let mut names = self.directory.own_former_names.clone();
         let keywords = Vec::from_iter(
@@ -76,21 +76,22 @@ impl State {
                 .cloned(),
         );
         names.push(me.name.clone());
-        let bare_names = !self.has_calls() || self.personal.preferences.bare_names;
-        let mut calls = Calls::of_person(text, &names, &keywords, bare_names);
-        if !calls.signed_name && text.contains('@') {
+        let bare_names = !self.has_v0_4_requests() || self.personal.preferences.bare_names;
+        let mut mentions = Mentions::of_person(text, &names, &keywords, bare_names);
+        if !mentions.signed_name && text.contains('@') {
             let has_me = |group: &&Group| group.members.iter().any(|member| member.uid == me.uid);
             let groups = Vec::from_iter(
-                self.calls
+                self.attention
                     .groups
                     .iter()
                     .filter(has_me)
                     .map(|group| group.name.clone()),
             );
-            calls.signed_name = !groups.is_empty() && Calls::of(text, &groups, &[]).signed_name;
-            calls.word |= calls.signed_name;
+            mentions.signed_name =
+                !groups.is_empty() && Mentions::of(text, &groups, &[]).signed_name;
+            mentions.word |= mentions.signed_name;
         }
-        calls
+        mentions
     }
 
     /// Returns whether somebody else names or answers the user. `@here` counts if the user `was_online`.
@@ -98,10 +99,11 @@ impl State {
         self.is_named_in(message, was_online) || self.is_answered_by(message)
     }
 
-    /// Returns whether the client can tell by itself that a message calls the user. A node with followed threads says
+    /// Returns whether the client can tell by itself that a message notifies the user. A node with followed threads says
     /// which replies do.
-    pub(crate) fn is_called_by(&self, message: &Message, was_online: bool) -> bool {
-        self.is_named_in(message, was_online) || (!self.has_calls() && self.is_answered_by(message))
+    pub(crate) fn is_notified_by(&self, message: &Message, was_online: bool) -> bool {
+        self.is_named_in(message, was_online)
+            || (!self.has_v0_4_requests() && self.is_answered_by(message))
     }
 
     pub(crate) fn is_named_in(&self, message: &Message, was_online: bool) -> bool {
@@ -109,8 +111,9 @@ impl State {
             .text
             .as_deref()
             .filter(|_| self.reader().is_some_and(|me| !me.is_author_of(message)));
-        let calls = text.map(|text| self.calls_in(text));
-        calls.is_some_and(|calls| calls.word || calls.room || (calls.here && was_online))
+        let mentions = text.map(|text| self.mentions_in(text));
+        mentions
+            .is_some_and(|mentions| mentions.word || mentions.room || (mentions.here && was_online))
     }
 
     fn is_answered_by(&self, message: &Message) -> bool {
@@ -121,9 +124,9 @@ impl State {
         answers_me && message.text.is_some() && !self.is_me(&message.uid)
     }
 
-    /// Returns whether the word with `@` at the start of `text` calls somebody in this room. Without the directory,
+    /// Returns whether the word with `@` at the start of `text` mentions somebody in this room. Without the directory,
     /// the client has to assume so.
-    pub(crate) fn calls_somebody(&self, room: &TuiRoom, text: &str) -> bool {
+    pub(crate) fn mentions_somebody(&self, room: &TuiRoom, text: &str) -> bool {
         let may_read = |uid: &Uid| match (&room.members, &room.with) {
             (Some(members), _) => members.iter().any(|member| member.uid == *uid),
             (None, Some(other)) => other == uid || self.is_me(uid),
@@ -134,7 +137,7 @@ impl State {
                 true => name.eq_ignore_ascii_case(word),
                 false => fold_name(name) == fold_name(word),
             };
-            let mut groups = self.calls.groups.iter();
+            let mut groups = self.attention.groups.iter();
             let mut people = self.directory.people.values();
             let may_be_member = || {
                 room.with.is_none()
@@ -155,14 +158,18 @@ impl State {
 
     /// Returns the followed thread with this first message, if it has unread replies.
     pub(crate) fn unread_thread(&self, root: &MessageId) -> Option<&ThreadState> {
-        self.calls
+        self.attention
             .unread_threads
             .iter()
             .find(|thread| thread.id == *root)
     }
 
     pub(crate) fn unread_replies(&self) -> u32 {
-        self.calls.unread_threads.iter().map(|it| it.unread).sum()
+        self.attention
+            .unread_threads
+            .iter()
+            .map(|it| it.unread)
+            .sum()
     }
 
     /// Like [`total_attention`], with the unread replies of followed threads. A mention among them counts once.
@@ -181,7 +188,7 @@ impl State {
 
     /// Notes a deletion, or reading on another device. A list that is on its way may not include that yet.
     pub(crate) fn threads_may_have_fallen(&mut self, room: Option<&str>) {
-        self.calls.are_threads_stale |= self.is_asking(Topic::UnreadThreads);
+        self.attention.are_threads_stale |= self.is_asking(Topic::UnreadThreads);
         self.recount_threads_in(room);
         self.refresh_thread_list();
     }
@@ -194,19 +201,21 @@ impl State {
 
     /// Notes that something was read in this room, or in any, which may have read replies too.
     pub(crate) fn recount_threads_in(&mut self, room: Option<&str>) {
-        let mut threads = self.calls.unread_threads.iter();
-        self.calls.are_threads_stale |=
+        let mut threads = self.attention.unread_threads.iter();
+        self.attention.are_threads_stale |=
             threads.any(|thread| room.is_none_or(|room| thread.room == room));
     }
 
     /// Notes that the client sends `read` for this room, which also reads the replies that the marker covers. Those that
     /// a folded read has passed before stay unread, and only the node knows them.
     pub(crate) fn read_threads_in(&mut self, room: &str) {
-        let mut unread = std::mem::take(&mut self.calls.unread_threads);
+        let mut unread = std::mem::take(&mut self.attention.unread_threads);
         unread.retain(|it| {
-            it.room != room || it.first_unread != self.calls.fresh_reply || !self.has_read_past(it)
+            it.room != room
+                || it.first_unread != self.attention.fresh_reply
+                || !self.has_read_past(it)
         });
-        self.calls.unread_threads = unread;
+        self.attention.unread_threads = unread;
         self.recount_threads_in(Some(room));
     }
 
@@ -229,7 +238,7 @@ impl State {
         {
             pane.is_followed = Some(thread.following);
         }
-        let unread = &mut self.calls.unread_threads;
+        let unread = &mut self.attention.unread_threads;
         unread.retain(|known| known.id != thread.id);
         if thread.following && thread.unread > 0 {
             unread.insert(
@@ -246,7 +255,7 @@ impl State {
     }
 
     pub(crate) fn urgent_message(&self, id: &MessageId) -> Option<&UrgentMessage> {
-        self.calls.urgent.iter().find(|urgent| urgent.id == *id)
+        self.attention.urgent.iter().find(|urgent| urgent.id == *id)
     }
 
     /// Returns whether an urgent message names the user, and is still open.
@@ -270,7 +279,7 @@ impl State {
     /// Returns the urgent messages that wait for the user: those that still page, then the unanswered ones, each the oldest first.
     pub(crate) fn awaiting_me(&self) -> impl Iterator<Item = &UrgentMessage> {
         let in_state = |state| {
-            self.calls
+            self.attention
                 .urgent
                 .iter()
                 .filter(move |it| it.state == state && self.is_awaited_by(it))

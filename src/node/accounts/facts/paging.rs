@@ -1,4 +1,4 @@
-//! The decisions about whom messages call: the groups with all their earlier members and their schedules, the urgent
+//! The decisions about paging: the groups with all their earlier members and their schedules, the urgent
 //! messages, and the expected heartbeats.
 
 mod unloading;

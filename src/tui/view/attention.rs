@@ -1,4 +1,4 @@
-//! Draws what calls the user: the line of an urgent message, the count of unread threads, and the list of threads.
+//! Draws the line of an urgent message, the count of unread threads, and the list of threads.
 
 use chat_protocol::requests::ThreadState;
 use ratatui::buffer::Buffer;

@@ -5,7 +5,7 @@ use chat_protocol::{MessageId, answer};
 use crate::dispatch::message_links::readable_message;
 use crate::dispatch::{RequestContext, RequestError};
 
-pub(in crate::dispatch) async fn words(
+pub(super) async fn words(
     context: &RequestContext,
     id: MessageId,
 ) -> Result<answer::Uncalled, RequestError> {

@@ -1,6 +1,6 @@
-//! Delivers the calls that clients cannot see in their rooms: `@name` to somebody who is not in the room, a new
+//! Delivers the notifications that clients cannot see in their rooms: `@name` to somebody who is not in the room, a new
 //! message in a conversation that is closed, and a reply in a followed thread. Also records whom `@here` has reached, and
-//! tells an author of mentions that call nobody.
+//! tells an author of mentions that notify nobody.
 //!
 //! It runs beside the publishing task, so that no message waits for it.
 
@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use chat_markup::Calls;
+use chat_markup::Mentions;
 use chat_protocol::register::Register;
 use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::Message;
@@ -28,7 +28,7 @@ const QUEUE_MAX: usize = 1024;
 /// online who are now, and its author has moved on.
 const FRESH_US: i64 = 60_000_000;
 
-/// A message that can call somebody, or has stopped doing so.
+/// A message that can notify somebody, or has stopped doing so.
 struct Candidate {
     room: RoomKey,
     message: Message,
@@ -37,12 +37,12 @@ struct Candidate {
 }
 
 /// The publishing task's end of the queue.
-pub(crate) struct CallQueue {
+pub(crate) struct MentionQueue {
     candidates: mpsc::Sender<Candidate>,
     has_overflowed: Arc<AtomicBool>,
 }
 
-impl CallQueue {
+impl MentionQueue {
     pub(super) fn offer(&self, batch: &[Committed]) {
         for candidate in batch.iter().filter_map(candidate) {
             if self.candidates.try_send(candidate).is_err() {
@@ -53,17 +53,17 @@ impl CallQueue {
 }
 
 /// Returns the queue, and the task that works on it until the node stops.
-pub(crate) fn start(shared: Arc<Shared>) -> (CallQueue, impl Future<Output = ()>) {
+pub(crate) fn start(shared: Arc<Shared>) -> (MentionQueue, impl Future<Output = ()>) {
     let (candidates, mut waiting) = mpsc::channel(QUEUE_MAX);
     let has_overflowed = Arc::new(AtomicBool::new(false));
-    let queue = CallQueue {
+    let queue = MentionQueue {
         candidates,
         has_overflowed: Arc::clone(&has_overflowed),
     };
     let mut recent = RecentMentions::since(shared.now());
     let task = async move {
         while let Some(Some(next)) = shared.stop.run_until_cancelled(waiting.recv()).await {
-            call_added_people(&shared, &next, &mut recent);
+            notify_added_people(&shared, &next, &mut recent);
             deliver(&shared, next).await;
             if waiting.is_empty() && has_overflowed.swap(false, Ordering::Relaxed) {
                 let everybody = shared.watchers.all();
@@ -79,13 +79,13 @@ pub(crate) fn start(shared: Arc<Shared>) -> (CallQueue, impl Future<Output = ()>
 
 fn candidate(committed: &Committed) -> Option<Candidate> {
     let room = &committed.event.room;
-    let may_call = |message: &Message| {
+    let may_notify = |message: &Message| {
         matches!(room, RoomKey::Room(name) if name.is_of_conversation())
             || (message.reply_to.is_some() && !message.origin.is_of_import())
             || message.text.as_ref().is_some_and(|text| text.contains('@'))
     };
     let (message, is_new) = match &committed.outcome {
-        Outcome::Message(message) if may_call(message) => (message, true),
+        Outcome::Message(message) if may_notify(message) => (message, true),
         Outcome::Updated { kind, view } if *kind != UpdateKind::Reactions => (view, false),
         _ => return None,
     };
@@ -105,17 +105,17 @@ async fn deliver(shared: &Arc<Shared>, candidate: Candidate) {
     tell_of_uncalled(shared, &room, &message);
     if is_new
         && message.reply_to.is_some()
-        && let Err(error) = call_followers(shared, &room, &message).await
+        && let Err(error) = notify_followers(shared, &room, &message).await
     {
         tracing::warn!(%error, "cannot notify the followers of a thread");
     }
     if let RoomKey::Room(name) = room {
-        call_in_room(shared, name, message, is_new).await;
+        notify_in_room(shared, name, message, is_new).await;
     }
 }
 
 /// Alerts the clients of the people whom an edit adds, whether they are in the room or not.
-fn call_added_people(shared: &Shared, candidate: &Candidate, recent: &mut RecentMentions) {
+fn notify_added_people(shared: &Shared, candidate: &Candidate, recent: &mut RecentMentions) {
     let Candidate {
         room,
         message,
@@ -130,7 +130,7 @@ fn call_added_people(shared: &Shared, candidate: &Candidate, recent: &mut Recent
         return recent.record(&message.id, message.ts, named, shared.now());
     }
     for uid in shared.people_added_by_edit(message, recent) {
-        if shared.can_be_called(&uid, room) && !ignores(shared, &uid, &message.uid) {
+        if shared.can_be_notified(&uid, room) && !ignores(shared, &uid, &message.uid) {
             let mut message = Box::new(message.clone());
             shared.access().view(room, &uid).apply_to(&mut message);
             shared.tell_watchers([&uid], ExtensionBody::Mentioned { message });
@@ -161,7 +161,7 @@ fn tell_of_uncalled(shared: &Shared, room: &RoomKey, message: &Message) {
     }
 }
 
-async fn call_followers(
+async fn notify_followers(
     shared: &Arc<Shared>,
     room: &RoomKey,
     reply: &Message,
@@ -191,7 +191,7 @@ async fn call_followers(
         let changed = shared.store.merge_soft(effect.rows).await?;
         shared.replicator().soft_written(&changed);
     }
-    for uid in &effect.called {
+    for uid in &effect.notified {
         if !shared.watchers.contains(uid) || !shared.access().may_see(room, uid) {
             continue;
         }
@@ -205,7 +205,7 @@ async fn call_followers(
                 state,
             });
             shared.show_count_change(uid, Some(room), CountChange::Reply(reply.id.clone()));
-        } else if effect.called_outside.contains(uid) {
+        } else if effect.notified_outside.contains(uid) {
             shared.tell_thread_state(uid, state, read_at, |state| ExtensionBody::ThreadsChanged {
                 state,
             });
@@ -218,7 +218,7 @@ async fn call_followers(
             }
         }
     }
-    // Their clients have counted a reply to their own message as a call.
+    // Their clients have counted a reply to their own message as a mention.
     effect
         .stopped
         .iter()
@@ -226,20 +226,20 @@ async fn call_followers(
     Ok(())
 }
 
-async fn call_in_room(shared: &Shared, room: RoomName, message: Message, is_new: bool) {
+async fn notify_in_room(shared: &Shared, room: RoomName, message: Message, is_new: bool) {
     let key = RoomKey::Room(room.clone());
-    let mut called = absent_and_called(shared, &room, &message);
+    let mut notified = absent_and_notified(shared, &room, &message);
     if !is_new {
-        called.extend(shared.watchers.called_from(&room));
-        for uid in &called {
+        notified.extend(shared.watchers.mentioned_in(&room));
+        for uid in &notified {
             shared.show_unread_changed(uid, Some(&key));
         }
         return;
     }
-    for uid in &called {
+    for uid in &notified {
         let mut message = Box::new(message.clone());
         shared.access().view(&key, uid).apply_to(&mut message);
-        shared.watchers.set_called_from(uid, &room, true);
+        shared.watchers.set_mentioned_in(uid, &room, true);
         let notice = match shared.has_session_in(uid, &key) {
             true => ExtensionBody::Called { message },
             false => ExtensionBody::Mentioned { message },
@@ -247,19 +247,19 @@ async fn call_in_room(shared: &Shared, room: RoomName, message: Message, is_new:
         shared.tell_watchers([uid], notice);
     }
     let text = message.text.as_deref().unwrap_or_default();
-    if Calls::of(text, &[], &[]).here && shared.now().0 - message.ts.0 < FRESH_US {
+    if Mentions::of(text, &[], &[]).here && shared.now().0 - message.ts.0 < FRESH_US {
         record_here(shared, &room, &message.uid, message.ts).await;
     }
 }
 
-/// Returns the watchers whom the message calls, and who may see the room but have a session outside of it.
-fn absent_and_called(shared: &Shared, room: &RoomName, message: &Message) -> BTreeSet<Uid> {
-    let mut called = match room.is_of_conversation() {
+/// Returns the watchers whom the message notifies, and who may see the room but have a session outside of it.
+fn absent_and_notified(shared: &Shared, room: &RoomName, message: &Message) -> BTreeSet<Uid> {
+    let mut notified = match room.is_of_conversation() {
         true => shared.access().private_members(room).into_iter().collect(),
         false => shared.people_named_in(message.text.as_deref().unwrap_or_default(), message.ts),
     };
     let key = RoomKey::Room(room.clone());
-    called.retain(|uid| {
+    notified.retain(|uid| {
         shared.watchers.contains(uid)
             && *uid != message.uid
             && (!shared.has_session_in(uid, &key)
@@ -267,7 +267,7 @@ fn absent_and_called(shared: &Shared, room: &RoomName, message: &Message) -> BTr
             && shared.access().may_see(&key, uid)
             && !ignores(shared, uid, &message.uid)
     });
-    called
+    notified
 }
 
 /// Records for this node's users in the room that they were online at the time of a message with `@here`.

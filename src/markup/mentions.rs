@@ -1,4 +1,4 @@
-//! Decides whom a text calls. Node and terminal client use this rule, and the page has the same; `tests/cases/mentions.json`
+//! Decides whom a text mentions. Node and terminal client use this rule, and the page has the same; `tests/cases/mentions.json`
 //! has the cases.
 
 use chat_protocol::is_name_char;
@@ -9,15 +9,15 @@ use chat_protocol::text::clean;
 use super::extract::prose;
 use super::mention_match::{fold_case, is_signed_mention_at, is_unspaced, mentions_in};
 
-/// With an `@`, these words call all members of the room.
+/// With an `@`, these words mention all members of the room.
 const ROOM_WORDS: [&str; 4] = ["room", "channel", "all", "everyone"];
 
-/// With an `@`, this word calls the people who are online in the room.
+/// With an `@`, this word mentions the people who are online in the room.
 const HERE_WORD: &str = "here";
 
-/// The ways in which a text calls one person.
+/// The ways in which a text mentions one person.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Calls {
+pub struct Mentions {
     /// One of the person's names with an `@`.
     pub signed_name: bool,
     /// One of the person's names or keywords, with or without an `@`.
@@ -26,21 +26,26 @@ pub struct Calls {
     pub here: bool,
 }
 
-impl Calls {
+impl Mentions {
     /// Searches a text outside its code and links, for a person with these names and keywords.
-    pub fn of(text: &str, names: &[String], keywords: &[String]) -> Calls {
-        // Most texts call nobody, and so need no parsing.
-        if Calls::in_prose(text, names, keywords) == Calls::default() {
-            return Calls::default();
+    pub fn of(text: &str, names: &[String], keywords: &[String]) -> Mentions {
+        // Most texts mention nobody, and so need no parsing.
+        if Mentions::in_prose(text, names, keywords) == Mentions::default() {
+            return Mentions::default();
         }
-        Calls::in_prose(&prose(&clean(text, true)).join("\n"), names, keywords)
+        Mentions::in_prose(&prose(&clean(text, true)).join("\n"), names, keywords)
     }
 
-    /// Like [`Calls::of`], for a person who may have chosen that a name without `@` calls them only if it addresses
+    /// Like [`Mentions::of`], for a person who may have chosen that a name without `@` mentions them only if it addresses
     /// them: at the start of a line, before a colon or a comma.
-    pub fn of_person(text: &str, names: &[String], keywords: &[String], bare_names: bool) -> Calls {
-        let mut calls = Calls::of(text, names, keywords);
-        if calls.word && !calls.signed_name && !bare_names {
+    pub fn of_person(
+        text: &str,
+        names: &[String],
+        keywords: &[String],
+        bare_names: bool,
+    ) -> Mentions {
+        let mut mentions = Mentions::of(text, names, keywords);
+        if mentions.word && !mentions.signed_name && !bare_names {
             let prose = prose(&clean(text, true)).join("\n");
             let is_addressed = |name: &String| {
                 mentions_in(&prose, name).into_iter().any(|at| {
@@ -48,13 +53,13 @@ impl Calls {
                     begins_line && prose[at.end..].starts_with([':', ','])
                 })
             };
-            calls.word =
-                names.iter().any(is_addressed) || Calls::in_prose(&prose, &[], keywords).word;
+            mentions.word =
+                names.iter().any(is_addressed) || Mentions::in_prose(&prose, &[], keywords).word;
         }
-        calls
+        mentions
     }
 
-    fn in_prose(text: &str, names: &[String], keywords: &[String]) -> Calls {
+    fn in_prose(text: &str, names: &[String], keywords: &[String]) -> Mentions {
         let has_sign = text.contains('@');
         let is_ascii = text.is_ascii();
         let may_have = |word: &str| !is_ascii || may_contain(text, word);
@@ -63,7 +68,7 @@ impl Calls {
             let found = || mentions_in(text, word).into_iter();
             has_sign && may_have(word) && found().any(|at| text[at].starts_with('@'))
         };
-        Calls {
+        Mentions {
             signed_name: names.iter().any(|name| is_signed(name)),
             word: names.iter().chain(keywords).any(|word| is_named(word)),
             room: ROOM_WORDS.into_iter().any(is_signed),
@@ -107,7 +112,7 @@ pub fn fold_name(name: &str) -> String {
     name.chars().flat_map(fold_case).collect()
 }
 
-/// Returns the words that call many people at once, if an `@` stands before them.
+/// Returns the words that mention many people at once, if an `@` stands before them.
 pub fn group_words() -> impl Iterator<Item = &'static str> {
     ROOM_WORDS.into_iter().chain([HERE_WORD])
 }
@@ -137,7 +142,7 @@ mod tests {
     struct Cases {
         calls: Vec<(String, String)>,
         not: Vec<(String, String)>,
-        /// A text, and whom it calls: `room`, `here`, `both` or `nobody`.
+        /// A text, and whom it mentions: `room`, `here`, `both` or `nobody`.
         groups: Vec<(String, String)>,
     }
 
@@ -146,24 +151,28 @@ mod tests {
     }
 
     #[test]
-    fn a_name_calls_as_the_table_says() {
+    fn names_are_mentioned_as_the_table_says() {
         let Cases { calls, not, .. } = cases();
         for (table, expected) in [(calls, true), (not, false)] {
             for (name, text) in table {
-                let calls = Calls::of(&text, std::slice::from_ref(&name), &[]);
-                assert_eq!(calls.word, expected, "{name} in {text}");
-                assert_eq!(calls.signed_name, expected && text.contains('@'), "{text}");
+                let mentions = Mentions::of(&text, std::slice::from_ref(&name), &[]);
+                assert_eq!(mentions.word, expected, "{name} in {text}");
+                assert_eq!(
+                    mentions.signed_name,
+                    expected && text.contains('@'),
+                    "{text}"
+                );
             }
         }
     }
 
     #[test]
-    fn groups_are_called_as_the_table_says() {
+    fn groups_are_mentioned_as_the_table_says() {
         for (text, whom) in cases().groups {
-            let Calls { room, here, .. } = Calls::of(&text, &[], &[]);
-            let called =
+            let Mentions { room, here, .. } = Mentions::of(&text, &[], &[]);
+            let mentioned =
                 [["nobody", "here"], ["room", "both"]][usize::from(room)][usize::from(here)];
-            assert_eq!(called, whom, "{text}");
+            assert_eq!(mentioned, whom, "{text}");
         }
     }
 
@@ -177,7 +186,7 @@ mod tests {
                 .any(|word| fold_name(word) == fold_name(&name));
             assert_eq!(
                 is_listed,
-                Calls::of(&text, &[name], &[]).signed_name,
+                Mentions::of(&text, &[name], &[]).signed_name,
                 "{text}"
             );
         }

@@ -7,7 +7,7 @@ use chat_protocol::register::{AlertGroup, Register};
 use chat_protocol::requests::{AlertKey, AlertMessage, RECORDED_ALERTS_MAX, Urgency};
 use chat_protocol::{Body, MessageId, Nonce, Refusal, RoomRef, Text, UserName, answer, request};
 
-use super::urgent::{self, PEOPLE_MAX, forbidden};
+use super::messages::{self, PEOPLE_MAX, forbidden};
 use crate::clock::AGREEMENT_US;
 use crate::dispatch::{RequestContext, RequestError};
 use crate::store::{NewEvent, Reader, StoreError};
@@ -109,7 +109,7 @@ pub(in crate::dispatch) async fn end_alerts(
     let edited = shared.store.reserve().await?.submit(edit).await;
     if !matches!(edited, Err(StoreError::NoSuchMessage)) {
         shared.copies(edited.as_ref().map_err(Clone::clone)?).await;
-        urgent::change(
+        messages::change(
             context,
             request::Urgent {
                 id,

@@ -1,4 +1,4 @@
-//! The commands about whom messages call: followed threads, groups and urgent messages.
+//! The commands about whom messages notify: followed threads, groups and urgent messages.
 
 use chat_protocol::requests::Group;
 use chat_protocol::{answer, request};
@@ -66,7 +66,7 @@ pub(super) fn resolve(state: &mut State, _: &str) -> Outcome {
 }
 
 pub(super) fn group(state: &mut State, arguments: &str) -> Outcome {
-    state.check_has_calls()?;
+    state.check_v0_4_requests()?;
     let (name, people) = split_word(arguments);
     let name = name.trim_start_matches('@').to_owned();
     let users = match people {
@@ -85,14 +85,14 @@ pub(super) fn group(state: &mut State, arguments: &str) -> Outcome {
         let group = groups.iter().find(|group| same_name(&group.name, &name));
         let done = group.map_or(format!("@{name} is removed"), |group| group.line());
         state.show_flash(Vec::from_iter(warning.into_iter().chain([done])).join("; "));
-        state.calls.groups = groups;
+        state.attention.groups = groups;
     })
 }
 
 /// Shows the group with this name, or all if the name is empty.
 fn show_groups(state: &mut State, name: &str) -> Outcome {
     let groups = state
-        .calls
+        .attention
         .groups
         .iter()
         .filter(|group| name.is_empty() || same_name(&group.name, name));

@@ -9,7 +9,7 @@ use chat_protocol::health::{NodeFrame, PagingNews};
 use chat_protocol::requests::{ACKNOWLEDGED, Urgency};
 use chat_protocol::{ErrorCode, MessageId, Refusal, answer};
 
-use super::urgent::{answer, react};
+use super::messages::{answer, react};
 use crate::accounts::facts::Urgent;
 use crate::dispatch::{RequestContext, RequestError};
 
