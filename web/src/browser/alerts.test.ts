@@ -1,13 +1,17 @@
-/** Tests notifications and Web Push in a running page. */
+/** Tests notifications and Web Push in the running web app. */
 import { createRoot } from "solid-js";
 import { beforeEach, describe, expect, test } from "vitest";
 import { pausedUntil } from "../machine/attention/alertRules";
+import { unseenCount } from "../machine/attention/mentions";
 import { toggleNotify, turnNotifyOn, onNotifyPermission } from "../machine/attention/notifications";
+import { submitComposer } from "../machine/commands/slashCommands";
+import { changeDraft } from "../machine/messages/composer";
 import { initialAlerts } from "../machine/model/alertState";
+import { currentRoom, unreadCount } from "../machine/model/state";
 import { markAsRead } from "../machine/rooms/catchingUp";
 import { openRoom } from "../machine/rooms/rooms";
 import { AWAY_AFTER_MS } from "../machine/session/hiddenPage";
-import { BOB, MY_UID, only, PHONE, sessionFrame } from "../machine/testFrames";
+import { BOB, MY_UID, only, ORIGIN, PHONE, sessionFrame } from "../machine/testFrames";
 import { HOME } from "../transport/bridges";
 import { watchAlerts } from "./alerts";
 import { isInstalled, needsHomeScreen, repairPush } from "./push";
@@ -41,10 +45,25 @@ async function open(saved = {}): Promise<void> {
   await browser.pass();
 }
 
+/** As in a real browser, the saved settings are loaded before the node answers. */
+async function openThenConnect(saved = {}): Promise<void> {
+  browser.network = "refusing";
+  await open(saved);
+  await browser.reconnect();
+}
+
 function comeBack(): Promise<void> {
   browser.show(false);
   browser.show(true);
   return browser.pass();
+}
+
+/** Submits a line, and returns the note that it leaves at the composer. */
+async function submit(line: string): Promise<string | undefined> {
+  chat.run(changeDraft, line);
+  chat.run(submitComposer, "n1");
+  await browser.pass();
+  return currentRoom(chat.state)?.note?.text;
 }
 
 const targets = () => browser.node.notify.targets.map(({ id, text }) => `${id} ${text}`);
@@ -89,6 +108,59 @@ test("notifications that have turned out not to work stay unavailable", async ()
   chat.run(onNotifyPermission, "unavailable");
   await comeBack();
   expect(chat.state.notify).toBe("unavailable");
+});
+
+test("a guest's quiet hours stay in the browser, and outlast a reload", async () => {
+  browser.node.isMember = false;
+  await open({ member: null });
+  expect(await submit("/quiet 22-7")).toContain("Saved only on this device.");
+  await openThenConnect({ member: null });
+  expect(await submit("/quiet")).toContain("Quiet hours: 22:00-07:00");
+});
+
+test("a muted room counts only mentions after a reload, until /mute ends that", async () => {
+  browser.node.room("busy");
+  await open({ rooms: JSON.stringify(["lobby", "busy"]) });
+  expect(await submit("/mute busy")).toContain("Muted busy.");
+  await browser.pass(1000);
+
+  await open();
+  browser.post(1, { room: "busy", text: "chatter" });
+  browser.post(2, { room: "busy", text: "@mia, a question" });
+  const counts = () => chat.state.rooms.map((room) => [room.name, unreadCount(chat.state, room)]);
+  expect(counts()).toContainEqual(["busy", 1]);
+  expect(await submit("/mute busy")).toBe("Unmuted busy.");
+  expect(counts()).toContainEqual(["busy", 2]);
+});
+
+describe("the reports that keep the node from pushing", () => {
+  const reports = () => browser.sent.filter(({ type }) => type === "seen" || type.startsWith("read"));
+
+  beforeEach(async () => {
+    browser.node.notify.targets = [PHONE];
+    await openThenConnect();
+  });
+
+  test("a key after an alert reports it as seen", async () => {
+    browser.post(1, { room: "@bob" });
+    await browser.pass(2000);
+    expect(reports()).toEqual([]);
+    browser.fire("keydown");
+    await browser.pass(2000);
+    expect(reports()).toMatchObject([{ type: "seen", room: "@bob", since: { [ORIGIN]: 1 } }]);
+  });
+
+  test("a window that is left open reads nothing until the mouse moves", async () => {
+    await browser.pass(120_000);
+    browser.post(1, { text: "@mia nobody looks" });
+    await browser.pass(2000);
+    expect(reports()).toEqual([]);
+    expect(unseenCount(chat.state)).toBe(1);
+    browser.fire("pointermove");
+    await browser.pass(2000);
+    expect(reports()).toMatchObject([{ type: "read", room: "lobby", since: { [ORIGIN]: 1 } }]);
+    expect(unseenCount(chat.state)).toBe(0);
+  });
 });
 
 describe("a notification", () => {

@@ -1,4 +1,6 @@
+import { IDBObjectStore } from "fake-indexeddb";
 import { beforeEach, expect, test, vi } from "vitest";
+import { changeDraft, submitDraft } from "../machine/messages/composer";
 import { Directory } from "../machine/model/directory";
 import type { StoredCopy } from "../machine/model/offlineCopy";
 import { currentRoom } from "../machine/model/state";
@@ -31,6 +33,8 @@ function copyOf(names: string[], ageMs = 0): StoredCopy {
 
 const store = (copy: StoredCopy | null) => new Promise((resolve) => storeCopy(copy, resolve));
 const storedRooms = async () => (await loadCopy())?.rooms.map(({ room }) => room);
+const storedTexts = async () =>
+  (await loadCopy())?.rooms.flatMap(({ messages }) => messages.map(({ text }) => text));
 
 async function writeInOtherTab(key: string, value: object): Promise<void> {
   const opening = indexedDB.open("chat.offline");
@@ -115,5 +119,31 @@ test("the page learns that the browser has no IndexedDB", async () => {
   vi.stubGlobal("indexedDB", undefined);
   const { state } = await browser.open();
   await browser.pass(2000);
+  expect(state.offline.hasFailed).toBe(true);
+});
+
+test("the web app replaces a damaged copy at its start", async () => {
+  await store(copyOf(["lobby"]));
+  await writeInOtherTab("lobby", { messages: 7 });
+  browser.node.messages = [wireMessage(1, { text: "runbook" })];
+  await browser.open();
+  await browser.pass(2000);
+  expect(await storedTexts()).toEqual(["runbook"]);
+});
+
+test("a full storage keeps no outdated copy, and the user can still write", async () => {
+  browser.node.messages = [wireMessage(1, { text: "runbook" })];
+  const { state, run } = await browser.open();
+  await browser.pass(2000);
+  expect(await storedTexts()).toEqual(["runbook"]);
+
+  vi.spyOn(IDBObjectStore.prototype, "put").mockImplementation(() => {
+    throw new DOMException("full", "QuotaExceededError");
+  });
+  run(changeDraft, "still writing");
+  run(submitDraft, "n1");
+  await browser.pass(6000);
+  expect(browser.node.messages.at(-1)?.text).toBe("still writing");
+  expect(await storedTexts()).toBeUndefined();
   expect(state.offline.hasFailed).toBe(true);
 });

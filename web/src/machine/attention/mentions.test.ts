@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { findMentionsOf } from "../../text/findMentions";
-import { unseenCount } from "./mentions";
+import { callsUser, unseenCount } from "./mentions";
 import { toggleIgnore, toggleMute } from "../rooms/muting";
 import { onNotifyPermission } from "./notifications";
 import { openRoom } from "../rooms/rooms";
@@ -28,6 +28,17 @@ test.each([
   const client = clientInOtherRoom();
   client.receive(newMessageFrame(2, fields));
   expect([unseenCount(client.state), client.lobby.unread]).toEqual([mentions, "reply_to" in fields ? 0 : 1]);
+});
+
+test.each([
+  ["@กิ่งครับ one", true],
+  ["กิ่ง: two", true],
+  ["`กิ่ง` three", false],
+  ["@กา four", false],
+])("%j mentions a user with a Thai name: %s", (text, isMention) => {
+  const client = TestClient.inLobby();
+  client.receive({ ...sessionFrame(undefined), user: "กิ่ง" });
+  expect(callsUser(client.state, text)).toBe(isMention);
 });
 
 test("at an older node, which follows no threads, a reply to the user is a mention", () => {
