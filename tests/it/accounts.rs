@@ -138,10 +138,17 @@ async fn guessing_gets_slower_and_locks_nobody_out() {
         node.node.shared().begin_sign_in(&name).unwrap();
     }
     let mut thief = node.connect().await;
+    let mut accomplice = node.connect().await;
     let begun = Instant::now();
-    let refused = sign_in(&mut thief, "alice", "a wrong guess").await;
-    assert_eq!(refused["code"], "bad_password");
-    let refused = sign_in(&mut thief, "alice", "a wrong guess").await;
+    // The guesses go out together, because checking the first may outlast the pause on a busy machine.
+    let (one, other) = tokio::join!(
+        sign_in(&mut thief, "alice", "a wrong guess"),
+        sign_in(&mut accomplice, "alice", "a wrong guess")
+    );
+    let mut answers = [one, other];
+    answers.sort_by_key(|answer| answer["code"].to_string());
+    let [checked, refused] = answers;
+    assert_eq!(checked["code"], "bad_password");
     assert_eq!(refused["code"], "rate_limited");
     assert!(refused["retry_after_ms"].as_u64().unwrap() <= 1_001);
     let mut phone = node.connect().await;

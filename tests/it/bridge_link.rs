@@ -13,6 +13,7 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
+use crate::paused_clock::with_timers_up_to;
 use crate::support::{DEADLINE, TestNode, fill_with_tail, test_secret};
 
 /// A connection that claims to come from a web bridge.
@@ -364,10 +365,8 @@ async fn a_node_stops_although_a_bridge_reads_none_of_its_responses() {
             .await;
     }
     tokio::time::sleep(Duration::from_millis(500)).await;
-    let begun = Instant::now();
-    node.stop().await;
-    let took = begun.elapsed();
-    assert!(took < Duration::from_secs(5), "{took:?}");
+    // After five seconds, the node would stop without waiting for the link.
+    with_timers_up_to(Duration::from_millis(4_900), node.stop()).await;
 }
 
 #[tokio::test]

@@ -14,6 +14,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
+use crate::paused_clock::with_timers_up_to;
 use crate::remote_machine::RemoteMachine;
 use crate::support::relay::Relay;
 use crate::support::{Client, DEADLINE, TestNode, config, test_secret, texts};
@@ -128,7 +129,7 @@ async fn a_broken_or_endless_handshake_ends_only_its_own_connection() {
         ..Tuning::default()
     };
     let node = TestNode::start_with(|_| {}, tuning).await;
-    let mut alice = node.user_in("alice", "lobby").await;
+    let mut alice = with_timers_up_to(tuning.hello / 2, node.user_in("alice", "lobby")).await;
     let garbage = [0x16; 3000];
     let hello_of_a_browser_from_2009 = [&[0x16, 3, 1, 0, 5, 1, 0, 0, 1][..], &[0]].concat();
     for bytes in [
@@ -149,13 +150,13 @@ async fn a_broken_or_endless_handshake_ends_only_its_own_connection() {
     }
     // The node treats the byte 0x16 as the start of a TLS handshake only at the start of a connection. After the first
     // line, 0x16 is ordinary input.
-    let (mut stream, _) = connect(node.node.listen).await;
-    stream.write_all(b"\n\x16x\n").await.unwrap();
     let mut answer = [0; 2];
-    timeout(DEADLINE, stream.read_exact(&mut answer))
-        .await
-        .unwrap()
-        .unwrap();
+    with_timers_up_to(tuning.hello / 2, async {
+        let (mut stream, _) = connect(node.node.listen).await;
+        stream.write_all(b"\n\x16x\n").await.unwrap();
+        stream.read_exact(&mut answer).await.unwrap();
+    })
+    .await;
     assert_eq!(&answer, b"--");
     alice.say("lobby", "still here").await;
     node.stop().await;

@@ -4,6 +4,7 @@ use chat::node::Tuning;
 use serde_json::json;
 use std::time::Duration;
 
+use crate::paused_clock::with_timers_up_to;
 use crate::support::{Client, TestNode};
 
 #[tokio::test]
@@ -227,7 +228,7 @@ async fn a_client_that_does_not_log_in_is_disconnected() {
         ..Tuning::default()
     };
     let node = TestNode::start_with(|_| {}, tuning).await;
-    let mut alice = node.user("alice").await;
+    let mut alice = with_timers_up_to(tuning.hello / 2, node.user("alice")).await;
     let mut nobody = node.connect().await;
     nobody.send(json!({"type": "ping"})).await;
     let last = nobody.read_to_end().await.pop().unwrap();

@@ -134,7 +134,7 @@ async fn a_code_typed_at_telnet_signs_in_there() {
         }
         panic!("the code did not sign in");
     };
-    timeout(Duration::from_secs(10), welcome).await.unwrap();
+    timeout(DEADLINE, welcome).await.unwrap();
     node.stop().await;
 }
 

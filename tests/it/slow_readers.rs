@@ -6,6 +6,7 @@ use chat::node::Tuning;
 use serde_json::{Value, json};
 use socket2::SockRef;
 
+use crate::paused_clock::with_timers_up_to;
 use crate::support::{Client, TestNode};
 
 /// The kernel ends a connection that takes no data for `vanished_after`, and a busy machine needs longer for these messages.
@@ -65,16 +66,10 @@ async fn a_reader_that_has_stopped_reading_does_not_hold_up_the_nodes_stop() {
     let _stuck = slow_reader(&node, "stuck").await;
     send_many(&mut alice, 0, 2200, 3900).await;
     let connections = node.node.shared().connections.clone();
-    let asked = std::time::Instant::now();
-    // Measures only the time until all connections have closed. The rest of the shutdown waits for the disk.
-    let closed = async {
-        connections.wait().await;
-        asked.elapsed()
-    };
-    let (took, ()) = tokio::join!(closed, node.stop());
     // When the node stops, it tries for 3 s to send the last frames to a client that does not read, and then closes the
     // connection. So all connections must be closed before the node's shutdown deadline of 5 s.
-    assert!(took.as_millis() < 4_900, "{took:?}");
+    let closed = with_timers_up_to(Duration::from_millis(4_900), connections.wait());
+    tokio::join!(closed, node.stop());
 }
 
 #[tokio::test]

@@ -10,6 +10,7 @@ use tokio::net::TcpStream;
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::time::timeout;
 
+use crate::paused_clock::with_timers_up_to;
 use crate::people_support::{PASSWORD, accepted};
 use crate::support::{DEADLINE, TestNode};
 
@@ -462,9 +463,13 @@ async fn a_telnet_user_has_more_time_to_log_in_than_a_program() {
         ..Tuning::default()
     };
     let node = TestNode::start_with(|_| {}, tuning).await;
-    let mut person = TextClient::connect(node.node.listen).await;
-    person.type_line("/help").await;
-    person.read_until("-- /quit").await;
+    let mut person = with_timers_up_to(tuning.hello / 2, async {
+        let mut person = TextClient::connect(node.node.listen).await;
+        person.type_line("/help").await;
+        person.read_until("-- /quit").await;
+        person
+    })
+    .await;
     // Opens a second connection that sends nothing, and waits until its login times out. The telnet user connected even
     // earlier, but gets more time because they have typed a command.
     let silent = node.connect().await.read_to_end().await;

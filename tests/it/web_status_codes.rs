@@ -9,6 +9,7 @@ use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
 
+use crate::paused_clock::with_timers_up_to;
 use crate::support::{DEADLINE, TestNode};
 use crate::web_support::{
     Browser, PollSession, bridge_to, bridge_with_tuning, get, node_and_bridge, post, read_response,
@@ -93,8 +94,8 @@ async fn a_request_whose_body_arrives_too_slowly_times_out() {
         "POST /send HTTP/1.1\r\nHost: {}\r\nConnection: close\r\nContent-Length: 100\r\n\r\n{{",
         bridge.address
     );
-    slow.write_all(head.as_bytes()).await.unwrap();
     let began = Instant::now();
+    slow.write_all(head.as_bytes()).await.unwrap();
     let answer = read_response(slow).await;
     assert_eq!(answer.error(), (408, "bad_frame".to_owned()));
     assert!(began.elapsed() >= Duration::from_millis(300));
@@ -250,7 +251,8 @@ async fn a_browser_that_does_not_log_in_is_disconnected() {
         ..web::Tuning::default()
     };
     let bridge = bridge_with_tuning(&[node.node.listen], tuning).await;
-    let mut alice = Browser::user_in(bridge.address, "alice", "lobby").await;
+    let signing_in = Browser::user_in(bridge.address, "alice", "lobby");
+    let mut alice = with_timers_up_to(Duration::from_millis(1_900), signing_in).await;
     let mut nobody = Browser::connect(bridge.address).await;
     assert_eq!(nobody.next("disconnect").await["reason"], "quit");
     assert_eq!(nobody.read().await, None);

@@ -25,6 +25,7 @@ use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::tungstenite::{Error, Message};
 use tokio_tungstenite::{WebSocketStream, client_async};
 
+use crate::paused_clock::with_timers_up_to;
 use crate::programs::{Workspace, path_str};
 use crate::support::{Client, DEADLINE, TestNode};
 use crate::web_support::{Response, config, parse_response, send_raw};
@@ -282,7 +283,8 @@ async fn plain_http_requests_get_a_hint_and_silent_connections_are_closed() {
     };
     let bridge = bridge(&nowhere, &files.load(), tuning).await;
     let asked = format!("GET / HTTP/1.1\r\nHost: {}\r\n\r\n", bridge.address);
-    let told = send_raw(bridge.address, asked.as_bytes()).await;
+    let asking = send_raw(bridge.address, asked.as_bytes());
+    let told = with_timers_up_to(Duration::from_millis(190), asking).await;
     let body = String::from_utf8(told.body).unwrap();
     assert_eq!(told.status, 400);
     assert!(body.contains("https://"), "{body}");

@@ -8,7 +8,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::timeout;
 
-use crate::paused_clock::without_timers;
+use crate::paused_clock::{with_timers_up_to, without_timers};
 use crate::support::DEADLINE;
 use crate::web_support::{Browser, node_and_bridge};
 
@@ -340,13 +340,7 @@ async fn a_browser_that_does_not_read_does_not_delay_the_bridges_shutdown() {
             );
         }
     }
-    let began = Instant::now();
-    bridge.stop().await;
-    assert!(
-        began.elapsed() < Duration::from_secs(4),
-        "{:?}",
-        began.elapsed()
-    );
+    with_timers_up_to(Duration::from_secs(4), bridge.stop()).await;
     let mut rest = Vec::new();
     let _ = timeout(DEADLINE, stuck.0.read_to_end(&mut rest))
         .await

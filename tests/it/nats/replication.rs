@@ -1,12 +1,12 @@
 //! Tests what only the engine for NATS does to events, acknowledgements and soft rows.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use chat::node::Node;
 use serde_json::{Value, json};
 
 use crate::cluster::wait_until;
-use crate::paused_clock::without_timers;
+use crate::paused_clock::{with_timers_up_to, without_timers};
 use crate::seam::harness::{Cluster, EngineUnderTest, wait_for_users};
 use crate::seam::nats::NatsUnderTest;
 use crate::support::fill;
@@ -131,12 +131,11 @@ async fn both_ends_of_a_new_link_get_each_other_s_users_without_asking_twice() {
     let mut alice = cluster.user_in("n1", "alice", "lobby").await;
     let mut bob = cluster.user_in("n2", "bob", "lobby").await;
     cluster.heal("n2").await;
-    let linked = Instant::now();
-    for user in [&mut alice, &mut bob] {
-        user.next("user_join").await;
-    }
     // A node repeats a lost request for the users after three seconds.
-    let waited = linked.elapsed();
-    assert!(waited < Duration::from_secs(2), "{waited:?}");
+    with_timers_up_to(Duration::from_secs(2), async {
+        alice.next("user_join").await;
+        bob.next("user_join").await;
+    })
+    .await;
     cluster.stop_all().await;
 }

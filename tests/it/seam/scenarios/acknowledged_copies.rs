@@ -69,15 +69,10 @@ pub async fn a_node_with_a_hanging_disk_is_not_counted_as_a_copy(engine: impl En
     })
     .await;
     // n2 has stored the message by now, but n1 may learn that a moment later. So the test repeats the request.
-    let mut copies = json!(1);
-    for _ in 0..200 {
-        copies = alice.request(send.clone()).await["copies"].clone();
-        if copies == 2 {
-            break;
-        }
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
-    assert_eq!(copies, 2, "it is said again, and on two disks by now");
+    wait_until("the repeated message is on two disks", async || {
+        alice.request(send.clone()).await["copies"] == 2
+    })
+    .await;
     cluster.stop_all().await;
 }
 
