@@ -307,32 +307,58 @@ const NEEDED_TO_STORE: [&str; 7] = [
 fn tables_and_indexes(database: &Path) -> Vec<String> {
     let conn = rusqlite::Connection::open(database).unwrap();
     let mut select = conn
-        .prepare("SELECT name FROM sqlite_schema WHERE rootpage > 0")
+        .prepare("SELECT name FROM sqlite_schema WHERE rootpage > 0 ORDER BY name")
         .unwrap();
     let names = select.query_map([], |row| row.get(0)).unwrap();
     names.map(Result::unwrap).collect()
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn with_a_bad_page_in_any_table_a_running_node_pages_or_tells_the_owner_that_it_cannot() {
-    let (scene, n1) = Scene::start().await;
-    n1.stop();
-    let mut trees = tables_and_indexes(&scene.database());
-    trees.retain(|it| !READ_AT_START.contains(&it.as_str()));
-    for tree in trees {
-        println!("a bad page of {tree}");
-        let (mut scene, n1) = Scene::start().await;
-        scene.acknowledge().await;
-        scene.add_webhook();
-        n1.stop();
-        damage(&scene.database(), &tree, "");
-        let _n1 = scene.start_again().await;
-        if scene.can_store().await {
-            scene.assert_pages_notifies_and_posts().await;
-        } else {
-            assert!(NEEDED_TO_STORE.contains(&tree.as_str()));
-            scene.expect(&[("olga", "database damaged")]).await;
+/// Each table needs its own node, so four tests divide the tables and indexes of the schema among them.
+mod with_a_bad_page_in_any_table_a_running_node_pages_or_tells_the_owner_that_it_cannot {
+    use super::{NEEDED_TO_STORE, READ_AT_START, Scene, damage, tables_and_indexes};
+
+    async fn check_every_fourth_table(first: usize) {
+        for index in (first..).step_by(4) {
+            let (mut scene, n1) = Scene::start().await;
+            scene.acknowledge().await;
+            scene.add_webhook();
+            n1.stop();
+            let mut trees = tables_and_indexes(&scene.database());
+            trees.retain(|tree| !READ_AT_START.contains(&tree.as_str()));
+            let tree = trees[index].as_str();
+            println!("a bad page of {tree}");
+            damage(&scene.database(), tree, "");
+            let _n1 = scene.start_again().await;
+            if scene.can_store().await {
+                scene.assert_pages_notifies_and_posts().await;
+            } else {
+                assert!(NEEDED_TO_STORE.contains(&tree));
+                scene.expect(&[("olga", "database damaged")]).await;
+            }
+            if index + 4 >= trees.len() {
+                break;
+            }
         }
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn first_quarter() {
+        check_every_fourth_table(0).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn second_quarter() {
+        check_every_fourth_table(1).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn third_quarter() {
+        check_every_fourth_table(2).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn fourth_quarter() {
+        check_every_fourth_table(3).await;
     }
 }
 
