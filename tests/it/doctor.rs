@@ -63,8 +63,8 @@ fn a_chat_that_is_set_up_well_has_no_problem_and_no_warning() {
         path_str(&key),
     ];
     let (_bridge, address) = start_bridge(&space, &n1, &tls);
-    let page = format!("https://{}", address.replace("127.0.0.1", "localhost"));
-    let options = ["--public-url", &page, "--ca", path_str(&certificate)];
+    let web_url = format!("https://{}", address.replace("127.0.0.1", "localhost"));
+    let options = ["--public-url", &web_url, "--ca", path_str(&certificate)];
     assert!(finding(&space, &options, "warning", "backup").contains("chat backup"));
     space
         .run("chat", &["backup", path_str(&space.path("saved"))])
@@ -167,11 +167,11 @@ fn a_disk_that_takes_no_files_is_a_problem() {
 fn the_announced_address_is_checked_and_nothing_listens_there() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);
-    let page = format!("http://{}/", reusable_address());
-    let _bridge = start_bridge(&space, &node, &["--public-url", &page]);
+    let web_url = format!("http://{}/", reusable_address());
+    let _bridge = start_bridge(&space, &node, &["--public-url", &web_url]);
     let said = finding(&space, &[], "problem", "address");
     assert!(
-        said.contains(&page) && said.contains("connection refused"),
+        said.contains(&web_url) && said.contains("connection refused"),
         "{said}"
     );
 }
@@ -192,8 +192,8 @@ fn a_real_nginx_with_its_defaults_has_no_websocket_and_takes_only_small_files() 
     let space = Workspace::new();
     let node = space.node("n1", &[]);
     let proxy = reusable_address();
-    let page = format!("http://{proxy}/");
-    let (_bridge, bridge) = start_bridge(&space, &node, &["--public-url", &page]);
+    let web_url = format!("http://{proxy}/");
+    let (_bridge, bridge) = start_bridge(&space, &node, &["--public-url", &web_url]);
     let folder = space.folder.path().display();
     let temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
     let temporary = temporary

@@ -58,8 +58,8 @@ fn the_metrics_and_the_doctor_count_sessions() {
 fn the_doctor_warns_of_a_port_that_the_team_cannot_reach() {
     let space = Workspace::new();
     let _chat = start_chat(&space, &["--ssh", "127.0.0.1:0"]);
-    let page = ["--public-url", "https://chat.invalid/"];
-    assert!(finding(&space, &page, "warning", "ssh").contains("--ssh 0.0.0.0:"));
+    let public_url = ["--public-url", "https://chat.invalid/"];
+    assert!(finding(&space, &public_url, "warning", "ssh").contains("--ssh 0.0.0.0:"));
 }
 
 #[tokio::test]

@@ -436,19 +436,21 @@ async fn the_same_table_holds_for_requests_by_http() {
 }
 
 #[tokio::test]
-async fn a_page_that_closes_in_the_middle_of_its_requests_holds_up_no_later_decision() {
+async fn a_browser_tab_that_closes_in_the_middle_of_its_requests_holds_up_no_later_decision() {
     let node = TestNode::start().await;
     let bridge = bridge_to(&[node.node.listen]).await;
     let mut bob = node.user("bob").await;
     for _ in 0..5 {
-        let mut page = Browser::connect(bridge.address).await;
-        page.request(json!({"type": "user_join", "name": "mallory"}))
+        let mut browser = Browser::connect(bridge.address).await;
+        browser
+            .request(json!({"type": "user_join", "name": "mallory"}))
             .await;
         for re in 10..20 {
-            page.send(json!({"type": "ticket", "re": re, "for": "device"}))
+            browser
+                .send(json!({"type": "ticket", "re": re, "for": "device"}))
                 .await;
         }
-        drop(page);
+        drop(browser);
     }
     let data = &node.node.shared().config.data;
     let removed = at_shell(data, json!({"type": "remove", "user": "bob"})).await;

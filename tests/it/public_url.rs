@@ -1,4 +1,4 @@
-//! Tests the public URL of the page, which nodes learn from the web bridge. With this URL, terminals can show links
+//! Tests the public URL of the web app, which nodes learn from the web bridge. With this URL, terminals can show links
 //! beside sign-in codes and invitations.
 
 use chat::node::Node;
@@ -22,16 +22,18 @@ async fn new_code(client: &mut Client) -> Value {
 }
 
 /// Starts a web bridge that announces this public URL to its node.
-async fn bridge_at(node: &Node, page: &str) -> Bridge {
+async fn bridge_at(node: &Node, public_url: &str) -> Bridge {
     let bridge = bridge_to(&[node.listen]).await;
-    bridge.announce(page.parse().unwrap());
+    bridge.announce(public_url.parse().unwrap());
     bridge
 }
 
-async fn wait_for_page(nodes: [&Node; 2], page: Option<&str>) {
-    let page = page.map(|page| page.parse().unwrap());
-    wait_until("both nodes know the page's address", async || {
-        nodes.iter().all(|node| node.shared().public_url() == page)
+async fn wait_for_public_url(nodes: [&Node; 2], public_url: Option<&str>) {
+    let public_url = public_url.map(|public_url| public_url.parse().unwrap());
+    wait_until("both nodes know the public URL", async || {
+        nodes
+            .iter()
+            .all(|node| node.shared().public_url() == public_url)
     })
     .await;
 }
@@ -44,7 +46,7 @@ async fn all_nodes_show_the_same_link_while_bridges_come_and_go() {
     assert_eq!(new_code(&mut alice).await.get("url"), None);
 
     let main = bridge_at(&one.node, "https://chat.example").await;
-    wait_for_page(nodes, Some("https://chat.example/")).await;
+    wait_for_public_url(nodes, Some("https://chat.example/")).await;
     let made = new_code(&mut alice).await;
     let code = made["ticket"].as_str().unwrap();
     assert_eq!(made["url"], format!("https://chat.example/#code={code}"));
@@ -54,11 +56,11 @@ async fn all_nodes_show_the_same_link_while_bridges_come_and_go() {
         two.node.shared().metrics.bridges.public_url().is_some()
     })
     .await;
-    wait_for_page(nodes, Some("https://chat.example/")).await;
+    wait_for_public_url(nodes, Some("https://chat.example/")).await;
     main.stop().await;
-    wait_for_page(nodes, Some("http://10.0.0.1:8080/chat/")).await;
+    wait_for_public_url(nodes, Some("http://10.0.0.1:8080/chat/")).await;
     office.stop().await;
-    wait_for_page(nodes, None).await;
+    wait_for_public_url(nodes, None).await;
     for node in [one, two] {
         node.stop().await;
     }
@@ -69,8 +71,8 @@ async fn terminals_telnet_and_shells_show_the_link() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);
     let at = node.address();
-    let page = ["--public-url", "https://chat.example/team"];
-    let options = [&["--listen", "127.0.0.1:0", "--node", &at][..], &page].concat();
+    let public_url = ["--public-url", "https://chat.example/team"];
+    let options = [&["--listen", "127.0.0.1:0", "--node", &at][..], &public_url].concat();
     let bridge = space.start("chat-web", &options);
     let link = "https://chat.example/team/#code=";
     wait_until("an invitation from a shell has a link", async || {

@@ -125,13 +125,13 @@ async fn a_link_with_a_code_signs_in_at_the_start() {
 }
 
 #[test]
-fn a_script_takes_the_http_address_of_a_page_on_this_machine() {
+fn a_script_takes_the_http_address_of_a_web_app_on_this_machine() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);
     let at = node.address();
     let bridge = space.bridge(&node, &[]);
-    let page = format!("http://{}/", bridge.ready["web"].as_str().unwrap());
-    let send = ["send", "--node", &page, "--room", "ops", "by http"];
+    let web_url = format!("http://{}/", bridge.ready["web"].as_str().unwrap());
+    let send = ["send", "--node", &web_url, "--room", "ops", "by http"];
     space.run("chat", &send).assert_success();
     let tail = ["tail", "--node", &at, "--room", "ops"];
     let read = space.run("chat", &tail).assert_success();
@@ -145,8 +145,11 @@ fn a_terminal_names_the_node_behind_the_bridge_and_notices_when_none_is_left() {
     let two = space.node("n2", &["--join", &one.peer_address()]);
     let nodes = format!("{},{}", one.address(), two.address());
     let bridge = space.start("chat-web", &["--listen", "127.0.0.1:0", "--node", &nodes]);
-    let page = format!("http://{}/", bridge.ready["web"].as_str().unwrap());
-    let (home, arguments) = (HomeDir::new(), [&page, "--name", "tina"].map(str::to_owned));
+    let web_url = format!("http://{}/", bridge.ready["web"].as_str().unwrap());
+    let (home, arguments) = (
+        HomeDir::new(),
+        [&web_url, "--name", "tina"].map(str::to_owned),
+    );
     let mut terminal = Terminal::run(&home, &arguments, (100, 24), &[]);
     terminal.wait_for_text("connected to n1");
     space

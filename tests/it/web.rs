@@ -12,7 +12,7 @@ use crate::web_support::{
 };
 
 #[tokio::test]
-async fn the_page_is_served_with_a_strict_content_security_policy() {
+async fn the_web_app_is_served_with_a_strict_content_security_policy() {
     let (node, bridge) = node_and_bridge().await;
     let page = get(bridge.address, "/").await;
     assert_eq!(page.status, 200);

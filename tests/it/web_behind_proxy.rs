@@ -1,4 +1,4 @@
-//! Tests the web bridge behind a proxy: how it learns the client's IP address, and the page's URL and path.
+//! Tests the web bridge behind a proxy: how it learns the client's IP address, and the web app's URL and path.
 
 use chat::node::Tuning;
 use chat::web::{Bridge, BridgeOptions};
@@ -80,7 +80,7 @@ async fn the_connection_limit_counts_users_behind_a_proxy_by_their_own_addresses
 }
 
 #[tokio::test]
-async fn a_trusted_proxy_says_whether_the_page_came_by_https() {
+async fn a_trusted_proxy_says_whether_the_web_app_came_by_https() {
     let node = TestNode::start().await;
     let bridge = bridge_behind_proxy(&[node.node.listen]).await;
     let from = async |origin: &str, scheme: &str| {

@@ -24,7 +24,7 @@ async fn the_bridge_ignores_a_password_meant_for_a_proxy() {
     let sent = request(address, "POST /send", &[PROXY_CREDENTIALS], &call).await;
     assert_eq!(sent.frames()[1]["type"], "sent");
 
-    // The page sends its session id in the header `Chat-Session`, which leaves `Authorization` free for the proxy.
+    // The web app sends its session id in the header `Chat-Session`, which leaves `Authorization` free for the proxy.
     let join = json!({"type": "user_join", "name": "alice"}).to_string();
     let session = request(address, "POST /send", &[PROXY_CREDENTIALS], &join)
         .await

@@ -38,15 +38,15 @@ async fn bridge(
     (bridge, web)
 }
 
-/// Waits until the page names both bridges, and returns the key that it has.
-async fn key_in_page(web: SocketAddr) -> Vec<u8> {
+/// Waits until the web app's HTML names both bridges, and returns the key that it has.
+async fn key_in_html(web: SocketAddr) -> Vec<u8> {
     let listed = async || {
         let page = String::from_utf8(get(web, "/").await.body).unwrap();
         let (_, rest) = page.split_once(r#"name="bridges" content=""#).unwrap();
         let (key, _) = rest.split_once(&format!(" {A} {B}\""))?;
         Some(BASE64_STANDARD.decode(key).unwrap())
     };
-    wait_until("the page names both", async || listed().await.is_some()).await;
+    wait_until("the HTML names both", async || listed().await.is_some()).await;
     listed().await.unwrap()
 }
 
@@ -56,7 +56,7 @@ async fn a_bridge_proves_its_own_name_whichever_name_it_is_asked_for() {
     let node = space.node("n1", &[]);
     let (_a, a) = bridge(&space, &node, &["--own-name", "a.chat.example"]).await;
     let (_b, b) = bridge(&space, &node, &["--own-name", "b.chat.example"]).await;
-    let key = UnparsedPublicKey::new(&ED25519, key_in_page(a).await);
+    let key = UnparsedPublicKey::new(&ED25519, key_in_html(a).await);
     for host in ["b.chat.example", "chat.example"] {
         let answer = request(b, "GET /bridge?nonce=n1", &[("Host", host)], "").await;
         let proof = BASE64_STANDARD.decode(answer.json()["proof"].as_str().unwrap());
@@ -87,7 +87,7 @@ async fn only_the_names_of_the_chats_bridges_are_admitted() {
     let node = space.node("n1", &[]);
     let (_a, _) = bridge(&space, &node, &["--own-name", "a.chat.example"]).await;
     let (_b, b) = bridge(&space, &node, &["--own-name", "b.chat.example"]).await;
-    key_in_page(b).await;
+    key_in_html(b).await;
     let page = get(b, "/").await;
     let policy = page.header("content-security-policy").unwrap();
     let sources = format!("connect-src {A} {B} wss://a.chat.example wss://b.chat.example 'self';");

@@ -1,4 +1,4 @@
-//! Tests the web bridge (the web server) over https: the page, WebSockets, and replacing the certificate while the web
+//! Tests the web bridge (the web server) over https: the web app, WebSockets, and replacing the certificate while the web
 //! bridge runs.
 
 mod acme;
@@ -156,7 +156,7 @@ async fn send(socket: &mut Socket, frame: Value) {
 }
 
 #[tokio::test]
-async fn the_page_and_the_websocket_come_by_https_on_one_port() {
+async fn the_web_app_and_the_websocket_come_by_https_on_one_port() {
     let (node, files) = (TestNode::start().await, CertificateFiles::new());
     let certificate = files.renew();
     let bridge = bridge(&[node.node.listen], &files.load(), Tuning::default()).await;

@@ -1,4 +1,4 @@
-//! The procedures around the table: what a ban says, the list of a person's ways in, and links that were used twice.
+//! The procedures around the table: what a ban says, the list of a person's credentials, and links that were used twice.
 
 use super::*;
 use crate::cluster::{cut_link, linked_pair, wait_until};
@@ -38,14 +38,15 @@ async fn a_member_sees_what_acts_as_them_and_ends_one_entry_but_nobody_elses() {
     let mut bob = ranked(&node, "bob", "member").await;
     let app = json!({"type": "app", "name": "builds", "rooms": ["lobby"]});
     let token = accepted(&mut ann, app).await["token"].clone();
-    let ways = accepted(&mut ann, json!({"type": "ways_in"})).await;
-    let ways = ways["ways"].as_array().unwrap();
-    assert!(ways.iter().map(|way| &way["kind"]).eq(["app", "password"]));
+    let listed = accepted(&mut ann, json!({"type": "ways_in"})).await;
+    let credentials = listed["ways"].as_array().unwrap();
+    let kinds = credentials.iter().map(|credential| &credential["kind"]);
+    assert!(kinds.eq(["app", "password"]));
 
-    let end = json!({"type": "end_access", "id": ways[0]["id"]});
+    let end = json!({"type": "end_access", "id": credentials[0]["id"]});
     assert_eq!(bob.error_code(end.clone()).await, "bad_frame");
     let ended = accepted(&mut ann, end).await;
-    assert_eq!(ended["ended"], json!([ways[0]["text"]]));
+    assert_eq!(ended["ended"], json!([credentials[0]["text"]]));
     let refused = try_join(node.node.listen, json!({"token": token})).await;
     assert_eq!(refused["code"], "bad_token");
 }

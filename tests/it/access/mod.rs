@@ -1,4 +1,4 @@
-//! Tests of the ways into an account, and of how access ends.
+//! Tests of an account's credentials, and of how access ends.
 
 mod ending;
 mod own_chat;

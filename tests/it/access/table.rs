@@ -1,5 +1,5 @@
 //! Tries each cell of the table "What revokes sessions, keys and tokens" of `docs/reference/ACCESS.md`. Each test is one column: ann has every
-//! way in, the occasion comes, and each way is tried.
+//! kind of credential, the occasion comes, and the test tries each credential.
 
 use chat::node::{Config, Node, Tuning};
 
@@ -29,11 +29,11 @@ struct Scene {
     people: [Client; 2],
     /// Ann's present password.
     password: &'static str,
-    ways: Ways,
+    credentials: Credentials,
 }
 
-/// What acts as ann, beside her first device.
-struct Ways {
+/// Ann's credentials, apart from the token of her first device.
+struct Credentials {
     token: Value,
     cookie: String,
     /// A file that only members of the private room may read.
@@ -104,8 +104,8 @@ async fn new_ticket(client: &mut Client, purpose: &str) -> Value {
     accepted(client, json!({"type": "ticket", "for": purpose})).await["ticket"].clone()
 }
 
-impl Ways {
-    async fn make(node: SocketAddr, ann: &mut Client, shared_invitation: Value) -> Ways {
+impl Credentials {
+    async fn make(node: SocketAddr, ann: &mut Client, shared_invitation: Value) -> Credentials {
         ann.join("lobby").await;
         room_with(ann, &["olga"]).await;
         let mut phone = connect(node, json!({"name": "ann", "password": PASSWORD})).await;
@@ -126,7 +126,7 @@ impl Ways {
             let app = json!({"type": "app", "name": name, "rooms": [room], "read": read});
             apps.push(accepted(ann, app).await["token"].clone());
         }
-        Ways {
+        Credentials {
             token,
             cookie: cookie.unwrap().to_owned(),
             file: at_node::post(node, ann, LEADS, "a", b"the plan").await.path,
@@ -150,7 +150,7 @@ impl Scene {
         let rank = json!({"type": "rank", "user": "ann", "rank": "administrator"});
         accepted(&mut olga, rank).await;
         let mut ann = connect(at, json!({"token": ann})).await;
-        let ways = Ways::make(at, &mut ann, shared_invitation).await;
+        let credentials = Credentials::make(at, &mut ann, shared_invitation).await;
         Scene {
             people: [ann, connect(at, json!({"token": fay})).await],
             node,
@@ -159,7 +159,7 @@ impl Scene {
             days,
             olga,
             password: PASSWORD,
-            ways,
+            credentials,
         }
     }
 
@@ -222,15 +222,15 @@ impl Scene {
 
     /// A newcomer writes to ann, and then twice to olga, whose pushes show that ann's would have come.
     async fn is_ann_notified(&mut self) -> bool {
-        let service = &self.ways.service;
+        let service = &self.credentials.service;
         add_target(&mut self.olga, service.url("olga")).await;
-        let name = format!("caller{}", jiff::Timestamp::now().as_microsecond());
-        let mut caller = connect(self.address(), json!({"name": name})).await;
+        let name = format!("sender{}", jiff::Timestamp::now().as_microsecond());
+        let mut sender = connect(self.address(), json!({"name": name})).await;
         let to_ann = json!({"type": "send", "room": "@ann", "text": "are you there?"});
-        caller.request(to_ann).await;
+        sender.request(to_ann).await;
         let mut is_notified = false;
         for _ in 0..2 {
-            caller.say("@olga", "is ann there?").await;
+            sender.say("@olga", "is ann there?").await;
             loop {
                 let push = service.take().await;
                 // While her target still worked, the chat itself has told her of the second factor.
@@ -245,11 +245,14 @@ impl Scene {
     }
 
     async fn works(&mut self, row: &str) -> bool {
-        let (at, ways) = (self.address(), &self.ways);
+        let (at, credentials) = (self.address(), &self.credentials);
         match row {
-            "tokens of other devices" => self.lets_in(json!({"token": ways.token})).await,
+            "tokens of other devices" => self.lets_in(json!({"token": credentials.token})).await,
             "file cookies" => {
-                let head = format!("GET {} HTTP/1.1\r\nCookie: {}", ways.file, ways.cookie);
+                let head = format!(
+                    "GET {} HTTP/1.1\r\nCookie: {}",
+                    credentials.file, credentials.cookie
+                );
                 http(at, &head).await.status == 200
             }
             "SSH keys" => {
@@ -259,32 +262,33 @@ impl Scene {
             }
             "notification devices and addresses" => self.is_ann_notified().await,
             "the old password" => {
-                let code = self.ways.authenticator.recovery_code();
+                let code = self.credentials.authenticator.recovery_code();
                 self.lets_ann_in(PASSWORD, &code).await
             }
             "the authenticator app's seed" => {
-                let code = ways.authenticator.next_code();
+                let code = credentials.authenticator.next_code();
                 self.lets_ann_in(self.password, &code).await
             }
             PASSWORD_LINK => self.sign_on("ann", Value::Null).await["token"].is_string(),
             FIRST_LINK => self.sign_on("fay", Value::Null).await["token"].is_string(),
             "sign-in codes and reset links" => {
-                self.lets_in(json!({"ticket": ways.sign_in_code})).await
+                self.lets_in(json!({"ticket": credentials.sign_in_code}))
+                    .await
             }
             "invitations that the person created" => {
-                self.invites(&ways.own_invitation, "ivo").await
+                self.invites(&credentials.own_invitation, "ivo").await
             }
             "shared invitations that the person knows" => {
-                self.invites(&ways.shared_invitation, "sam").await
+                self.invites(&credentials.shared_invitation, "sam").await
             }
-            "apps that read" => self.app_sends(&ways.apps[0], "lobby").await,
-            "webhooks of private rooms" => self.app_sends(&ways.apps[1], LEADS).await,
-            "webhooks of public rooms" => self.app_sends(&ways.apps[2], "lobby").await,
+            "apps that read" => self.app_sends(&credentials.apps[0], "lobby").await,
+            "webhooks of private rooms" => self.app_sends(&credentials.apps[1], LEADS).await,
+            "webhooks of public rooms" => self.app_sends(&credentials.apps[2], "lobby").await,
             _ => panic!("no test tries the row \"{row}\""),
         }
     }
 
-    /// Checks that exactly the ways work whose cell is `stays`. After `undo`, those that pause must work again.
+    /// Checks that exactly the credentials work whose cell is `stays`. After `undo`, those that pause must work again.
     async fn assert_column(mut self, column: &str, undo: Option<Value>) {
         let (mut wanted, mut seen) = (cells_of(column), Vec::new());
         // A sign-on ends a lapse, so it is tried last.
@@ -338,7 +342,7 @@ async fn a_new_password() {
 async fn a_reset_link() {
     let mut scene = Scene::new(14).await;
     let reset = json!({"type": "ticket", "for": "password"});
-    let code = scene.ways.authenticator.recovery_code();
+    let code = scene.credentials.authenticator.recovery_code();
     for link in scene.for_both(reset).await {
         let fields = json!({"ticket": link["ticket"], "password": NEW_PASSWORD});
         let session = try_with_code(scene.address(), &code, fields).await;

@@ -1,4 +1,4 @@
-//! Which texts command a bot, and how they arrive.
+//! Tests which texts command a bot, and how they arrive.
 
 use serde_json::json;
 

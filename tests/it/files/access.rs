@@ -1,4 +1,4 @@
-//! Who may upload and read files.
+//! Tests the rights to upload and read files.
 
 use serde_json::json;
 

@@ -1,4 +1,4 @@
-//! Who may see the chat's health.
+//! Tests the right to see the chat's health.
 
 use serde_json::json;
 

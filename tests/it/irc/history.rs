@@ -1,4 +1,4 @@
-//! What a client has missed: playback, `CHATHISTORY` and read markers.
+//! Tests how a client catches up: playback, `CHATHISTORY` and read markers.
 
 use serde_json::{Value, json};
 

@@ -53,7 +53,7 @@ impl Chat {
         irc
     }
 
-    /// Returns a member in `ops` who speaks the chat's own protocol, as the page does.
+    /// Returns a member in `ops` who speaks the chat's own protocol, as the web app does.
     async fn member(&self, name: &str) -> Client {
         member_at(&self.node, name).await
     }

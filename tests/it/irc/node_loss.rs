@@ -31,7 +31,7 @@ async fn nobody_notices_that_the_node_is_killed_while_both_sides_write() {
     let mut node = Some(node);
     for number in 0..100 {
         alice.send(&format!("PRIVMSG #ops :irc {number}")).await;
-        carol.say("ops", &format!("page {number}")).await;
+        carol.say("ops", &format!("web {number}")).await;
         if let Some(node) = node.take_if(|_| number == 40) {
             node.kill();
         }
@@ -47,7 +47,7 @@ async fn nobody_notices_that_the_node_is_killed_while_both_sides_write() {
         .request(json!({"type": "history", "room": "ops", "after": 0, "limit": 1}))
         .await;
     stored.insert(0, crate::support::texts(&older).remove(0));
-    for side in ["irc", "page"] {
+    for side in ["irc", "web"] {
         let expected = Vec::from_iter((0..100).map(|number| format!("{side} {number}")));
         let mut shown = texts(&lines);
         shown.retain(|text| text.starts_with(side));

@@ -28,7 +28,7 @@ async fn others_see_who_is_online_and_who_is_away() {
 #[tokio::test]
 async fn an_offline_colleague_is_found_and_invited_but_not_by_an_external_member() {
     let chat = start_chat();
-    let (mut page, mut bob) = (chat.member("alice").await, chat.member("bob").await);
+    let (mut web_app, mut bob) = (chat.member("alice").await, chat.member("bob").await);
     let _cleo = chat.member("cleo").await;
     accepted(
         &mut bob,
@@ -55,11 +55,11 @@ async fn an_offline_colleague_is_found_and_invited_but_not_by_an_external_member
 
     let rank = json!({"type": "rank", "user": "alice", "rank": "owner"});
     assert_eq!(at_shell(&chat.data(), rank).await["type"], "ok");
-    accepted(&mut page, json!({"type": "access", "access": "closed"})).await;
-    page.join("design").await;
+    accepted(&mut web_app, json!({"type": "access", "access": "closed"})).await;
+    web_app.join("design").await;
     let external =
         json!({"type": "set_external", "user": "cleo", "add": ["design"], "remove": ["ops"]});
-    accepted(&mut page, external).await;
+    accepted(&mut web_app, external).await;
     let mut cleo = chat.irc_member("cleo", PASSWORD, "").await;
     assert!(has(&cleo.ask("").await, " JOIN #design"));
     assert!(has(&cleo.ask("WHOIS alice").await, " 311 "));

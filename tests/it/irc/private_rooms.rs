@@ -100,7 +100,7 @@ async fn a_manager_invites_promotes_and_kicks() {
 #[tokio::test]
 async fn an_administrator_silences_and_bans() {
     let chat = start_chat();
-    let mut page = chat.member("alice").await;
+    let mut web_app = chat.member("alice").await;
     let rank = json!({"type": "rank", "user": "alice", "rank": "owner"});
     assert_eq!(at_shell(&chat.data(), rank).await["type"], "ok");
     let mut alice = chat.irc_member("alice", PASSWORD, "").await;
@@ -122,7 +122,7 @@ async fn an_administrator_silences_and_bans() {
     assert_eq!(troll.next().await, None);
 
     accepted(
-        &mut page,
+        &mut web_app,
         json!({"type": "access", "room": "ops", "access": "closed", "keep": ["alice"]}),
     )
     .await;

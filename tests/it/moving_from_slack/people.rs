@@ -206,11 +206,11 @@ async fn a_code_that_the_wrong_person_has_used_is_undone_and_the_right_one_gets_
     chat.import(&export(), &[]).await;
     let token = chat.claim("aash").await.session["token"].clone();
     chat.run(&["claim", "aash", "--undo"]).await;
-    for way_in in [
+    for credential in [
         json!({"token": token}),
         json!({"name": "aash", "password": PASSWORD}),
     ] {
-        let answer = sign_in(&mut chat.node.connect().await, way_in).await;
+        let answer = sign_in(&mut chat.node.connect().await, credential).await;
         assert_eq!(answer["type"], "error", "{answer}");
     }
 

@@ -1,4 +1,4 @@
-//! Which messages are pushed, and what a push says.
+//! Tests which messages are pushed, and what a push says.
 
 use serde_json::{Value, json};
 
@@ -14,7 +14,7 @@ fn up_to(kind: &str, sent: &Value) -> Value {
 }
 
 #[tokio::test]
-async fn a_name_a_keyword_a_reply_a_call_of_the_room_and_a_direct_message_are_pushed() {
+async fn a_name_a_keyword_a_reply_a_mention_of_the_room_and_a_direct_message_are_pushed() {
     let Scene {
         service, ann, bob, ..
     } = &mut Scene::new(AT_ONCE).await;
@@ -71,7 +71,7 @@ async fn code_an_import_an_ignored_person_here_and_a_guests_room_push_nothing() 
 }
 
 #[tokio::test]
-async fn a_room_is_called_once_in_ten_minutes() {
+async fn a_room_is_notified_once_in_ten_minutes() {
     let mut scene = Scene::new(AT_ONCE).await;
     scene.bob.say("ops", "@room checkout is down").await;
     scene.service.take().await;
@@ -80,7 +80,7 @@ async fn a_room_is_called_once_in_ten_minutes() {
 }
 
 #[tokio::test]
-async fn a_restart_does_not_send_the_second_call_of_a_room() {
+async fn a_restart_does_not_send_the_second_notification_of_a_room() {
     let waits = "idle=0,active=0,turn=100,settle=0,room=0,request=30000";
     let mut scene = Scene::new(waits).await;
     let join = ["--no-push", "--join", &scene.node.peer_address()];

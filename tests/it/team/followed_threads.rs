@@ -36,7 +36,7 @@ async fn unread_threads(client: &mut Client) -> Vec<Value> {
 }
 
 #[tokio::test]
-async fn whoever_asked_or_was_named_is_called_by_each_answer_at_any_node() {
+async fn whoever_asked_or_was_named_is_notified_by_each_answer_at_any_node() {
     let (one, two) = linked_pair().await;
     let (mut maya, mut ben) = (
         one.user_in("maya", "ops").await,
@@ -52,9 +52,9 @@ async fn whoever_asked_or_was_named_is_called_by_each_answer_at_any_node() {
     let mut last = question.clone();
     for text in ["Looking", "@noor is it the pool?", "OK to go ahead?"] {
         last = reply(&mut ben, "ops", text, &last).await;
-        let called = maya.next("thread_called").await;
+        let notice = maya.next("thread_called").await;
         assert_eq!(
-            (&called["thread"], &called["message"]["text"]),
+            (&notice["thread"], &notice["message"]["text"]),
             (&question["id"], &json!(text))
         );
     }
@@ -67,7 +67,7 @@ async fn whoever_asked_or_was_named_is_called_by_each_answer_at_any_node() {
 }
 
 #[tokio::test]
-async fn after_stopping_not_even_a_direct_answer_calls_until_one_is_named_again() {
+async fn after_stopping_not_even_a_direct_answer_notifies_until_one_is_named_again() {
     let node = TestNode::start().await;
     let [mut maya, mut ben, mut noor] = three_in_ops(&node).await;
     let question = maya.say("ops", "Lunch?").await;
@@ -153,7 +153,7 @@ async fn the_list_of_threads_has_pages_and_the_last_active_first() {
 }
 
 #[tokio::test]
-async fn the_upgrade_makes_no_earlier_reply_a_call() {
+async fn the_upgrade_makes_no_earlier_reply_a_notification() {
     let node = node_in_the_past(DAY_US).await;
     let [mut maya, mut ben, _] = three_in_ops(&node).await;
     let question = maya.say("ops", "Why?").await;
@@ -178,14 +178,14 @@ async fn the_upgrade_makes_no_earlier_reply_a_call() {
     }
     assert_eq!(counts(&mut maya, "ops").await, (2, 1));
     reply(&mut ben, "ops", "Mended", &second).await;
-    wait_until("the new reply calls", async || {
+    wait_until("the new reply notifies", async || {
         counts(&mut maya, "ops").await == (3, 2)
     })
     .await;
 }
 
 #[tokio::test]
-async fn somebody_who_is_named_from_outside_the_room_is_called_by_the_replies_until_they_dismiss_it()
+async fn somebody_who_is_named_from_outside_the_room_is_notified_by_the_replies_until_they_dismiss_it()
  {
     let node = TestNode::start().await;
     let [mut maya, mut ben, _] = three_in_ops(&node).await;
@@ -259,7 +259,7 @@ async fn a_reply_that_names_a_follower_outside_the_room_counts_once() {
 }
 
 #[tokio::test]
-async fn replies_of_ignored_people_call_no_follower_in_the_room_or_outside() {
+async fn replies_of_ignored_people_notify_no_follower_in_the_room_or_outside() {
     let node = TestNode::start().await;
     let [mut maya, mut ben, mut noor] = three_in_ops(&node).await;
     let mut cyd = node.user("cyd").await;
@@ -274,9 +274,9 @@ async fn replies_of_ignored_people_call_no_follower_in_the_room_or_outside() {
     }
     reply(&mut noor, "ops", "the pool", &question).await;
     for client in [&mut maya, &mut cyd] {
-        let is_call = |it: &Value| it["message"]["reply_to"].is_string();
+        let is_notification = |it: &Value| it["message"]["reply_to"].is_string();
         assert_eq!(
-            client.next_where("a call", is_call).await["message"]["text"],
+            client.next_where("a notification", is_notification).await["message"]["text"],
             "the pool"
         );
         assert_eq!(counts(client, "ops").await, (2, 2));

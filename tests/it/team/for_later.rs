@@ -1,4 +1,4 @@
-//! What a person keeps on all devices: favourites, saved messages and a profile picture.
+//! Tests the data that a person's devices share: favourites, saved messages and a profile picture.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

@@ -1,4 +1,4 @@
-//! Groups, names without `@`, and mentions that call nobody.
+//! Groups, names without `@`, and mentions that notify nobody.
 
 use serde_json::json;
 
@@ -9,7 +9,7 @@ use crate::programs::{Workspace, path_str};
 use crate::support::{Client, TestNode};
 
 #[tokio::test]
-async fn a_group_calls_who_was_in_it_then_also_outside_the_room_but_nobody_who_may_not_read() {
+async fn a_group_notifies_who_was_in_it_then_also_outside_the_room_but_nobody_who_may_not_read() {
     let node = TestNode::start().await;
     let (mut ann, mut bo) = (
         ranked(&node, "ann", "member").await,
@@ -48,7 +48,7 @@ async fn a_group_calls_who_was_in_it_then_also_outside_the_room_but_nobody_who_m
 }
 
 #[tokio::test]
-async fn the_sender_learns_which_words_call_nobody_and_whom_they_probably_meant() {
+async fn the_sender_learns_which_words_mention_nobody_and_whom_they_probably_meant() {
     let node = TestNode::start().await;
     for name in ["noor.haddad", "benjamin", "tom", "ann"] {
         ranked(&node, name, "member").await;

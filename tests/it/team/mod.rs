@@ -1,12 +1,12 @@
-//! Tests of what a team needs beyond messages: unread counts, members who are offline, calls, threads, pins and links.
+//! Tests of what a team needs beyond messages: unread counts, members who are offline, mentions, threads, pins and links.
 
-mod calls;
 mod conversations;
 mod first_start;
 mod followed_threads;
 mod for_later;
 mod groups;
 mod members;
+mod mentions;
 mod offline_copy;
 mod on_demand;
 mod room_list;

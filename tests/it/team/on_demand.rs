@@ -168,13 +168,13 @@ async fn in_a_crowded_room_a_watching_client_hears_only_of_the_people_whom_it_sh
     for at in 0..505 {
         crowd.push(node.user_in(&format!("guest{at}"), "lobby").await);
     }
-    let mut page = Browser::user_in(bridge.address, "paula", "lobby").await;
+    let mut browser = Browser::user_in(bridge.address, "paula", "lobby").await;
     for request in [
         json!({"type": "directory", "bounded": true}),
         json!({"type": "find_users", "users": ["guest1"], "watch": true}),
     ] {
         accepted(&mut olga, request.clone()).await;
-        page.request(request).await;
+        browser.request(request).await;
     }
     let shown = crowd[1].uid();
     crowd.drain(..2);
@@ -198,5 +198,5 @@ async fn in_a_crowded_room_a_watching_client_hears_only_of_the_people_whom_it_sh
         frame["people"][0]["uid"] == shown && frame["people"][0]["presence"] == "offline"
     };
     olga.next_where("the shown person", ends).await;
-    page.next_where("the shown person", ends).await;
+    browser.next_where("the shown person", ends).await;
 }

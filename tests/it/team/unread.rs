@@ -1,4 +1,4 @@
-//! What the node counts as unread.
+//! Tests the node's counts of unread messages.
 
 use serde_json::{Value, json};
 
@@ -63,7 +63,7 @@ async fn own_and_deleted_messages_are_not_unread_and_an_edit_changes_the_mention
 }
 
 #[tokio::test]
-async fn counting_stops_at_a_thousand_but_a_later_call_is_found() {
+async fn counting_stops_at_a_thousand_but_a_later_mention_is_found() {
     let node = TestNode::start().await;
     let (mut ann, mut bob) = (
         node.user_in("ann", "dev").await,

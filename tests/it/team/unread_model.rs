@@ -280,7 +280,7 @@ impl Run {
             .map_or(at, |parent| self.root(parent))
     }
 
-    fn calls_ann(&self, at: usize) -> bool {
+    fn notifies_ann(&self, at: usize) -> bool {
         let (message, root) = (&self.messages[at], self.root(at));
         let makes_ann_follow = |(other, earlier): (usize, &Written)| {
             let is_by_ann = earlier.is_own && (other == root || !earlier.is_gone);
@@ -309,14 +309,14 @@ impl Run {
                 && (!message.is_own || ts == marked)
         };
         let unread: Vec<&Written> = self.messages.iter().filter(is_unread).collect();
-        let calls = (0..self.messages.len())
-            .filter(|at| is_unread(&&self.messages[*at]) && self.calls_ann(*at));
+        let mentions = (0..self.messages.len())
+            .filter(|at| is_unread(&&self.messages[*at]) && self.notifies_ann(*at));
         let first = unread
             .iter()
             .min_by_key(|message| message.sent["ts"].as_i64());
         json!([
             unread.len(),
-            calls.count(),
+            mentions.count(),
             first.map(|first| &first.sent["id"])
         ])
     }

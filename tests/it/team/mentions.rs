@@ -21,7 +21,7 @@ async fn a_reply_mentions_the_author() {
 }
 
 #[tokio::test]
-async fn here_calls_who_is_online_and_room_calls_all_members() {
+async fn here_mentions_the_people_online_and_room_mentions_all_members() {
     let node = TestNode::start().await;
     let (mut ann, mut bob) = (
         node.user_in("ann", "ops").await,
@@ -52,22 +52,22 @@ async fn a_name_with_an_at_sign_reaches_somebody_outside_the_room_until_the_mess
     counts(&mut noor, "ops").await;
     let mut ben = one.user_in("ben", "ops").await;
     ben.say("ops", "noor has the status page").await;
-    let call = ben.say("ops", "@noor, can you take it?").await;
+    let mention = ben.say("ops", "@noor, can you take it?").await;
 
     let notice = noor.next("mentioned").await;
     assert_eq!(
         (&notice["message"]["room"], &notice["message"]["id"]),
-        (&json!("ops"), &call["id"])
+        (&json!("ops"), &mention["id"])
     );
     let ops = entry(&mut noor, "ops").await;
     assert_eq!(
         (&ops["membership"], &ops["count"], &ops["first"]["id"]),
-        (&json!("outside"), &json!(1), &call["id"])
+        (&json!("outside"), &json!(1), &mention["id"])
     );
 
     accepted(
         &mut ben,
-        json!({"type": "delete", "room": "ops", "id": call["id"]}),
+        json!({"type": "delete", "room": "ops", "id": mention["id"]}),
     )
     .await;
     assert_eq!(noor.next("unread_changed").await["room"], "ops");
@@ -103,14 +103,14 @@ async fn one_list_has_the_mentions_and_replies_of_all_rooms() {
     let answer = reply(&mut bob, "dev", "an answer", &question).await;
     read_up_to(&mut ann, "dev", &answer).await;
     bob.say("ops", "ann is elsewhere").await;
-    let call = bob.say("ops", "@ann come over").await;
+    let mention = bob.say("ops", "@ann come over").await;
     bob.say("@ann", "ann, in private").await;
 
     let list = accepted(&mut ann, json!({"type": "mentions"})).await;
     assert_eq!(texts(&list), ["@ann come over", "an answer"]);
     assert_eq!(
         (&list["unread"], &list["next"]),
-        (&json!([call["id"]]), &Value::Null)
+        (&json!([mention["id"]]), &Value::Null)
     );
 }
 
