@@ -1,4 +1,4 @@
-// Makes the manual's pictures of the browser page from the real programs: node docs/pictures.mjs
+// Makes the manual's pictures of the web app from the real programs: node docs/pictures.mjs
 // (after `cargo build --bins` and `npm ci` in web/; needs chromium, as ./test does, and Inter as the system font).
 // docs/terminal-pictures.mjs makes the pictures of the terminal client.
 

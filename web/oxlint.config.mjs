@@ -1,4 +1,4 @@
-// The rules of `npm run lint`, for the page, its tests and `tests/e2e/`.
+// The rules of `npm run lint`, for the web app, its tests and `tests/e2e/`.
 
 import solid from "eslint-plugin-solid";
 

@@ -15,8 +15,8 @@ export default defineConfig(({ mode }) => ({
   base: "./",
   build: {
     target: "es2022",
-    // Never inlines assets, because the page's content security policy forbids `data:` scripts and styles. Every asset
-    // is a file with a hashed name.
+    // Never inlines assets, because the web app's content security policy forbids `data:` scripts and styles. Every
+    // asset is a file with a hashed name.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
@@ -50,7 +50,10 @@ export default defineConfig(({ mode }) => ({
   },
 }));
 
-/** Tells the service worker which files make up the page. A changed page thus changes the worker, and browsers update it. */
+/**
+ * Tells the service worker which files make up the web app. A new build thus changes the worker, and browsers update
+ * it.
+ */
 function listFilesInWorker(): Plugin {
   return {
     name: "list-files-in-worker",

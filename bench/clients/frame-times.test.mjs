@@ -1,4 +1,4 @@
-// Tests a crowded room: 500 users, and 1,000 messages in ten seconds. No animation frame may take long, and the page's
+// Tests a crowded room: 500 users, and 1,000 messages in ten seconds. No animation frame may take long, and the tab's
 // memory must not grow.
 
 import assert from "node:assert/strict";
@@ -13,14 +13,14 @@ const PEOPLE = 500;
 const WRITERS = 10;
 const MESSAGES = 1000;
 const SECONDS = 10;
-/** The maximum CPU time of one task on the page's main thread. */
+/** The maximum CPU time of one task on the tab's main thread. */
 const FRAME_MS_MAX = 50;
 /**
  * The test measures up to this many times. If the host pauses a virtual machine, the pause counts as CPU time of the
  * running task. A task that is really slow is slow each time.
  */
 const TRIES = 3;
-/** How much the page's memory may grow while the messages arrive, measured after garbage collection. */
+/** How much the tab's memory may grow while the messages arrive, measured after garbage collection. */
 const GROWTH_MIB_MAX = 2;
 
 let space, browser, node, web;
@@ -87,7 +87,7 @@ function count_stored(socket) {
   });
 }
 
-/** Makes the page record the duration of its tasks and the time between frames from here on. */
+/** Makes the tab record the duration of its tasks and the time between frames from here on. */
 const watch = (page) =>
   page.evaluate(() => {
     const noted = { tasks: [], frames: [], done: false };
@@ -109,7 +109,7 @@ const watch = (page) =>
     window.noted = noted;
   });
 
-/** Returns the page's memory use in MiB after garbage collection. */
+/** Returns the tab's memory use in MiB after garbage collection. */
 async function held(devtools) {
   for (let i = 0; i < 3; i++) await devtools.send("HeapProfiler.collectGarbage");
   const { usedSize } = await devtools.send("Runtime.getHeapUsage");
@@ -118,7 +118,7 @@ async function held(devtools) {
 }
 
 /**
- * Returns the CPU time of each main-thread task in a trace of the page, in ms, longest first. Wall-clock time is
+ * Returns the CPU time of each main-thread task in a trace of the tab, in ms, longest first. Wall-clock time is
  * unsuitable, because it grows when other programs use the CPU.
  */
 function tasks_of(trace) {
@@ -159,17 +159,17 @@ test("1,000 messages in ten seconds cause no slow frames and no memory leak", as
         nonce: `${n}`,
       });
   };
-  // Waits until the page has received all messages. Ten connections send at the same time, so it is unknown which
+  // Waits until the web app has received all messages. Ten connections send at the same time, so it is unknown which
   // message comes last. The function therefore waits until the node has stored them all, sends one more message, and
-  // waits until the page shows that message.
+  // waits until the web app shows that message.
   const last = async () => {
     await until("all is stored", () => stored === n);
     const text = `that was number ${n++}`;
     people[0].say({ type: "send", room: "lobby", text });
     await page.locator("article", { hasText: text }).waitFor();
   };
-  // Warms up with 1,000 messages, so that the page's memory use has reached its maximum before the measurement: the
-  // page keeps only the newest 600 messages.
+  // Warms up with 1,000 messages, so that the tab's memory use has reached its maximum before the measurement: it
+  // keeps only the newest 600 messages.
   for (let i = 0; i < 20; i++) {
     post(50);
     await new Promise((resolve) => setTimeout(resolve, 100));

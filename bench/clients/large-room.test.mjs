@@ -144,7 +144,7 @@ test("in the browser, a room with 200,000 messages opens as fast as an empty one
   const page = await join_as(browser, `http://${web.ready.web}/`, "bea");
   await as_fast_as_empty("browser", async (room) => {
     await type_room(page, room);
-    // Measures in the page, from the moment when the form is submitted until the messages of the room are laid out.
+    // Measures in the browser, from the moment when the form is submitted until the messages of the room are laid out.
     const took = await page.evaluate(
       ({ room, newest }) =>
         new Promise((resolve) => {

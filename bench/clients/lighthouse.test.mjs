@@ -1,4 +1,4 @@
-// Checks the page's Lighthouse scores. Lighthouse loads the page as an emulated phone.
+// Checks the web app's Lighthouse scores. Lighthouse loads it as an emulated phone.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -11,8 +11,8 @@ import { lasting_address, root, start, workspace } from "../../tests/e2e/support
 const { default: lighthouse } = await import(pathToFileURL(`${root}/web/node_modules/lighthouse/core/index.js`));
 
 /**
- * The test loads the page up to this many times, because the performance score depends on the machine's load. The best
- * score counts.
+ * The test loads the web app up to this many times, because the performance score depends on the machine's load. The
+ * best score counts.
  */
 const TRIES = 3;
 const PERFORMANCE_MIN = 95;
@@ -38,7 +38,7 @@ after(async () => {
   space?.close();
 });
 
-test("the page gets high Lighthouse scores", { timeout: 240_000 }, async () => {
+test("the web app gets high Lighthouse scores", { timeout: 240_000 }, async () => {
   let best = 0;
   for (let tried = 0; tried < TRIES && best < PERFORMANCE_MIN; tried++) {
     const options = { port, output: "json", logLevel: "error", onlyCategories: ["accessibility", "best-practices", "performance"] };

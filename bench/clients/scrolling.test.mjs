@@ -1,4 +1,4 @@
-// Measures the page's animation frames while the reader scrolls back through 50,000 messages.
+// Measures the web app's animation frames while the reader scrolls back through 50,000 messages.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -2,7 +2,7 @@
 // The simulated clients of a whole team.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { Page } from "./clients/page.mjs";
+import { WebApp } from "./clients/web-app.mjs";
 import { Tally } from "./clients/session.mjs";
 import { Terminal } from "./clients/terminal.mjs";
 import { range } from "./team.mjs";
@@ -17,7 +17,7 @@ const STARTING_AT_ONCE = 4;
 /** 10,000 clients need a quarter of an hour on a slow machine. */
 const ARRIVAL_MAX_S = 2400;
 
-export const CLIENT_CLASSES = { page: Page, terminal: Terminal };
+export const CLIENT_CLASSES = { page: WebApp, terminal: Terminal };
 
 export class Crowd {
   tally = new Tally();
@@ -56,7 +56,7 @@ export class Crowd {
   }
 
   /**
-   * Starts the clients, a few at a time. Pages are hidden until all have arrived, unless they are to be visible.
+   * Starts the clients, a few at a time. Browser tabs are hidden until all have arrived, unless they are to be visible.
    *
    * @param {{ is_visible?: boolean }} [options]
    */

@@ -68,7 +68,7 @@ export const alert_text = (random) =>
   `**FIRING** ${word(random)} on host${random.rank(200)}: ${word(random)} is at ${random.rank(10_000)} for 5 minutes`;
 
 /**
- * Returns a ULID for this time in milliseconds, which is what the page and the terminal client use as a nonce.
+ * Returns a ULID for this time in milliseconds, which is what the web app and the terminal client use as a nonce.
  *
  * @param {Random} random
  * @param {number} ms

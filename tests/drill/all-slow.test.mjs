@@ -32,5 +32,5 @@ test("while all machines are equally slow, people stay connected, are told why t
   await office.assert_each_message_once();
   for (const machine of chat.machines) await machine.recovers();
   assert.deepEqual(await office.connections(), before, "nobody has reconnected while the machines recovered");
-  await until("the page's dot is green", async () => (await office.page.state()) === "online");
+  await until("the web app's dot is green", async () => (await office.page.state()) === "online");
 });

@@ -22,7 +22,7 @@ test("without DNS, open clients and scripts go on, and the terminal still finds 
   await t.test("the owner is told nothing", () =>
     office.stays_connected_during(() => assert_nothing_is_told(chat.team, chat.machines, 2)),
   );
-  // A page cannot choose an address, so nothing is promised for it.
+  // A browser tab cannot choose an address, so nothing is promised for it.
   await t.test("the terminal and scripts leave a machine that dies meanwhile", async () => {
     const times = new FaultTimes("lost DNS, and a dead machine");
     await chat.machines[0].go_silent();

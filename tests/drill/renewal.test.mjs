@@ -36,7 +36,7 @@ test("a dead address fails a renewal until its record is deleted, and its machin
   note("both certificates are renewed");
 
   assert.ok(
-    (await survivors[0].own_names_in_page()).includes(dead.own_name),
+    (await survivors[0].own_names_in_web_app()).includes(dead.own_name),
     "a dead machine's name stays listed",
   );
   const answer = await survivors[0].type(`chat forget-node ${dead.name}`);

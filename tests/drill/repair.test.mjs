@@ -1,5 +1,5 @@
-// Follows docs/BACKUP.md with an open page and an open terminal: the volumes are missing, a disk is damaged, and at last
-// all machines are lost. Nobody signs in again.
+// Follows docs/BACKUP.md with an open browser tab and an open terminal: the volumes are missing, a disk is damaged, and
+// at last all machines are lost. Nobody signs in again.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -11,7 +11,7 @@ import { three_machines } from "./support/setup.mjs";
 
 assert.ok(process.env.CHAT_UPGRADE_FROM, "CHAT_UPGRADE_FROM names no program of an earlier version");
 
-/** The operator's pause between two machines. An unused page reloads itself in this time, to get the new version. */
+/** The operator's pause between two machines. An unused tab reloads itself in this time, to get the new version. */
 const PAUSE_MS = 15_000;
 
 test("a rolling upgrade makes nobody flap and tells the owner nothing, but a death afterwards does", async (t) => {

@@ -15,13 +15,13 @@ fail() {
   exit 1
 }
 
-# Starts two nodes and a bridge on free ports. The arguments are further options. Sets $server and $page.
+# Starts two nodes and a bridge on free ports. The arguments are further options. Sets $server and $web_url.
 start_chat() {
   rm -f "$work/ready"
   "${chat[@]}" up --ports 0,0 --web 127.0.0.1:0 --ready-fd 3 "$@" 3>"$work/ready" >>"$work/log" 2>&1 &
   server=$!
   wait_until test -s "$work/ready" || fail "the chat does not start"
-  page=http://$(jq -r .web "$work/ready")
+  web_url=http://$(jq -r .web "$work/ready")
 }
 
 stop_chat() {
@@ -46,15 +46,15 @@ for processor in x86_64 aarch64; do
 
   start_chat
   "${chat[@]}" send --name ann --room lobby "written on $processor" || fail "no message can be sent"
-  curl --silent --fail "$page/" | grep '<script' >/dev/null || fail "there is no page"
+  curl --silent --fail "$web_url/" | grep '<script' >/dev/null || fail "there is no web app"
   stop_chat
 
   start_chat
-  "${chat[@]}" tail --name bob --room lobby --node "$page" | grep "written on $processor" >/dev/null ||
+  "${chat[@]}" tail --name bob --room lobby --node "$web_url" | grep "written on $processor" >/dev/null ||
     fail "the message is gone after a restart"
   "${chat[@]}" invite >/dev/null || fail "nobody can be invited"
   stop_chat
-  echo "  $processor: it serves the page, and keeps its messages"
+  echo "  $processor: it serves the web app, and keeps its messages"
 done
 
 # A session starts the program again, through /proc and with a limit on its memory.

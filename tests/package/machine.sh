@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Machines for the test of the packages: containers with a clean Debian 12, their own systemd and their own network.
 
-program_bytes_max=$((48 * 1024 * 1024))
+program_bytes_max=$((50 * 1024 * 1024))
 
 # The folder for all files that the test creates. The Debian base image in it is kept for the next run.
 machines=$PWD/target/package-test

@@ -1,7 +1,7 @@
-// Draws the page's icons as PNG from their SVG: node icons/draw.mjs (in web/, after `npm ci`; it needs chromium).
+// Draws the web app's icons as PNG from their SVG: node icons/draw.mjs (in web/, after `npm ci`; it needs chromium).
 //
-// The PNG files are committed, because each version of Chromium draws them a little differently, and building the page
-// must not need a browser.
+// The PNG files are committed, because each version of Chromium draws them a little differently, and building the web
+// app must not need a browser.
 
 import { mkdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";

@@ -1,10 +1,12 @@
-// The service worker. It keeps a copy of the page for starts without a network, shows pushed notifications, opens
+// The service worker. It keeps a copy of the web app for starts without a network, shows pushed notifications, opens
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
 const BUILD = { hash: "", script: "", assets: [] };
 
-/** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
+/**
+ * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
+ */
 const PAGE = new URL("./", location.href);
 const CACHE_PREFIX = `chat ${PAGE.pathname} `;
 const CACHE = CACHE_PREFIX + BUILD.hash;
@@ -13,15 +15,15 @@ const ASSETS = new Set(BUILD.assets.map((path) => new URL(path, PAGE).href));
 /** A start waits this long for the bridge, and then uses the copy. */
 const NETWORK_WAIT_MS = 1000;
 
-/** A bridge without a node marks its page with this header: it may not know the other bridges. */
+/** A bridge without a node marks its HTML with this header: it may not know the other bridges. */
 const NO_NODE = "chat-no-node";
 
-/** The page has the same names: see `NAMESPACE` and `src/browser/pushCopy.ts`. */
+/** The web app has the same names: see `NAMESPACE` and `src/browser/pushCopy.ts`. */
 const NAMESPACE = PAGE.pathname === "/" ? "chat." : `chat${PAGE.pathname}.`;
 const PUSH_CACHE = `${NAMESPACE}push`;
 const PUSH_COPY = new URL("push", PAGE).href;
 
-/** A frozen page may hold a lock for ever, so the worker goes on without it after this time. */
+/** A frozen tab may hold a lock for ever, so the worker goes on without it after this time. */
 const LOCK_WAIT_MS = 3000;
 
 /** The pauses before each try to replace a subscription. Firefox ends a worker 30 s after its event. */
@@ -30,7 +32,7 @@ const RENEW_TIMEOUT_MS = 6000;
 
 addEventListener("install", (event) => event.waitUntil(saveCopy().then(() => skipWaiting())));
 
-// The page of a first visit gets its further parts from the copy too.
+// The tab of a first visit gets its further parts from the copy too.
 addEventListener("activate", (event) => event.waitUntil(Promise.all([deleteOlderCopies(), clients.claim()])));
 
 addEventListener("fetch", (event) => {
@@ -56,7 +58,7 @@ addEventListener("notificationclick", (event) => {
   event.waitUntil(openRoom(event.notification.data?.room));
 });
 
-/** Saves the whole page or fails, in which case the browser keeps the previous worker and tries again later. */
+/** Saves the whole web app or fails, in which case the browser keeps the previous worker and tries again later. */
 async function saveCopy() {
   const page = await fetch(PAGE, { cache: "no-cache", redirect: "error" });
   // During an upgrade, a bridge of another version may answer. A proxy may answer with its own page.
@@ -71,7 +73,10 @@ async function saveCopy() {
   }
 }
 
-/** The page and its security policy name the chat's other bridges, so the copy follows each answer that knows them. */
+/**
+ * The HTML document and its security policy name the chat's other bridges, so the copy follows each answer that knows
+ * them.
+ */
 async function renewCopy(page) {
   if (!page.headers.has(NO_NODE) && (await isThisBuild(page)) && (await findCopy(PAGE)))
     await (await caches.open(CACHE)).put(PAGE, page);
@@ -92,8 +97,8 @@ function isPage(address) {
 }
 
 /**
- * Asks the network first, so that one reload shows the new page after an upgrade. The page's banner links to `?server`,
- * because a proxy's page may be its sign-in form.
+ * Asks the network first, so that one reload shows the new version after an upgrade. The web app's banner links to
+ * `?server`, because a proxy's page may be its sign-in form.
  */
 async function loadPage(request, fetched) {
   if (new URL(request.url).search === "?server") return fetched;
@@ -102,7 +107,7 @@ async function loadPage(request, fetched) {
   return isBetter ? fetched : ((await findCopy(PAGE)) ?? fetched);
 }
 
-/** Accepts a chat page of any version, a redirect, and a proxy's question for a password. */
+/** Accepts the web app in any version, a redirect, and a proxy's question for a password. */
 async function isBetterThanCopy(answer) {
   if (answer.type === "opaqueredirect") return true;
   if (!answer.ok) return answer.status === 401 && answer.headers.has("www-authenticate");
@@ -155,7 +160,7 @@ async function replaceNotification({
   requireInteraction,
   silent = false,
 }) {
-  // An open page may have alerted for the same message already. Its notification is then replaced without a sound.
+  // An open tab may have alerted for the same message already. Its notification is then replaced without a sound.
   const shown = await registration.getNotifications({ tag }).catch(() => []);
   const renotify =
     isRepeated || room === "" || !shown.some((other) => other.body === body && !other.data?.isPushed);
@@ -178,7 +183,7 @@ async function showBadge({ count, room }) {
   await navigator.setAppBadge?.(...(count === undefined ? [] : [count])).catch(() => undefined);
 }
 
-/** Gives the node a new subscription. If that fails, a last notification asks the user to open the page. */
+/** Gives the node a new subscription. If that fails, a last notification asks the user to open the web app. */
 async function keepSubscription() {
   for (const pause of RENEW_PAUSES_MS) {
     await new Promise((resolve) => setTimeout(resolve, pause));
@@ -225,7 +230,7 @@ async function send(frames) {
   return (await answer.json()).frames;
 }
 
-/** Runs `act` under a lock that the pages take too. */
+/** Runs `act` under a lock that the tabs take too. */
 async function inTurn(lock, act) {
   let result;
   try {
@@ -242,7 +247,7 @@ async function openPages() {
   return windows.filter(({ url }) => isPage(url));
 }
 
-/** Brings an open page to the front and sends it the notification's room, or opens a new page if there is none. */
+/** Brings an open tab to the front and sends it the notification's room, or opens a new tab if there is none. */
 async function openRoom(room) {
   const [page] = await openPages();
   if (!page) return clients.openWindow(room ? `./#${encodeURIComponent(room)}` : "./");

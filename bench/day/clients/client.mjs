@@ -175,7 +175,7 @@ export class Client extends Session {
     await this.request({ type: "saved" });
   }
 
-  /** Starts afresh, as after a reload of the page. */
+  /** Starts afresh, as after a reload of the web app. */
   restart() {
     this.close();
     for (const name of this.rooms.keys()) this.rooms.set(name, new Room(name));
@@ -235,8 +235,8 @@ export class Client extends Session {
     });
   }
 
-  /** Asks how the user is called, at the start of a session. */
-  ask_calls() {
+  /** Asks for the groups, threads and settings that decide what notifies the user, at the start of a session. */
+  ask_attention_state() {
     this.ask_later({ type: "preferences" });
     this.ask_later({ type: "groups" });
     this.ask_unread_threads();
@@ -498,7 +498,7 @@ export class Client extends Session {
     this.recount_threads(room.name);
   }
 
-  // The page and the terminal client differ in these.
+  // The web app and the terminal client differ in these.
 
   /** @type {(room: Room, answer: Frame) => void} */
   on_joined(_room, _answer) {}

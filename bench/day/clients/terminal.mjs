@@ -46,7 +46,7 @@ export class Terminal extends Client {
     this.ask_directory(() => this.ask_later({ type: "notify" }));
     this.ask_later({ type: "team" });
     this.list_rooms();
-    this.ask_calls();
+    this.ask_attention_state();
   }
 
   ask_details(room) {

@@ -22,7 +22,7 @@ export function arrivals(subject) {
   return on_stage(subject, async ({ servers, node, bridge, crowd }) => {
     const others = [];
     const cost = async (label) => {
-      const pages = crowd({ count: Math.min(MEASURED.people, team.people.length) });
+      const tabs = crowd({ count: Math.min(MEASURED.people, team.people.length) });
       await calm([node, bridge], now_s() + SETTLING_MAX_S);
       const heard = () => others.reduce((bytes, other) => bytes + other.received_bytes(), 0);
       const [meters, end_s, heard_before] = [
@@ -31,21 +31,21 @@ export function arrivals(subject) {
         heard(),
       ];
       let count = 0;
-      for (const page of /** @type {import("../clients/page.mjs").Page[]} */ (pages.clients)) {
+      for (const tab of /** @type {import("../clients/web-app.mjs").WebApp[]} */ (tabs.clients)) {
         if (now_s() > end_s) break;
-        // A node of version 0.4.0 may need longer for the lists of a large team than a real page waits.
-        page.deadline_of = () => Infinity;
-        page.start();
-        await page.ready();
-        while (page.list_at < Infinity || page.is_asking("browse_rooms")) await sleep(10);
+        // A node of version 0.4.0 may need longer for the lists of a large team than the real web app waits.
+        tab.deadline_of = () => Infinity;
+        tab.start();
+        await tab.ready();
+        while (tab.list_at < Infinity || tab.is_asking("browse_rooms")) await sleep(10);
         count++;
       }
       await sleep(ANNOUNCED_WITHIN_MS);
-      pages.close();
+      tabs.close();
       return {
         [`${label}: processor time of node and bridge, ms`]:
           (1000 * (meters[0].cpu_s() + meters[1].cpu_s())) / count,
-        [`${label}: sent, kB`]: (pages.tally.received_bytes + heard() - heard_before) / count / 1000,
+        [`${label}: sent, kB`]: (tabs.tally.received_bytes + heard() - heard_before) / count / 1000,
       };
     };
     const alone = await cost("a first screen");

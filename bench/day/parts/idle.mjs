@@ -1,5 +1,5 @@
 // @ts-check
-// Everybody's page is visible, and nobody does anything. Then the pages and the bridge go away.
+// Everybody's tab is visible, and nobody does anything. Then the tabs and the bridge go away.
 
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -15,24 +15,24 @@ const ALONE_S = 15;
 /** @param {import("../stage.mjs").Subject} subject */
 export function idle(subject) {
   return on_stage(subject, async ({ node, bridge, crowd }) => {
-    const pages = crowd();
-    await pages.arrive();
-    pages.show();
+    const tabs = crowd();
+    await tabs.arrive();
+    tabs.show();
     await sleep(SETTLING_S * 1000);
     const [of_node, of_bridge] = [new Meter(node), new Meter(bridge)];
     await sleep(IDLE_S * 1000);
-    const with_pages = {
+    const with_tabs = {
       "node and bridge, % of a core": (100 * (of_node.cpu_s() + of_bridge.cpu_s())) / IDLE_S,
       "the node alone": (100 * of_node.cpu_s()) / IDLE_S,
       "written in a minute, MB": of_node.written_bytes() / MB,
       "memory of node and bridge, MiB": (peak_memory_bytes(node) + peak_memory_bytes(bridge)) / MIB,
     };
-    pages.close();
+    tabs.close();
     await bridge.stop();
     await sleep(ALONE_S * 1000);
     const before = wakeups(node);
     await sleep(ALONE_S * 1000);
     const counts = [...wakeups(node)].map(([thread, count]) => count - (before.get(thread) ?? 0));
-    return { ...with_pages, "a lone node's wake-ups a second": sum(counts) / ALONE_S };
+    return { ...with_tabs, "a lone node's wake-ups a second": sum(counts) / ALONE_S };
   });
 }

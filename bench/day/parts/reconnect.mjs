@@ -1,5 +1,5 @@
 // @ts-check
-// Everybody's page loses its connection, and everybody types a message. Then all pages connect at the same moment: first
+// Everybody's tab loses its connection, and everybody types a message. Then all tabs connect at the same moment: first
 // to the same node, and then to another one, which has just started.
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,53 +13,53 @@ const RETURN_MAX_S = 180;
 /** @param {import("../stage.mjs").Subject} subject */
 export function reconnect(subject) {
   return on_stage(subject, async ({ servers, node, bridge, crowd }) => {
-    const pages = crowd();
-    await pages.arrive({ is_visible: true });
-    const cut = () => pages.clients.forEach((page) => page.end_connection("waiting"));
+    const tabs = crowd();
+    await tabs.arrive({ is_visible: true });
+    const cut = () => tabs.clients.forEach((tab) => tab.end_connection("waiting"));
     cut();
-    const same = await measure("the same node", pages, node, bridge);
+    const same = await measure("the same node", tabs, node, bridge);
     cut();
     await Promise.all([bridge.stop(), node.stop()]);
     const other = await servers.start_node("n2", { copy_of: node.data });
-    return { ...same, ...(await measure("another node", pages, other, await servers.start_bridge(other))) };
+    return { ...same, ...(await measure("another node", tabs, other, await servers.start_bridge(other))) };
   });
 }
 
 /**
  * @param {string} label
- * @param {import("../crowd.mjs").Crowd} pages
+ * @param {import("../crowd.mjs").Crowd} tabs
  * @param {import("../servers.mjs").Node} node
  * @param {import("../servers.mjs").Bridge} bridge
  */
-async function measure(label, pages, node, bridge) {
+async function measure(label, tabs, node, bridge) {
   await calm([node, bridge], now_s() + RETURN_MAX_S);
-  const { clients } = pages;
+  const { clients } = tabs;
   const [of_node, of_bridge, tally, began_s] = [
     new Meter(node),
     new Meter(bridge),
-    pages.count_from_now(),
+    tabs.count_from_now(),
     now_s(),
   ];
-  for (const page of clients) void page.write("the database is back");
-  for (const page of clients) Object.assign(page, { address: bridge.address }).connect();
+  for (const tab of clients) void tab.write("the database is back");
+  for (const tab of clients) Object.assign(tab, { address: bridge.address }).connect();
   const wait_for = async (is_done) => {
     while (!is_done() && now_s() < began_s + RETURN_MAX_S) await sleep(20);
     return now_s() - began_s;
   };
   const confirmed_s = await wait_for(() => tally.acknowledgement_ms.length === clients.length);
-  const ready_s = await wait_for(() => clients.every((page) => page.is_ready()));
-  const settled_s = await wait_for(() => clients.every((page) => page.is_settled()));
+  const ready_s = await wait_for(() => clients.every((tab) => tab.is_ready()));
+  const settled_s = await wait_for(() => clients.every((tab) => tab.is_settled()));
   return {
     ...at_least_unless(confirmed_s < RETURN_MAX_S, {
       [`${label}: until the last message is confirmed, s`]: confirmed_s,
       [`${label}: until half of them are, s`]: quantile(tally.acknowledgement_ms, 0.5) / 1000,
     }),
     ...at_least_unless(settled_s < RETURN_MAX_S, {
-      [`${label}: until all pages have their rooms and counts, s`]: ready_s,
-      [`${label}: connections that pages drop`]: tally.dropped,
-      [`${label}: the node's time for each page, ms`]: (1000 * of_node.cpu_s()) / clients.length,
+      [`${label}: until all tabs have their rooms and counts, s`]: ready_s,
+      [`${label}: connections that tabs drop`]: tally.dropped,
+      [`${label}: the node's time for each tab, ms`]: (1000 * of_node.cpu_s()) / clients.length,
       [`${label}: the bridge's, ms`]: (1000 * of_bridge.cpu_s()) / clients.length,
-      [`${label}: sent to each page, kB`]: tally.received_bytes / clients.length / 1000,
+      [`${label}: sent to each tab, kB`]: tally.received_bytes / clients.length / 1000,
     }),
   };
 }

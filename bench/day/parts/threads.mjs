@@ -1,5 +1,5 @@
 // @ts-check
-// One more reply in a short thread and in the incident's, with all that the pages of its followers then ask.
+// One more reply in a short thread and in the incident's, with all that the tabs of its followers then ask.
 
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -8,25 +8,25 @@ import { INCIDENT, INCIDENT_PEOPLE, INCIDENT_ROOM as room, MONITOR, range } from
 import { Meter, sum } from "../usage.mjs";
 
 const MEASURED_REPLIES = 15;
-/** A page sends its read marker once a second at most. */
+/** The web app sends its read marker once a second at most. */
 const REPLY_EVERY_MS = 1200;
 
 /** @param {import("../stage.mjs").Subject} subject */
 export function threads(subject) {
   return on_stage(subject, async ({ node, crowd }) => {
-    const pages = crowd();
-    pages.clients = pages.clients.filter(({ rooms }) => rooms.has(room)).slice(0, INCIDENT_PEOPLE);
-    const [author, ...followers] = pages.clients;
-    await pages.arrive({ is_visible: true });
-    for (const page of pages.clients) page.open_room(room);
+    const tabs = crowd();
+    tabs.clients = tabs.clients.filter(({ rooms }) => rooms.has(room)).slice(0, INCIDENT_PEOPLE);
+    const [author, ...followers] = tabs.clients;
+    await tabs.arrive({ is_visible: true });
+    for (const tab of tabs.clients) tab.open_room(room);
     const measure = async (label, reply_to) => {
-      const reply = (page) => page.write("the replica is still behind", { reply_to });
-      await Promise.all(pages.clients.map(reply));
-      await Promise.all(pages.clients.map((page) => page.request({ type: "mark_read" })));
+      const reply = (tab) => tab.write("the replica is still behind", { reply_to });
+      await Promise.all(tabs.clients.map(reply));
+      await Promise.all(tabs.clients.map((tab) => tab.request({ type: "mark_read" })));
       await sleep(2 * REPLY_EVERY_MS);
-      const [meter, tally] = [new Meter(node), pages.count_from_now()];
+      const [meter, tally] = [new Meter(node), tabs.count_from_now()];
       for (const _ of range(MEASURED_REPLIES)) await Promise.all([reply(author), sleep(REPLY_EVERY_MS)]);
-      if (!followers.every((page) => page.unread_threads.some(({ id }) => id === reply_to)))
+      if (!followers.every((tab) => tab.unread_threads.some(({ id }) => id === reply_to)))
         throw new Error("a follower misses the reply");
       return {
         [`${label}: processor time, ms`]: (1000 * meter.cpu_s()) / MEASURED_REPLIES,

@@ -126,8 +126,8 @@ export class Machine {
     await until(`${this.name} shows no alarm`, () => this.type("chat status"), 120_000, 2000);
   }
 
-  /** Returns the own names to which the page from this machine may connect. */
-  async own_names_in_page() {
+  /** Returns the own names to which the web app from this machine may connect. */
+  async own_names_in_web_app() {
     const here = ["--resolve", `${SHARED_NAME}:443:${this.address}`];
     const headers = await run([
       "curl",
@@ -144,8 +144,8 @@ export class Machine {
   }
 
   async lists_own_names(expected) {
-    const lists = async () => (assert.deepEqual(await this.own_names_in_page(), expected), true);
-    await until(`the page from ${this.name} lists ${expected}`, lists, 30_000);
+    const lists = async () => (assert.deepEqual(await this.own_names_in_web_app(), expected), true);
+    await until(`the web app from ${this.name} lists ${expected}`, lists, 30_000);
   }
 
   #network() {

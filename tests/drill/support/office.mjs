@@ -1,4 +1,5 @@
-// One open page, one open terminal and a script. They begin on the first machine, and talk with pat on the last one.
+// One open browser tab, one open terminal and a script. They begin on the first machine, and talk with pat on the last
+// one.
 //
 // Each client has `write`. The open ones also have `shown`, which returns their screen, and `connection`, which returns
 // the name of their machine and an id that changes with each new connection.

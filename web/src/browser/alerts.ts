@@ -20,7 +20,7 @@ import { playSound } from "./sound";
 import { loadObject, saveValue } from "./storage";
 import { registerWorker } from "./worker";
 
-/** The worker downloads the whole page, so it waits until the first room has loaded. */
+/** The worker downloads the whole web app, so it waits until the first room has loaded. */
 const REGISTER_AFTER_MS = 1000;
 
 const isSettings = check.objectOf({
@@ -90,13 +90,13 @@ function useWorker(chat: Chat): void {
     if (typeof data?.room === "string") chat.run(openRoom, data.room);
     if (data?.isPushRenewed === true) void repairPush(chat, false);
   };
-  // The page works without the worker, and the next start tries again.
+  // The web app works without the worker, and the next start tries again.
   const timer = setTimeout(() => registerWorker().catch(() => undefined), REGISTER_AFTER_MS);
   onCleanup(() => clearTimeout(timer));
 }
 
 /**
- * Repairs the subscription after each sign-in and reconnect, and whenever the user returns to the page. A reconnect
+ * Repairs the subscription after each sign-in and reconnect, and whenever the user returns to the tab. A reconnect
  * that nobody watches must not bring back a target that the user has removed on another device.
  */
 function keepPushWorking(chat: Chat): void {
@@ -124,7 +124,7 @@ function keepPushWorking(chat: Chat): void {
   createEffect(on(texts, () => keepTextChoice(chat, state.alerts.targets)));
 }
 
-/** The user may have changed the permission in the browser's settings, of which the page gets no event. */
+/** The user may have changed the permission in the browser's settings, of which the web app gets no event. */
 function rereadPermission({ state }: { state: State }): void {
   const isWanted = state.notify === "on" || state.alerts.push?.problem !== undefined;
   if (state.notify !== "unavailable") state.notify = notifySetting(isWanted);
@@ -148,7 +148,7 @@ function closeReadNotifications(state: State): void {
     return room && isReadingNewest({ state }, room) ? room.name : null;
   });
   createEffect(on(reading, (name) => name !== null && close((room) => room === name)));
-  // The counts of a new session tell what the user has read elsewhere while the page was closed or asleep.
+  // The counts of a new session tell what the user has read elsewhere while the web app was closed or asleep.
   const countedSession = createMemo<number>((previous) => {
     const { counts, connection } = state;
     const isCounted = connection.phase === "up" && !counts.isAsking && counts.stale.length === 0;

@@ -1,5 +1,5 @@
 /**
- * Copies text. `navigator.clipboard` does not exist on a page that another machine serves over plain http, so the
+ * Copies text. `navigator.clipboard` does not exist if another machine serves the web app over plain http, so the
  * fallback is `document.execCommand`.
  */
 

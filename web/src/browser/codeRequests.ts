@@ -2,15 +2,15 @@
  * Sends requests that contain a sign-in code, such as the code in an invitation. The requests work without signing in
  * first.
  *
- * They go over separate HTTP requests, because the page's main connection may be signed in to a different account. That
- * account stays signed in until the person at the browser agrees to switch accounts.
+ * They go over separate HTTP requests, because the web app's main connection may be signed in to a different account.
+ * That account stays signed in until the person at the browser agrees to switch accounts.
  */
 import type { CodeQuestion } from "../machine/model/codeQuestion";
 import type { ClientFrame, Frame, ServerFrame } from "../protocol/frames";
 import { parseFrame } from "../protocol/parseFrame";
 import { bridgeUrl } from "../transport/bridges";
 
-/** The page aborts a request after this time. The server itself answers within ten seconds. */
+/** The web app aborts a request after this time. The server itself answers within ten seconds. */
 const TIMEOUT_MS = 15_000;
 
 type Answer<T extends ServerFrame["type"]> = Frame<T> | Frame<"error">;
@@ -75,7 +75,7 @@ export function signInAgain(token: string): Promise<Answer<"session">> {
 
 function signIn(join: ClientFrame, oneTimeCode: ClientFrame | null): Promise<SignedIn> {
   const frames = oneTimeCode ? [oneTimeCode, join] : [join];
-  // `quit` at once ends the session that this request opens. The page then signs in on its main connection with the
+  // `quit` at once ends the session that this request opens. The web app then signs in on its main connection with the
   // returned token.
   return ask("session", [...frames, { type: "quit" }], frames.length - 1);
 }

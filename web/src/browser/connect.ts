@@ -1,4 +1,4 @@
-/** Opens the page's connections at a bridge that answers, and passes bridges that have given no session. */
+/** Opens the web app's connections at a bridge that answers, and passes bridges that have given no session. */
 import type { Effect } from "../machine/model/actionTypes";
 import { startDeadline, suspendDeadline } from "../machine/session/connection";
 import {
@@ -35,7 +35,7 @@ export function connect(
   let openedAt = Infinity;
   const onEnd = () => {
     const { phase, hasReceived } = state.connection;
-    // Only a failure makes the page wait.
+    // Only a failure makes the web app wait.
     if (inner === undefined || phase !== "waiting") return;
     // The network may block WebSockets, so polling gets a try at the same bridge.
     const mayBeBlocked = !hasReceived && Date.now() - openedAt <= SILENCE_MS;
@@ -87,8 +87,8 @@ export function lookForBridge(
   { state }: Chat,
   { than, only, avoid }: Extract<Effect, { type: "look_for_bridge" }>,
 ): Promise<FoundBridge | null> {
-  // If the page's own address reports another fitness than the connection, it now leads to another machine, as behind a
-  // load balancer.
+  // If the web app's own address reports another fitness than the connection, it now leads to another machine, as
+  // behind a load balancer.
   const mayLeadElsewhere = connected === HOME && state.connection.fitness === than;
   const isCandidate = (bridge: Bridge) =>
     !avoid.includes(bridge) && (bridge !== connected || mayLeadElsewhere);

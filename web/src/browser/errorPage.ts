@@ -4,10 +4,10 @@ import { onErrorPage } from "../machine/session/otherServer";
 import { CONNECT_TIMEOUT_MS } from "../protocol/limits";
 import type { Chat } from "./runtime";
 
-/** With this query, the service worker shows the server's own answer instead of its copy of the page. */
+/** With this query, the service worker shows the server's own answer instead of its copy of the web app. */
 export const SERVER_PAGE = "?server";
 
-/** The page asks at most this often, so that an outage does not double its requests. */
+/** The web app asks at most this often, so that an outage does not double its requests. */
 const ASK_EVERY_MS = 10_000;
 
 /** `public/notify.js` has the same test. Many other pages have an element `app`, too. */

@@ -1,7 +1,7 @@
 /**
- * Creates nonces, the ids that the page gives to its messages, edits, deletions and reactions. A nonce is a ULID: a
+ * Creates nonces, the ids that the web app gives to its messages, edits, deletions and reactions. A nonce is a ULID: a
  * timestamp and random characters. The random part comes from `getRandomValues`, because `crypto.randomUUID` does not
- * exist on pages served over plain http.
+ * exist in documents served over plain http.
  */
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 

@@ -1,6 +1,6 @@
 /**
  * Stores the offline copy in IndexedDB: a record for each room, one each for the people and the files, and one that describes the whole.
- * The page works without it, so each failure only deletes what is stored.
+ * The web app works without it, so each failure only deletes what is stored.
  */
 import { Directory } from "../machine/model/directory";
 import type { StoredCopy } from "../machine/model/offlineCopy";

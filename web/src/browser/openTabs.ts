@@ -3,10 +3,10 @@ import { NAMESPACE } from "../transport/address";
 
 const TAB_LOCK_PREFIX = `${NAMESPACE}tab.`;
 
-/** `navigator.locks` exists only on pages served over https or from `localhost`. */
+/** `navigator.locks` exists only in documents served over https or from `localhost`. */
 const locks = "locks" in navigator ? navigator.locks : null;
 
-/** Holds a lock with this tab's unique id until the page closes. The lock tells other tabs that this tab is open. */
+/** Holds a lock with this tab's unique id until the tab closes. The lock tells other tabs that this tab is open. */
 export function lockTab(id: string): void {
   const untilPageCloses = new Promise<never>(() => undefined);
   locks?.request(TAB_LOCK_PREFIX + id, () => untilPageCloses).catch(() => undefined);

@@ -20,7 +20,7 @@ const [pictures, setPictures] = createStore(loadObject<Pictures>("pictures", isP
 const asked = new Set<string>();
 let queue = Promise.resolve();
 
-/** Returns a JPEG in base64, if the page has it. */
+/** Returns a JPEG in base64, if the web app has it. */
 export function pictureOf(uid: string, changedAt: number): string | undefined {
   return pictures[uid]?.changedAt === changedAt ? pictures[uid].data : undefined;
 }

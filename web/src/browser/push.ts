@@ -1,6 +1,6 @@
 /**
- * Subscribes this browser to Web Push, so that nodes reach it while the page is closed. The user asks for that with a
- * click; the browser saves the wish, and the page and its worker repair the subscription.
+ * Subscribes this browser to Web Push, so that nodes reach it while the web app is closed. The user asks for that with
+ * a click; the browser saves the wish, and the web app and its worker repair the subscription.
  */
 import type { Push } from "../machine/model/alertState";
 import { ask } from "../machine/people/accountRequests";
@@ -26,7 +26,7 @@ export function hasPushApi(): boolean {
   return "PushManager" in globalThis && "serviceWorker" in navigator;
 }
 
-/** Returns whether this is a tab on an iPhone or iPad. Only a page on the Home Screen gets notifications there. */
+/** Returns whether this is a tab on an iPhone or iPad. Only a web app on the Home Screen gets notifications there. */
 export function needsHomeScreen(): boolean {
   const { userAgent, maxTouchPoints, standalone } = navigator as Navigator & { standalone?: boolean };
   // An iPad calls itself a Macintosh.
@@ -34,7 +34,7 @@ export function needsHomeScreen(): boolean {
   return isApple && standalone !== true;
 }
 
-/** Returns whether the page runs as an installed app, and not in a browser's tab. */
+/** Returns whether the web app runs as an installed app, and not in a browser's tab. */
 export function isInstalled(): boolean {
   const { standalone } = navigator as Navigator & { standalone?: boolean };
   return standalone === true || matchMedia("(display-mode: standalone)").matches;
@@ -75,7 +75,7 @@ export function repairPush(chat: Chat, restoresTarget: boolean): Promise<boolean
     if (!saved || !state.me) return true;
     if (saved.uid !== state.me.uid) return endPush(chat).then(() => true);
     if (state.notify !== "on") {
-      // The wish outlasts a lost permission, so that the page says so until the user has answered.
+      // The wish outlasts a lost permission, so that the web app says so until the user has answered.
       if (globalThis.Notification?.permission === "granted") await endPush(chat);
       else showPush(chat, "The browser no longer allows them.");
       return true;

@@ -1,5 +1,5 @@
 /**
- * Keeps what the service worker needs to replace a lost subscription while no page is open. A worker cannot read local
+ * Keeps what the service worker needs to replace a lost subscription while no tab is open. A worker cannot read local
  * storage, so the copy is in a cache. It has the sign-in token, and ends with the subscription.
  */
 import type { TargetText } from "../protocol/generated";
@@ -31,6 +31,6 @@ export async function savePushCopy(copy: PushCopy | undefined): Promise<void> {
     if (copy) await (await caches.open(CACHE)).put(ADDRESS, new Response(JSON.stringify(copy)));
     else await caches.delete(CACHE);
   } catch {
-    // The browser's storage can be full or blocked. Only the page repairs the subscription then.
+    // The browser's storage can be full or blocked. Only the web app repairs the subscription then.
   }
 }

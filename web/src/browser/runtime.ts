@@ -53,7 +53,7 @@ export function startChat(): Chat {
     isDispatching = true;
     try {
       for (let next = queue.shift(); next; next = queue.shift()) {
-        // `batch` delays the rendering until all effects have run. So the page first sends its frames, and renders
+        // `batch` delays the rendering until all effects have run. So the web app first sends its frames, and renders
         // while the server answers.
         const pending = next;
         batch(() => runUpdate(pending).forEach(runEffect));
@@ -258,7 +258,7 @@ function readHash(run: Run, state: State): string | null {
 
 /**
  * Opens the form for a sign-in code that came from a link, such as an invitation link. Also saves the code, so that a
- * reload of the page does not lose it.
+ * reload does not lose it.
  */
 function openCode(run: Run, code: string): void {
   saveCode(code);

@@ -20,6 +20,6 @@ export function saveCode(code: string): void {
   try {
     sessionStorage.setItem(KEY, code);
   } catch {
-    // The browser's storage can be full or blocked. The page then forgets the code at the next reload.
+    // The browser's storage can be full or blocked. The web app then forgets the code at the next reload.
   }
 }

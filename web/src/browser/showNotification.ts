@@ -25,7 +25,7 @@ const BURST_MS = 20_000;
 const alertedAt = new Map<string, number>();
 const TAGS_MAX = 200;
 
-/** The notifications that this page has shown without the worker, by tag. */
+/** The notifications that this tab has shown without the worker, by tag. */
 const shown = new Map<string, Notification>();
 
 export function showNotification(effect: NotifyEffect, run: Run): void {
@@ -41,7 +41,7 @@ export function showNotification(effect: NotifyEffect, run: Run): void {
     };
   } catch {
     // The constructor throws in browsers in which only a service worker may show notifications. If the worker fails
-    // too, the page changes the notification setting from "on" to "unavailable".
+    // too, the web app changes the notification setting from "on" to "unavailable".
     registerWorker()
       .then((worker) => inTurn("notifications", () => worker.showNotification(effect.title, options)))
       .catch(() => run(onNotifyPermission, "unavailable"));

@@ -1,6 +1,6 @@
 /**
  * Single sign-on: leaves for the provider, and signs in after the return to `#signon`.
- * Its state is outside the views, because the page may change between the chat and the sign-in page meanwhile.
+ * Its state is outside the views, because the web app may change between the chat and the sign-in page meanwhile.
  */
 import { createSignal } from "solid-js";
 import type { Run } from "../machine/model/actionTypes";
@@ -33,7 +33,7 @@ export type Step =
   | { kind: "failed"; message: string }
   /** The chat does not know the person. `name` is the proposal. */
   | { kind: "new"; name: string; isTaken: boolean }
-  /** Another user is signed in here. Any site can send a browser to the provider, so the page asks first. */
+  /** Another user is signed in here. Any site can send a browser to the provider, so the web app asks first. */
   | { kind: "other_user"; session: Frame<"session"> };
 
 /** The place to open after the sign-on, which waits in the tab's storage: a room's name, a message link or this. */
@@ -166,7 +166,7 @@ function savePlace(place: string): void {
   try {
     sessionStorage.setItem(PLACE_KEY, place);
   } catch {
-    // Without storage, the page opens its usual room.
+    // Without storage, the web app opens its usual room.
   }
 }
 

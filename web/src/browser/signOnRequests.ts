@@ -1,4 +1,4 @@
-/** The requests of single sign-on. A cookie that the page cannot read tells the bridge who has signed on. */
+/** The requests of single sign-on. A cookie that the web app cannot read tells the bridge who has signed on. */
 import { isObject } from "../protocol/checks";
 import type { Frame } from "../protocol/frames";
 import { parseFrame } from "../protocol/parseFrame";

@@ -27,7 +27,7 @@ export function signOutHere({ state, run }: Chat): void {
 }
 
 /**
- * Revokes a token with a separate HTTP request, because the page's main connection closes before the server could
+ * Revokes a token with a separate HTTP request, because the web app's main connection closes before the server could
  * answer. Returns false if the token may still work.
  */
 export async function endToken(token: string): Promise<boolean> {
@@ -35,7 +35,7 @@ export async function endToken(token: string): Promise<boolean> {
   const options = {
     method: "POST",
     headers: { "Content-Type": "application/json" },
-    // `keepalive` lets the request finish even if the user closes the page now.
+    // `keepalive` lets the request finish even if the user closes the tab now.
     keepalive: true,
     body: JSON.stringify(frames),
   };

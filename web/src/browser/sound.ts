@@ -1,4 +1,7 @@
-/** Plays a soft sound for a new message, and a louder one for an urgent message. Oscillators generate it, so the page loads no audio file. */
+/**
+ * Plays a soft sound for a new message, and a louder one for an urgent message. Oscillators generate it, so the web app
+ * loads no audio file.
+ */
 
 const SOUND_EVERY_MS = 700;
 
@@ -10,7 +13,7 @@ export function playSound(isUrgent = false): void {
   if ((now - lastPlayedMs < SOUND_EVERY_MS && !isUrgent) || !("AudioContext" in globalThis)) return;
   lastPlayedMs = now;
   context ??= new AudioContext();
-  // Browsers keep audio suspended until the user has interacted with the page.
+  // Browsers keep audio suspended until the user has interacted with the document.
   void context.resume().catch(() => undefined);
   const volume = isUrgent ? 0.2 : 0.06;
   for (const delayS of isUrgent ? [0, 0.35, 0.7] : [0]) {

@@ -1,6 +1,6 @@
 /**
- * Saves the page's settings, drafts and outbox in local storage. If this storage is missing or full, the page still
- * works, but saves nothing for the next visit.
+ * Saves the web app's settings, drafts and outbox in local storage. If this storage is missing or full, the web app
+ * still works, but saves nothing for the next visit.
  *
  * Each outbox entry has its own key, so that tabs do not overwrite each other's entries. The browser's `storage` event
  * tells each tab what other tabs write.
@@ -18,7 +18,7 @@ import {
 } from "../machine/model/state";
 
 /**
- * The prefix of the storage keys of outbox entries. It must match the prefix in earlier versions of the page, or an
+ * The prefix of the storage keys of outbox entries. It must match the prefix in earlier versions of the web app, or an
  * upgrade would lose unsent messages.
  */
 const OUTBOX_PREFIX = `${PREFIX}deed.`;
@@ -60,7 +60,7 @@ export function deleteOutboxEntry(nonce: string): void {
 }
 
 export function loadSavedState(): SavedState {
-  // Earlier versions of the page kept their own list of mentions.
+  // Earlier versions of the web app kept their own list of mentions.
   saveValue("mentions", null);
   const theme = read(`${PREFIX}theme`);
   return {
@@ -164,7 +164,7 @@ function write(key: string, value: string | null): void {
     if (value === null) localStorage.removeItem(key);
     else localStorage.setItem(key, value);
   } catch {
-    // The browser's storage can be full or blocked. The page works without it.
+    // The browser's storage can be full or blocked. The web app works without it.
   }
 }
 
@@ -196,7 +196,7 @@ function parseJson<T>(text: string | null, isValid: (value: unknown) => value is
 }
 
 /**
- * Parses a saved outbox entry, such as an unsent message. Old versions of the page saved no `tab` field. The field
+ * Parses a saved outbox entry, such as an unsent message. Old versions of the web app saved no `tab` field. The field
  * defaults to an empty string, which lets any tab send the entry.
  */
 function parseOutboxEntry(text: string | null): OutboxEntry | null {

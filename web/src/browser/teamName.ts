@@ -3,7 +3,7 @@ import { lookUpTeam } from "./codeRequests";
 import type { Run } from "../machine/model/actionTypes";
 import { setTeamName } from "../machine/session/team";
 
-/** The page goes on with the name that it has, if the node is older or does not answer. */
+/** The web app goes on with the name that it has, if the node is older or does not answer. */
 export async function loadTeamName(run: Run): Promise<void> {
   const team = await lookUpTeam();
   if (team.type === "team") run(setTeamName, team.name);

@@ -1,6 +1,7 @@
 /**
- * Reloads the page after an upgrade of the bridge, which no longer has the files that the old page loads on demand, and
- * when the chat has a new bridge or a new address. The page waits for a moment at which a reload loses nothing and interrupts nobody.
+ * Reloads the web app after an upgrade of the bridge, which no longer has the files that the old version loads on
+ * demand, and when the chat has a new bridge or a new address. It waits for a moment at which a reload loses nothing
+ * and interrupts nobody.
  */
 import { createEffect, createRoot, on } from "solid-js";
 import type { State } from "../machine/model/state";
@@ -10,17 +11,17 @@ import type { Chat } from "./runtime";
 import { endToken } from "./signOut";
 import { forgetToken, loadSavedState } from "./storage";
 
-/** The page counts as unused after this time without a key, a touch or the wheel. */
+/** The tab counts as unused after this time without a key, a touch or the wheel. */
 const IDLE_MS = 5000;
 const RETRY_MS = 1000;
 const TIMEOUT_MS = 15_000;
-/** How often an open page asks for the bridges' names, and whether its own address answers again. */
+/** How often an open tab asks for the bridges' names, and whether its own address answers again. */
 const CHECK_EVERY_MS = 300_000;
 
 export function reloadAfterUpgrades({ state, run }: Chat): void {
-  // The name of the first script contains a hash of all the page's code.
+  // The name of the first script contains a hash of all the web app's code.
   const version = document.querySelector("script[type=module]")?.getAttribute("src") ?? "";
-  // The security policy of an open page cannot change.
+  // The security policy of an open document cannot change.
   const admitted = otherBridges();
   let usedAt = 0;
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -60,14 +61,14 @@ export function reloadAfterUpgrades({ state, run }: Chat): void {
     addEventListener(type, () => (usedAt = Date.now()), { capture: true, passive: true });
   // Vite reports each part that fails to load.
   addEventListener("vite:preloadError", () => void check(true));
-  // An upgrade ends the connection. A page that the service worker has served may be old from its start.
+  // An upgrade ends the connection. A copy that the service worker has served may be old from its start.
   let connections = navigator.serviceWorker?.controller ? 1 : 0;
   const isUp = () => state.connection.phase === "up";
   createRoot(() => createEffect(on(isUp, (up) => up && connections++ > 0 && void check(false))));
   setInterval(async () => isUp() && (await check(false)) && returnFilesHome(), CHECK_EVERY_MS);
 }
 
-/** Returns what the page's own address serves now, or null if that is something else. */
+/** Returns what the web app's own address serves now, or null if that is something else. */
 async function fetchServed(): Promise<{ page: string; hasNode: boolean } | { movedTo: string } | null> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const response = await fetch(location.pathname, { cache: "no-cache", redirect: "manual", signal });

@@ -177,7 +177,7 @@ const NODE_FRAMES = new Set<ServerFrame["type"]>([
 ]);
 
 /**
- * Records whether a chat node is reachable; the page shows "connected" only while one is. Receiving a frame is not
+ * Records whether a chat node is reachable; the web app shows "connected" only while one is. Receiving a frame is not
  * proof enough, because the web bridge sends some frames even when it reaches no node.
  */
 function updateNodeReachable(context: UpdateContext, frame: ServerFrame): void {
@@ -207,7 +207,7 @@ function onError(context: UpdateContext, error: Frame<"error">, request: Pending
       return;
     case undefined:
       // Three kinds of errors need no toast:
-      // - An error with a request id (`re`): the page no longer waits for that request.
+      // - An error with a request id (`re`): the web app no longer waits for that request.
       // - `not_in_room`: the server may have received a typing notification after the user left the room.
       // - Temporary errors: the connection status and each unsent message already show them.
       if (error.re === undefined && error.code !== "not_in_room" && !TRANSIENT_ERRORS.has(error.code))
@@ -251,8 +251,8 @@ function onHistoryError(
 }
 
 /**
- * Handles `gap`: the page has missed too many events for the server to resend them. The page loads the newest messages
- * instead, and older ones when the user scrolls back.
+ * Handles `gap`: the web app has missed too many events for the server to resend them. The web app loads the newest
+ * messages instead, and older ones when the user scrolls back.
  */
 function onGap(context: UpdateContext, frame: Frame<"gap">): void {
   const room = findRoom(context.state, frame.room);
@@ -270,7 +270,7 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
     state.lossCount++;
     state.linked = {};
   }
-  // After `banned` and `kicked`, the page must not reconnect by itself. `banned`: an administrator has removed the
+  // After `banned` and `kicked`, the web app must not reconnect by itself. `banned`: an administrator has removed the
   // user, who can still read the loaded messages of public rooms. `kicked`: the chat is now closed to guests, and the
   // sign-in page says how to get in.
   if (frame.reason === "banned") endConnection(context, frame.message);
@@ -281,7 +281,7 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
   if (frame.reason === "replaced") {
     // The session token is no longer valid: the user has changed the password, or has signed this device out from
     // another device. If the password was changed in another tab of this browser, that tab shares its new token before
-    // the page reconnects. Otherwise the server refuses the old token, and the page asks for the password.
+    // the web app reconnects. Otherwise the server refuses the old token, and the web app asks for the password.
     context.state.isMember = true;
     context.state.signInForm.notice = `${frame.message}. What you wrote is still here.`;
     dropConnection(context);

@@ -75,7 +75,7 @@ export function onRareFrame(context: UpdateContext, frame: ServerFrame): void {
 
 /**
  * Adds a private room to the list and loads it in the background, after somebody has added the user to it. If `manager`
- * is set, the user was a member already and has become a manager, so the page only shows a toast.
+ * is set, the user was a member already and has become a manager, so the web app only shows a toast.
  */
 function onInvited(context: UpdateContext, { room: name, by, manager }: Frame<"invited">): void {
   const { state } = context;
@@ -107,7 +107,7 @@ function onMuted(context: UpdateContext, { room, until, why = "" }: Frame<"muted
 
 /**
  * Tells the user that their password was reset from another device, and how to undo the reset. The server sends the
- * frame again at each sign-in, but the page shows the message only once.
+ * frame again at each sign-in, but the web app shows the message only once.
  */
 function onPasswordReplaced(context: UpdateContext, { until }: Frame<"password_replaced">): void {
   if (context.state.undoShown === until) return;

@@ -1,5 +1,5 @@
 /**
- * The state machine of the page: `update(state, action, moment)` changes the state and returns the effects to run.
+ * The state machine of the web app: `update(state, action, moment)` changes the state and returns the effects to run.
  *
  * It is deterministic: it does no I/O, reads no clock and generates no random numbers. The `switch` only dispatches;
  * the handlers are in the other files of this folder.

@@ -1,6 +1,6 @@
 /**
  * The frames of the chat protocol, version 1. `generated.ts` contains their types, made from the server's Rust sources;
- * this file gives them the names that the page uses.
+ * this file gives them the names that the web app uses.
  */
 import type {
   AnswerTypes,

@@ -1,10 +1,12 @@
-/** The page's limits, timeouts and intervals. `DEFAULT_LIMITS` apply until the `connect` frame brings the server's. */
+/**
+ * The web app's limits, timeouts and intervals. `DEFAULT_LIMITS` apply until the `connect` frame brings the server's.
+ */
 import type { Limits } from "./frames";
 
 export const DEFAULT_LIMITS: Limits = { line: 65536, text: 4000, name: 32, room: 48, history: 200 };
 
 /**
- * Messages to request when a room is opened: about one screenful. The page requests older ones right afterwards. A
+ * Messages to request when a room is opened: about one screenful. The web app requests older ones right afterwards. A
  * larger first response would delay the first render, because browsers process a response in kilobyte chunks and do
  * other work in between.
  */
@@ -20,14 +22,14 @@ export const SEARCH_RESULTS = 20;
 export const CATCH_UP_EVENTS = 200;
 
 /**
- * Maximum random delay before the page reloads its messages, after its session has moved to another chat node. The
+ * Maximum random delay before the web app reloads its messages, after its session has moved to another chat node. The
  * reload is needed because the new node may have different reactions; the delay spreads the browsers' requests.
  */
 export const REFRESH_WITHIN_MS = 2000;
 
 /**
  * Maximum number of requests for missed events after a connection loss. If events are still missing after that, the
- * page skips them and loads the room's newest messages, which matter more.
+ * web app skips them and loads the room's newest messages, which matter more.
  */
 export const CATCH_UP_PAGES_MAX = 5;
 
@@ -39,14 +41,14 @@ export const WINDOW_ITEMS_MAX = 600;
 
 /**
  * How many messages and notices remain after the oldest are dropped. This is well below `WINDOW_ITEMS_MAX`, so that the
- * page does not have to drop items again for every new message.
+ * web app does not have to drop items again for every new message.
  */
 export const WINDOW_ITEMS_KEPT = 450;
 
 /**
  * Maximum number of messages and notices to keep while the reader scrolls back; each takes about half a kilobyte of
- * memory. Beyond that, the page drops the ones furthest from the reader, until `SCROLLBACK_ITEMS_KEPT` are left. Hardly
- * anybody scrolls that far in a day, and more rows would approach the maximum height that browsers can lay out.
+ * memory. Beyond that, the web app drops the ones furthest from the reader, until `SCROLLBACK_ITEMS_KEPT` are left.
+ * Hardly anybody scrolls that far in a day, and more rows would approach the maximum height that browsers can lay out.
  */
 export const SCROLLBACK_ITEMS_MAX = 120_000;
 export const SCROLLBACK_ITEMS_KEPT = 100_000;
@@ -55,14 +57,14 @@ export const SCROLLBACK_ITEMS_KEPT = 100_000;
 export const BELOW_ITEMS_MAX = 500;
 
 /**
- * Maximum number of live events to buffer while a request for messages is pending. The page applies them again after
+ * Maximum number of live events to buffer while a request for messages is pending. The web app applies them again after
  * the response.
  */
 export const DEFERRED_MAX = 2000;
 
 /**
- * If no data has arrived for `PING_AFTER_MS`, the page sends a ping and waits `PONG_WAIT_MS` for the answer. So the
- * page replaces a dead connection within ten seconds. After `keep_alive`, the bridge is never silent for so long.
+ * If no data has arrived for `PING_AFTER_MS`, the web app sends a ping and waits `PONG_WAIT_MS` for the answer. So the
+ * web app replaces a dead connection within ten seconds. After `keep_alive`, the bridge is never silent for so long.
  */
 export const PING_AFTER_MS = 3000;
 export const PONG_WAIT_MS = 3000;
@@ -70,7 +72,7 @@ export const PONG_WAIT_MS = 3000;
 export const QUICK_PONG_WAIT_MS = 2000;
 
 /**
- * The web bridge (the web server) answers even when it reaches no chat node. So while a visible page shows that no node
+ * The web bridge (the web server) answers even when it reaches no chat node. So while a visible tab shows that no node
  * answers, it regularly requests something that only a node can answer.
  */
 export const NODE_CHECK_EVERY_MS = 5000;
@@ -79,7 +81,7 @@ export const NODE_CHECK_EVERY_MS = 5000;
 export const CONNECT_TIMEOUT_MS = 6000;
 
 /**
- * The time within which the page's first WebSocket must receive data. It is short, so that polling starts soon where
+ * The time within which the web app's first WebSocket must receive data. It is short, so that polling starts soon where
  * WebSockets are blocked.
  */
 export const FIRST_SOCKET_TIMEOUT_MS = 800;
@@ -88,27 +90,27 @@ export const BACKOFF_MS_MIN = 100;
 export const BACKOFF_MS_MAX = 5000;
 
 /**
- * A restart or a notice reaches all pages at the same moment. They spread over `SPREAD_MS` what the user waits for, and
- * over `LONG_SPREAD_MS` what nobody waits for.
+ * A restart or a notice reaches all browsers at the same moment. They spread over `SPREAD_MS` what the user waits for,
+ * and over `LONG_SPREAD_MS` what nobody waits for.
  */
 export const SPREAD_MS = 3000;
 export const LONG_SPREAD_MS = 10_000;
 
 /**
- * After this many failed WebSockets in a row, the page changes to polling. If no WebSocket has ever worked, the page
- * changes after the first failure.
+ * After this many failed WebSockets in a row, the web app changes to polling. If no WebSocket has ever worked, the web
+ * app changes after the first failure.
  */
 export const SOCKET_FAILURES_MAX = 2;
 
 /**
- * How often the page tries to open a WebSocket while polling. The first attempt comes sooner, because the usual cause
- * of the fallback to polling is a short server outage, not a network that blocks WebSockets.
+ * How often the web app tries to open a WebSocket while polling. The first attempt comes sooner, because the usual
+ * cause of the fallback to polling is a short server outage, not a network that blocks WebSockets.
  */
 export const SOCKET_PROBE_EVERY_MS = 30_000;
 export const SOCKET_PROBE_FIRST_MS = 2000;
 
 /**
- * The time to wait for a response. After that, the page sends a request again if it still needs the answer, and
+ * The time to wait for a response. After that, the web app sends a request again if it still needs the answer, and
  * otherwise forgets it.
  */
 export const RESPONSE_TIMEOUT_MS = 8000;
@@ -120,11 +122,13 @@ export const RESPONSE_TIMEOUT_MS = 8000;
 export const SIGN_IN_TIMEOUT_MS = 25_000;
 export const COUNT_TIMEOUT_MS = 30_000;
 
-/** The minimum time between two typing notifications, and how long the page shows somebody as typing after one. */
+/** The minimum time between two typing notifications, and how long the web app shows somebody as typing after one. */
 export const TYPING_EVERY_MS = 3000;
 export const TYPING_TIMEOUT_MS = 6000;
 
-/** The minimum time between two read markers. With a read marker, the page tells the server what the user has read. */
+/**
+ * The minimum time between two read markers. With a read marker, the web app tells the server what the user has read.
+ */
 export const READ_MARKER_EVERY_MS = 1000;
 
 /**
@@ -147,10 +151,10 @@ export const TOAST_MS = 6000;
 /** Counts of unread messages stop here, as the node's do. */
 export const UNREAD_MAX = 1000;
 
-/** With more rooms to count again than this, the page asks for all rooms in one request. */
+/** With more rooms to count again than this, the web app asks for all rooms in one request. */
 export const RECOUNTED_ROOMS_MAX = 12;
 
-/** With more rooms than this, the page loads their messages only when it shows them. */
+/** With more rooms than this, the web app loads their messages only when it shows them. */
 export const PRELOADED_ROOMS_MAX = 25;
 
 /** A node lets a session be in this many rooms and conversations of three or more. */
@@ -169,7 +173,7 @@ export const IGNORED_MAX = 200;
 export const THREAD_IDS_MAX = 200;
 
 /**
- * While the user looks at the page, a timer updates the page's state twice a second. If more than this time passes
+ * While the user looks at the tab, a timer updates the state twice a second. If more than this time passes
  * between two updates, the machine has probably slept.
  */
 export const SLEEP_MS = 15_000;
@@ -181,12 +185,12 @@ export const UNATTENDED_MS = 60_000;
 export const NOTICE_NAMES_MAX = 5;
 
 /**
- * Browsers delay the timers of background tabs. If the reconnect timer is late by more than this, the page's periodic
- * tick reconnects instead.
+ * Browsers delay the timers of background tabs. If the reconnect timer is late by more than this, the web app's
+ * periodic tick reconnects instead.
  */
 export const RETRY_LATE_MS = 1000;
 
-/** How often the page checks whether a closed tab has left unsent messages, which this tab then sends. */
+/** How often this tab checks whether a closed tab has left unsent messages, which it then sends. */
 export const TAB_CHECK_EVERY_MS = 2000;
 
 /**
@@ -198,5 +202,7 @@ export const OUTBOX_ADOPT_AFTER_MS = 10_000;
 /** While the user types in this tab, and for this time afterwards, the draft ignores changes from other tabs. */
 export const DRAFT_SYNC_PAUSE_MS = 2000;
 
-/** When a version vector has this many entries, the page asks for a shorter one. The server accepts twice as many. */
+/**
+ * When a version vector has this many entries, the web app asks for a shorter one. The server accepts twice as many.
+ */
 export const SINCE_ORIGINS_LONG = 512;

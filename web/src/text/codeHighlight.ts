@@ -1,6 +1,6 @@
 /**
  * Splits code into tokens with highlight.js. The package `lowlight` returns these tokens as a tree of plain data
- * instead of HTML. The page loads this file when it first shows a code block that names a language.
+ * instead of HTML. The web app loads this file when it first shows a code block that names a language.
  */
 import bash from "highlight.js/lib/languages/bash";
 import c from "highlight.js/lib/languages/c";

@@ -5,7 +5,7 @@
 import { GAP, isFileName, UNNAMED } from "./fileNames";
 
 export interface Attachment {
-  /** `files/MESSAGE/FILE/NAME`, below the address of the page. The link's own base may be out of date. */
+  /** `files/MESSAGE/FILE/NAME`, below the address of the web app. The link's own base may be out of date. */
   path: string;
   name: string;
   /** The size in bytes. */

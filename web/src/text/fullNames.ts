@@ -1,6 +1,6 @@
 /**
- * Finds full names after an `@`, as in `@Anna Berg`. Only a user name mentions somebody, so the page replaces a full name
- * before it sends it. The terminal client has the same rule; `tests/cases/full-names.json` has the cases.
+ * Finds full names after an `@`, as in `@Anna Berg`. Only a user name mentions somebody, so the web app replaces a full
+ * name before it sends it. The terminal client has the same rule; `tests/cases/full-names.json` has the cases.
  */
 import { findMentions } from "./findMentions";
 import { mentionsName } from "./plainText";

@@ -163,7 +163,7 @@ class InlineParser {
     return true;
   }
 
-  /** Parses `![label](address)` as a link, because the page loads no images. The `!` in `Done![log](…)` is text. */
+  /** Parses `![label](address)` as a link, because the web app loads no images. The `!` in `Done![log](…)` is text. */
   private parseImage(): boolean {
     const { text, at } = this;
     if (!/[\s(*_~]/.test(this.charBefore(at))) return false;

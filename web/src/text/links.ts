@@ -1,13 +1,13 @@
 /**
  * Parses links. Only http, https and mailto URLs become links. If a link's text does not show the target's host, the
- * page shows that host after the link.
+ * web app shows that host after the link.
  */
 import type { Inline } from "./inlineMarkdown";
 import { firstChar, isUnspaced } from "./letters";
 
 export interface Link {
   href: string;
-  /** The host that the page shows after the link. Null if the text of the link already shows the host. */
+  /** The host that the web app shows after the link. Null if the text of the link already shows the host. */
   host: string | null;
   children: Inline[];
 }
@@ -107,8 +107,9 @@ function parseSafeUrl(address: string): URL | null {
 }
 
 /**
- * Returns the link's real host, or null if the link's text already begins with that host. The page shows the host after
- * the link, to expose deceptive link texts such as `https://bank.test@evil.test` or a host name with lookalike letters.
+ * Returns the link's real host, or null if the link's text already begins with that host. The web app shows the host
+ * after the link, to expose deceptive link texts such as `https://bank.test@evil.test` or a host name with lookalike
+ * letters.
  */
 function hiddenHost(label: string, target: URL): string | null {
   const visibleText = label.trim().toLowerCase();

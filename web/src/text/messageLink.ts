@@ -1,4 +1,4 @@
-/** Links to messages: the page's address with `#message=` and the message's id. The node has the same rule. */
+/** Links to messages: the web app's address with `#message=` and the message's id. The node has the same rule. */
 
 const FRAGMENT = "#message=";
 

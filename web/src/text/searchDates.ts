@@ -1,6 +1,6 @@
 /**
  * Interprets the dates in a search query in the reader's time zone; the server would interpret them in UTC. The test
- * cases in `tests/cases/search-dates.json` define the rule, for this page and for the terminal client.
+ * cases in `tests/cases/search-dates.json` define the rule, for the web app and for the terminal client.
  */
 
 /**

@@ -1,4 +1,4 @@
-/** The node words its errors in lower case. The page shows them as sentences, like its own. */
+/** The node words its errors in lower case. The web app shows them as sentences, like its own. */
 
 /** Matches a text that begins with a person's name, as in "lena was removed from this chat". */
 const STARTS_WITH_NAME = /^(?!(?:there|this|that|it|nobody|somebody|nothing) )\S+ (?:is|was|has|belongs) /;

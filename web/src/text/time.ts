@@ -22,7 +22,7 @@ const MINUTE_MS = 60_000;
 
 /**
  * The latest time that a `Date` can hold. A server node with a wrong clock can send later timestamps, and these must
- * not break the page.
+ * not break the web app.
  */
 const DATE_MS_MAX = 8_640_000_000_000_000;
 

@@ -1,24 +1,24 @@
 /**
- * The bridges that the page can use: the one at its own address, and those with a name of their own. A machine without
- * power refuses nothing, so the page asks all of them at once instead of waiting for an error.
+ * The bridges that the web app can use: the one at its own address, and those with a name of their own. A machine
+ * without power refuses nothing, so the web app asks all of them at once instead of waiting for an error.
  *
- * A name may have passed to a stranger. So the page sends nothing but a random nonce there, until the bridge has signed
- * the nonce and that name with the chat's key. `src/web/addresses/` is the other side.
+ * A name may have passed to a stranger. So the web app sends nothing but a random nonce there, until the bridge has
+ * signed the nonce and that name with the chat's key. `src/web/addresses/` is the other side.
  */
 import { createSignal } from "solid-js";
 import { isFitter, parseFitness, stepsBelowFit, type Fitness } from "../protocol/fitness";
 import { CONNECT_TIMEOUT_MS } from "../protocol/limits";
 import { serverUrl } from "./address";
 
-/** The page's own address wins if it answers within this time, and then no other bridge is asked. */
+/** The web app's own address wins if it answers within this time, and then no other bridge is asked. */
 const HEAD_START_MS = 300;
 /** The bridge of a connection that has failed starts this late. */
 const PENALTY_MS = 2000;
 /** An unfit bridge's answer is held back this long for each step below fit, so that a fitter bridge can overtake it. */
 const UNFIT_STEP_MS = 600;
-/** A page that wakes from sleep must not trust an old proof. */
+/** A tab that wakes from sleep must not trust an old proof. */
 const PROOF_LASTS_MS = 60_000;
-/** A file that makes no progress for this long moves the page's files to another bridge. */
+/** A file that makes no progress for this long moves the web app's files to another bridge. */
 export const FILE_SILENCE_MS = 4000;
 /** A slow file looks like a silent one, and must get the time to finish somewhere. */
 const FILE_MOVES_EVERY_MS = 30_000;
@@ -43,7 +43,7 @@ export const [currentBridge, setCurrentBridge] = createSignal(HOME);
 
 export const otherBridges = (): Bridge[] => others;
 
-/** Takes the chat's public key and the bridges' names from a page that has come from the page's own address. */
+/** Takes the chat's public key and the bridges' names from a document that has come from the web app's own address. */
 export function learnBridges(page: Document): void {
   const listed = page.querySelector("meta[name=bridges]")?.getAttribute("content") ?? "";
   const [newKey = "", ...origins] = listed.split(" ");
@@ -73,14 +73,14 @@ export async function findBridge(suspects: Bridge[] = []): Promise<Bridge | null
 }
 
 /**
- * Returns one of `bridges` that is fitter than `than`, or null. The page's own address comes last: if it is a shared
+ * Returns one of `bridges` that is fitter than `than`, or null. The web app's own address comes last: if it is a shared
  * name, the connection may reach another machine than the question did.
  */
 export function findFitterBridge(bridges: Bridge[], than: Fitness): Promise<FoundBridge | null> {
   return race(bridges, (bridge) => (bridge === HOME && bridges.length > 1 ? PENALTY_MS : 0), than);
 }
 
-/** Moves the files back to the page's own address, if the bridge there is fit. */
+/** Moves the files back to the web app's own address, if the bridge there is fit. */
 export async function returnFilesHome(): Promise<void> {
   if (currentBridge() !== HOME && (await race([HOME], () => 0))?.fitness === "fit") setCurrentBridge(HOME);
 }
@@ -125,7 +125,7 @@ async function pause(ms: number): Promise<void> {
   if (ms > 0) await new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** Resolves if the bridge has a node and, under another name than the page's, proves that it is the chat's. */
+/** Resolves if the bridge has a node and, under another name than the web app's, proves that it is the chat's. */
 async function probe(bridge: Bridge, signal: AbortSignal): Promise<Fitness> {
   if (bridge !== HOME && !others.includes(bridge)) throw new Error("the chat has forgotten this name");
   const askedAt = Date.now();
@@ -133,7 +133,7 @@ async function probe(bridge: Bridge, signal: AbortSignal): Promise<Fitness> {
   const options = { signal, cache: "no-store", redirect: "error" } as const;
   const response = await fetch(urlAt(bridge, `bridge?nonce=${nonce}`), options);
   if (response.status >= 500) throw new Error("the bridge has no node");
-  // An older bridge at the page's address answers 404, and serves the page all the same.
+  // An older bridge at the web app's address answers 404, and serves it all the same.
   const { proof = "", fitness } = (await response.json().catch(() => ({}))) as {
     proof?: string;
     fitness?: string;

@@ -12,7 +12,7 @@ import { WATCH_FITNESS, type ConnectionEvents, type ServerConnection } from "./c
 
 /**
  * `POLL_WAIT_S` is how long the server may wait for new frames before it answers a poll, in seconds. `POLL_TIMEOUT_MS`
- * is how long the page waits for that answer, and thus how long a silent network failure can go unnoticed.
+ * is how long the web app waits for that answer, and thus how long a silent network failure can go unnoticed.
  */
 const POLL_WAIT_S = 4;
 const POLL_TIMEOUT_MS = 6_500;
@@ -35,8 +35,8 @@ const POLL_PAUSE_MS = 200;
 /** How long the remaining frames of a closed connection may take. Later, they could overtake those of the next one. */
 const CLOSE_WAIT_MS = 500;
 /**
- * The page ends a session this long after it has left it. Meanwhile the next connection signs in and joins the rooms, so
- * that nobody sees the user leave.
+ * The web app ends a session this long after it has left it. Meanwhile the next connection signs in and joins the
+ * rooms, so that nobody sees the user leave.
  */
 const QUIT_AFTER_MS = 10_000;
 
@@ -122,8 +122,8 @@ export class PollingConnection implements ServerConnection {
         this.fail();
         break;
       }
-      // A refused sign-in is answered by a single error, which has no request id (`re`) if it is the bridge's own. The page
-      // copies the id from the sign-in frame into the error. A question for a code is a field of that error.
+      // A refused sign-in is answered by a single error, which has no request id (`re`) if it is the bridge's own. The
+      // web app copies the id from the sign-in frame into the error. A question for a code is a field of that error.
       const refusal = [answer["second_factor_needed"], { ...answer, re: batch.at(-1)?.re }];
       this.receive(answer["type"] === "error" ? refusal : answer["frames"]);
     }
@@ -205,7 +205,7 @@ export class PollingConnection implements ServerConnection {
   }
 }
 
-/** A bridge that refuses the page's host or origin uses the code of a ban, but no node has seen the token. */
+/** A bridge that refuses the web app's host or origin uses the code of a ban, but no node has seen the token. */
 function isRefusalOfAddress(answer: Record<string, unknown>, batch: ClientFrame[]): boolean {
   return answer["code"] === "forbidden" && !("re" in answer) && batch.some((frame) => "token" in frame);
 }

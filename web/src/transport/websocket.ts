@@ -5,8 +5,8 @@ import { bridgeUrl, urlAt, type Bridge } from "./bridges";
 import { WATCH_FITNESS, type ConnectionEvents, type ServerConnection } from "./connection";
 
 /**
- * Makes the bridge send a pong every few seconds, because a ping would wait behind the page's other requests. No other
- * request has the id 0, so the page ignores the answer.
+ * Makes the bridge send a pong every few seconds, because a ping would wait behind the web app's other requests. No
+ * other request has the id 0, so the web app ignores the answer.
  */
 const KEEP_ALIVE: ClientFrame = { type: "keep_alive", re: 0 };
 

@@ -13,7 +13,9 @@ import { keepHistory } from "./history";
 import { showAppName } from "../browser/appName";
 import { showAppBadge, showUnreadBadge } from "./status/badge";
 
-/** The page's background colours, as in `--color-paper` in `styles.css`. The browser's toolbar gets the same colour. */
+/**
+ * The web app's background colours, as in `--color-paper` in `styles.css`. The browser's toolbar gets the same colour.
+ */
 const THEME_COLOURS = { light: "#ffffff", dark: "#17181b" };
 
 export function App(props: { chat: Chat }): JSX.Element {
@@ -22,7 +24,7 @@ export function App(props: { chat: Chat }): JSX.Element {
   createEffect(() => {
     const dark = state.theme === "dark" || (state.theme === "system" && systemDark());
     document.documentElement.dataset["theme"] = dark ? "dark" : "light";
-    // Sets the colour of the browser's toolbar to match the page, whose theme may differ from the OS theme.
+    // Sets the colour of the browser's toolbar to match the web app, whose theme may differ from the OS theme.
     document
       .querySelectorAll('meta[name="theme-color"]')
       .forEach((meta) => meta.setAttribute("content", dark ? THEME_COLOURS.dark : THEME_COLOURS.light));
@@ -36,7 +38,7 @@ export function App(props: { chat: Chat }): JSX.Element {
       state.rooms.some((room) => unreadCount(state, room) > 0),
     ),
   );
-  // The worker sets this badge too. Its number stays while the page has no connection, and each return corrects it.
+  // The worker sets this badge too. Its number stays while the web app has no connection, and each return corrects it.
   createEffect(
     on([() => unseenCount(state), () => state.connection.phase, () => state.visible], ([count, phase]) => {
       if (phase === "up" || !isSignedIn(state)) showAppBadge(count);
@@ -65,8 +67,8 @@ export function App(props: { chat: Chat }): JSX.Element {
 }
 
 /**
- * Returns whether the page shows the chat instead of the sign-in page. If the browser has kept a token from an earlier
- * visit, the page shows the chat while it signs in again with this token.
+ * Returns whether the web app shows the chat instead of the sign-in page. If the browser has kept a token from an
+ * earlier visit, the web app shows the chat while it signs in again with this token.
  */
 const isSignedIn = (state: State) => state.me !== null || state.token !== null;
 

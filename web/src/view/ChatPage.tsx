@@ -1,6 +1,6 @@
 /**
- * The chat page: the list of rooms, the current room and its people. On narrow screens, the two lists are drawers over
- * the room.
+ * The chat screen: the list of rooms, the current room and its people. On narrow screens, the two lists are drawers
+ * over the room.
  */
 import { createEffect, createMemo, createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
 import { currentRoom } from "../machine/model/state";

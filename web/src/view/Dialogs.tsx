@@ -1,4 +1,4 @@
-/** Chooses the dialog for `state.overlay`. The page loads these dialogs together, as one file. */
+/** Chooses the dialog for `state.overlay`. The web app loads these dialogs together, as one file. */
 import { Match, Show, Switch, type JSX } from "solid-js";
 import type { Overlay } from "../machine/model/state";
 import { AccountDialog } from "./parts/accountParts";

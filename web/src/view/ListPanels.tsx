@@ -1,4 +1,7 @@
-/** Chooses the list beside the room for `state.panel`. The page loads these panels and the thread together, as one file. */
+/**
+ * Chooses the list beside the room for `state.panel`. The web app loads these panels and the thread together, as one
+ * file.
+ */
 import { Match, Switch, type JSX } from "solid-js";
 import { currentRoom } from "../machine/model/state";
 import { MentionsPanel } from "./catchUp/MentionsPanel";

@@ -1,6 +1,6 @@
 /**
- * The dialogs and panels that appear over the chat or beside it. At most one is open. The page loads the code of each
- * when the user first opens it.
+ * The dialogs and panels that appear over the chat or beside it. At most one is open. The web app loads the code of
+ * each when the user first opens it.
  */
 import { Match, Switch, type JSX } from "solid-js";
 import { useChat } from "./context";

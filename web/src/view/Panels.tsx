@@ -1,4 +1,6 @@
-/** The panel beside the room: the open thread, or a list. The page loads their code when the user first opens one. */
+/**
+ * The panel beside the room: the open thread, or a list. The web app loads their code when the user first opens one.
+ */
 import { Show, type JSX } from "solid-js";
 import { useChat } from "./context";
 import { lazyView } from "./lazyView";

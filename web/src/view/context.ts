@@ -1,4 +1,4 @@
-/** The context that all views share: the state of the page, and `run`, with which they change it. */
+/** The context that all views share: the state of the web app, and `run`, with which they change it. */
 import { createContext, useContext } from "solid-js";
 import type { Chat } from "../browser/runtime";
 

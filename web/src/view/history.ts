@@ -9,7 +9,7 @@ import { linkedMessage } from "../text/messageLink";
 
 /**
  * The delay between opening a room and writing its name into the URL. Changing the URL is slow in Chromium, which even
- * fetches the page's icon again. So the page renders the room first.
+ * fetches the tab's icon again. So the web app renders the room first.
  */
 const ADDRESS_WAIT_MS = 100;
 
@@ -99,7 +99,7 @@ export function keepHistory({ state, run }: Chat): void {
       const { hash } = location;
       const hasJumped = jumps !== written.jumps;
       written = { room, jumps };
-      // Writing the URL would cancel a Back or Forward navigation in progress, so the page skips the write in two
+      // Writing the URL would cancel a Back or Forward navigation in progress, so the web app skips the write in two
       // cases:
       // - The URL already names the room. The user may have just pressed Back, and be pressing it again.
       // - The URL has changed, but `hashchange` has not fired yet. The user is already going to another room.

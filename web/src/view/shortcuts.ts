@@ -1,4 +1,4 @@
-/** The page's keyboard shortcuts, which work wherever the focus is. */
+/** The web app's keyboard shortcuts, which work wherever the focus is. */
 import { onCleanup, onMount } from "solid-js";
 import { stepRoom } from "../machine/rooms/rooms";
 import type { Overlay } from "../machine/model/state";

@@ -1,6 +1,6 @@
 /**
  * Reads files from any bridge. Another name gets no cookie, because the browser would also send that to a later owner of
- * the name. So the page fetches such a file with its token, and gives elements the copy.
+ * the name. So the web app fetches such a file with its token, and gives elements the copy.
  */
 import type { State } from "../../machine/model/state";
 import { serverUrl } from "../../transport/address";
@@ -32,7 +32,7 @@ export async function fetchFile(
 /** Returns the address of a copy in the browser, which the caller must revoke. */
 export async function copyFile(state: State, path: string, signal: AbortSignal | null): Promise<string> {
   const response = await fetchFile(state, path, signal);
-  // A copy has the page's origin, but the node gives no file a type that a browser would run.
+  // A copy has the web app's origin, but the node gives no file a type that a browser would run.
   return URL.createObjectURL(await response.blob());
 }
 
@@ -44,7 +44,9 @@ export async function isAnimation(state: State, path: string, signal: AbortSigna
   return start.startsWith("WEBPVP8X", 8) ? (start.charCodeAt(20) & 2) !== 0 : /acTL|NETSCAPE2/.test(start);
 }
 
-/** Links to files name the page's own address. While that is silent, a click saves the file from the current bridge. */
+/**
+ * Links to files name the web app's own address. While that is silent, a click saves the file from the current bridge.
+ */
 export function saveFilesFromOtherBridges({ state, run }: Chat): void {
   addEventListener("click", (event) => {
     const link = event.target instanceof Element ? event.target.closest("a") : null;

@@ -6,7 +6,7 @@ import { withGap } from "../../text/fileNames";
 import { asSentence } from "../../text/sentence";
 import { bridgeUrl, currentBridge, FILE_SILENCE_MS, leaveSilentBridge } from "../../transport/bridges";
 
-/** Before it sends more bytes than this, the page asks whether the node takes them. */
+/** Before it sends more bytes than this, the web app asks whether the node takes them. */
 const UNASKED_BYTES_MAX = 1 << 20;
 
 /** An upload without any progress ends after this time. A proxy may need a while to pass a large file on. */

@@ -1,6 +1,6 @@
 /**
  * The files in the composers, and their uploads. An upload begins at once, and goes on when the user changes rooms.
- * These files are not in the page's state, which is plain data, and they do not outlast a reload.
+ * These files are not in the web app's state, which is plain data, and they do not outlast a reload.
  */
 import { batch, createEffect, createRoot, on } from "solid-js";
 import { createMutable, unwrap } from "solid-js/store";
@@ -43,7 +43,7 @@ export interface Upload extends NamedFile {
 interface Tray {
   /** Returns the room or thread. Its name changes if the room is made private. */
   room: () => Room;
-  /** The room itself, also for a thread. The next user of this page gets another object, even for the same name. */
+  /** The room itself, also for a thread. The next user of this tab gets another object, even for the same name. */
   parent: Room | undefined;
   nonce: string;
   uploads: Upload[];

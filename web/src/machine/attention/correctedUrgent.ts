@@ -1,12 +1,12 @@
 /**
- * An urgent message keeps paging the people whom its first text named. After an edit that names others, the page offers
- * to resolve it, and to send the corrected text as a new urgent message.
+ * An urgent message keeps paging the people whom its first text named. After an edit that names others, the web app
+ * offers to resolve it, and to send the corrected text as a new urgent message.
  */
 import { mentionsName } from "../../text/plainText";
 import { findMessage } from "../model/mergeMessages";
 import { findRoom, type State } from "../model/state";
 
-/** The page calls this before it edits a message. */
+/** The web app calls this before it edits a message. */
 export function offerToPageAgain(state: State, room: string, id: string, text: string): void {
   const { calls } = state;
   if (calls.notUrgent !== id && !calls.urgent.some((one) => one.id === id && one.state !== "resolved"))

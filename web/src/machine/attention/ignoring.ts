@@ -2,7 +2,7 @@
  * Tells whom the user ignores. An entry of `lists.ignored` has one of three forms:
  * - `=uid`: a member, under whatever name.
  * - `=uid name`: a guest, who can come back under the same name with another uid.
- * - `name`: somebody whose uid the page does not know.
+ * - `name`: somebody whose uid the web app does not know.
  *
  * Names are in lower case.
  */

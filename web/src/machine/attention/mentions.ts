@@ -1,4 +1,4 @@
-/** Tells which messages call the user, by the node's rules. */
+/** Tells which messages mention the user, by the node's rules. */
 import type { WireMessage } from "../../protocol/frames";
 import { IGNORED_MAX } from "../../protocol/limits";
 import { addressesName, mentionsName } from "../../text/plainText";
@@ -14,7 +14,9 @@ import {
 } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 
-/** These words call everybody in a room. `@here` calls only who is online, as everybody is who gets a message live. */
+/**
+ * These words mention everybody in a room. `@here` means only people online, which a user who gets it live always is.
+ */
 export const GROUP_MENTIONS = ["@here", "@room", "@channel", "@all", "@everyone"];
 
 /** Returns the number of unread mentions, direct messages and replies in followed threads. None counts twice. */
@@ -57,7 +59,10 @@ export function ownGroups({ calls, me }: State): string[] {
     .map(({ name }) => `@${name}`);
 }
 
-/** Returns whether a message replies to the user, or has one of the user's names, groups or keywords, or calls the room. */
+/**
+ * Returns whether a message replies to the user, or has one of the user's names, groups or keywords, or mentions the
+ * whole room.
+ */
 export function callsUser(state: State, text = "", replyTo?: string | null): boolean {
   if (state.me && replyTo?.startsWith(`${state.me.uid}.`)) return true;
   const names = ownNames(state);
@@ -70,7 +75,7 @@ export function callsUser(state: State, text = "", replyTo?: string | null): boo
   );
 }
 
-/** Like `callsUser`, for a message that arrives live. A node that knows followed threads tells which replies call. */
+/** Like `callsUser`, for a message that arrives live. A node that knows followed threads tells which replies notify. */
 export function callsUserLive(state: State, { text, reply_to }: WireMessage): boolean {
   return callsUser(state, text, state.calls.isSupported ? null : reply_to);
 }

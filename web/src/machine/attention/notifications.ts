@@ -37,7 +37,7 @@ export function toggleNotify(context: UpdateContext): void {
   if (context.state.alerts.push) context.addEffect({ type: "stop_push" });
 }
 
-/** Also asks for notifications while the page is closed, if they are on already. */
+/** Also asks for notifications while the web app is closed, if they are on already. */
 export function turnNotifyOn(context: UpdateContext): void {
   const { notify } = context.state;
   if (notify === "on" || notify === "off") context.addEffect({ type: "request_notify_permission" });
@@ -49,7 +49,7 @@ export function onNotifyPermission(context: UpdateContext, notify: NotifySetting
   explainUnavailable(context);
 }
 
-/** `isLive` is false for a message that the page has missed while it had no connection. */
+/** `isLive` is false for a message that the web app has missed while it had no connection. */
 export function alertFor(context: UpdateContext, room: Room, message: WireMessage, isLive: boolean): void {
   const { state } = context;
   const level = levelOf(state, room.name);
@@ -67,7 +67,7 @@ export function alertFor(context: UpdateContext, room: Room, message: WireMessag
   if (alerts && state.notify === "on" && !isInView) showNotification(context, room, message);
 }
 
-/** Alerts for a reply that the node says has called the user, unless `alertFor` does that for its text or its room. */
+/** Alerts for a reply that the node says notifies the user, unless `alertFor` does that for its text or its room. */
 export function alertForReply(context: UpdateContext, room: Room, message: WireMessage): void {
   const { state } = context;
   if (levelOf(state, room.name) !== "mentions" || callsUserLive(state, message)) return;
@@ -87,7 +87,7 @@ function isInClosedThread(state: State, room: Room, { id, reply_to }: WireMessag
   return reply_to !== undefined && foldsRepliesIn(state, room) && !state.thread?.timeline.byId(id);
 }
 
-/** The room's badge is an alert too, so the page notes the message even if it makes no sound and no notification. */
+/** The room's badge is an alert too, so the web app notes the message even if it makes no sound and no notification. */
 function noteAlert(context: UpdateContext, room: Room, message: WireMessage, isCall: boolean): void {
   const { alerts } = context.state;
   announce(context.state, room, message);

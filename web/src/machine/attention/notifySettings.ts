@@ -64,7 +64,7 @@ function ignoredUids(state: State): string[] {
   return state.lists.ignored.flatMap((entry) => uidOf(state, entry) ?? []);
 }
 
-/** Returns the person of an entry as `=uid`, if the page knows them. */
+/** Returns the person of an entry as `=uid`, if the web app knows them. */
 function uidOf({ directory }: State, entry: string): string | undefined {
   if (entry.startsWith("=")) return entry.split(" ")[0];
   const person = directory.byName(entry);

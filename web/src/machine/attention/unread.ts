@@ -54,7 +54,7 @@ function wasMissed({ absence, connection }: State, ts: number): boolean {
 /**
  * Counts a new message as unread, unless the user sees it, wrote it or ignores its author. A message that was written
  * during the user's absence gets the "New" line even if the user sees it arrive. Such a message arrives late when the
- * page reconnects only after the user's return.
+ * web app reconnects only after the user's return.
  */
 export function countUnread(context: UpdateContext, room: Room, message: WireMessage): void {
   const { id, ts, origin, seq } = message;
@@ -84,7 +84,7 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
   if (context.state.calls.replies.includes(id)) countFollowedReply(context.state, room, id);
 }
 
-/** Corrects the counts, if the page has added a message to them before it knew that the user follows its thread. */
+/** Corrects the counts, if the web app has added a message to them before it knew that the user follows its thread. */
 export function countFollowedReply(state: State, room: Room, id: string): void {
   const arrival = room.arrivals.find((one) => one.id === id);
   if (!arrival || arrival.isInThread || (!arrival.isMention && countsRepliesApart(state, room))) return;

@@ -7,7 +7,7 @@ import type { UpdateContext } from "../model/updateContext";
 import { isSilenced } from "./alertRules";
 import { isIgnored } from "./ignoring";
 
-/** A page that stays open for weeks keeps only so many. */
+/** A tab that stays open for weeks keeps only so many. */
 const URGENT_KEPT = 500;
 
 /** The node decides that. An older node does not, and no node knows whom a guest ignores. */
@@ -40,7 +40,7 @@ export function authorOf({ id }: UrgentMessage): string {
 
 export function requestUrgentMessages(context: UpdateContext): void {
   context.ask({ type: "urgent_messages" }, (answer, { state: { calls } }) => {
-    // A message may have been deleted, or the user taken out of its room, while the page had no connection.
+    // A message may have been deleted, or the user taken out of its room, while the web app had no connection.
     if (answer?.type === "urgent_messages")
       calls.urgent = calls.urgent.filter(({ id }) => answer.messages.some((listed) => listed.id === id));
   });

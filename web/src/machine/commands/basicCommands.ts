@@ -49,8 +49,8 @@ export function sendAction(
   if (argument === "") return warningNote("Add a text: /me TEXT");
   const warning = takeReusedNameWarning(context.state, room.name);
   if (warning) return warning;
-  // The page would render `*.log*` literally, as a file pattern, and not in italics. So texts like `.log` are wrapped
-  // in underscores, which also mean italics.
+  // The web app would render `*.log*` literally, as a file pattern, and not in italics. So texts like `.log` are
+  // wrapped in underscores, which also mean italics.
   const mark = /\*|^[/.]|[/$]$/.test(argument) ? "_" : "*";
   if (room.threadId === null) goToNewest(context, room);
   const replyTo = room.threadId;

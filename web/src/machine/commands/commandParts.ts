@@ -12,7 +12,7 @@ export type RunCommand = (
   nonce: string,
 ) => ComposerNote | null;
 
-/** Converts a typed room name, such as `#Ops`, to the form that the page uses, such as `ops`. */
+/** Converts a typed room name, such as `#Ops`, to the form that the web app uses, such as `ops`. */
 export function roomNamed(typed: string): string {
   return isDirect(typed) ? typed : typed.replace(/^#/, "").toLowerCase();
 }

@@ -1,4 +1,4 @@
-/** The page's slash commands. `tests/cases/commands.json` says which commands all clients have. */
+/** The web app's slash commands. `tests/cases/commands.json` says which commands all clients have. */
 import { discardEntry, retryEntry } from "../messages/outbox";
 import { setPanel } from "../panels/ui";
 import { requestWithToast } from "../people/accountRequests";
@@ -210,5 +210,5 @@ export const COMMANDS = [
   command(["health"], (context) => showList(context, "status")),
 ];
 
-/** Commands that work but are missing from `/help`, because only the page has them. So is `/mute NAME MINUTES`. */
+/** Commands that work but are missing from `/help`, because only the web app has them. So is `/mute NAME MINUTES`. */
 export const UNLISTED_COMMANDS = [command(["unmute"], unmute)];

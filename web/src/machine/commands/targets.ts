@@ -24,7 +24,7 @@ export function targetKindOf(line: string): TargetKind | undefined {
   return COMMANDS_BY_KIND.find(([, commands]) => commands.test(line.trim().toLowerCase()))?.[0];
 }
 
-/** The page calls this after each action. */
+/** The web app calls this after each action. */
 export function holdTargets(state: State): void {
   for (const room of [currentRoom(state), state.thread]) {
     if (!room || room.draft.targets || messageTextOf(room.draft.text) !== null) continue;

@@ -169,7 +169,7 @@ export function findShownMessage(state: State, id: string): Message | undefined 
 export function deleteMessage(context: UpdateContext, id: string, nonce: string): void {
   const room = currentRoom(context.state);
   const message = findShownMessage(context.state, id);
-  // Administrators, and the managers of private rooms, may also delete other people's messages. So the page does not
+  // Administrators, and the managers of private rooms, may also delete other people's messages. So the web app does not
   // check the author; the server does.
   if (!room || !message || message.deleted) return;
   for (const place of [room, context.state.thread])

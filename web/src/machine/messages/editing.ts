@@ -45,7 +45,7 @@ export function removeLink(context: UpdateContext, link: string, inThread = fals
   if (draft?.links) draft.links = draft.links.filter((other) => other !== link);
 }
 
-/** Replaces a mention that has called nobody with the name that was meant. */
+/** Replaces a mention that has notified nobody with the name that was meant. */
 export function correctMention(
   context: UpdateContext,
   message: Message,

@@ -1,9 +1,9 @@
 /**
- * Loads messages of a room: older and newer ones when the reader scrolls, the newest ones, and those that the page
+ * Loads messages of a room: older and newer ones when the reader scrolls, the newest ones, and those that the web app
  * missed while it was disconnected.
  *
- * While a request is pending, the server keeps sending live events, and the response may lack these events. So the page
- * also keeps them in `deferred` and applies them again after the response. Applying an event twice does no harm.
+ * While a request is pending, the server keeps sending live events, and the response may lack these events. So the web
+ * app also keeps them in `deferred` and applies them again after the response. Applying an event twice does no harm.
  */
 import type { Frame, WireMessage } from "../../protocol/frames";
 import {
@@ -96,8 +96,8 @@ export function requestNewest(context: UpdateContext, room: Room): void {
 }
 
 /**
- * Requests the next batch of events that the page missed while it was disconnected. After `CATCH_UP_PAGES_MAX` batches,
- * the page gives up and loads the room's newest messages instead.
+ * Requests the next batch of events that the web app missed while it was disconnected. After `CATCH_UP_PAGES_MAX`
+ * batches, the web app gives up and loads the room's newest messages instead.
  */
 export function requestMissed(context: UpdateContext, room: Room): void {
   if ((room.catchUpPages ?? 0) >= CATCH_UP_PAGES_MAX) return reopen(context, room);
@@ -109,7 +109,7 @@ export function requestMissed(context: UpdateContext, room: Room): void {
 }
 
 /**
- * Loads the newest messages of a room again, in place of the loaded ones. The page does this when it has missed too
+ * Loads the newest messages of a room again, in place of the loaded ones. The web app does this when it has missed too
  * many events to request them all, or when the server has not answered in time.
  */
 export function reopen(context: UpdateContext, room: Room): void {
@@ -149,7 +149,7 @@ export function onHistoryChanged(context: UpdateContext): void {
 
 export function goToNewest(context: UpdateContext, room: Room): void {
   room.jumpedTo = null;
-  // Writing in a room does not mark messages as read that the page is still waiting for.
+  // Writing in a room does not mark messages as read that the web app is still waiting for.
   if (room.opensAtUnread && room.unread > 0 && !findMessage(room, room.firstUnread ?? "")) return;
   room.opensAtUnread = false;
   room.isHeldUnread = false;
@@ -215,13 +215,13 @@ function openNewest(context: UpdateContext, room: Room, frame: Frame<"history">)
     room.firstUnread = (others.at(-room.unread) ?? others[0])?.id ?? null;
   }
   // A direct conversation has no `join` response from which to take `since`, the version vector of the received events.
-  // So the page computes `since` from the loaded messages.
+  // So the web app computes `since` from the loaded messages.
   if (opening) room.since = {};
   room.catchUpPages = isLoadingHistory(context, room) ? room.catchUpPages : null;
   for (const message of frame.messages) advance(room.since, message.origin, message.seq);
 }
 
-/** Applies events that the page missed while it was disconnected, and requests the next ones if there are more. */
+/** Applies events that the web app missed while it was disconnected, and requests the next ones if there are more. */
 export function applyMissed(
   context: UpdateContext,
   room: Room,

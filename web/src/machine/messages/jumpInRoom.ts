@@ -1,6 +1,6 @@
 /**
- * Jumps to a message of the current room. If the message is not loaded, the page requests it together with the messages
- * before it. The response replaces the loaded messages.
+ * Jumps to a message of the current room. If the message is not loaded, the web app requests it together with the
+ * messages before it. The response replaces the loaded messages.
  */
 import { PAGE_MESSAGES } from "../../protocol/limits";
 import { markRead } from "../attention/unread";
@@ -39,8 +39,8 @@ export function setJump(room: Room, id: string, isQuiet: boolean): void {
 }
 
 /**
- * Shows the first unread message of a room that the user has just opened, as soon as the page has both the room and its
- * counts. Otherwise marks the room as read if its newest message is in view.
+ * Shows the first unread message of a room that the user has just opened, as soon as the web app has both the room and
+ * its counts. Otherwise marks the room as read if its newest message is in view.
  */
 export function showUnreadOrRead(context: UpdateContext, room: Room): void {
   const { current, counts, connection } = context.state;

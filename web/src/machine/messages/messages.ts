@@ -65,7 +65,7 @@ export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">
   const result = addLiveMessage(context, room, message);
   if (isOwn) {
     confirmOwn(context, frame);
-    // The server counts even the user's own message as unread, until the page has sent a new read marker.
+    // The server counts even the user's own message as unread, until the web app has sent a new read marker.
     markRead(context, room);
   }
   if (isOwn || ignored || result === "known" || result === "moved") return;
@@ -74,12 +74,12 @@ export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">
   if (!context.state.calls.mentioned.includes(frame.id)) alertFor(context, room, frame, true);
 }
 
-/** Notes the words of the user's message that have called nobody. The message shows them below its text. */
+/** Notes the words of the user's message that have notified nobody. The message shows them below its text. */
 export function onUncalled({ state: { calls } }: UpdateContext, { id, words }: Frame<"uncalled">): void {
   calls.uncalled = [...calls.uncalled.filter((other) => other.id !== id), { id, words }].slice(-CALLS_KEPT);
 }
 
-/** Lists a room in which somebody has called the user, and whose messages this page does not get. */
+/** Lists a room in which somebody has notified the user, and whose messages this tab does not get. */
 export function onMentioned(context: UpdateContext, { type, message }: Frame<"mentioned" | "called">): void {
   const { state } = context;
   const known = findRoom(state, message.room);
@@ -159,8 +159,8 @@ export function onSent(context: UpdateContext, frame: Frame<"sent">): void {
       text: entry.body.text,
       ...(entry.body.replyTo ? { reply_to: entry.body.replyTo } : {}),
     };
-    // After a connection loss, the page requests only the events after `since`. So this message must not advance
-    // `since`: events before it may still be on their way, and the page would never request them.
+    // After a connection loss, the web app requests only the events after `since`. So this message must not advance
+    // `since`: events before it may still be on their way, and the web app would never request them.
     addLiveMessage(context, room, fromWire(wireMessage));
   }
   confirmEntry(context, frame.nonce, frame.id);
@@ -193,7 +193,7 @@ export function onTopic(context: UpdateContext, frame: Frame<"topic">): void {
 
 /**
  * Advances `since` to a live event, which marks that event and all earlier ones as received. Does nothing while the
- * page is still loading missed events, because some earlier events are then missing.
+ * web app is still loading missed events, because some earlier events are then missing.
  */
 function advanceSince(context: UpdateContext, room: Room, origin: string, seq: number): void {
   if (room.phase !== "open" || room.catchUpPages !== null) return;
@@ -205,7 +205,7 @@ function advanceSince(context: UpdateContext, room: Room, origin: string, seq: n
 
 /**
  * Records a live event that arrives while a request for the room's messages is pending. The response may lack the
- * event, so the page applies the event again after the response.
+ * event, so the web app applies the event again after the response.
  */
 function deferWhileLoading(context: UpdateContext, room: Room, change: DeferredChange): void {
   if (!isLoadingHistory(context, room)) return;

@@ -1,9 +1,9 @@
 /**
  * The outbox: messages, edits, deletions and reactions that the server has not confirmed yet.
  *
- * The page keeps an entry, even across reloads, until the server has answered it, and resends it on each new
+ * The web app keeps an entry, even across reloads, until the server has answered it, and resends it on each new
  * connection. Every attempt uses the same nonce, so the server stores the entry only once. To keep the entries of a
- * room in order, the page sends the next one only after the server has answered the previous one.
+ * room in order, the web app sends the next one only after the server has answered the previous one.
  */
 import type { ClientFrame, Frame } from "../../protocol/frames";
 import type { UrgentMessage } from "../../protocol/generated";
@@ -63,7 +63,7 @@ export function addToOutbox(
 
 /**
  * Sends the oldest entry of each room, unless that entry is in flight or waits for a retry. If the server has removed
- * the user from the chat, all entries fail, so that the page does not send them unexpectedly when the user is
+ * the user from the chat, all entries fail, so that the web app does not send them unexpectedly when the user is
  * readmitted.
  */
 export function flushOutbox(context: UpdateContext): void {
@@ -253,8 +253,8 @@ export function discardEntry(context: UpdateContext, nonce: string): void {
 }
 
 /**
- * Marks the outbox entries of this browser's previous user as failed. Otherwise the page would send them under the new
- * user's name without asking.
+ * Marks the outbox entries of this browser's previous user as failed. Otherwise the web app would send them under the
+ * new user's name without asking.
  */
 export function failOthersEntries(context: UpdateContext): void {
   const { outbox, me } = context.state;

@@ -1,8 +1,8 @@
 /**
  * Refreshes the loaded messages after the session has moved to another chat node.
  *
- * The page shows the reactions and edits that the old node had stored. The new node may have more or fewer of them, and
- * a request for missed events does not reveal the difference. A refresh changes neither the unread counts nor the
+ * The web app shows the reactions and edits that the old node had stored. The new node may have more or fewer of them,
+ * and a request for missed events does not reveal the difference. A refresh changes neither the unread counts nor the
  * scroll position.
  */
 import type { Frame } from "../../protocol/frames";

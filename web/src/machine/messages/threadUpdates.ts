@@ -49,7 +49,7 @@ function addToSummary({ threads, timeline }: Room, { id, ts, uid, from }: Messag
 
 /** Spares the request about a message that has just been written, and so has no replies yet. */
 export function noteWithoutReplies({ threads, timeline }: Room, id: string): void {
-  // The set would otherwise keep the ids of all messages that the page has dropped.
+  // The set would otherwise keep the ids of all messages that the web app has dropped.
   if (threads.known.size > timeline.length + WINDOW_ITEMS_MAX) threads.known = new Set();
   threads.known.add(id);
 }
@@ -73,7 +73,7 @@ function markChanged(room: Room, id: string): void {
   if (!threads.changed.includes(id)) threads.changed.push(id);
 }
 
-/** Makes the page ask again about all threads that it shows. Until the answer, it shows what it has. */
+/** Makes the web app ask again about all threads that it shows. Until the answer, it shows what it has. */
 export function forgetThreads({ threads }: Room): void {
   threads.known = new Set();
   threads.changed = [];

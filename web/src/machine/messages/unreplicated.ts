@@ -1,8 +1,8 @@
 /**
  * The user's messages that a server has stored, but may not have passed on.
  *
- * If that server is cut off, they are marked, so that they do not look delivered. As soon as the page has a fit server,
- * it sends them again. They keep their nonces, so everybody sees them once, also when the first server is back.
+ * If that server is cut off, they are marked, so that they do not look delivered. As soon as the web app has a fit
+ * server, it sends them again. They keep their nonces, so everybody sees them once, also when the first server is back.
  */
 import { isCutOff } from "../../protocol/fitness";
 import type { Frame } from "../../protocol/frames";
@@ -13,7 +13,7 @@ import type { MessageChange } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { subscribe } from "../model/subscriptions";
 
-/** A server that still calls itself fit this long after it has stored a message was not cut off at that time. */
+/** A server that still reports itself as fit this long after it has stored a message was not cut off at that time. */
 const DOUBT_MS = 30_000;
 /** Older messages arrive when their server reaches the others again. */
 export const UNREPLICATED_MAX = 100;
@@ -55,8 +55,8 @@ export function onOwnMessageArrived(context: UpdateContext, id: string): void {
 }
 
 /**
- * Takes over the marked messages from before a reload, when the page has reached a fit server. One that is not loaded
- * needs no mark any more, because a fit server shows only messages that the others get too.
+ * Takes over the marked messages from before a reload, when the web app has reached a fit server. One that is not
+ * loaded needs no mark any more, because a fit server shows only messages that the others get too.
  */
 export function adoptMarkedMessages(context: UpdateContext): void {
   const { state } = context;

@@ -20,7 +20,7 @@ export interface Moment {
 }
 
 export type Action =
-  // Actions about the page as a whole.
+  // Actions about the web app as a whole.
   | {
       type: "started";
       tab: string;
@@ -28,7 +28,7 @@ export type Action =
       pollOnly: boolean;
       room: string | null;
       /**
-       * The browser's `isSecureContext`. The page uses this value until the server says whether the connection is
+       * The browser's `isSecureContext`. The web app uses this value until the server says whether the connection is
        * secure.
        */
       isSecure: boolean;
@@ -40,7 +40,7 @@ export type Action =
   /** A key, a click or a touch. */
   | { type: "pressed" }
   | { type: "network"; on: boolean }
-  // Actions about the connection to the server. `serial` identifies the connection, so that the page can ignore late
+  // Actions about the connection to the server. `serial` identifies the connection, so that the web app can ignore late
   // events from an earlier connection.
   | { type: "connection_opened"; serial: number }
   | { type: "connection_data"; serial: number }
@@ -94,7 +94,7 @@ export type Effect =
   /**
    * Saves a value for the next visit and for other tabs. The key `left` holds the name of the last room that the user
    * left, with a timestamp. The key `used` holds the id of the most recently used tab. The keys must not change,
-   * because older versions of the page use the same ones.
+   * because older versions of the web app use the same ones.
    */
   | {
       type: "save_value";

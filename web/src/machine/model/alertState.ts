@@ -3,8 +3,8 @@ import type { Frame, Vector } from "../../protocol/frames";
 import type { NotifyLevel, TargetText } from "../../protocol/generated";
 
 /**
- * Whether the page shows desktop notifications. `unavailable`: the browser does not support notifications, or forbids
- * them because the page comes from a remote host over plain http. `blocked`: the user has denied permission.
+ * Whether the web app shows desktop notifications. `unavailable`: the browser does not support notifications, or
+ * forbids them because the web app comes from a remote host over plain http. `blocked`: the user has denied permission.
  */
 export type NotifySetting = "unavailable" | "off" | "on" | "blocked";
 
@@ -38,12 +38,12 @@ export interface Alerts {
   targets: Frame<"notify">["targets"];
   kinds: Frame<"notify">["kinds"];
   push?: Push | undefined;
-  /** Whether a mention or a direct message has arrived since the page was loaded. */
+  /** Whether a mention or a direct message has arrived since the web app was loaded. */
   wasCalled?: boolean;
-  /** When the page was hidden, and when the user last showed up in another client, in milliseconds. */
+  /** When this tab was hidden, and when the user last showed up in another client, in milliseconds. */
   hiddenAt?: number | undefined;
   usedElsewhereAt?: number;
-  /** Whether this page has set the user's away state. `shown`: the node has told of it since. */
+  /** Whether this tab has set the user's away state. `shown`: the node has told of it since. */
   ownAway?: "sent" | "shown" | undefined;
   /** The alerts that the node may still send to targets. `isSeen`: the user has pressed something since. */
   shown: { room: string; since: Vector; isSeen: boolean }[];

@@ -3,13 +3,13 @@ import type { Group, ThreadState, UncalledWord, UrgentMessage } from "../../prot
 
 export interface Calls {
   /**
-   * Whether the node knows followed threads, and with them the other requests of version 0.4.0. The page assumes
+   * Whether the node knows followed threads, and with them the other requests of version 0.4.0. The web app assumes
    * so until the node refuses, because the user can act before that request has had its turn.
    */
   isSupported: boolean;
   /** The followed threads with unread replies. */
   unreadThreads: ThreadState[];
-  /** `stale`: the page has to ask for `unreadThreads` again. `doubtful`: only if the awaited answer has any. */
+  /** `stale`: the web app has to ask for `unreadThreads` again. `doubtful`: only if the awaited answer has any. */
   threadsAre: "current" | "doubtful" | "stale";
   isAskingThreads: boolean;
   /** Up to version 0.5.0, a node counts folded replies for their room too. */
@@ -20,7 +20,7 @@ export interface Calls {
   threadChanges: number;
   /** The thread in the panel. Its `first_unread` stays as it was when the user opened it. */
   openThread: ThreadState | null;
-  /** The ids of the newest replies that have called the user. */
+  /** The ids of the newest replies that have notified the user. */
   replies: string[];
   /** The ids of the newest messages that have alerted the user before their room was joined. */
   mentioned: string[];
@@ -33,11 +33,11 @@ export interface Calls {
   corrected: { id: string; text: string; added: string[] } | null;
   /** The nonce of a corrected message, and the id of the first, which is resolved only when the corrected one pages. */
   replacing: { nonce: string; id: string } | null;
-  /** The words of the user's newest messages that have called nobody. */
+  /** The words of the user's newest messages that have notified nobody. */
   uncalled: { id: string; words: UncalledWord[] }[];
   /** Until the node has sent the preferences, the next three are only defaults. */
   hasPreferences: boolean;
-  /** Whether the user's name without `@` calls them within a sentence. */
+  /** Whether the user's name without `@` counts as a mention within a sentence. */
   bareNames: boolean;
   urgentWhenQuiet: boolean;
   alarmsWhenQuiet: boolean;
@@ -47,7 +47,7 @@ export interface Calls {
   savedChanges: number;
 }
 
-/** The page keeps so many entries of `replies`, `mentioned` and `uncalled`, which is more than a screen shows. */
+/** The web app keeps this many entries of `replies`, `mentioned` and `uncalled`, which is more than a screen shows. */
 export const CALLS_KEPT = 100;
 
 export function initialCalls(): Calls {

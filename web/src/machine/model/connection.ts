@@ -10,10 +10,10 @@ export type Transport = "ws" | "poll";
 export type ConnectionState = "online" | "polling" | "cut_off" | "not_saving" | "connecting" | "offline";
 
 /**
- * `idle`: there is no connection, because nobody is signed in. `opening`: the page is opening a connection.
+ * `idle`: there is no connection, because nobody is signed in. `opening`: the web app is opening a connection.
  * `signing_in`: the connection is open, but the server has not accepted the user yet. `up`: the user is signed in.
- * `waiting`: there is no connection, and the page waits before it tries again. `ended`: the server forbids the page to
- * reconnect.
+ * `waiting`: there is no connection, and the web app waits before it tries again. `ended`: the server forbids the web
+ * app to reconnect.
  */
 export type ConnectionPhase = "idle" | "opening" | "signing_in" | "up" | "waiting" | "ended";
 
@@ -28,7 +28,7 @@ export interface Connection {
   transport: Transport;
   /**
    * The serial number of the current connection. Each connection event carries its connection's number, so that the
-   * page can ignore late events from an older connection.
+   * web app can ignore late events from an older connection.
    */
   serial: number;
   /**
@@ -38,15 +38,15 @@ export interface Connection {
   tries: number;
   socketFailures: number;
   /**
-   * Whether a WebSocket has received anything since the page was loaded. If none has, the network may block WebSockets,
-   * and the page changes to polling after the first failure.
+   * Whether a WebSocket has received anything since the web app was loaded. If none has, the network may block
+   * WebSockets, and the web app changes to polling after the first failure.
    */
   socketWorked: boolean;
   /** Whether polling has failed too. Then the server was down, and WebSockets may work again when it is back. */
   wasServerDown: boolean;
-  /** Whether the server has said that it stops, so that all its pages lose their connections together. */
+  /** Whether the server has said that it stops, so that all its browsers lose their connections together. */
   isServerStopping: boolean;
-  /** Whether the page's URL forces polling over plain HTTP instead of a WebSocket. */
+  /** Whether the web app's URL forces polling over plain HTTP instead of a WebSocket. */
   pollOnly: boolean;
   node: string;
   /**
@@ -61,40 +61,42 @@ export interface Connection {
    * `misses` counts the looks that found nothing, and `candidate` is the bridge that the last look found.
    */
   search: { dueAt: number; misses: number; candidate: string | null } | null;
-  /** The bridges to which the page has moved since it last had a session at a fit one. */
+  /** The bridges to which the web app has moved since it last had a session at a fit one. */
   moves: { bridge: string; count: number; avoidUntil: number }[];
   /** Whether the web bridge responds, but reaches no chat node. */
   hasNoNode: boolean;
-  /** When the page last checked whether a chat node responds again, in milliseconds. */
+  /** When the web app last checked whether a chat node responds again, in milliseconds. */
   nodeCheckedAt: number;
   /**
-   * Times in milliseconds. `receivedAt`: when data last arrived. `pingSentAt`: when the page sent a ping that is still
-   * unanswered. `deadline`: when the page drops the connection if no data has arrived by then.
+   * Times in milliseconds. `receivedAt`: when data last arrived. `pingSentAt`: when the web app sent a ping that is
+   * still unanswered. `deadline`: when the web app drops the connection if no data has arrived by then.
    */
   receivedAt: number;
   pingSentAt: number | null;
   deadline: number | null;
   /**
-   * While the page polls, it regularly tests whether a WebSocket works. This is the time of the last test, in
+   * While the web app polls, it regularly tests whether a WebSocket works. This is the time of the last test, in
    * milliseconds.
    */
   socketProbedAt: number;
   /** When to make the next attempt in the phase `waiting`, in milliseconds. */
   retryAt: number;
   /**
-   * How far the browser's clock is ahead of the server's, in milliseconds. The page needs this to compare the times of
-   * messages with the browser's time.
+   * How far the browser's clock is ahead of the server's, in milliseconds. The web app needs this to compare the times
+   * of messages with the browser's time.
    */
   clockAhead: number;
-  /** Whether the browser reports a network. Without a network, the page tells the user at once that it is offline. */
+  /**
+   * Whether the browser reports a network. Without a network, the web app tells the user at once that it is offline.
+   */
   hasNetwork: boolean;
-  /** Whether the connection is secure against eavesdropping. The page sends passwords only if it is. */
+  /** Whether the connection is secure against eavesdropping. The web app sends passwords only if it is. */
   isSecure: boolean;
   /** Whether the chat is closed: people can sign in only with a password or an invitation, and not with just a name. */
   isChatClosed: boolean;
   /** What the last attempt has met. */
   obstacle: Obstacle | null;
-  /** In the phase `ended`: the reason why the page must not reconnect. */
+  /** In the phase `ended`: the reason why the web app must not reconnect. */
   endReason: string;
   /** The work that waits until the connection is free, the oldest first. */
   background: Set<(context: UpdateContext) => void>;
@@ -142,7 +144,7 @@ export function initialConnection(): Connection {
  */
 export type PendingRequest = { waitsSince: number } &
   /**
-   * `token` is the token that the page sent in this request. It can differ from `state.token`, which another tab may
+   * `token` is the token that the web app sent in this request. It can differ from `state.token`, which another tab may
    * have replaced since. `asked` is the question for a code, which arrives just before the refusal.
    */
   (
@@ -154,8 +156,8 @@ export type PendingRequest = { waitsSince: number } &
         mode: "older" | "newer" | "newest" | "missed" | "refresh";
         /**
          * The timestamp at which the requested range starts or ends. For `older`: that of the first loaded message. For
-         * `newer`: that of the last loaded message. In both cases, the page ignores the response if it has dropped that
-         * message in the meantime. For `refresh`: the page requests the messages before this timestamp.
+         * `newer`: that of the last loaded message. In both cases, the web app ignores the response if it has dropped
+         * that message in the meantime. For `refresh`: the web app requests the messages before this timestamp.
          */
         boundaryTs: number;
       }

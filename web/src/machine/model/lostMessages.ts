@@ -9,7 +9,7 @@ export type LostMessage = Pick<
 };
 
 export interface LostMessages {
-  /** The times of the last restore of which the page has heard, in microseconds. */
+  /** The times of the last restore of which the web app has heard, in microseconds. */
   backupAt: number;
   restoredAt: number;
   /** True while the node serves a backup, and another node may still bring the messages. */

@@ -44,7 +44,8 @@ export type MergeResult = "new" | "known" | "moved" | "outside";
 
 /**
  * Merges a message that the server has stored. `isComplete` is true if `message` includes all its edits and reactions,
- * as in a history response. It is false for a live event, because the page may already have later edits and reactions.
+ * as in a history response. It is false for a live event, because the web app may already have later edits and
+ * reactions.
  */
 export function mergeMessage(room: Room, message: Message, isComplete: boolean): MergeResult {
   if (message.ts > room.newestTs) room.newestTs = message.ts;
@@ -56,7 +57,7 @@ export function mergeMessage(room: Room, message: Message, isComplete: boolean):
 }
 
 /**
- * Merges the messages of a response. Most are new to the page, so the new ones are inserted in one batch, for speed.
+ * Merges the messages of a response. Most are new to the web app, so the new ones are inserted in one batch, for speed.
  */
 export function mergeMessages(room: Room, messages: Message[]): void {
   const newMessages = new Map<string, Message>();
@@ -139,8 +140,8 @@ export function lastSent(timeline: Timeline): Message | undefined {
 }
 
 /**
- * Drops the oldest items until `keepCount` are left, but never cuts between messages that have the same `ts`. The page
- * could not reload such a message, because it requests only messages strictly older than the first loaded one.
+ * Drops the oldest items until `keepCount` are left, but never cuts between messages that have the same `ts`. The web
+ * app could not reload such a message, because it requests only messages strictly older than the first loaded one.
  */
 export function trimOldest(room: Room, keepCount: number): void {
   const timeline = room.timeline;

@@ -1,4 +1,4 @@
-/** The pinned, saved and newest messages that the page keeps for an outage. PROTOCOL.md has the rules. */
+/** The pinned, saved and newest messages that the web app keeps for an outage. PROTOCOL.md has the rules. */
 import type { Frame, Vector, WireMessage } from "../../protocol/frames";
 import type { CopiedRoom, CopiedThreads, SavedMessage } from "../../protocol/generated";
 import { COPY_LIMITS, isPinned, joinThreads, merged, rootOf, type RoomCopy } from "./copiedRoom";
@@ -20,7 +20,7 @@ export interface StoredCopy {
   uid: string;
   since: Vector;
   contactAt: number;
-  /** Without these, the page could show neither full names nor who is external. */
+  /** Without these, the web app could show neither full names nor who is external. */
   directory: Directory;
   rooms: RoomCopy[];
   lost?: LostMessages;
@@ -39,7 +39,7 @@ export interface Offline {
   hasFailed: boolean;
   /** Whether the browser has declined to keep it when the disk runs short. */
   isEvictable: boolean;
-  /** Whether the page has been without a node for long enough to show the copy. */
+  /** Whether the web app has been without a node for long enough to show the copy. */
   isShown: boolean;
   /** When the copy was last known to be current, in milliseconds; 0 without a copy. */
   contactAt: number;
@@ -66,7 +66,7 @@ export class OfflineCopy {
   /** `urgent` is stored at once: a text has to leave the device, or the pins have changed. */
   unstored: "nothing" | "addition" | "urgent" = "nothing";
   storedAt = 0;
-  /** When the page last had a node, or has started. */
+  /** When the web app last had a node, or has started. */
   servedAt = 0;
 
   constructor(readonly uid: string | null) {}

@@ -1,4 +1,4 @@
-/** In a large chat, the page has only the people and rooms that it has asked for. */
+/** In a large chat, the web app has only the people and rooms that it has asked for. */
 export interface OnDemand {
   lacksPeople: boolean;
   lacksRooms: boolean;
@@ -6,7 +6,7 @@ export interface OnDemand {
   round: number;
   /** The people whom the views have named in this round. */
   shown: string[];
-  /** The page has asked for so many of them. */
+  /** The web app has asked for so many of them. */
   watchedCount: number;
   /** The beginning of a name that the user types, with its sign if it has one. */
   typed: string;

@@ -2,12 +2,12 @@
 import type { ClientFrame, ErrorCode } from "../../protocol/frames";
 
 /**
- * A message, edit, deletion or reaction that the server has not confirmed yet. The page keeps the entry over reloads,
- * and sends it again until the server answers. Every attempt uses the same `nonce`, an id that the page has created, so
- * the server stores the entry only once.
+ * A message, edit, deletion or reaction that the server has not confirmed yet. The web app keeps the entry over
+ * reloads, and sends it again until the server answers. Every attempt uses the same `nonce`, an id that the web app has
+ * created, so the server stores the entry only once.
  *
- * The field names must not change: the page saves entries as JSON in the browser, where tabs with an older version of
- * the page read them too.
+ * The field names must not change: the web app saves entries as JSON in the browser, where tabs with an older version
+ * of the web app read them too.
  */
 export interface OutboxEntry {
   nonce: string;
@@ -15,7 +15,7 @@ export interface OutboxEntry {
   /** The id of the tab that sends the entry. */
   tab: string;
   room: string;
-  /** When the entry was created, in milliseconds. After a reload, the page sends the oldest entries first. */
+  /** When the entry was created, in milliseconds. After a reload, the web app sends the oldest entries first. */
   made: number;
   body:
     /** `uploadedAt` is when the oldest of the message's files was uploaded, in milliseconds. */
@@ -37,13 +37,13 @@ export interface OutboxEntry {
     | { kind: "delete"; id: string }
     | { kind: "react"; id: string; emoji: string; on: boolean };
   /**
-   * Why sending has failed, or null while the page is still trying. A failed entry waits until the user retries or
+   * Why sending has failed, or null while the web app is still trying. A failed entry waits until the user retries or
    * discards it.
    */
   problem: string | null;
   /**
-   * When the page last sent the entry, in milliseconds; null while the entry is waiting to be sent or resent. If no
-   * answer comes in time, the page resends the entry.
+   * When the web app last sent the entry, in milliseconds; null while the entry is waiting to be sent or resent. If no
+   * answer comes in time, the web app resends the entry.
    */
   sentAt: number | null;
   /** The earliest time to send the entry again after a temporary error, in milliseconds. */

@@ -1,8 +1,8 @@
 /**
- * A room and its contents, as the page holds them.
+ * A room and its contents, as the web app holds them.
  *
  * Invariant: a room's `timeline` holds consecutive messages of the room, in order, without gaps or duplicates.
- * `hasOlder` and `hasNewer` tell whether the server has more messages before and after the timeline. The page loads
+ * `hasOlder` and `hasNewer` tell whether the server has more messages before and after the timeline. The web app loads
  * those messages when the reader scrolls to them.
  *
  * The objects for messages and people are immutable: an update replaces the object. They are kept outside Solid's
@@ -17,7 +17,7 @@ export type MessageStatus = "pending" | "sent" | "failed";
 
 /**
  * A message with its edits and reactions applied. Until the server has stored the message, `ts` is the browser's time,
- * and the page shows the message below all stored ones.
+ * and the web app shows the message below all stored ones.
  */
 export interface Message {
   kind: "message";
@@ -25,7 +25,7 @@ export interface Message {
   nonce: string;
   from: string;
   uid: string;
-  /** The time of the message, in microseconds since the epoch. The page sorts messages by this time. */
+  /** The time of the message, in microseconds since the epoch. The web app sorts messages by this time. */
   ts: number;
   origin: string;
   /** The message's number in the log `origin`; absent while it is unsent. */
@@ -42,7 +42,7 @@ export interface Message {
 }
 
 /**
- * A timeline item that lists all joins, leaves and membership changes between two messages. The page creates these
+ * A timeline item that lists all joins, leaves and membership changes between two messages. The web app creates these
  * notices itself; the server does not store them.
  */
 export interface PresenceNotice {
@@ -81,16 +81,21 @@ export interface Draft {
   links?: string[];
   /** Whether this reply is also to be sent to the room. */
   isBroadcast?: boolean;
-  /** For a command: the ids of the newest messages of each kind, and of the waiting pages, when the user typed the slash. */
+  /**
+   * For a command: the ids of the newest messages of each kind, and of the waiting urgent messages, when the user typed
+   * the slash.
+   */
   targets?: (Partial<Record<TargetKind, string>> & { pages?: string[] }) | undefined;
 }
 
 export type TargetKind = "any" | "ofOthers" | "own" | "pinned";
 
-/** `none`: only the room's name is known. `loading`: the page has requested messages. `open`: messages are loaded. */
+/**
+ * `none`: only the room's name is known. `loading`: the web app has requested messages. `open`: messages are loaded.
+ */
 export type RoomPhase = "none" | "loading" | "open";
 
-/** An unread message that the page has counted itself, because it arrived after the node's count. */
+/** An unread message that the web app has counted itself, because it arrived after the node's count. */
 export interface Arrival {
   id: string;
   origin: string;
@@ -109,11 +114,11 @@ export interface Threads {
   roots: Record<string, string>;
   /** The replies that were also sent to the room. */
   broadcasts: Record<string, boolean>;
-  /** The messages about which the page need not ask the node. */
+  /** The messages about which the web app need not ask the node. */
   known: Set<string>;
   /** For each thread that the user has opened, the time of the last reply that they have seen. */
   seen: Record<string, number>;
-  /** The messages whose threads have changed since the page asked. */
+  /** The messages whose threads have changed since the web app asked. */
   changed: string[];
   /** The number of requests for summaries that are queued or in flight. */
   awaited: number;
@@ -153,7 +158,7 @@ export interface Room {
   phase: RoomPhase;
   /** Whether the timeline shows the offline copy. */
   isCopy: boolean;
-  /** Whether the page has asked for the room's live events on this connection. */
+  /** Whether the web app has asked for the room's live events on this connection. */
   isSubscribed: boolean;
   /** When to join again after a temporary error, in milliseconds. */
   retryJoinAt: number | null;
@@ -167,7 +172,7 @@ export interface Room {
    * list.
    */
   members: MemberInfo[];
-  /** The members of an open room, online or not. Null until the page has shown the room, and at older nodes. */
+  /** The members of an open room, online or not. Null until the web app has shown the room, and at older nodes. */
   openMembers: Roster | null;
   /** Whether the room is so large that `openMembers` has only some. */
   lacksMembers: boolean;
@@ -176,41 +181,41 @@ export interface Room {
   hasOlder: boolean;
   hasNewer: boolean;
   /**
-   * Live events that the server pushed while a request for messages was pending. The page applies them again after the
-   * response, because the response may lack them.
+   * Live events that the server pushed while a request for messages was pending. The web app applies them again after
+   * the response, because the response may lack them.
    */
   deferred: DeferredChange[];
   /**
-   * The timestamp of the room's newest message, even if that message is not loaded. The page includes it in every
+   * The timestamp of the room's newest message, even if that message is not loaded. The web app includes it in every
    * `send` request, so that the server gives the new message a later timestamp.
    */
   newestTs: number;
 
   /**
-   * The version vector of the room's events that the page has received: for each server log, the sequence number of the
-   * last event. After a connection loss, the page requests the events that follow.
+   * The version vector of the room's events that the web app has received: for each server log, the sequence number of
+   * the last event. After a connection loss, the web app requests the events that follow.
    */
   since: Vector;
   /**
-   * When to load the room's messages again, in milliseconds. The page sets this time when its session has moved to
+   * When to load the room's messages again, in milliseconds. The web app sets this time when its session has moved to
    * another chat node (server), because the new node may have stored different reactions.
    */
   refreshAt: number | null;
 
   /**
-   * The number of requests for missed events since the page reconnected, or null once it has caught up. Until it has
+   * The number of requests for missed events since the web app reconnected, or null once it has caught up. Until it has
    * caught up, live events do not advance `since`, because earlier events may still be missing.
    */
   catchUpPages: number | null;
 
   readMarker: Vector;
   /**
-   * `readSentAt`: when the page last sent `readMarker` to the server, in milliseconds. `isReadPending`: whether the
-   * page must send it again. The marker records which messages the user has read.
+   * `readSentAt`: when the web app last sent `readMarker` to the server, in milliseconds. `isReadPending`: whether the
+   * web app must send it again. The marker records which messages the user has read.
    */
   readSentAt: number;
   isReadPending: boolean;
-  /** The events that the page had received when the user last saw the room's newest message. */
+  /** The events that the web app had received when the user last saw the room's newest message. */
   seenEvents: Vector;
   /** The id of the first request after the user last read the room. Counts of earlier requests are out of date. */
   readBeforeRequest: number;
@@ -226,7 +231,7 @@ export interface Room {
   countedFromTs: number | null;
   /** The id of the first unread message. The view shows a "New" line above it. */
   firstUnread: string | null;
-  /** Whether the user has just opened the room, and the page has yet to show its first unread message. */
+  /** Whether the user has just opened the room, and the web app has yet to show its first unread message. */
   opensAtUnread: boolean;
   /** Whether the user has marked the room as unread. Looking at it then does not mark it as read. */
   isHeldUnread: boolean;
@@ -263,13 +268,13 @@ export interface Room {
 
   typing: TypingUser[];
   /**
-   * When the page last told the server that the user is typing, in milliseconds; 0 if the user is not typing. While the
-   * user types, the page repeats this notification every few seconds.
+   * When the web app last told the server that the user is typing, in milliseconds; 0 if the user is not typing. While
+   * the user types, the web app repeats this notification every few seconds.
    */
   typingSentAt: number;
   draft: Draft;
   /**
-   * When the user last typed in this tab, in milliseconds. For a short time afterwards, the page ignores drafts from
+   * When the user last typed in this tab, in milliseconds. For a short time afterwards, the web app ignores drafts from
    * other tabs, which would replace the typed text.
    */
   typedAt: number;
@@ -394,7 +399,7 @@ export function isConversation(room: Room): boolean {
   return isDirect(room.name) || isGroup(room);
 }
 
-/** Returns the number of unread messages that call the user. In a conversation, every message does. */
+/** Returns the number of unread messages that notify the user. In a conversation, every message does. */
 export function mentionCount(room: Room): number {
   return isConversation(room) ? room.unread : room.mentions;
 }

@@ -1,8 +1,8 @@
-/** Notes when the page has to ask for the list of rooms again. `rooms/roomPages.ts` sends the request. */
+/** Notes when the web app has to ask for the list of rooms again. `rooms/roomPages.ts` sends the request. */
 import { ROOMS_FRESH_MS } from "../../protocol/limits";
 import type { UpdateContext } from "./updateContext";
 
-/** Notes that the list is out of date. The page asks at a random moment within `spreadMs`. */
+/** Notes that the list is out of date. The web app asks at a random moment within `spreadMs`. */
 export function relistRooms({ state, now, moment }: UpdateContext, spreadMs = 0): void {
   state.roomsDueAt = Math.min(state.roomsDueAt ?? Infinity, now + moment.random * spreadMs);
 }

@@ -3,7 +3,7 @@ export interface RoomStates {
   archived: string[];
   /** Each name that the node has explained, with the room's present name. That is empty if there is no such room. */
   names: [string, string][];
-  /** Whether the node has refused an external member the lobby, and the page has yet to show one of their rooms. */
+  /** Whether the node has refused an external member the lobby, and the web app has yet to show one of their rooms. */
   needsFirst: boolean;
   /** The place that the user has named and not reached. Meanwhile no room is shown, so that their words go to no other. */
   sought: { name: string; phase: "unchecked" | "asking" | "missing" | "refused" } | null;

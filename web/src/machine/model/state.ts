@@ -1,6 +1,6 @@
 /**
- * The complete state of the page. It is plain data, except for the `onAnswer` callbacks of some pending requests. The
- * views read the state; only the function `update` changes it.
+ * The complete state of the web app. It is plain data, except for the `onAnswer` callbacks of some pending requests.
+ * The views read the state; only the function `update` changes it.
  */
 import type { FormValues, ListName as AdminList } from "../../protocol/generated";
 import type { ClientFrame, Frame, Limits, RoomInfo, WireMessage } from "../../protocol/frames";
@@ -132,7 +132,7 @@ export type Overlay =
   /** Shows a moderator the audit log of their private room. */
   | { kind: "audit"; room: string }
   /**
-   * Creates a private room. `name` and `people` prefill the form, with the user's input or the page's suggestions.
+   * Creates a private room. `name` and `people` prefill the form, with the user's input or the web app's suggestions.
    * `draft` is the initial text in the new room's composer.
    */
   | { kind: "create_room"; name: string; people: string[]; draft?: string }
@@ -174,11 +174,11 @@ export type Overlay =
 /** The panel beside the room. It stays open under dialogs. */
 export type Panel = "none" | "thread" | "pins" | "mentions" | "files" | "threads" | "saved";
 
-/** The page's requests for the counts of unread messages. */
+/** The web app's requests for the counts of unread messages. */
 export interface Counts {
-  /** `list`: the node is too old for `unread`, so the page begins with the counts in the list of rooms. */
+  /** `list`: the node is too old for `unread`, so the web app begins with the counts in the list of rooms. */
   source: "unknown" | "node" | "list";
-  /** The rooms for which the page has to ask again; `ALL_ROOMS` stands for all. */
+  /** The rooms for which the web app has to ask again; `ALL_ROOMS` stands for all. */
   stale: string[];
   isAsking: boolean;
   /** Whether the connection's first counts are still to come. They say where the current room opens. */
@@ -207,7 +207,7 @@ export interface SearchState {
   byPrefix: boolean;
   /** The room to search; null means all rooms. */
   room: string | null;
-  /** The number of the current search. The page ignores responses to requests of an older search. */
+  /** The number of the current search. The web app ignores responses to requests of an older search. */
   serial: number;
   phase: "idle" | "loading" | "done";
   /** The messages that the search has found, newest first. */
@@ -232,7 +232,7 @@ export interface State {
   tabsCheckedAt: number;
   /** The current user; kept during connection losses and reloads. */
   me: CurrentUser | null;
-  /** The user's name, and the token with which the page signs the same user in again. The browser saves both. */
+  /** The user's name, and the token with which the web app signs the same user in again. The browser saves both. */
   name: string | null;
   token: string | null;
   /** Whether the user has a password. */
@@ -246,24 +246,27 @@ export interface State {
   undoShown: number | null;
   /** When the user's single sign-on runs out, in microseconds, if that is soon. */
   signOnDue: number | null;
-  /** The password that the user has typed. The page keeps it only until the server has answered, and never saves it. */
+  /**
+   * The password that the user has typed. The web app keeps it only until the server has answered, and never saves it.
+   */
   password: string | null;
   /** The frame with the code of two-factor authentication that goes with `password`. */
   oneTimeCode: ClientFrame | null;
   /**
-   * The uid of the previous user, after the server has signed them out. It stays set while the page still holds that
-   * user's rooms, drafts and unsent messages, which the page must not show to anybody else.
+   * The uid of the previous user, after the server has signed them out. It stays set while the web app still holds that
+   * user's rooms, drafts and unsent messages, which the web app must not show to anybody else.
    */
   formerUid: string | null;
   /** The sign-in that the server does not know, while the user tries another one. The browser's storage still has it. */
   keptSignIn: Pick<State, "me" | "name" | "token"> | null;
   /**
-   * Whether the page must get the user's direct conversations from the server, because this browser has not saved them.
+   * Whether the web app must get the user's direct conversations from the server, because this browser has not saved
+   * them.
    */
   needsConversations: boolean;
   /**
-   * Whether the server has sent its list of rooms since the page was loaded. When the first list arrives, the page
-   * opens the rooms that the user has joined on other devices.
+   * Whether the server has sent its list of rooms since the web app was loaded. When the first list arrives, the web
+   * app opens the rooms that the user has joined on other devices.
    */
   hasRoomList: boolean;
   signInForm: SignInForm;
@@ -281,7 +284,7 @@ export interface State {
   counts: Counts;
   calls: Calls;
   directory: Directory;
-  /** When the page last asked for the directory, in milliseconds. */
+  /** When the web app last asked for the directory, in milliseconds. */
   directoryRequestedAt: number;
   onDemand: OnDemand;
   /** The number of `session` frames so far. After each, the views load again what they have asked the node. */
@@ -290,7 +293,7 @@ export interface State {
   callCount: number;
   /** How often the user has lost access to rooms. A view with texts of several rooms then drops what it has. */
   lossCount: number;
-  /** The message of a link that the page opens as soon as the user is signed in. */
+  /** The message of a link that the web app opens as soon as the user is signed in. */
   linkedMessage: string | null;
   panel: Panel;
   /** The list from which the user has opened the thread. It returns when they close that. */
@@ -312,12 +315,12 @@ export interface State {
   groups: string[];
   /** The direct conversations in the last list of rooms whose partners have lost their names to other users. */
   formerConversations: RoomInfo[];
-  /** The uids of the conversation partners whose loss of their name the page has already reported to the user. */
+  /** The uids of the conversation partners whose loss of their name the web app has already reported to the user. */
   reportedPartners: string[];
   roomsRequestedAt: number;
   /** When to ask for the list of rooms, in milliseconds; null while the list is current. */
   roomsDueAt: number | null;
-  /** Whether the node is too old to tell of new rooms, so that the page has to ask again and again. */
+  /** Whether the node is too old to tell of new rooms, so that the web app has to ask again and again. */
   isListPolled: boolean;
   outbox: OutboxEntry[];
   unreplicated: UnreplicatedMessage[];
@@ -328,23 +331,23 @@ export interface State {
   sound: boolean;
   notify: NotifySetting;
   alerts: Alerts;
-  /** The page's address, to which notifications lead. */
+  /** The web app's address, to which notifications lead. */
   pageUrl: string;
   lists: Lists;
   /** Whether this tab is visible, as opposed to being in the background. */
   visible: boolean;
-  /** Whether this is a phone or a tablet, which freezes a page soon after hiding it. */
+  /** Whether this is a phone or a tablet, which freezes a tab soon after hiding it. */
   isPhone: boolean;
-  /** Whether the page's window has the keyboard focus. */
+  /** Whether this tab's window has the keyboard focus. */
   focused: boolean;
-  /** Whether the page has had any input within `UNATTENDED_MS`. */
+  /** Whether this tab has had any input within `UNATTENDED_MS`. */
   attended: boolean;
   /**
-   * When the state was last updated, in milliseconds. After a long gap, the page assumes that the machine has slept.
+   * When the state was last updated, in milliseconds. After a long gap, the web app assumes that the machine has slept.
    */
   updatedAt: number;
   /**
-   * The start and end, in milliseconds, of the user's last absence: the page was not watched, or the computer was
+   * The start and end, in milliseconds, of the user's last absence: the tab was not watched, or the computer was
    * asleep. Messages written during the absence are new to the user, even if they arrive after the user's return.
    */
   absence: { from: number; until: number };
@@ -490,7 +493,7 @@ export function newSignInForm(name: string): SignInForm {
 }
 
 /**
- * Returns whether the user is looking at the page. A visible window without the focus may be on a second screen or
+ * Returns whether the user is looking at this tab. A visible window without the focus may be on a second screen or
  * behind another window, and one without input may have been left open. Their messages are not marked as read.
  */
 export function isWatched({ visible, focused, attended }: State): boolean {
@@ -582,7 +585,7 @@ export function unreadCount(state: State, room: Room): number {
   return state.lists.muted.includes(room.name) ? mentionCount(room) : room.unread;
 }
 
-/** Notes that the page has to ask the node for the counts of a room again, or for those of `ALL_ROOMS`. */
+/** Notes that the web app has to ask the node for the counts of a room again, or for those of `ALL_ROOMS`. */
 export function recount({ counts }: State, room: string): void {
   if (counts.source !== "list" && !counts.stale.includes(room)) counts.stale.push(room);
 }

@@ -9,14 +9,14 @@ import {
 import { findRoom, isConversation, isDirect, type Room, type State } from "./state";
 import type { UpdateContext } from "./updateContext";
 
-/** If the page still has the room's messages, it requests only what it has missed since. */
+/** If the web app still has the room's messages, it requests only what it has missed since. */
 export function requestJoin(context: UpdateContext, room: Room): void {
   if (!room.isSubscribed) freePlace(context);
   room.isSubscribed = true;
   room.retryJoinAt = null;
   const resumed = room.phase === "open";
-  // A non-null `catchUpPages` stops live events from advancing `since` until the page has caught up. The page requests
-  // only the events after `since`, so advancing it early would skip missed events.
+  // A non-null `catchUpPages` stops live events from advancing `since` until the web app has caught up. The web app
+  // requests only the events after `since`, so advancing it early would skip missed events.
   if (resumed) room.catchUpPages = 0;
   else room.phase = "loading";
   const isLazy = room.name !== context.state.current && context.state.rooms.length > PRELOADED_ROOMS_MAX;

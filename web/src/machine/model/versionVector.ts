@@ -1,5 +1,5 @@
 /**
- * A version vector records which events the page has received. It maps each server log (`origin`) to the highest
+ * A version vector records which events the web app has received. It maps each server log (`origin`) to the highest
  * sequence number (`seq`) received from that log.
  */
 import type { Vector } from "../../protocol/frames";
@@ -12,7 +12,9 @@ export function coversAll(vector: Vector, other: Vector): boolean {
   return Object.entries(other).every(([origin, seq]) => covers(vector, origin, seq));
 }
 
-/** Records in `vector` that the page has received all events of the server log `origin` up to and including `seq`. */
+/**
+ * Records in `vector` that the web app has received all events of the server log `origin` up to and including `seq`.
+ */
 export function advance(vector: Vector, origin: string, seq: number): void {
   if (!covers(vector, origin, seq)) vector[origin] = seq;
 }

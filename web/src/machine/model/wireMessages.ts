@@ -1,8 +1,8 @@
-/** Converts the messages and message updates of the protocol to the form in which the page holds them. */
+/** Converts the messages and message updates of the protocol to the form in which the web app holds them. */
 import type { WireMessage, WireUpdate } from "../../protocol/frames";
 import type { Message, MessageChange } from "./state";
 
-/** Converts a message from the protocol's form to the page's. */
+/** Converts a message from the protocol's form to the web app's. */
 export function fromWire(wireMessage: WireMessage): Message {
   return {
     kind: "message",

@@ -1,4 +1,4 @@
-/** Finds the messages that a restore has lost before the page reloads its rooms, and sends the user's own again. */
+/** Finds the messages that a restore has lost before the web app reloads its rooms, and sends the user's own again. */
 import type { Vector } from "../../protocol/frames";
 import type { BackupCoverage, Restore } from "../../protocol/generated";
 import { attachmentsOf, splitLinks } from "../../text/fileLinks";
@@ -47,7 +47,7 @@ export function dropReturned({ offline }: State, held: Vector): void {
   dropLost(offline, ({ origin, seq = 0 }) => covers(held, origin, seq));
 }
 
-/** Returns the listed messages together with those that the page has and the node lacks. */
+/** Returns the listed messages together with those that the web app has and the node lacks. */
 function withMissing(state: State, coverage: BackupCoverage): LostMessage[] {
   const found = new Map(state.offline.lost.messages.map((message) => [message.id, { ...message }]));
   for (const [room, messages] of heldMessages(state))

@@ -52,7 +52,7 @@ export function noteForCopy(context: UpdateContext, frame: ServerFrame): void {
     case "history_changed":
     case "offline_copy_changed":
     case "retention":
-      // These reach many pages at the same moment.
+      // These reach many browsers at the same moment.
       return syncSoon(context, context.moment.random * SPREAD_MS);
     case "gap":
     case "saved_changed":
@@ -132,7 +132,7 @@ function applyPage(context: UpdateContext, { rooms, next, persist }: CopyPage, p
   const [entries, last] = [[...progress.unfinished, ...rooms], next && rooms.at(-1)?.room];
   for (const { room, threads } of rooms) {
     progress.listed.add(room);
-    // A page that had no connection has missed these notices.
+    // A tab that had no connection has missed these notices.
     const known = findRoom(context.state, room)?.threads.broadcasts ?? {};
     for (const id of threads?.broadcasts ?? []) known[id] = true;
   }

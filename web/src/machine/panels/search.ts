@@ -1,6 +1,6 @@
 /**
  * Searches for messages: sends the user's query, and collects the results page by page. A new query replaces the old
- * one. The page loads this code together with the search panel.
+ * one. The web app loads this code together with the search panel.
  */
 import type { Frame, ServerFrame } from "../../protocol/frames";
 import { SEARCH_RESULTS } from "../../protocol/limits";

@@ -38,7 +38,7 @@ export function keywordsProblem(words: string[]): string | null {
   return isTooLong ? `A keyword has ${KEYWORD_CHARS_MAX} characters at most.` : null;
 }
 
-/** Changes when the user is called, on all devices. */
+/** Changes which messages notify the user, on all devices. */
 export function setCallPreference(
   context: UpdateContext,
   name: "bare_names" | "urgent_when_quiet",

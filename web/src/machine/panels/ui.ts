@@ -1,4 +1,4 @@
-/** Opens and closes the page's panels and dialogs, and removes old toasts. */
+/** Opens and closes the web app's panels and dialogs, and removes old toasts. */
 import { refreshRooms } from "../model/roomListAge";
 import { refreshDirectory } from "../session/directory";
 import { closePanel, type Overlay, type Panel } from "../model/state";

@@ -1,4 +1,4 @@
-/** Tells whether a word with `@` calls anybody, so that the page marks only those. */
+/** Tells whether a word with `@` mentions anybody, so that the web app marks only those. */
 import { findMentions } from "../../text/findMentions";
 import { GROUP_MENTIONS } from "../attention/mentions";
 import { isDirect, isPrivate, type Room, type State } from "../model/state";

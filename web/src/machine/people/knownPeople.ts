@@ -4,7 +4,7 @@ import { isDirect, type Room, type State } from "../model/state";
 
 export interface KnownPerson {
   name: string;
-  /** The user's id; null if the page knows only the name. */
+  /** The user's id; null if the web app knows only the name. */
   uid: string | null;
   isHere: boolean;
 }

@@ -17,7 +17,7 @@ export function mentionedNonMembers(state: State, room: Room, text: string): Kno
     ? room.members.length > 0
     : room.openMembers !== null && !room.lacksMembers;
   if (!hasList || !text.includes("@")) return [];
-  // The list of an open room has no guests who are offline, so the page cannot tell whether they are in it.
+  // The list of an open room has no guests who are offline, so the web app cannot tell whether they are in it.
   const isMember = ({ name, uid }: KnownPerson) =>
     isPrivate(room.name)
       ? room.members.some((member) => member.uid === uid || hasName(member, name))

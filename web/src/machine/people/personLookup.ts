@@ -10,8 +10,8 @@ import type { Message, State, TimelineItem } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 
 /**
- * Calls `onUser` with the person in the form that requests use. If the page knows nobody by this name, an administrator
- * asks the server first. The name itself is the last resort.
+ * Calls `onUser` with the person in the form that requests use. If the web app knows nobody by this name, an
+ * administrator asks the server first. The name itself is the last resort.
  */
 export function resolveUser(
   context: UpdateContext,
@@ -41,7 +41,7 @@ export function requestNamesakes(
   });
 }
 
-/** Returns the one of `namesakes` whom the page knows by this name, or else the first. */
+/** Returns the one of `namesakes` whom the web app knows by this name, or else the first. */
 export function choosePerson(state: State, namesakes: PersonInfo[], name: string): PersonInfo | undefined {
   const uid = knownUid(state, name);
   return namesakes.find((person) => person.uid === uid) ?? namesakes[0];

@@ -46,7 +46,7 @@ function setPresence(state: State, uids: string[], presence: PersonPresence): vo
   if (changed.length > 0) state.directory = state.directory.updated(changed);
 }
 
-/** With more people online, a room is crowded, and the page lists only the first of them. */
+/** With more people online, a room is crowded, and the web app lists only the first of them. */
 const CROWDED_ABOVE = 500;
 
 export function needsOnlinePeople({ total, users }: Room): boolean {
@@ -105,7 +105,7 @@ function addPresenceNotice(context: UpdateContext, room: Room, change: PresenceC
   const { directory, onDemand } = context.state;
   const isMember = directory.byUid(user.uid) ? directory.isMember(user.uid) : onDemand.lacksPeople;
   if (!isMembership(change) && isMember) return;
-  // Removing a member from a private room also makes them leave it. The page shows only "removed", not "left" too.
+  // Removing a member from a private room also makes them leave it. The web app shows only "removed", not "left" too.
   if (!isMembership(change) && room.members.length > 0 && !hasUser(room.members, user)) return;
   const last = room.timeline.findLast((item): item is TimelineItem => !isUnsent(item));
   if (last?.kind !== "notice") {
@@ -141,7 +141,7 @@ export function onTyping(context: UpdateContext, frame: Frame<"typing">): void {
   const room = findRoom(context.state, frame.room);
   if (!room || frame.uid === context.state.me?.uid || isIgnored(context.state, frame.user, frame.uid)) return;
   stopTyping(room, frame.uid);
-  // A typing notification from another node can arrive after its author was removed from a private room. The page
+  // A typing notification from another node can arrive after its author was removed from a private room. The web app
   // ignores it.
   if (frame.on && (!isPrivate(room.name) || room.users.byUid(frame.uid)))
     room.typing.push({ uid: frame.uid, name: frame.user, until: context.now + TYPING_TIMEOUT_MS });

@@ -45,7 +45,7 @@ export function roomPeople({ directory, onDemand }: State, room: Room): RoomPers
   }
   for (const { name, uid, away } of room.users)
     people.set(uid, { name, uid, presence: away ? "away" : "online" });
-  // A page that watches people does not hear who comes and goes in a crowded room.
+  // A tab that watches people does not hear who comes and goes in a crowded room.
   for (const uid of onDemand.shown) {
     const person = people.get(uid);
     if (person) person.presence = directory.byUid(uid)?.presence ?? person.presence;

@@ -82,7 +82,7 @@ function sendMark(context: UpdateContext, frame: ClientFrame, name = ALL_ROOMS):
 }
 
 /**
- * Removes the "New" line when the user looks away from the page and no message is unread. If messages arrive before the
+ * Removes the "New" line when the user looks away from the tab and no message is unread. If messages arrive before the
  * user returns, the line appears again above the first of them.
  */
 export function removeSeenLine({ state }: UpdateContext, name: string): void {

@@ -1,6 +1,6 @@
 /**
- * Chooses the rooms whose live events the page gets. A session has a limited number of places, so rooms come first, and
- * the quietest conversations may wait until they are opened. Meanwhile, the node sends the messages that notify
+ * Chooses the rooms whose live events the web app gets. A session has a limited number of places, so rooms come first,
+ * and the quietest conversations may wait until they are opened. Meanwhile, the node sends the messages that notify
  * the user.
  */
 

@@ -33,7 +33,7 @@ export function openInBackground(context: UpdateContext, name: string): void {
   if (isPrivate(name) && counts.source === "node" && !findRoom(context.state, name))
     counts.unnamed.push(name);
   const room = findOrAddRoom(context.state, name);
-  // The page may have joined the room already, because another tab has told it about the room.
+  // The web app may have joined the room already, because another tab has told it about the room.
   if (!room.joined) joinRoom(context, room);
   context.state.otherRooms = context.state.otherRooms.filter((other) => other.name !== name);
   recount(context.state, name);
@@ -74,7 +74,7 @@ export function onExpelled(context: UpdateContext, { room: name, now }: Frame<"e
         : `You are not in ${signedName(name)} any more.`,
     );
   }
-  // The page may have moved to the new name already.
+  // The web app may have moved to the new name already.
   if (findRoom(context.state, name)) followRoom(context, name, now);
 }
 
@@ -90,7 +90,10 @@ export function followRoom(context: UpdateContext, from: string, to: string): vo
   if (room) joinRoom(context, room);
 }
 
-/** Handles the refusal of a `join`. The page asks for the lobby by itself, so an external member hears nothing of that. */
+/**
+ * Handles the refusal of a `join`. The web app asks for the lobby by itself, so an external member hears nothing of
+ * that.
+ */
 export function onNoSuchRoom(context: UpdateContext, name: string): void {
   const { state } = context;
   state.offline.copy.setAside(name);
@@ -156,8 +159,8 @@ export function onRenamedRoom(
 }
 
 /**
- * Renames the room `from` to `to`. The page keeps the room's messages and the reader's position, and moves the drafts
- * and the unsent messages to the new name. It drops the room's pending requests, so the caller must
+ * Renames the room `from` to `to`. The web app keeps the room's messages and the reader's position, and moves the
+ * drafts and the unsent messages to the new name. It drops the room's pending requests, so the caller must
  * load the room or join it again.
  *
  * If the state already contains a room named `to`, only one of the two rooms is kept: the room `from` if its messages

@@ -15,7 +15,7 @@ function mayBeCut(rooms: RoomInfo[]): boolean {
   return 170 * rooms.length + names + 6 * bytes(rooms.map(({ topic }) => topic)) >= WHOLE_BELOW_BYTES;
 }
 
-/** Asks for the list if it is due. A hidden page waits until it is shown, unless it opens rooms by the list. */
+/** Asks for the list if it is due. A hidden tab waits until it is shown, unless it opens rooms by the list. */
 export function requestDueRooms(context: UpdateContext): void {
   const { state, now } = context;
   const { source } = state.counts;
@@ -56,7 +56,7 @@ export function onRoomsPage(
       else if (TRANSIENT_ERRORS.has(frame.code)) context.state.roomsDueAt = context.now + RETRY_WAIT_MS;
       return;
     }
-    // The page asks for the list again and again, so it keeps the one that it has, and warns only once.
+    // The web app asks for the list again and again, so it keeps the one that it has, and warns only once.
     if (context.state.hasRoomList && frame.code !== "unknown_type") return;
     if (!context.state.hasRoomList) context.showToast("The list of rooms may be incomplete.", "warn");
     return onRooms(context, cut);

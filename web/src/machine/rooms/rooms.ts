@@ -32,7 +32,7 @@ import { saveRooms, saveJoined } from "../model/savedRooms";
 import { explainedName, isArchived, noteInUse, presentName, type RoomStates } from "../model/roomStates";
 import { joinInTurn, joinRoom } from "./joining";
 
-/** How many of a member's most recent direct conversations the page opens after a sign-in in a new browser. */
+/** How many of a member's most recent direct conversations the web app opens after a sign-in in a new browser. */
 const RESTORED_CONVERSATIONS = 20;
 
 /** Joins the current room at the start of a session. The node answers in order, so this request comes first. */
@@ -50,7 +50,7 @@ export function joinCurrentRoom(context: UpdateContext): void {
   if (current) joinRoom(context, current);
 }
 
-/** Shows an external member one of their rooms in place of the lobby, as soon as the page knows one. */
+/** Shows an external member one of their rooms in place of the lobby, as soon as the web app knows one. */
 export function showFirstOwnRoom(context: UpdateContext): void {
   const { state } = context;
   if (!state.roomStates.needsFirst || state.roomStates.sought) return;
@@ -113,7 +113,7 @@ function countLoaded(state: State, room: Room, messages: WireMessage[]): void {
 
 /**
  * Opens a room, and joins it if the user is not in it. Joining a public room that does not exist creates it. For a
- * private room that the page does not know, a dialog asks first whether to create it.
+ * private room that the web app does not know, a dialog asks first whether to create it.
  */
 export function openRoom(context: UpdateContext, name: string): void {
   const state = context.state;
@@ -281,9 +281,9 @@ export function onRooms(context: UpdateContext, entries: RoomInfo[]): void {
   for (const entry of entries) {
     if (isDirect(entry.room) && isIgnored(state, entry.user ?? entry.room.slice(1))) continue;
     // The server also lists private rooms and direct conversations that the user has closed. Such a room opens again
-    // only if it has an unread message, or if the page is restoring the user's conversations in a new browser.
+    // only if it has an unread message, or if the web app is restoring the user's conversations in a new browser.
     const isOwn = isDirect(entry.room) || isPrivate(entry.room);
-    // If this is the first room list since the page started, also opens the rooms that the user joined on other
+    // If this is the first room list since the web app started, also opens the rooms that the user joined on other
     // devices.
     const isMissing = entry.own === true && !state.hasRoomList;
     const opensRoom = isOldNode
@@ -298,7 +298,7 @@ export function onRooms(context: UpdateContext, entries: RoomInfo[]): void {
     room.topic = entry.topic;
     room.formerName = entry.user ?? null;
     if (!isDirect(entry.room)) room.total = entry.total;
-    // Once a room is loaded, the page adds its live messages. Only the first list can know of more unread ones.
+    // Once a room is loaded, the web app adds its live messages. Only the first list can know of more unread ones.
     const knowsMore = !state.hasRoomList && room.unread > 0 && entry.unread > room.unread;
     if (isOldNode && (room.phase !== "open" || knowsMore)) room.unread = entry.unread;
     room.newestTs = Math.max(room.newestTs, entry.last);

@@ -13,8 +13,8 @@ export function setTopic(context: UpdateContext, topic: string): void {
 
 function onAnswer(answer: ServerFrame | null, context: UpdateContext): void {
   if (answer !== null && answer.type !== "error") return;
-  // The server's texts for temporary errors are meant for clients that retry automatically, so the page shows its own
-  // text instead.
+  // The server's texts for temporary errors are meant for clients that retry automatically, so the web app shows its
+  // own text instead.
   const isTemporary = answer === null || TRANSIENT_ERRORS.has(answer.code);
   context.showToast(
     isTemporary ? "The topic was not changed. Try again in a moment." : answer.message,

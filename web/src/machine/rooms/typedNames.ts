@@ -1,4 +1,7 @@
-/** Goes to a room by a typed name or address. A `join` creates a missing room, so the page first asks the node, and then the user. */
+/**
+ * Goes to a room by a typed name or address. A `join` creates a missing room, so the web app first asks the node, and
+ * then the user.
+ */
 import { nearest } from "../../text/fuzzy";
 import { TRANSIENT_ERRORS } from "../model/outboxEntry";
 import { explainedName } from "../model/roomStates";
@@ -30,7 +33,7 @@ function isListed(state: State, name: string): boolean {
   return [...state.rooms, ...state.otherRooms].some((room) => room.name === name);
 }
 
-/** The page calls this after each action. */
+/** The web app calls this after each action. */
 export function checkSoughtRoom(context: UpdateContext): void {
   const { sought } = context.state.roomStates;
   if (sought?.phase !== "unchecked" || !hasNode(context.state)) return;

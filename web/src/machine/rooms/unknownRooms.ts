@@ -1,6 +1,6 @@
 /**
- * Finds the rooms that messages name, and that the page's list lacks: former names and archived rooms. An older node does
- * not tell of new rooms either, so there the page soon requests the list again.
+ * Finds the rooms that messages name, and that the web app's list lacks: former names and archived rooms. An older node
+ * does not tell of new rooms either, so there the web app soon requests the list again.
  */
 import { isPrivate } from "../model/state";
 import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
@@ -9,7 +9,9 @@ import { explainedName, explainNames } from "../model/roomStates";
 /** The minimum time between two requests for the list of rooms, however many unknown rooms the messages mention. */
 const PAUSE_MS = 3000;
 
-/** The page looks up this many names at most, so that a text full of hashtags does not use up the user's requests. */
+/**
+ * The web app looks up this many names at most, so that a text full of hashtags does not use up the user's requests.
+ */
 const LOOKUPS_MAX = 100;
 
 /** Looks for a room that is not in the list. Does nothing for a number such as `#12`, which is rarely a room. */

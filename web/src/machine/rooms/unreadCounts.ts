@@ -1,6 +1,6 @@
 /**
  * Asks the node for the counts of unread messages, one request at a time. The answer for all rooms also says which
- * rooms are the user's, so the page opens and closes rooms by it.
+ * rooms are the user's, so the web app opens and closes rooms by it.
  */
 import type { Frame, ServerFrame, Vector } from "../../protocol/frames";
 import type { RoomUnread } from "../../protocol/generated";
@@ -104,7 +104,7 @@ function onPage(context: UpdateContext, request: CountRequest, page: Frame<"unre
   const { state } = context;
   const entries = [
     ...request.entries,
-    // The node may have counted before the page moved to a room's present name.
+    // The node may have counted before the web app moved to a room's present name.
     ...page.rooms.map((entry): [RoomUnread, Vector] => [
       { ...entry, room: findRoom(state, entry.room) ? entry.room : presentName(state, entry.room) },
       page.since,

@@ -1,6 +1,6 @@
 /**
- * Runs the queue of requests that the page sends by itself. A node answers in order, so each request in flight delays
- * the user's next message; after a failover, it also delays those of everybody else.
+ * Runs the queue of requests that the web app sends by itself. A node answers in order, so each request in flight
+ * delays the user's next message; after a failover, it also delays those of everybody else.
  */
 
 import type { State } from "../model/state";

@@ -1,8 +1,8 @@
 /**
- * Decides when the page opens, checks, closes and retries its connection to the server, and whether it uses a WebSocket
- * or polling.
+ * Decides when the web app opens, checks, closes and retries its connection to the server, and whether it uses a
+ * WebSocket or polling.
  *
- * Each connection has a serial number, so that the page can ignore events of older connections.
+ * Each connection has a serial number, so that the web app can ignore events of older connections.
  */
 import {
   BACKOFF_MS_MAX,
@@ -108,8 +108,8 @@ export function onConnectionData(context: UpdateContext): void {
 }
 
 /**
- * Tries a WebSocket as soon as polling has found the server up again. Otherwise the page would load its rooms twice, once
- * over each transport.
+ * Tries a WebSocket as soon as polling has found the server up again. Otherwise the web app would load its rooms twice,
+ * once over each transport.
  */
 export function leavePollingAfterOutage(context: UpdateContext): void {
   const { connection, token } = context.state;
@@ -126,7 +126,7 @@ export function dropConnection(context: UpdateContext): void {
   onConnectionLost(context);
 }
 
-/** Closes the connection without scheduling a retry. If `reason` is not empty, the page shows it to the user. */
+/** Closes the connection without scheduling a retry. If `reason` is not empty, the web app shows it to the user. */
 export function endConnection(context: UpdateContext, reason: string): void {
   const connection = context.state.connection;
   context.addEffect({ type: "close", serial: connection.serial });
@@ -163,8 +163,8 @@ function scheduleReconnect(context: UpdateContext, tries: number): void {
 }
 
 /**
- * Returns the time over which pages spread their return if the server seems to be down. A single lost connection is
- * replaced at once, and so is that of a page with unsent messages.
+ * Returns the time over which browsers spread their return if the server seems to be down. A single lost connection is
+ * replaced at once, and so is that of a tab with unsent messages.
  */
 function returnSpreadMs({ connection, sessionCount, outbox, visible }: State, tries: number): number {
   const seemsDown = tries > 0 || connection.isServerStopping;
@@ -173,7 +173,7 @@ function returnSpreadMs({ connection, sessionCount, outbox, visible }: State, tr
 }
 
 /**
- * Returns whether the page is trying a WebSocket and has never yet received data over one. Some proxies and browser
+ * Returns whether the web app is trying a WebSocket and has never yet received data over one. Some proxies and browser
  * extensions block WebSockets, or let them open but pass no data.
  */
 function isUnprovenSocket(connection: Connection): boolean {
@@ -181,9 +181,9 @@ function isUnprovenSocket(connection: Connection): boolean {
 }
 
 /**
- * Chooses the transport for the next attempt. The page changes to polling if no WebSocket has ever received anything,
- * or if the last two WebSockets have received nothing. If polling receives nothing either, the page tries both
- * transports in turn.
+ * Chooses the transport for the next attempt. The web app changes to polling if no WebSocket has ever received
+ * anything, or if the last two WebSockets have received nothing. If polling receives nothing either, the web app tries
+ * both transports in turn.
  */
 function chooseTransport(connection: Connection): void {
   if (connection.pollOnly) {
@@ -230,8 +230,8 @@ export function retryNow(context: UpdateContext): void {
 }
 
 /**
- * Checks the connection when the page becomes visible or the network changes, because the connection may have died
- * unnoticed. A connected page sends a ping with a short timeout. A page that is waiting to reconnect skips the wait.
+ * Checks the connection when the tab becomes visible or the network changes, because the connection may have died
+ * unnoticed. A connected tab sends a ping with a short timeout. A tab that is waiting to reconnect skips the wait.
  */
 export function checkConnection(context: UpdateContext): void {
   const connection = context.state.connection;
@@ -290,11 +290,11 @@ export function tickConnection(context: UpdateContext): void {
 
 /**
  * While no chat node seems to be reachable, checks whether one is. The check is a `stats` request, which only a node can
- * answer. Otherwise the page asks nothing, because the web bridge says when it has lost its nodes.
+ * answer. Otherwise the web app asks nothing, because the web bridge says when it has lost its nodes.
  */
 function checkNode(context: UpdateContext): void {
   const { connection } = context.state;
-  // After a long silence, probably because the machine slept, the page cannot know whether a node is reachable. It
+  // After a long silence, probably because the machine slept, the web app cannot know whether a node is reachable. It
   // assumes that none is, until one answers.
   if (context.now - connection.receivedAt > 4 * PING_AFTER_MS) connection.hasNoNode = true;
   if (!connection.hasNoNode || hasPendingRequest(context.state, ({ kind }) => kind === "node_check")) return;
@@ -305,8 +305,8 @@ function checkNode(context: UpdateContext): void {
 }
 
 /**
- * Handles the server's first frame on a WebSocket that the page has opened as a probe. The frame proves that WebSockets
- * work, and tells whether the chat is closed to guests.
+ * Handles the server's first frame on a WebSocket that the web app has opened as a probe. The frame proves that
+ * WebSockets work, and tells whether the chat is closed to guests.
  */
 export function onSocketProbed(context: UpdateContext, greeting: ServerFrame | null): void {
   const { connection, signInForm, isMember, token } = context.state;

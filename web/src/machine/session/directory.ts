@@ -14,7 +14,8 @@ export function requestDirectory(context: UpdateContext, soFar = Directory.empty
     { type: "directory", bounded: true, ...(after === undefined ? {} : { after }) },
     (page, context) => {
       if (page?.type !== "directory") return;
-      // In a large chat, the known people stay until they are fetched again, so that the page notices their new names.
+      // In a large chat, the known people stay until they are fetched again, so that the web app notices their new
+      // names.
       const kept =
         page.partial && after === undefined
           ? [...context.state.directory].filter(({ external }) => !external)
@@ -29,7 +30,7 @@ export function requestDirectory(context: UpdateContext, soFar = Directory.empty
   );
 }
 
-/** In a large chat, makes the page ask again for the people whom it needs. */
+/** In a large chat, makes the web app ask again for the people whom it needs. */
 export function watchAnew({ onDemand }: State): void {
   Object.assign(onDemand, { round: onDemand.round + 1, shown: [], watchedCount: 0, askedFor: "" });
 }

@@ -1,7 +1,7 @@
 /**
- * Moves the page from an unfit bridge to a fitter one. The page keeps its connection while it looks, and moves only to a
- * bridge that is strictly fitter in two looks. So it stays where all machines have the same trouble, and never returns
- * to a bridge just because that has recovered.
+ * Moves the web app from an unfit bridge to a fitter one. It keeps its connection while it looks, and moves
+ * only to a bridge that is strictly fitter in two looks. So it stays where all machines have the same trouble, and
+ * never returns to a bridge just because that has recovered.
  */
 import { hasDiskTrouble, isFitter, type Fitness } from "../../protocol/fitness";
 import type { Frame } from "../../protocol/frames";
@@ -17,7 +17,7 @@ const LOOK_PAUSE_MS_MAX = 15_000;
 /** A bridge that has left a sign-in unanswered for this long counts as one without a node, unless it says why. */
 const SLOW_SIGN_IN_MS = 3000;
 /**
- * A move may not help: the bridge gives no session, or a shared name leads to the unfit machine again. The page then
+ * A move may not help: the bridge gives no session, or a shared name leads to the unfit machine again. The web app then
  * avoids that bridge for this time, which doubles with each such move.
  */
 const AVOID_MS = 60_000;
@@ -29,7 +29,7 @@ export function onFitness(context: UpdateContext, frame: Frame<"fitness">): void
   if (connection.fitness === "fit") adoptMarkedMessages(context);
 }
 
-/** Runs after every action, because browsers slow a hidden page's timers down to one a minute. */
+/** Runs after every action, because browsers slow a hidden tab's timers down to one a minute. */
 export function lookForFitterBridge(context: UpdateContext): void {
   const { connection } = context.state;
   const than = ownFitness(context);
@@ -72,7 +72,7 @@ function moveTo(context: UpdateContext, bridge: string): void {
   reconnect(context, bridge);
 }
 
-/** Returns the fitness that another bridge has to beat. With "fit", the page does not look. */
+/** Returns the fitness that another bridge has to beat. With "fit", the web app does not look. */
 function ownFitness({ state, now }: UpdateContext): Fitness {
   const { phase, fitness, hasNoNode } = state.connection;
   if (phase === "up") return fitness ?? (hasNoNode ? "no_node" : "fit");

@@ -1,9 +1,9 @@
 /**
- * Keeps a hidden page from delaying notifications: nodes wait longer with them while the user is online and not away.
+ * Keeps a hidden tab from delaying notifications: nodes wait longer with them while the user is online and not away.
  *
- * All clients of a user share one away state. So a computer's page sets it only if nobody else has, and ends only its
- * own. A phone's page closes its connection instead: it will be frozen, and could not end the state when the user turns
- * to another device.
+ * All clients of a user share one away state. So a tab on a computer sets it only if nobody else has, and ends only its
+ * own. A tab on a phone closes its connection instead: it will be frozen, and could not end the state when the user
+ * turns to another device.
  */
 import { isActiveTab, type State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
@@ -12,13 +12,13 @@ import { endConnection, openConnection } from "./connection";
 /** A shorter look at another tab shows nothing to the others. */
 export const AWAY_AFTER_MS = 10_000;
 
-/** A phone runs the timers of a hidden page for only a few seconds. */
+/** A phone runs the timers of a hidden tab for only a few seconds. */
 export const DISCONNECT_AFTER_MS = 2000;
 
 /** The user counts as present for this long after reading in another client. */
 export const USED_ELSEWHERE_MS = 300_000;
 
-/** Runs after every action, because browsers slow a hidden page's timers down to one a minute. */
+/** Runs after every action, because browsers slow a hidden tab's timers down to one a minute. */
 export function followVisibility(context: UpdateContext): void {
   const { state, now } = context;
   const { alerts } = state;
@@ -28,12 +28,12 @@ export function followVisibility(context: UpdateContext): void {
   else if (state.connection.phase === "up") setAwayWhileHidden(context, hiddenMs);
 }
 
-/** Ends the away state if this page has set it. */
+/** Ends the away state if this tab has set it. */
 export function endOwnAway(context: UpdateContext): void {
   const { alerts, connection } = context.state;
   if (alerts.ownAway === undefined || connection.phase !== "up") return;
   alerts.ownAway = undefined;
-  // A page that is being closed must not set the state again.
+  // A tab that is being closed must not set the state again.
   alerts.hiddenAt = undefined;
   context.ask({ type: "away", on: false }, (answer, { state }) => {
     if (answer === null) state.alerts.ownAway = "shown";
@@ -68,12 +68,12 @@ function disconnectWhileHidden(context: UpdateContext, hiddenMs: number): void {
   if (connection.phase !== "up" || !isReachedWithoutPage(state) || isBusy(state)) return;
   context.send({ type: "quit" });
   endConnection(context, "");
-  // `checkConnection` ends the wait when the page is shown.
+  // `checkConnection` ends the wait when the tab is shown.
   connection.phase = "waiting";
   connection.retryAt = Infinity;
 }
 
-/** A page that shows notifications without Web Push needs its connection for them. */
+/** A tab that shows notifications without Web Push needs its connection for them. */
 function isReachedWithoutPage({ alerts, notify }: State): boolean {
   return alerts.targets.some(({ id }) => notify !== "on" || id === alerts.push?.id);
 }

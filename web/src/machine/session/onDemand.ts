@@ -1,4 +1,6 @@
-/** In a large chat, asks for the people whom the page shows, and for the people and rooms whose names the user types. */
+/**
+ * In a large chat, asks for the people whom the web app shows, and for the people and rooms whose names the user types.
+ */
 import type { RoomInfo, ServerFrame } from "../../protocol/frames";
 import { findRoom, type State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
@@ -8,7 +10,7 @@ import { TRANSIENT_ERRORS } from "../messages/outbox";
 /** A node describes so many people at a time. */
 const FOUND_USERS_MAX = 200;
 
-/** Beyond this many people, the page names those on the screen again, because the node forgets the oldest. */
+/** Beyond this many people, the web app names those on the screen again, because the node forgets the oldest. */
 const WATCHED_MAX = 2 * FOUND_USERS_MAX;
 
 /** Guests who use telnet have the longer form. */

@@ -35,7 +35,7 @@ export function isOtherServer(obstacle: Obstacle | null): boolean {
   return obstacle?.kind === "other_chat" || obstacle?.kind === "unknown_account";
 }
 
-/** Notes the status of what the page's own address serves in place of the chat; null if it serves no such page. */
+/** Notes the status of what the web app's own address serves in place of the chat; null if it serves no such page. */
 export function onErrorPage({ state: { connection } }: UpdateContext, status: number | null): void {
   if (connection.phase === "up" || (connection.obstacle && connection.obstacle.kind !== "error_page")) return;
   connection.obstacle = status === null ? null : { kind: "error_page", status };

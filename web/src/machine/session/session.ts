@@ -54,7 +54,7 @@ export function chooseName(context: UpdateContext, name: string, password = "", 
 }
 
 /**
- * Empties the sign-in form. The page also forgets the typed name and password, so that it does not sign in with them
+ * Empties the sign-in form. The web app also forgets the typed name and password, so that it does not sign in with them
  * again.
  */
 export function chooseAnotherName({ state }: UpdateContext): void {
@@ -140,8 +140,8 @@ function takeOverLists(context: UpdateContext, { uid, user }: Frame<"session">):
 }
 
 /**
- * Handles a refused sign-in. Depending on the error, the page signs in again without the token, tries again later, or
- * asks the user for a password or another name.
+ * Handles a refused sign-in. Depending on the error, the web app signs in again without the token, tries again later,
+ * or asks the user for a password or another name.
  */
 export function onSessionRefused(
   context: UpdateContext,
@@ -194,8 +194,8 @@ export function onSessionRefused(
 }
 
 /**
- * Makes the sign-in page ask for a member's password. On an insecure connection, the page says instead that signing in
- * needs https.
+ * Makes the sign-in page ask for a member's password. On an insecure connection, the web app says instead that signing
+ * in needs https.
  */
 export function askForPassword(state: State, name: string, notice: string | null): void {
   const { suggestion } = state.signInForm;
@@ -225,7 +225,7 @@ function waitText(what: "passwords" | "codes", ms: number): string {
 
 /**
  * Marks the user as signed out after the server has ended the session, but keeps their drafts and unsent messages.
- * `member` is the name whose password the page asks for at the next visit, or null if it should not ask.
+ * `member` is the name whose password the web app asks for at the next visit, or null if it should not ask.
  */
 function endUser(context: UpdateContext, member: string | null): void {
   const { state } = context;
@@ -237,7 +237,7 @@ function endUser(context: UpdateContext, member: string | null): void {
   if (state.keptSignIn === null) context.addEffect({ type: "save_value", key: "member", value: member });
 }
 
-/** Returns whether the page still holds the rooms and drafts of a user other than `uid`. */
+/** Returns whether the web app still holds the rooms and drafts of a user other than `uid`. */
 export function isOtherUser({ formerUid }: State, uid: string): boolean {
   return formerUid !== null && formerUid !== uid;
 }
@@ -259,7 +259,7 @@ export function reportUnrevoked({ state }: UpdateContext): void {
       "You are signed out here, but no server has revoked this device. To do that, sign in later, and sign the device out under Settings → Devices.";
 }
 
-/** Deletes the user's name, rooms, drafts and unsent texts, from this page and from the browser's storage. */
+/** Deletes the user's name, rooms, drafts and unsent texts, from this tab and from the browser's storage. */
 function forgetUser(context: UpdateContext): void {
   const state = context.state;
   for (const entry of state.outbox) context.addEffect({ type: "delete_outbox_entry", nonce: entry.nonce });
@@ -271,7 +271,7 @@ function forgetUser(context: UpdateContext): void {
   saveRooms(context);
 }
 
-/** Removes everything that belongs to the user from this page's state. The browser's storage does not change. */
+/** Removes everything that belongs to the user from this tab's state. The browser's storage does not change. */
 export function resetUser(state: State): void {
   const initial = initialState();
   const name = state.me?.name ?? "";

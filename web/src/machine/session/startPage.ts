@@ -1,4 +1,4 @@
-/** Starts the page with what the browser has saved. */
+/** Starts the web app with what the browser has saved. */
 import type { Action } from "../model/actionTypes";
 import { mayBeNew } from "../rooms/typedNames";
 import { openConnection } from "./connection";

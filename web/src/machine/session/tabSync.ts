@@ -81,7 +81,7 @@ function onSignedIn(
     return;
   }
   if (isOtherUser(state, uid)) resetUser(state);
-  // The session tells it. If a guest counted as a member, the page would take the server for an empty one.
+  // The session tells it. If a guest counted as a member, the web app would take the server for an empty one.
   if (uid !== state.formerUid) state.isMember = false;
   state.name = name;
   state.token = token;

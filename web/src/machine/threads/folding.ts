@@ -37,7 +37,7 @@ export function isFolded(state: State, room: Room, message: Message): boolean {
   return !beginsThread && !isUrgent && !room.threads.broadcasts[id] && uid !== "alarms";
 }
 
-/** Returns the id of the thread's first message for each loaded reply, as far as the page can tell. */
+/** Returns the id of the thread's first message for each loaded reply, as far as the web app can tell. */
 export function threadRoots(room: Room): Map<string, string> {
   const roots = new Map<string, string>();
   for (const item of room.timeline) {

@@ -66,7 +66,7 @@ export function onThreadCalled(
 ): void {
   const { state } = context;
   const room = findRoom(state, message.room);
-  // The node may have counted before this page's marker arrived. With folded replies, that marker changes no thread.
+  // The node may have counted before this tab's marker arrived. With folded replies, that marker changes no thread.
   const isPassed = room && !foldsRepliesIn(state, room) && coversMessage(room.readMarker, message);
   onThreadsChanged(context, isPassed ? undefined : thread);
   if (state.calls.replies.includes(message.id)) return;

@@ -20,7 +20,7 @@ import { fromWire } from "../model/wireMessages";
 import { requestAnswer } from "../people/accountRequests";
 import { threadRoots } from "./folding";
 
-/** Asks about the threads that have changed, and about those of the messages `shown` that the page does not know. */
+/** Asks about the threads that have changed, and about those of the messages `shown` that the web app does not know. */
 export function requestThreads(context: UpdateContext, name: string, shown: string[]): void {
   const { connection, counts } = context.state;
   const room = findRoom(context.state, name);

@@ -107,7 +107,7 @@ export function Devices(): JSX.Element {
         {done()}
       </p>
       <LoadProblem text={problem()} retry={load} />
-      {/* A sign-out also ends other ways in, so their list is loaded anew with each list of devices. */}
+      {/* A sign-out also revokes other credentials, so their list is loaded anew with each list of devices. */}
       <Show when={devices().length > 0 && devices()} keyed>
         <OtherWays />
       </Show>
@@ -128,7 +128,7 @@ function OtherWays(): JSX.Element {
   onMount(load);
   const end = async (way: WayIn) => {
     if (!(await request("access_ended", { type: "end_access", id: way.id }))) return;
-    // The page would otherwise restore this browser's target.
+    // The web app would otherwise restore this browser's target.
     if (way.id === `target:${chat.state.alerts.push?.id}`) void stopPush(chat);
     setWays(ways().filter(({ id }) => id !== way.id));
     setDone(`Ended: ${sanitizeLine(way.text)}.`);

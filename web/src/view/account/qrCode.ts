@@ -1,5 +1,5 @@
 /**
- * Converts a text to a QR code: the outline of its dark squares, as an SVG path. The page loads this file and its
+ * Converts a text to a QR code: the outline of its dark squares, as an SVG path. The web app loads this file and its
  * library only when it shows a QR code.
  */
 import { encode } from "uqr";

@@ -139,7 +139,7 @@ function Lines(props: { lines: string[] }): JSX.Element {
 
 function CredentialField(props: { credential: Credential }): JSX.Element {
   const { copy, copied } = useCopy();
-  // The page's own address is known to work, but the user may have opened it on the server or through a tunnel.
+  // The web app's own address is known to work, but the user may have opened it on the server or through a tunnel.
   const text = () => {
     const { value, path, url } = props.credential;
     const own = path === undefined ? value : serverUrl(path);

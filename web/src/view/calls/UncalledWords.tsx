@@ -1,4 +1,4 @@
-/** Tells the author, below a message, which of its words with `@` have called nobody. */
+/** Tells the author, below a message, which of its words with `@` have notified nobody. */
 import { For, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { correctMention } from "../../machine/messages/editing";

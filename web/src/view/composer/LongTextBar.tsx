@@ -10,7 +10,7 @@ import { countScalars } from "../../text/countScalars";
 import { splitText } from "../../text/splitText";
 import { useChat } from "../context";
 
-/** The maximum number of messages into which the page splits a text. The terminal client has the same limit. */
+/** The maximum number of messages into which the web app splits a text. The terminal client has the same limit. */
 const PARTS_MAX = 10;
 
 const BUTTON =
@@ -40,8 +40,8 @@ export function LongTextBar(props: { room: Room }): JSX.Element {
   const isOne = () => parts().length === 1;
   const send = () => {
     const texts = parts();
-    // Sorts the nonces, so that the parts stay in order if the page is reloaded before all are sent. After a reload,
-    // the page orders the remaining parts by nonce.
+    // Sorts the nonces, so that the parts stay in order if the tab is reloaded before all are sent. After a reload,
+    // the web app orders the remaining parts by nonce.
     const nonces = texts.map(newNonce).sort();
     const isInThread = props.room.threadId !== null;
     run((context) => {

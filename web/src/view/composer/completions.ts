@@ -96,7 +96,7 @@ function completeCommands(query: string, help: HelpTable): CompletionOption[] {
 
 /**
  * Returns the completions for `@`. The people in the room come first, beginning with the most recent authors. Then come
- * authors and members who are offline, everybody else, the groups, and the words that call the whole room.
+ * authors and members who are offline, everybody else, the groups, and the words that mention the whole room.
  */
 function completePeople(state: State, room: Room, query: string): CompletionOption[] {
   const found = new Map<string, CompletionOption>();

@@ -17,7 +17,7 @@ import { BACKDROP, DownloadLink, isLong, useFileSource, watchImage } from "./fil
 /** A finger that moves this far sideways changes the image. */
 const SWIPE_PX = 60;
 
-/** The viewer is dark in both themes, so that a screenshot does not look like the page itself. */
+/** The viewer is dark in both themes, so that a screenshot does not look like the web app itself. */
 const DARK =
   "[--color-accent:#9aa8ff] [--color-bad:#ff9a91] [--color-hover:#26282d] [--color-ink:#e9e8e4] [--color-muted:#a3a29d] [--color-shade:#101113]";
 

@@ -126,7 +126,7 @@ export function viewImage(context: UpdateContext, file: Attachment, others: Atta
   setOverlay(context, { kind: "image", path: file.path, images, back });
 }
 
-/** Returns whether a click on a link should stay on the page. With a modifier key, the browser opens a tab. */
+/** Returns whether a click on a link should stay in the web app. With a modifier key, the browser opens a tab. */
 export function isPlainClick({ ctrlKey, metaKey, shiftKey, altKey }: MouseEvent): boolean {
   return !(ctrlKey || metaKey || shiftKey || altKey);
 }

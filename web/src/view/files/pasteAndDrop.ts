@@ -6,11 +6,11 @@ const DRAG_SILENCE_MS = 700;
 
 const ADDRESS = /^(file:\/\/.*|(https?:\/\/|blob:|data:image\/)\S+)$/i;
 
-/** Returns whether files are being dragged over this composer's part of the page. */
+/** Returns whether files are being dragged over this composer's part of the window. */
 export function takePastesAndDrops(inThread: boolean, add: (files: File[]) => void): Accessor<boolean> {
   const [isOver, setOver] = createSignal(false);
   let timer: ReturnType<typeof setTimeout> | undefined;
-  /** Whether the drag began on this page, for example on a preview. */
+  /** Whether the drag began in this document, for example on a preview. */
   let isFromPage = false;
   const isHere = ({ target }: Event) => {
     const panel = target instanceof Element ? target.closest("aside") : null;
@@ -36,7 +36,7 @@ export function takePastesAndDrops(inThread: boolean, add: (files: File[]) => vo
   listen("dragend", () => (isFromPage = false));
   listen("dragover", (event) => {
     if (isFromPage || !event.dataTransfer?.types.includes("Files")) return;
-    // Also under a dialog, because the browser would replace the page by the dropped file.
+    // Also under a dialog, because the browser would replace the web app by the dropped file.
     event.preventDefault();
     setOver(isHere(event));
     clearTimeout(timer);

@@ -1,4 +1,4 @@
-/** A block of code. The page loads the highlighter when it first shows a block that names a language. */
+/** A block of code. The web app loads the highlighter when it first shows a block that names a language. */
 import { createSignal, onMount, type JSX } from "solid-js";
 import { requestCopy } from "../../machine/panels/ui";
 import type { Token } from "../../text/codeHighlight";

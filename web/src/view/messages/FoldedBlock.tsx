@@ -1,7 +1,7 @@
 /** A long block of a message: its first lines, and a button that shows the rest. */
 import { createSignal, untrack, type JSX } from "solid-js";
 
-/** The page remembers this many unfolded blocks. */
+/** The web app remembers this many unfolded blocks. */
 const UNFOLDED_MAX = 100;
 
 /** The keys of the unfolded blocks. The list renders a message anew whenever it scrolls into view. */

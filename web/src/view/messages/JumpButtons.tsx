@@ -1,6 +1,6 @@
 /**
  * The buttons over the list of messages. They jump to the first unread message, to mentions of the user, and to the
- * newest message. While they are mounted, the page also keeps the room's threads and members current, and
+ * newest message. While they are mounted, the web app also keeps the room's threads and members current, and
  * notes what is read.
  */
 import type { JSX } from "solid-js";

@@ -236,7 +236,7 @@ function PlainText(props: { text: string }): JSX.Element {
   return [pieces, <TextWithMentions text={props.text.slice(at)} />];
 }
 
-/** Renders a text, and highlights the user's names where they call the user. */
+/** Renders a text, and highlights the user's names where they count as mentions. */
 function TextWithMentions(props: { text: string }): JSX.Element {
   const { state } = useChat();
   const pieces: JSX.Element[] = [];
@@ -273,8 +273,8 @@ function OwnName(props: { text: string }): JSX.Element {
 }
 
 /**
- * Renders a mention, which is marked only if it calls somebody. `run` is the `@` and the name. In writing systems without spaces between words, it may also
- * include the words that follow the name.
+ * Renders a mention, which is marked only if it mentions somebody. `run` is the `@` and the name. In writing systems
+ * without spaces between words, it may also include the words that follow the name.
  */
 function Mention(props: { run: string }): JSX.Element {
   const { state } = useChat();
@@ -297,7 +297,7 @@ function Mention(props: { run: string }): JSX.Element {
   );
 }
 
-/** Renders the name of a room as a link if the page knows such a room, otherwise as text. */
+/** Renders the name of a room as a link if the web app knows such a room, otherwise as text. */
 function RoomName(props: { text: string; name: string }): JSX.Element {
   const { state, run } = useChat();
   const name = props.name.toLowerCase();

@@ -33,7 +33,7 @@ export function MentionsButton(props: {
     const ids = newMentions(state, props.room);
     if (isWatched(state)) for (const id of ids) if (isInView(id, props.view())) seen.add(id);
     setUnseen(ids.filter((id) => !seen.has(id) && !isInView(id, props.view())));
-    // The node may count replies that the page cannot tell from others.
+    // The node may count replies that the web app cannot tell from others.
     const hasMore = props.room.hasNewer || props.room.timeline.indexOf(props.room.firstUnread ?? "") < 0;
     setUnloaded(hasMore ? Math.max(0, props.room.mentions - ids.length) : 0);
   };

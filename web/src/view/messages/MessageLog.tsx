@@ -246,8 +246,8 @@ function newestIndex({ timeline }: Room, isMessage: IsMessage): number {
 }
 
 /**
- * Tells screen readers the position of each message and the total number of messages. The page knows these numbers only
- * if the room's whole history is loaded.
+ * Tells screen readers the position of each message and the total number of messages. The web app knows these numbers
+ * only if the room's whole history is loaded.
  */
 function setArticlePositions(
   room: Room,

@@ -11,7 +11,9 @@ import type { Room } from "../../machine/model/state";
  */
 const PAINT_WAIT_MS = 250;
 
-/** Returns false while the page renders only the newest messages of the room, and true when it renders all of them. */
+/**
+ * Returns false while the web app renders only the newest messages of the room, and true when it renders all of them.
+ */
 export function createStagedRender(room: Accessor<Room>): Accessor<boolean> {
   const [rendersAll, setRendersAll] = createSignal(false);
   createEffect(() => {

@@ -1,6 +1,6 @@
 /**
  * Offers notifications until the user answers: to a member on a phone or in the installed app at once, and to others
- * after their first mention or direct message. Also says when Web Push has stopped and the page cannot repair it.
+ * after their first mention or direct message. Also says when Web Push has stopped and the web app cannot repair it.
  */
 import { createEffect, createSignal, Show, type JSX } from "solid-js";
 import { hasPushApi, isInstalled, needsHomeScreen } from "../../browser/push";
@@ -70,7 +70,7 @@ export function NotifyOffer(): JSX.Element {
   );
 }
 
-/** Returns whether nodes could reach this browser while the page is closed. */
+/** Returns whether nodes could reach this browser while the web app is closed. */
 export function canPush({ isMember, connection, alerts }: State): boolean {
   return isMember && connection.isSecure && alerts.kinds.includes("web") && hasPushApi();
 }

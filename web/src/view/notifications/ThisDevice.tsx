@@ -1,4 +1,4 @@
-/** Turns notifications on in this browser, and says whether they also come while the page is closed. */
+/** Turns notifications on in this browser, and says whether they also come while the web app is closed. */
 import { Match, Show, Switch, type JSX } from "solid-js";
 import { needsHomeScreen } from "../../browser/push";
 import { toggleNotify, turnNotifyOn } from "../../machine/attention/notifications";
@@ -64,7 +64,7 @@ function hint(state: State): string {
   return state.isMember ? whileOpen : `${whileOpen}, until you set a password`;
 }
 
-/** The page on the Home Screen has its own storage, so the user has to sign in there again. */
+/** The web app on the Home Screen has its own storage, so the user has to sign in there again. */
 function HomeScreenSteps(): JSX.Element {
   const { run } = useChat();
   return (

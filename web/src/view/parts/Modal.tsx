@@ -10,7 +10,7 @@ interface ModalProps {
   children: JSX.Element;
   /** The dialog or panel that appears when the user closes this one. */
   back?: Overlay | undefined;
-  /** Whether the dialog opens beside the button that has opened it, and leaves the page undimmed. */
+  /** Whether the dialog opens beside the button that has opened it, and leaves the chat undimmed. */
   isAnchored?: boolean;
 }
 

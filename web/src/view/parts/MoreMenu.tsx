@@ -132,7 +132,7 @@ function useRoomMenuItems(room: () => Room): () => MenuItem[] {
       ...(unread > 0
         ? [{ label: "Mark as read", run: (context: UpdateContext) => markAsRead(context, name) }]
         : []),
-      // A conversation and a private room open again when somebody calls the user there, so they are only closed.
+      // A conversation and a private room open again when somebody notifies the user there, so they are only closed.
       { label: leaving, startsGroup: true, run: (context) => leaveRoom(context, name) },
     ];
   };

@@ -71,7 +71,7 @@ export function useRequests() {
     setRefusal(answer as Frame<"error">);
     return null;
   };
-  /** Sends a request on the page's connection, and waits for an answer of this `type`. */
+  /** Sends a request on the web app's connection, and waits for an answer of this `type`. */
   const request = <R extends ClientFrame, T extends AnswerType<R>>(type: T, frame: R) =>
     wait<Frame<T>>(ask(run, type, frame));
   const problem = () => refusal()?.message ?? null;

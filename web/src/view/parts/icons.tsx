@@ -1,4 +1,4 @@
-/** The page's icons. They are decorative: the text or label next to them carries the meaning. */
+/** The web app's icons. They are decorative: the text or label next to them carries the meaning. */
 import type { JSX } from "solid-js";
 import { isDirect, isPrivate } from "../../machine/model/state";
 

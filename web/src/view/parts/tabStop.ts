@@ -1,4 +1,4 @@
-/** Keeps a long list from making the way through the page long: Tab visits one row, and the arrow keys the others. */
+/** Keeps a long list from adding a tab stop for each row: Tab visits one row, and the arrow keys the others. */
 import { createEffect, on, onMount } from "solid-js";
 
 /** `changes` reads what makes rows come and go. */

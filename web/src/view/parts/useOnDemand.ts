@@ -14,8 +14,8 @@ export function usePerson(uid: () => string | null): void {
 }
 
 /**
- * Adds the people and rooms that begin with the typed text to those that the page knows. Returns whether that is under
- * way: until then, the best match may be somebody with a similar name.
+ * Adds the people and rooms that begin with the typed text to those that the web app knows. Returns whether that is
+ * under way: until then, the best match may be somebody with a similar name.
  */
 export function useMatches(typed: () => string): () => boolean {
   const { state, run } = useChat();

@@ -1,4 +1,4 @@
-/** Asks for the members of the open room that the page shows. Notices keep the list current afterwards. */
+/** Asks for the members of the open room that the web app shows. Notices keep the list current afterwards. */
 import { createEffect, createMemo } from "solid-js";
 import { isDirect, isExternal, isPrivate, type Room } from "../../machine/model/state";
 import { requestMembers } from "../../machine/people/roomMembers";

@@ -11,7 +11,7 @@ import { sanitizeLine } from "../../text/sanitize";
 export function NoRoom(): JSX.Element {
   const { state, run } = useChat();
   const first = () => (isExternal(state) ? (state.rooms[0] ?? state.otherRooms[0])?.name : DEFAULT_ROOM);
-  // Until the node has said which rooms an external member has, the page has nothing to say.
+  // Until the node has said which rooms an external member has, the web app has nothing to say.
   const isKnown = () => !state.roomStates.needsFirst || state.directory.size > 0;
   return (
     <div class="m-auto p-6 text-center text-muted" hidden={!isKnown()}>

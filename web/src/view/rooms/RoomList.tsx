@@ -161,7 +161,7 @@ export function RoomList(): JSX.Element {
   );
 }
 
-/** Finds the rows with calls above and below the visible part of the list, the nearest first. */
+/** Finds the rows with notifications above and below the visible part of the list, the nearest first. */
 function useCallsOutOfSight(nav: () => HTMLElement, changes: () => unknown) {
   const [above, setAbove] = createSignal<HTMLElement[]>([]);
   const [below, setBelow] = createSignal<HTMLElement[]>([]);
@@ -183,7 +183,7 @@ function useCallsOutOfSight(nav: () => HTMLElement, changes: () => unknown) {
   return { above, below, update };
 }
 
-/** Names the nearest room with a call beyond an edge of the list, and scrolls to it. */
+/** Names the nearest room with a notification beyond an edge of the list, and scrolls to it. */
 function EdgeButton(props: { rows: HTMLElement[]; isAbove?: boolean }): JSX.Element {
   return (
     <Show when={props.rows[0]}>

@@ -6,7 +6,7 @@ import { useChat } from "../context";
 import { People, RoomSign } from "../parts/icons";
 import { PresenceDot } from "../parts/PresenceDot";
 
-/** For a direct conversation, the sign is the other person's presence, if the page knows it. */
+/** For a direct conversation, the sign is the other person's presence, if the web app knows it. */
 export function ConversationSign(props: { room: Room }): JSX.Element {
   const { state } = useChat();
   const partner = () =>

@@ -222,7 +222,7 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
   const message = props.message;
   const room = () => sanitizeLine(placeName(state, message.room));
   const go = () => {
-    // On narrow screens, the search panel covers the room. So the panel closes before the page shows the message.
+    // On narrow screens, the search panel covers the room. So the panel closes before the web app shows the message.
     if (!matchMedia("(min-width: 64rem)").matches) run(setOverlay, { kind: "none" });
     run(jumpToMessage, message.room, message.id);
   };

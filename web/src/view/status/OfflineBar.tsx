@@ -1,4 +1,4 @@
-/** A bar below the room's header that says why the page is offline, and what the user can do. */
+/** A bar below the room's header that says why the web app is offline, and what the user can do. */
 import { createSignal, Match, Show, Switch, type JSX } from "solid-js";
 import { SERVER_PAGE } from "../../browser/errorPage";
 import type { Obstacle } from "../../machine/model/state";

@@ -1,4 +1,4 @@
-/** A bar below the room's header that says what does not work while the page has found no fit server. */
+/** A bar below the room's header that says what does not work while the web app has found no fit server. */
 import { Show, type JSX } from "solid-js";
 import { connectionState, type ConnectionState } from "../../machine/session/connection";
 import { useChat } from "../context";

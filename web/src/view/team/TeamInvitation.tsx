@@ -49,7 +49,7 @@ function Link(props: { invitation: Invitation; end: (action: Ending) => void }):
   const { copy, copied } = useCopy("The browser has blocked copying. Copy the link yourself.");
   const [ending, setEnding] = createSignal<Ending>();
   let copyButton!: HTMLButtonElement;
-  // The page's own address is known to work, but an owner may have opened it on the server or through a tunnel.
+  // The web app's own address is known to work, but an owner may have opened it on the server or through a tunnel.
   const link = () => {
     const own = linkOf(props.invitation.ticket ?? "");
     return sanitizeLine(isLocalLink(own) ? (props.invitation.url ?? own) : own);

@@ -1,4 +1,4 @@
-/** Keeps the page informed about the threads of the messages in and around the view. */
+/** Keeps the web app informed about the threads of the messages in and around the view. */
 import { createEffect } from "solid-js";
 import type { Room } from "../../machine/model/state";
 import { isSentMessage } from "../../machine/model/timeline";
@@ -7,7 +7,9 @@ import { requestThreads } from "../../machine/threads/threads";
 import { useChat } from "../context";
 import type { VirtualList } from "../messages/list/types";
 
-/** The page asks about this many messages beyond the rendered ones, so that scrolling finds their summaries ready. */
+/**
+ * The web app asks about this many messages beyond the rendered ones, so that scrolling finds their summaries ready.
+ */
 const MESSAGES_AHEAD = 80;
 
 export function useThreads(room: () => Room, list: () => VirtualList): void {

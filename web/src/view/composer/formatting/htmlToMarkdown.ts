@@ -12,7 +12,7 @@ const MARKS: Record<string, string> = { B: "**", STRONG: "**", I: "*", EM: "*", 
 
 /** Returns null if the plain text is as good, because there is no link, list or table, or if it has more words. */
 export function htmlToMarkdown(html: string, plain: string): string | null {
-  // Some browsers copy an address as a link with the page's title.
+  // Some browsers copy an address as a link with the title of its web page.
   if (html.length > HTML_CHARS_MAX || !/<(a|li|table)\b/i.test(html) || /^https?:\S+$/.test(plain.trim()))
     return null;
   const { body } = new DOMParser().parseFromString(html, "text/html");

@@ -18,13 +18,13 @@ import type { RowEntry, ListSource, VirtualList, RenderedRows } from "./types";
 
 /** A reader within this many pixels of the end of the list counts as being at the end. */
 const END_SLACK_PX = 48;
-/** The page loads more messages when the view is within this many viewport heights of either end of the list. */
+/** The web app loads more messages when the view is within this many viewport heights of either end of the list. */
 const LOAD_AHEAD_VIEWS = 2.5;
 /** The estimated height of a row before the list has measured any row. */
 const ROW_PX = 44;
 /** The time after the last scroll event until scrolling counts as finished. */
 const SCROLL_IDLE_MS = 150;
-/** How often to render in a background page, which gets no animation frames. */
+/** How often to render in a background tab, which gets no animation frames. */
 const FRAME_WAIT_MS = 250;
 /**
  * If rows turn out smaller than estimated, a part of the view stays empty. The list then renders and measures more
@@ -268,7 +268,7 @@ export function createVirtualList(source: ListSource): VirtualList {
   const onScroll = (): void => {
     if (!view || heights.length === 0) return;
     const top = view.scrollTop;
-    // A busy page gets the event late. If a bar has appeared meanwhile, the end is out of view, but nobody has left it.
+    // A busy tab gets the event late. If a bar has appeared meanwhile, the end is out of view, but nobody has left it.
     const isRecent = performance.now() - ownScroll.at < SCROLL_IDLE_MS;
     const isOwnScroll = top === ownScroll.top && (isRecent || source.following());
     ownScroll = { top: NaN, at: 0 };
@@ -293,7 +293,7 @@ export function createVirtualList(source: ListSource): VirtualList {
   /**
    * Returns the anchor for the scroll position `position`: the first row whose top is in view, or else the row that
    * fills the view. The anchor must keep its place on the screen. So row 0 is avoided if possible, because its date
-   * line or author line can change when the page loads older messages.
+   * line or author line can change when the web app loads older messages.
    */
   const anchorAt = (position: number): Anchor => {
     let index = heights.indexAt(position);

@@ -1,5 +1,5 @@
 // @ts-check
-// A simulated page. `tests/e2e/simulated-clients.test.mjs` compares its requests with those of the real one.
+// A simulated web app. `tests/e2e/simulated-clients.test.mjs` compares its requests with those of the real one.
 
 import { Client } from "./client.mjs";
 import { websocket } from "./transports.mjs";
@@ -19,7 +19,7 @@ const LIST_WITHIN_MS = 10_000;
 const RETURN_WITHIN_MS = { visible: 3000, hidden: 10_000 };
 const WAIT_MS = { sign_in: 25_000, answer: 8000, behind_count: 30_000 };
 
-export class Page extends Client {
+export class WebApp extends Client {
   list_at = Infinity;
   counted_at = 0;
 
@@ -46,7 +46,7 @@ export class Page extends Client {
     this.ask_directory();
     this.ask_later({ type: "notify" });
     this.ask_later({ type: "team" });
-    this.ask_calls();
+    this.ask_attention_state();
     for (const room of this.others()) if (room.phase === "out") this.join(room, FIRST_MESSAGES);
     this.send_writes();
   }
