@@ -1,4 +1,4 @@
-//! Tells the linked node about the web bridge itself: when its certificate expires, the page's public URL, and its other
+//! Tells the linked node about the web bridge itself: when its certificate expires, the web app's public URL, and its other
 //! ports. Older nodes do not understand these announcements, so the web bridge sends only those that the node has asked for.
 
 use std::sync::Arc;
@@ -18,7 +18,7 @@ pub struct Announcements {
     certificate: Option<Arc<dyn Certificate>>,
     /// The expiry time that the web bridge last sent to the node, in seconds since the epoch.
     told_expiry: Option<i64>,
-    /// The page's public URL, if the node has asked for it. The receiver's `has_changed` stays true until the web
+    /// The web app's public URL, if the node has asked for it. The receiver's `has_changed` stays true until the web
     /// bridge has sent the URL to the node.
     public_url: Option<watch::Receiver<Option<PublicUrl>>>,
     /// The ports for SSH and IRC, if the node accepts reports of them.

@@ -59,7 +59,7 @@ const PROOF_TIMEOUT: Duration = Duration::from_millis(1500);
 pub struct Gateway {
     pub switchboard: Arc<Switchboard>,
     pub nodes: Nodes,
-    /// The public URL of the page, if the operator has configured one.
+    /// The public URL of the web app, if the operator has configured one.
     pub public_url: watch::Sender<Option<PublicUrl>>,
     /// The certificate that the entrance shows to its users, if it has one.
     pub certificate: Option<Arc<dyn Certificate>>,

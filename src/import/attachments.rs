@@ -24,7 +24,7 @@ pub(super) struct Attachments {
     /// The size of the largest file that the node takes. 0 turns files off.
     pub bytes_max: u64,
     /// The base of links.
-    page: String,
+    web_url: String,
     /// The bundles that have been read; `None` for one to which no post links.
     bundles: Vec<Option<Bundle>>,
     /// By the keys under which posts name them. A file that is too large has no id.
@@ -49,10 +49,10 @@ pub(super) struct AttachedFile {
 }
 
 impl Attachments {
-    pub(super) fn new(bytes_max: u64, page: String) -> Attachments {
+    pub(super) fn new(bytes_max: u64, web_url: String) -> Attachments {
         Attachments {
             bytes_max,
-            page,
+            web_url,
             ..Attachments::default()
         }
     }
@@ -138,7 +138,7 @@ impl Attachments {
         if files.is_empty() {
             return archive.add_post(post);
         }
-        // A link always fits into an empty message, because names and the page's address are short.
+        // A link always fits into an empty message, because names and the web app's address are short.
         while !files.is_empty() {
             let message =
                 FileMessage::new(&post.author, post.nonce.as_str()).expect("hex digits suit files");
@@ -146,7 +146,10 @@ impl Attachments {
             for file in files.iter().take(MESSAGE_FILES_MAX) {
                 let separator = if post.markdown.is_empty() { "" } else { "\n" };
                 let (key, name) = (message.key(file.id), file.name.clone());
-                let line = format!("{separator}{}", FileLink { key, name }.markdown(&self.page));
+                let line = format!(
+                    "{separator}{}",
+                    FileLink { key, name }.markdown(&self.web_url)
+                );
                 if post.markdown.chars().chain(line.chars()).count() > TEXT_CHARS_MAX {
                     break;
                 }

@@ -66,8 +66,8 @@ impl ParsedFrame {
     }
 
     /// Returns the lines of `message`, which is this frame's and belongs to a channel.
-    pub fn lines(&self, message: &Message, style: Style, page: Option<&str>) -> &str {
-        let render = || Post::of(message, &target_of(&message.room), page).lines(style);
+    pub fn lines(&self, message: &Message, style: Style, public_url: Option<&str>) -> &str {
+        let render = || Post::of(message, &target_of(&message.room), public_url).lines(style);
         self.lines[style.index()].get_or_init(|| render().into())
     }
 

@@ -58,11 +58,11 @@ const TLS_RECORD_BYTES: usize = 1024;
 pub struct Settings(Arc<Shared>);
 
 impl Settings {
-    /// `name` is the source of the server's own lines, and `page` the public address.
-    pub fn new(name: String, page: Option<String>) -> Settings {
+    /// `name` is the source of the server's own lines.
+    pub fn new(name: String, public_url: Option<String>) -> Settings {
         Settings(Arc::new(Shared {
             server: name,
-            page,
+            public_url,
             started: now(),
             ..Shared::default()
         }))

@@ -103,7 +103,7 @@ impl Style {
 }
 
 impl<'a> Post<'a> {
-    pub fn of(message: &'a Message, target: &'a str, page: Option<&str>) -> Post<'a> {
+    pub fn of(message: &'a Message, target: &'a str, public_url: Option<&str>) -> Post<'a> {
         let text = message.text.as_deref().unwrap_or_default();
         let (kind, text) = match (Kind::of(&message.id), without_action_marks(text)) {
             (Kind::Action, Some(action)) => (Kind::Action, action),
@@ -114,7 +114,7 @@ impl<'a> Post<'a> {
             source: mask(&message.from, &message.uid),
             target,
             kind,
-            text: readable(&message.id, text, page),
+            text: readable(&message.id, text, public_url),
             id: Some(&message.id),
             ts: message.ts,
             reply_to: message.reply_to.as_ref(),
@@ -214,14 +214,14 @@ pub fn replying(line: Line, id: &MessageId) -> Line {
     line.tag("+reply", &id).tag("+draft/reply", &id)
 }
 
-/// Returns a message's text without control characters, and its files as their names and links. `page` is the
+/// Returns a message's text without control characters, and its files as their names and links. `public_url` is the
 /// present public address; a link may begin with a former one.
-pub fn readable(id: &MessageId, text: &str, page: Option<&str>) -> String {
+pub fn readable(id: &MessageId, text: &str, public_url: Option<&str>) -> String {
     let text = clean_to_edit(text);
     let message = FileMessage::parse(id.as_str()).filter(|_| text.contains("]("));
     let Some(message) = message else { return text };
-    let text = page
-        .map(|page| message.with_address(&text, page))
+    let text = public_url
+        .map(|public_url| message.with_address(&text, public_url))
         .unwrap_or(text);
     let plain = |line| match file_line(&message, line) {
         Some(file) => Cow::Owned(file),

@@ -1,5 +1,5 @@
 //! Finds full names after an `@`, as in `@Anna Berg`. Only a user name mentions somebody, so clients replace a full
-//! name before they send it. The page has the same rule; `tests/cases/full-names.json` has the cases.
+//! name before they send it. The web app has the same rule; `tests/cases/full-names.json` has the cases.
 
 use std::ops::Range;
 
@@ -121,7 +121,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn full_names_are_replaced_or_asked_about_as_in_the_page() {
+    fn full_names_are_replaced_or_asked_about_as_in_the_web_app() {
         let file: Value =
             serde_json::from_str(include_str!("../../tests/cases/full-names.json")).unwrap();
         let names = file["people"].as_object().unwrap();

@@ -271,9 +271,9 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(5_000))]
 
-        /// The page first looks for the end of a link, and then trims it.
+        /// The web app first looks for the end of a link, and then trims it.
         #[test]
-        fn reading_the_host_first_finds_the_same_link_as_the_page(
+        fn reading_the_host_first_finds_the_same_link_as_the_web_app(
             text in "[hH]ttps?:/{1,3}([a1を日%@_,.:/?#() '\\\\]|\\[|\\]|\\.com|http://){0,10}",
             within_underscores: bool,
         ) {

@@ -1,4 +1,4 @@
-//! Decides whom a text mentions. Node and terminal client use this rule, and the page has the same; `tests/cases/mentions.json`
+//! Decides whom a text mentions. Node and terminal client use this rule, and the web app has the same; `tests/cases/mentions.json`
 //! has the cases.
 
 use chat_protocol::is_name_char;

@@ -124,7 +124,7 @@ pub mod peer {
     };
 }
 
-/// The public URL of the chat's web page, which a web bridge (`chat-web`) serves.
+/// The public URL of the web app, which a web bridge (`chat-web`) serves.
 pub mod public_url {
     pub use chat_protocol::public_url::{BadPublicUrl, PublicUrl};
 }

@@ -139,8 +139,8 @@ impl App {
         Err(HttpError::new(ErrorCode::Forbidden, message))
     }
 
-    /// Returns the address of the page, as far as a request shows it. It ends with a slash.
-    pub fn page_of(&self, caller: &Caller, headers: &HeaderMap) -> Option<String> {
+    /// Returns the address of the web app, as far as a request shows it. It ends with a slash.
+    pub fn web_url_of(&self, caller: &Caller, headers: &HeaderMap) -> Option<String> {
         let host = headers.get(header::HOST)?.to_str().ok()?;
         let is_https = caller.from_https_page || caller.is_https.unwrap_or(self.tls.is_some());
         let scheme = if is_https { "https" } else { "http" };

@@ -31,7 +31,7 @@ const DIST_FILES: &[File] = include!(concat!(env!("OUT_DIR"), "/assets.rs"));
 /// The folder of files whose names contain a hash of their content. Browsers may cache these files forever.
 const HASHED_FOLDER: &str = "assets/";
 
-/// The file that describes the page as an installed app.
+/// The file that describes the web app as an installed app.
 const MANIFEST: &str = "manifest.webmanifest";
 
 /// The part of `index.html` into which the bridge writes the other bridges.
@@ -66,17 +66,17 @@ impl Assets {
     }
 
     /// Returns `index.html` with this list of bridges, which must need no escaping.
-    pub(super) fn page_with_bridges(&self, bridges: &str) -> Option<Response<Body>> {
-        let page = self.0.get("index.html")?.bytes(Coding::Plain);
-        let page = String::from_utf8_lossy(&page).replace(BRIDGES, &format!("{BRIDGES}{bridges}"));
+    pub(super) fn index_with_bridges(&self, bridges: &str) -> Option<Response<Body>> {
+        let html = self.0.get("index.html")?.bytes(Coding::Plain);
+        let html = String::from_utf8_lossy(&html).replace(BRIDGES, &format!("{BRIDGES}{bridges}"));
         let headers = [
             (header::CONTENT_TYPE, content_type("index.html")),
             (header::CACHE_CONTROL, "no-cache"),
         ];
-        Some((headers, page).into_response())
+        Some((headers, html).into_response())
     }
 
-    /// Answers `/manifest.webmanifest?name=Acme`, with which the page gives the installed app its team's name.
+    /// Answers `/manifest.webmanifest?name=Acme`, with which the web app gives the installed app its team's name.
     pub(super) fn named_manifest(&self, uri: &Uri) -> Option<Response<Body>> {
         if uri.path().trim_start_matches('/') != MANIFEST {
             return None;
@@ -159,7 +159,7 @@ impl Asset {
     }
 }
 
-pub fn is_page(path: &str) -> bool {
+pub fn is_index(path: &str) -> bool {
     matches!(path, "/" | "/index.html")
 }
 
@@ -200,19 +200,19 @@ mod tests {
     }
 
     #[test]
-    fn every_file_of_the_page_has_a_known_type() {
+    fn every_file_of_the_web_app_has_a_known_type() {
         for file in DIST_FILES {
             assert_ne!(content_type(file.path), UNKNOWN_TYPE, "{}", file.path);
         }
     }
 
     #[test]
-    fn the_page_is_revalidated_and_its_hashed_assets_are_cached_forever() {
+    fn the_index_is_revalidated_and_hashed_assets_are_cached_forever() {
         let assets = Assets::load();
-        let page = assets.get("/", &HeaderMap::new()).unwrap();
-        assert_eq!(page.headers()[header::CACHE_CONTROL], "no-cache");
+        let response = assets.get("/", &HeaderMap::new()).unwrap();
+        assert_eq!(response.headers()[header::CACHE_CONTROL], "no-cache");
         assert_eq!(
-            page.headers()[header::CONTENT_TYPE],
+            response.headers()[header::CONTENT_TYPE],
             "text/html; charset=utf-8"
         );
         let hashed = assets.0.keys().find(|path| path.ends_with(".css")).unwrap();

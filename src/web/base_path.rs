@@ -1,7 +1,7 @@
-//! The path prefix under which a proxy serves the page, such as `/chat/` in `https://example.org/chat/`. This code does
+//! The path prefix under which a proxy serves the web app, such as `/chat/` in `https://example.org/chat/`. This code does
 //! no I/O.
 //!
-//! The page requests everything relative to its own URL. If the proxy strips the path prefix from requests, the web
+//! The web app requests everything relative to its own URL. If the proxy strips the path prefix from requests, the web
 //! bridge needs no setting. Otherwise the operator sets `--base-path`, and the web bridge strips the prefix itself.
 
 use std::fmt;
@@ -45,8 +45,8 @@ impl fmt::Display for BasePath {
 }
 
 impl BasePath {
-    /// Returns whether `path` is the base path without its trailing slash, such as `/chat`. The page cannot be served
-    /// there, because a browser would resolve the page's relative URLs one folder too high.
+    /// Returns whether `path` is the base path without its trailing slash, such as `/chat`. The web app cannot be served
+    /// there, because a browser would resolve the web app's relative URLs one folder too high.
     pub fn lacks_slash(&self, path: &str) -> bool {
         self.0.strip_suffix('/') == Some(path)
     }

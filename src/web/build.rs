@@ -1,4 +1,4 @@
-//! Compresses the files of the chat's web page at build time. The highest compression level is slow, so compressing at
+//! Compresses the files of the web app at build time. The highest compression level is slow, so compressing at
 //! run time would make the web server start much more slowly. The compressed files are not checked in, because
 //! different versions of a compressor write different output.
 //!
@@ -66,7 +66,7 @@ fn collect(folder: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
 }
 
 fn brotli(bytes: &[u8]) -> io::Result<Vec<u8>> {
-    // The best quality takes nine seconds after each change of the page, which only a server's build should spend.
+    // The best quality takes nine seconds after each change of the web app, which only a server's build should spend.
     let is_optimised = variable("OPT_LEVEL")? != "0";
     let parameters = brotli::enc::BrotliEncoderParams {
         quality: if is_optimised { 11 } else { 4 },

@@ -36,7 +36,7 @@ pub struct Config {
 pub struct BridgeOptions {
     /// Proxies whose `X-Forwarded-For` and `Forwarded` headers are trusted.
     pub trusted_proxies: Vec<IpNet>,
-    /// The path prefix under which a proxy serves the page. Set only if the proxy does not strip the prefix from
+    /// The path prefix under which a proxy serves the web app. Set only if the proxy does not strip the prefix from
     /// requests.
     pub base_path: Option<BasePath>,
     /// The node addresses that the web bridge discovered in earlier runs. `Some`, even if empty, turns on the discovery
@@ -55,7 +55,7 @@ pub struct BridgeFeatures {
     pub ssh_host_key: Option<String>,
     /// The origin under which only this bridge answers.
     pub own_origin: Option<String>,
-    /// Where people opened the page before its public address was changed.
+    /// Where people opened the web app before its public address was changed.
     pub former_urls: Vec<PublicUrl>,
     /// Clients with these addresses count as secure over plain http.
     pub encrypted_networks: Vec<IpNet>,

@@ -1,4 +1,4 @@
-//! The web bridge connects browsers to the nodes. It serves the page, WebSockets and plain HTTP, and carries all
+//! The web bridge connects browsers to the nodes. It serves the web app, WebSockets and plain HTTP, and carries all
 //! sessions over one link to a node.
 //!
 //! - `server` accepts connections, `tls` adds https, `router` has the routes, `origin_guard` checks origins.
@@ -232,10 +232,10 @@ impl Bridge {
         format!("{scheme}://{}", dial::dialable_address(self.address))
     }
 
-    /// Tells the nodes the page's public URL, so that terminals can show a link to the page with each sign-in code and
+    /// Tells the nodes the web app's public URL, so that terminals can show a link to the web app with each sign-in code and
     /// invitation.
-    pub fn announce(&self, page: PublicUrl) {
-        self.app.gateway.public_url.send_replace(Some(page));
+    pub fn announce(&self, public_url: PublicUrl) {
+        self.app.gateway.public_url.send_replace(Some(public_url));
         self.app.gateway.switchboard.output_ready.notify_one();
     }
 

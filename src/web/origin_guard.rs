@@ -10,7 +10,7 @@ use std::net::{IpAddr, SocketAddr};
 #[derive(Clone, Debug)]
 pub struct OriginGuard {
     listen: IpAddr,
-    /// Whether the web bridge itself speaks https. If so, an `http://` origin cannot belong to the page that the web
+    /// Whether the web bridge itself speaks https. If so, an `http://` origin cannot belong to the web app that the web
     /// bridge serves.
     is_https: bool,
     origins: Vec<Origin>,
@@ -63,11 +63,11 @@ impl OriginGuard {
     }
 
     /// Returns whether a page of this origin may use the web bridge. `host` is the `Host` of the page's request. The
-    /// web bridge accepts the origins that the operator has allowed, and its own page, whose origin matches `host`.
+    /// web bridge accepts the origins that the operator has allowed, and its own web app, whose origin matches `host`.
     ///
-    /// An `http://` origin counts as the web bridge's own page only if browsers reach the web bridge over plain http.
+    /// An `http://` origin counts as the web bridge's own web app only if browsers reach the web bridge over plain http.
     /// `is_https` is the browser's scheme as a trusted proxy has reported it; if it is `None`, the web bridge's own
-    /// scheme applies. An `https://` origin can count as the web bridge's page under either scheme, because a proxy may
+    /// scheme applies. An `https://` origin can count as the web bridge's web app under either scheme, because a proxy may
     /// terminate TLS.
     pub fn allows_origin(&self, origin: &str, host: &str, is_https: Option<bool>) -> bool {
         let Some(origin) = Origin::parse(origin) else {
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_bridges_own_page_and_allowed_origins_may_send_requests() {
+    fn only_the_bridges_own_web_app_and_allowed_origins_may_send_requests() {
         let guard = guard("127.0.0.1:8080");
         let host = "localhost:8080";
         for ours in [

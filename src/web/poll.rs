@@ -1,8 +1,8 @@
 //! `GET /poll`: delivers a session's frames to clients without a WebSocket, and manages their sessions.
 //!
 //! Frames have numbers, and each poll confirms the earlier ones, so a lost response loses no frame. A session ends 60
-//! seconds after its last poll. It exists in one bridge only: a page that lands on another bridge opens a new session,
-//! and prefers that bridge's own name. A polling page tries a WebSocket again every 30 seconds.
+//! seconds after its last poll. It exists in one bridge only: a browser tab that lands on another bridge opens a new session,
+//! and prefers that bridge's own name. A polling tab tries a WebSocket again every 30 seconds.
 
 use std::collections::HashMap;
 use std::pin::pin;

@@ -20,7 +20,7 @@ use super::http_error::{HttpError, json_response};
 use super::trusted_proxies::Caller;
 use super::{addresses, assets, files, health, hooks, metrics, poll, send, signon, slack_api, ws};
 
-/// The page may load only its own files, and no other page may show it in a frame.
+/// The web app may load only its own files, and no web page may show it in a frame.
 pub const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
     img-src 'self' data: blob:; media-src 'self'; font-src 'self'; connect-src 'self'; manifest-src 'self'; \
     base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
@@ -38,7 +38,7 @@ const SECURITY_HEADERS: [(HeaderName, &str); 5] = [
     ),
 ];
 
-/// Denies cross-origin pages access to the chat page's `window`, which they would otherwise get through `window.open`
+/// Denies cross-origin pages access to the web app's `window`, which they would otherwise get through `window.open`
 /// or `window.opener`.
 const OPENER_POLICY: (HeaderName, &str) = (
     HeaderName::from_static("cross-origin-opener-policy"),
@@ -95,7 +95,7 @@ async fn ssh_host_key(State(app): State<Arc<App>>) -> Result<String, HttpError> 
     })
 }
 
-/// Serves a file of the page.
+/// Serves a file of the web app.
 async fn serve_file(State(app): State<Arc<App>>, request: Request) -> Response<Body> {
     if !matches!(*request.method(), Method::GET | Method::HEAD) {
         let refused = method_not_allowed().await;
@@ -107,8 +107,8 @@ async fn serve_file(State(app): State<Arc<App>>, request: Request) -> Response<B
         return answer;
     }
     let path = request.uri().path();
-    let file = match assets::is_page(path) {
-        true => addresses::page(&app, request.headers()),
+    let file = match assets::is_index(path) {
+        true => addresses::web_app(&app, request.headers()),
         false => app.assets.get(path, request.headers()),
     };
     if let Some(answer) = file {
@@ -125,7 +125,7 @@ async fn serve_file(State(app): State<Arc<App>>, request: Request) -> Response<B
     }
 }
 
-/// Returns the message for an unknown path, with advice in case a proxy serves the page there.
+/// Returns the message for an unknown path, with advice in case a proxy serves the web app there.
 fn not_found_message(path: &str) -> String {
     let nothing = "there is nothing at this address";
     if path.starts_with("/assets/") {
@@ -185,7 +185,7 @@ async fn check_request(
     }
     if let Some(origin) = named {
         headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
-        // A page reads another bridge's files with its token, and the browser's next user must not get them.
+        // The web app reads another bridge's files with its token, and the browser's next user must not get them.
         headers.append(
             header::VARY,
             HeaderValue::from_static("origin, authorization"),
@@ -206,8 +206,8 @@ fn is_listed(app: &App, origin: &str) -> bool {
 /// The redirect is temporary, because browsers would keep a permanent one after the operator has gone back.
 fn redirect_from_former(app: &App, request: &Request) -> Option<Response<Body>> {
     let rest = app.addresses.former.redirect(request)?;
-    let page = app.gateway.public_url.borrow().clone()?;
-    let to = [(header::LOCATION, format!("{page}{rest}"))];
+    let public_url = app.gateway.public_url.borrow().clone()?;
+    let to = [(header::LOCATION, format!("{public_url}{rest}"))];
     Some((StatusCode::TEMPORARY_REDIRECT, to).into_response())
 }
 

@@ -37,9 +37,9 @@ impl IrcArgs {
         let name = || server_name(reached.public_url.as_ref()?.host()).ok();
         let name = self.irc_name.clone().or_else(name);
         let name = name.unwrap_or_else(|| DEFAULT_NAME.to_owned());
-        let page = reached.public_url.as_ref().map(ToString::to_string);
+        let public_url = reached.public_url.as_ref().map(ToString::to_string);
         self.server
-            .get_or_init(|| Settings::new(name, page))
+            .get_or_init(|| Settings::new(name, public_url))
             .clone()
     }
 }

@@ -96,11 +96,11 @@ impl SignOnArgs {
                 return Err("give --oidc-issuer or --signon-header, not both".into());
             }
         };
-        if let Some(page) = &reached.public_url
-            && !Url::parse(&page.origin()).is_ok_and(|url| is_secure(&url))
+        if let Some(public_url) = &reached.public_url
+            && !Url::parse(&public_url.origin()).is_ok_and(|url| is_secure(&url))
         {
             return Err(format!(
-                "single sign-on needs https, and --public-url is {page}"
+                "single sign-on needs https, and --public-url is {public_url}"
             ));
         }
         if self.signon_allow.is_empty() {
@@ -169,8 +169,9 @@ impl SignOnArgs {
     }
 
     fn provider(&self, issuer: &Issuer, reached: &Reached) -> Result<Source, String> {
-        let page = reached.public_url.as_ref();
-        let page = page.ok_or("--oidc-issuer needs --public-url, to which people return")?;
+        let public_url = reached.public_url.as_ref();
+        let public_url =
+            public_url.ok_or("--oidc-issuer needs --public-url, to which people return")?;
         let id = self.oidc_client_id.clone().filter(|id| !id.is_empty());
         let id = id.ok_or("--oidc-issuer needs --oidc-client-id")?;
         let file = self.oidc_secret_file.as_deref();
@@ -195,7 +196,7 @@ impl SignOnArgs {
             id,
             secret: read_secret("--oidc-secret-file", file)?,
             scopes: scopes.map(str::to_owned).collect(),
-            redirect_uri: format!("{page}signon/callback"),
+            redirect_uri: format!("{public_url}signon/callback"),
         }))))
     }
 

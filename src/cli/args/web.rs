@@ -79,7 +79,7 @@ pub(crate) struct BridgeArgs {
     pub irc: IrcArgs,
 }
 
-/// The host names, proxies and path through which people reach the page.
+/// The host names, proxies and path through which people reach the web app.
 #[derive(Clone, Debug, Args)]
 pub struct Reached {
     /// An origin, such as https://chat.example, of the web app or of another site that may use the bridge; repeatable
@@ -108,7 +108,7 @@ impl Reached {
         }
     }
 
-    /// Returns the origins of the pages that may use the bridge. The bridge's own page is one of them.
+    /// Returns the origins of the web pages that may use the bridge. The bridge's own web app is one of them.
     pub fn origins(&self) -> Vec<String> {
         let own = self.public_url.as_ref().map(PublicUrl::origin);
         self.origin.iter().cloned().chain(own).collect()
@@ -123,15 +123,18 @@ impl Reached {
 }
 
 impl BridgeArgs {
-    /// Returns the origin of `--own-name`. `page` is the public address.
-    pub(crate) fn own_origin(&self, page: Option<&PublicUrl>) -> Result<Option<String>, ExitError> {
+    /// Returns the origin of `--own-name`.
+    pub(crate) fn own_origin(
+        &self,
+        public_url: Option<&PublicUrl>,
+    ) -> Result<Option<String>, ExitError> {
         let Some(name) = &self.own_name else {
             return Ok(None);
         };
-        let page = page.ok_or_else(|| {
+        let public_url = public_url.ok_or_else(|| {
             usage_error("--own-name needs the shared name too: give --https or --public-url")
         })?;
-        let (shared, host) = (page.origin(), page.host().to_string());
+        let (shared, host) = (public_url.origin(), public_url.host().to_string());
         let own = match name.contains("://") {
             true => name.clone(),
             false => shared.replacen(&format!("://{host}"), &format!("://{name}"), 1),
@@ -149,17 +152,17 @@ impl BridgeArgs {
         Ok(Some(own))
     }
 
-    /// Returns the addresses of `--former-url`. `page` is the public address, and `own` the origin of `--own-name`.
+    /// Returns the addresses of `--former-url`. `own` is the origin of `--own-name`.
     pub(crate) fn former_urls(
         &self,
-        page: Option<&PublicUrl>,
+        public_url: Option<&PublicUrl>,
         own: Option<&str>,
     ) -> Result<Vec<PublicUrl>, ExitError> {
         let host_and_port = |origin: &str| origin.rsplit('/').next().map(str::to_owned);
         for former in &self.former_url {
             let message = "--former-url needs the new address too: give --https or --public-url";
-            let page = page.ok_or_else(|| usage_error(message))?.origin();
-            let mut used = own.into_iter().chain([page.as_str()]);
+            let public_url = public_url.ok_or_else(|| usage_error(message))?.origin();
+            let mut used = own.into_iter().chain([public_url.as_str()]);
             if used.any(|origin| host_and_port(origin) == host_and_port(&former.origin())) {
                 return Err(usage_error(format!(
                     "--former-url {former}: the chat still has this host name and port; leave the option out"

@@ -9,8 +9,8 @@ use chat_protocol::health::{Alarm, AlarmKind, AlarmLevel};
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::{PublicUrlExt, Ts};
 
-use super::page;
 use super::report::{Finding, Topic, counted};
+use super::web_app;
 
 pub(super) fn check(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<Finding> {
     let mut findings = Vec::from_iter(super::alarms(checkup).iter().filter_map(finding));
@@ -119,7 +119,7 @@ fn access(checkup: &Checkup, url: Option<&PublicUrl>) -> Finding {
     }
 }
 
-/// Checks the bridges by their own figures, as far as `page` cannot check them at the public address.
+/// Checks the bridges by their own figures, as far as `web_app` cannot check them at the public address.
 fn bridges(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<Finding> {
     let bridges = Vec::from_iter(checkup.stats.figures.iter().flat_map(|node| &node.bridges));
     if url.is_some() {
@@ -144,7 +144,7 @@ fn bridges(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<Finding> 
     let certificate = ends
         .min()
         .filter(|_| !super::alarms(checkup).iter().any(is_reported))
-        .map(|end| page::judge_certificate(None, end, now));
+        .map(|end| web_app::judge_certificate(None, end, now));
     let address = Finding::warning(Topic::Address, text, fix);
     [address].into_iter().chain(certificate).collect()
 }

@@ -1,17 +1,17 @@
 //! `chat doctor`: checks a chat for what operators get wrong, and says what to type. It changes nothing.
 //!
 //! `cluster` shows the alarms and figures of the nodes, `ports` dials them, `machine` reads this machine's files, `names`
-//! finds the machines behind the chat's names, `page` uses each as a browser would, `entrances` tries SSH and IRC, and
+//! finds the machines behind the chat's names, `web_app` uses each as a browser would, `entrances` tries SSH and IRC, and
 //! `survival` draws the conclusion. Each returns the findings that `report` prints. Every step has a time limit.
 
 mod cluster;
 mod entrances;
 mod machine;
 mod names;
-mod page;
 mod ports;
 mod report;
 mod survival;
+mod web_app;
 
 use std::path::PathBuf;
 use std::time::Duration;

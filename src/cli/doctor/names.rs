@@ -13,8 +13,8 @@ use futures_util::future::join_all;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use super::page;
 use super::report::{Finding, Level, Topic};
+use super::web_app;
 
 /// An address may be that of a load balancer. It gets this many connections for each bridge that could be behind it.
 const SAMPLES_PER_BRIDGE: usize = 3;
@@ -105,8 +105,8 @@ async fn check_shared_name(
     checkup: Option<&Checkup>,
     now: Ts,
 ) -> (Vec<Finding>, Vec<Answered>) {
-    let (page, host) = (url.to_string(), url.host());
-    let (routes, unchecked) = match machines(&page).await {
+    let (web_url, host) = (url.to_string(), url.host());
+    let (routes, unchecked) = match machines(&web_url).await {
         Ok(found) => found,
         Err(reason) => {
             let fix = format!(
@@ -115,7 +115,7 @@ async fn check_shared_name(
             return (
                 vec![Finding::problem(
                     Topic::Address,
-                    format!("{page}: {reason}"),
+                    format!("{web_url}: {reason}"),
                     fix,
                 )],
                 Vec::new(),
@@ -123,14 +123,18 @@ async fn check_shared_name(
         }
     };
     let checks = routes.iter().map(async |route| {
-        page::check_health(&page, route.peer, checkup).await?;
-        let greetings = (0..bridges * SAMPLES_PER_BRIDGE).map(|_| query::greeting_at(&page, route));
+        web_app::check_health(&web_url, route.peer, checkup).await?;
+        let greetings =
+            (0..bridges * SAMPLES_PER_BRIDGE).map(|_| query::greeting_at(&web_url, route));
         let nodes = join_all(greetings)
             .await
             .into_iter()
             .flatten()
             .map(|greeting| greeting.node);
-        Ok::<_, Finding>((page::check(url, route, checkup, now).await, nodes.collect()))
+        Ok::<_, Finding>((
+            web_app::check(url, route, checkup, now).await,
+            nodes.collect(),
+        ))
     });
     let (mut findings, mut answered) = (Vec::new(), Vec::new());
     for (route, outcome) in routes.iter().zip(join_all(checks).await) {
@@ -157,7 +161,7 @@ async fn check_shared_name(
             peer.ip()
         );
         let fix = format!(
-            "curl -6 {page}health     # on another machine; if it fails, remove the AAAA record"
+            "curl -6 {web_url}health     # on another machine; if it fails, remove the AAAA record"
         );
         Finding::warning(Topic::Address, text, fix)
     }));
@@ -173,11 +177,11 @@ async fn check_own_name(
     let Some(origin) = &bridge.own_origin else {
         return Default::default();
     };
-    let (page, machine) = (
+    let (web_url, machine) = (
         url.to_string().replacen(&url.origin(), origin, 1),
         &bridge.host,
     );
-    let routes = match machines(&page).await {
+    let routes = match machines(&web_url).await {
         Ok((routes, _)) => routes,
         Err(reason) => {
             let text = format!(
@@ -195,10 +199,10 @@ async fn check_own_name(
     };
     let checks = routes.iter().map(async |route| {
         let ip = route.peer.ip();
-        if let Err(finding) = page::check_health(&page, route.peer, checkup).await {
+        if let Err(finding) = web_app::check_health(&web_url, route.peer, checkup).await {
             return (finding.at(ip), Some(ip));
         }
-        match query::greeting_at(&page, route).await {
+        match query::greeting_at(&web_url, route).await {
             Ok(greeting) if greeting.node != bridge.node => {
                 let text =
                     format!("{origin}, the own name of {machine}, leads to another bridge at {ip}");

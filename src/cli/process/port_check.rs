@@ -170,8 +170,8 @@ async fn describe_bridge(address: SocketAddr) -> Option<String> {
     };
     let answer = timeout(PROBE_TIMEOUT, ask).await.ok()??;
     let is_ours = answer.contains("\"status\"") && answer.contains("\"nodes\"");
-    let page = dialable_address(address);
-    is_ours.then(|| format!("a chat bridge runs there already; open http://{page}"))
+    let dialable = dialable_address(address);
+    is_ours.then(|| format!("a chat bridge runs there already; open http://{dialable}"))
 }
 
 #[cfg(test)]

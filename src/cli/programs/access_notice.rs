@@ -25,8 +25,8 @@ const PUBLIC_URL_WAIT: Duration = Duration::from_secs(3);
 const POLL: Duration = Duration::from_millis(250);
 
 /// Returns whether other machines can reach a bridge.
-pub(super) fn is_public(listen: SocketAddr, page: Option<&PublicUrl>) -> bool {
-    !listen.ip().is_loopback() || page.is_some_and(|page| !page.is_local())
+pub(super) fn is_public(listen: SocketAddr, public_url: Option<&PublicUrl>) -> bool {
+    !listen.ip().is_loopback() || public_url.is_some_and(|url| !url.is_local())
 }
 
 pub(super) fn open_warning() -> String {
@@ -37,7 +37,7 @@ pub(super) fn open_warning() -> String {
 }
 
 /// Says what `--team` has done, and makes the owner's link if there is no owner. The node must be current.
-pub(super) async fn of_team(node: &Shared, wanted: &str, page: Option<&PublicUrl>) -> String {
+pub(super) async fn of_team(node: &Shared, wanted: &str, public_url: Option<&PublicUrl>) -> String {
     let (is_open, kept, has_owner) = node.accounts.look(|accounts| {
         let kept = accounts.kept().filter(|uid| accounts.is_guest(uid));
         (
@@ -66,8 +66,8 @@ pub(super) async fn of_team(node: &Shared, wanted: &str, page: Option<&PublicUrl
     match dispatch::owner_link(node).await {
         Ok(mut ticket) => {
             let code = ticket.ticket.as_deref().map(TicketCode::parse);
-            if let (Some(page), Some(Ok(code))) = (page, code) {
-                ticket.url = Some(page.link_to(&code));
+            if let (Some(public_url), Some(Ok(code))) = (public_url, code) {
+                ticket.url = Some(public_url.link_to(&code));
             }
             text += "\n";
             text += &link_text(&ticket, name.as_deref(), "invitation create --owner");
@@ -85,7 +85,7 @@ pub(super) async fn of_team(node: &Shared, wanted: &str, page: Option<&PublicUrl
 }
 
 /// Leads to the trial's guide, by the owner's link if there is no owner.
-pub(super) async fn of_trial(node: &Shared, page: Option<&PublicUrl>) -> String {
+pub(super) async fn of_trial(node: &Shared, public_url: Option<&PublicUrl>) -> String {
     let steps = "a failover, an alert, and reading offline";
     if node.accounts.look(Accounts::has_owner) {
         return format!("\nThe owner can type /trial to see {steps}.\n");
@@ -95,8 +95,8 @@ pub(super) async fn of_trial(node: &Shared, page: Option<&PublicUrl>) -> String 
         .and_then(|it| TicketCode::parse(&it.ticket.unwrap_or_default()))
     {
         Ok(code) => {
-            let link = page
-                .map(|page| format!("  {}\n", page.link_to(&code)))
+            let link = public_url
+                .map(|url| format!("  {}\n", url.link_to(&code)))
                 .unwrap_or_default();
             format!(
                 "\nStart here to become the owner, and see {steps}:\n\n{link}  In the terminal client: /code {}\n",

@@ -39,9 +39,9 @@ impl BridgeSetup {
     ) -> Result<BridgeSetup, ExitError> {
         let mut reached = reached.clone();
         let settings = newer.acme.settings()?;
-        if let Some(page) = settings.as_ref().map(|settings| settings.host.page()) {
-            reached.origin.push(page.origin());
-            reached.public_url.get_or_insert_with(|| page.clone());
+        if let Some(url) = settings.as_ref().map(|settings| settings.host.url()) {
+            reached.origin.push(url.origin());
+            reached.public_url.get_or_insert_with(|| url.clone());
         }
         let own_origin = newer.own_origin(reached.public_url.as_ref())?;
         let former_urls = newer.former_urls(reached.public_url.as_ref(), own_origin.as_deref())?;

@@ -177,7 +177,7 @@ async fn warn_join_port(join: &[String], nodes: &[Node]) {
     }
 }
 
-/// Serves the statistics of `nodes` at `/metrics`, for monitoring tools. The server is the web bridge, without its page
+/// Serves the statistics of `nodes` at `/metrics`, for monitoring tools. The server is the web bridge, without its web app
 /// and WebSocket.
 async fn serve_metrics(
     listen: SocketAddr,

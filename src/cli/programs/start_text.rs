@@ -88,15 +88,15 @@ impl Started<'_> {
         if node.is_exposed() {
             let _ = writeln!(text, "\n{}", access_notice::open_warning());
         }
-        let page = self
+        let public_url = self
             .public_url
             .clone()
             .or_else(|| self.bridge?.url().parse().ok());
         if TrialControl::is_running(node) {
-            text += &access_notice::of_trial(node, page.as_ref()).await;
+            text += &access_notice::of_trial(node, public_url.as_ref()).await;
         }
         if let Some(team) = team {
-            let of_team = access_notice::of_team(node, team, page.as_ref()).await;
+            let of_team = access_notice::of_team(node, team, public_url.as_ref()).await;
             let _ = write!(text, "\n{of_team}");
         }
         text
@@ -117,16 +117,16 @@ impl Started<'_> {
     }
 
     fn bridge_rows(&self, bridge: &Bridge) -> String {
-        let page = self.public_url.as_ref();
+        let public_url = self.public_url.as_ref();
         let mut text = row(
             "browser",
-            &page.map_or_else(|| bridge.url(), ToString::to_string),
+            &public_url.map_or_else(|| bridge.url(), ToString::to_string),
         );
-        if page.is_some() || bridge.address.ip().is_unspecified() {
+        if public_url.is_some() || bridge.address.ip().is_unspecified() {
             text += &row("bridge", &format!("listens on {}", bridge.address));
         }
         for (kind, address) in entrance_addresses(bridge) {
-            text += &row(kind.name(), &entrance_guide(kind, address, page));
+            text += &row(kind.name(), &entrance_guide(kind, address, public_url));
         }
         text
     }
@@ -136,10 +136,14 @@ fn row(what: &str, how: &str) -> String {
     format!("  {what:<10} {how}\n")
 }
 
-/// Says how to reach a port for SSH or IRC: by the page's host name, unless the port is for this machine only.
-fn entrance_guide(kind: EntranceKind, address: SocketAddr, page: Option<&PublicUrl>) -> String {
-    let page = page.filter(|_| !address.ip().is_loopback());
-    let host = page.map(PublicUrl::host);
+/// Says how to reach a port for SSH or IRC: by the web app's host name, unless the port is for this machine only.
+fn entrance_guide(
+    kind: EntranceKind,
+    address: SocketAddr,
+    public_url: Option<&PublicUrl>,
+) -> String {
+    let public_url = public_url.filter(|_| !address.ip().is_loopback());
+    let host = public_url.map(PublicUrl::host);
     let host = host.map_or_else(|| dialable_address(address).ip().to_string(), str::to_owned);
     match (kind, address.port()) {
         (EntranceKind::Ssh, 22) => format!("ssh {host}"),

@@ -70,7 +70,7 @@ pub(crate) async fn print_room(
         }
         new_room = script.new_room_notice(&args.room).await;
     }
-    let page = script
+    let public_url = script
         .ask(request::Team {})
         .await?
         .ok()
@@ -87,7 +87,7 @@ pub(crate) async fn print_room(
     if let Some(notice) = new_room {
         print_notice(PROGRAM, &notice);
     }
-    let mut output = TailPrinter::new(args.json, page);
+    let mut output = TailPrinter::new(args.json, public_url);
     let mut reader_gone = !output.print(&roll.unprinted(backlog))?;
     if args.follow {
         ready.notify(&ServingInfo {
@@ -271,20 +271,20 @@ async fn next_messages(
 struct TailPrinter {
     /// Formats the messages as lines for people. `None` if the output is JSON.
     transcript: Option<Transcript>,
-    /// The page's present address. A link to a file may begin with a former one.
-    page: Option<String>,
+    /// The web app's present address. A link to a file may begin with a former one.
+    public_url: Option<String>,
     local_zone: LocalZone,
     zone: TimeZone,
 }
 
 impl TailPrinter {
-    fn new(json: bool, page: Option<String>) -> TailPrinter {
+    fn new(json: bool, public_url: Option<String>) -> TailPrinter {
         let out = std::io::stdout().as_fd().try_clone_to_owned();
         let out = out.and_then(|out| File::from(out).metadata());
         let transcript = Transcript::new(out.is_ok_and(|out| out.is_file()));
         TailPrinter {
             transcript: (!json).then_some(transcript),
-            page,
+            public_url,
             local_zone: LocalZone::new(),
             zone: TimeZone::UTC,
         }
@@ -304,7 +304,10 @@ impl TailPrinter {
                 let lines = messages.iter();
                 lines
                     .map(|message| {
-                        transcript.format_message(&at_page(message, self.page.as_deref()), &now)
+                        transcript.format_message(
+                            &with_public_url(message, self.public_url.as_deref()),
+                            &now,
+                        )
                     })
                     .collect()
             }
@@ -314,14 +317,14 @@ impl TailPrinter {
     }
 }
 
-fn at_page(message: &Message, page: Option<&str>) -> Message {
+fn with_public_url(message: &Message, public_url: Option<&str>) -> Message {
     let mut message = message.clone();
-    if let (Some(text), Some(page), Some(id)) = (
+    if let (Some(text), Some(public_url), Some(id)) = (
         &mut message.text,
-        page,
+        public_url,
         FileMessage::parse(message.id.as_str()),
     ) {
-        *text = id.with_address(text, page);
+        *text = id.with_address(text, public_url);
     }
     message
 }

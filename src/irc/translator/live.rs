@@ -152,10 +152,11 @@ impl Translator {
             true => self
                 .out
                 .send(&self.message_lines(at, message, Age::New, &[])),
-            false => {
-                self.out
-                    .send(parsed.lines(message, self.style(), self.shared.page.as_deref()))
-            }
+            false => self.out.send(parsed.lines(
+                message,
+                self.style(),
+                self.shared.public_url.as_deref(),
+            )),
         }
     }
 
@@ -273,7 +274,7 @@ impl Translator {
         page: &[Message],
     ) -> String {
         let (style, target) = (self.style(), self.recipient(at, &message.uid));
-        let mut post = Post::of(message, &target, self.shared.page.as_deref());
+        let mut post = Post::of(message, &target, self.shared.public_url.as_deref());
         if let (false, Some(id)) = (self.shows_replies(), &message.reply_to)
             && let Some(name) = self.author_name(at, id, page)
         {

@@ -170,7 +170,7 @@ impl Translator {
             return;
         }
         let channel = target_of(&message.room);
-        let post = Post::of(message, &channel, self.shared.page.as_deref());
+        let post = Post::of(message, &channel, self.shared.public_url.as_deref());
         let said = excerpt(&post.text, EXCERPT_BYTES_MAX);
         let mut text = format!("{} has mentioned you in {channel}: {said}", message.from);
         if age == Age::Old {

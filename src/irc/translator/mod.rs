@@ -76,8 +76,8 @@ const OUTPUT_BYTES_MAX: usize = 16 * 1024;
 pub struct Shared {
     /// The server's name in IRC.
     pub server: String,
-    /// The public address of the page.
-    pub page: Option<String>,
+    /// The public address of the web app.
+    pub public_url: Option<String>,
     pub started: Ts,
     pub frames: FrameCache,
     pub people: Arc<People>,

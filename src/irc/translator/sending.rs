@@ -125,7 +125,7 @@ impl Translator {
         let is_to_self = target == self.nick();
         if is_to_self || self.has(Capability::EchoMessage) {
             let lines =
-                Post::of(&message, &target, self.shared.page.as_deref()).lines(self.style());
+                Post::of(&message, &target, self.shared.public_url.as_deref()).lines(self.style());
             if is_to_self {
                 self.out.send(&lines);
             }

@@ -280,7 +280,7 @@ impl Translator {
     /// Returns a message with its time, room and author, and with `line_break` between its lines.
     fn quoted(&self, message: &Message, line_break: &str) -> String {
         let text = message.text.as_deref().unwrap_or_default();
-        let text = readable(&message.id, text, self.shared.page.as_deref());
+        let text = readable(&message.id, text, self.shared.public_url.as_deref());
         format!(
             "[{}] {} <{}> {}",
             clock_time(message.ts, self.now.ts),

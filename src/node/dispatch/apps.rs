@@ -103,7 +103,7 @@ pub(super) async fn make(
     Ok(AccountOutcome::Answer(AccountAnswer::App {
         re: None,
         name: name.to_string(),
-        url: shared.public_url().map(|page| page.hook(&token)),
+        url: shared.public_url().map(|url| url.hook(&token)),
         token,
     }))
 }

@@ -27,7 +27,7 @@ async fn location(
         url: context
             .shared
             .public_url()
-            .map(|page| link_to(Some(&page), &id)),
+            .map(|url| link_to(Some(&url), &id)),
         id,
     })
 }

@@ -1,4 +1,4 @@
-//! The web bridges that are linked with a node: their statistics, and the URL of the web page that they serve.
+//! The web bridges that are linked with a node: their statistics, and the URL of the web app that they serve.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -104,7 +104,7 @@ impl LinkedBridges {
         old.map(|bridge| bridge.figures.address.clone()).collect()
     }
 
-    /// Returns the URL at which people open the chat's web page, or `None` if no linked bridge has announced one.
+    /// Returns the URL at which people open the chat's web app, or `None` if no linked bridge has announced one.
     pub fn public_url(&self) -> Option<PublicUrl> {
         let list = lock(&self.0);
         let bridges = list.bridges.values();
@@ -132,7 +132,7 @@ impl LinkedBridge {
         bridge.is_some_and(|bridge| bridge.report.replace(report.clone()) != Some(report))
     }
 
-    /// Records the URL at which people open the web bridge's page.
+    /// Records the URL at which people open the web app.
     pub fn set_public_url(&self, url: PublicUrl) {
         if let Some(bridge) = lock(&self.list.0).bridges.get_mut(&self.number) {
             bridge.public_url = Some(url);

@@ -12,7 +12,7 @@ use crate::accounts::ALARMS_APP;
 /// Maximum characters of a message's text. A lock screen shows no more.
 const TEXT_CHARS_MAX: usize = 200;
 
-/// The characters that the page escapes in a room's address, by `encodeURIComponent`.
+/// The characters that the web app escapes in a room's address, by `encodeURIComponent`.
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
 
 /// The tag of all pages, here and in the web app. No ordinary message may replace a page.
@@ -54,7 +54,7 @@ pub struct Excerpt {
 pub struct Alert {
     pub title: String,
     pub body: Option<String>,
-    /// A notification replaces an earlier one with the same tag, also one that the open page has shown.
+    /// A notification replaces an earlier one with the same tag, also one that an open browser tab has shown.
     pub tag: String,
     pub label: Option<String>,
 }
@@ -131,11 +131,11 @@ impl Alert {
         }
     }
 
-    /// Returns the address that opens the room, or only the page.
-    pub fn link(&self, page: &str) -> String {
+    /// Returns the address that opens the room, or only the web app.
+    pub fn link(&self, web_url: &str) -> String {
         match &self.label {
-            Some(label) => format!("{page}#{}", utf8_percent_encode(label, ESCAPED)),
-            None => page.to_owned(),
+            Some(label) => format!("{web_url}#{}", utf8_percent_encode(label, ESCAPED)),
+            None => web_url.to_owned(),
         }
     }
 }

@@ -19,8 +19,8 @@ const THROTTLED_PAUSE: Duration = Duration::from_secs(60);
 pub struct Sending<'a> {
     pub target: &'a Target,
     pub content: &'a Content,
-    /// The page's address, if the target or a bridge has named one.
-    pub page: Option<String>,
+    /// The web app's address, if the target or a bridge has named one.
+    pub web_url: Option<String>,
     /// The key that a Web Push target names.
     pub key: Option<PushKey>,
     /// The number on the app's icon, if it was counted.

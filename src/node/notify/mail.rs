@@ -238,7 +238,7 @@ pub async fn send(
 ) -> Result<String, Failure> {
     let is_test = matches!(sending.content, Content::Test);
     let limit = if is_test { TEST_STEP_LIMIT } else { STEP_LIMIT };
-    let shown = (sending.target.text, sending.page.as_deref());
+    let shown = (sending.target.text, sending.web_url.as_deref());
     let mail = compose(&options.from, to, sending.content, shown).map_err(Failure::unsendable)?;
     let sent = in_thread(options, move |server, domain| {
         server.send(&mail, domain, limit)
@@ -262,7 +262,7 @@ pub async fn send(
     })
 }
 
-/// How much of a message the reader may get, and the page's address.
+/// How much of a message the reader may get, and the web app's address.
 type Shown<'a> = (TargetText, Option<&'a str>);
 
 fn compose(
@@ -307,7 +307,7 @@ fn compose(
     Ok(mail.body(text)?)
 }
 
-fn subject_and_text(content: &Content, (allowed, page): Shown<'_>) -> (String, String) {
+fn subject_and_text(content: &Content, (allowed, web_url): Shown<'_>) -> (String, String) {
     let all = match content {
         Content::Messages(all) | Content::Urgent(all) | Content::Resolved(all) => all,
         // The address is not confirmed, so the mail has nothing that the member has chosen.
@@ -343,7 +343,7 @@ fn subject_and_text(content: &Content, (allowed, page): Shown<'_>) -> (String, S
     let mut parts = Vec::from_iter((unlisted > 0).then(|| format!("{unlisted} earlier, and:")));
     for excerpt in &all[unlisted..] {
         let alert = excerpt.alert(allowed);
-        let link = page.map(|page| alert.link(page));
+        let link = web_url.map(|web_url| alert.link(web_url));
         let quoted = alert
             .body
             .map(|body| format!("> {}", body.replace('\n', "\n> ")));

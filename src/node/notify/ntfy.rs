@@ -17,9 +17,9 @@ pub fn request(
     let alert = sending.content.alert(sending.target.text);
     let title = alert.body.as_ref().map(|_| ("title", alert.title.clone()));
     let click = sending
-        .page
+        .web_url
         .as_ref()
-        .map(|page| ("click", alert.link(page)));
+        .map(|web_url| ("click", alert.link(web_url)));
     let priority = match sending.content {
         Content::Urgent(_) => Some(("priority", "5".to_owned())),
         Content::Resolved(_) => Some(("priority", "2".to_owned())),

@@ -83,15 +83,15 @@ pub fn request(
     };
     let subscription = Subscription::parse(p256dh, auth)?;
     let key = sending.key.as_ref().ok_or("the device's key is unknown")?;
-    let (page, service) = (sending.page.as_deref(), destination.url.origin());
-    let contact = notifier.options().contact.as_deref().or(page);
+    let (web_url, service) = (sending.web_url.as_deref(), destination.url.origin());
+    let contact = notifier.options().contact.as_deref().or(web_url);
     let token = notifier
         .tokens
         .get(key, &service.ascii_serialization(), contact, sending.now);
     destination.login = Some(token.ok_or("cannot sign with the device's key")?);
     let payload = payload(
         sending.content.alert(sending.target.text),
-        page,
+        web_url,
         sending.unread,
         sending.content,
     );
@@ -113,8 +113,13 @@ pub fn request(
     Ok(request.body(body.map_err(|_| "cannot encrypt for the device")?.into())?)
 }
 
-/// Returns the payload in the declarative form, which Safari shows without the page's service worker.
-fn payload(mut alert: Alert, page: Option<&str>, unread: Option<u32>, content: &Content) -> String {
+/// Returns the payload in the declarative form, which Safari shows without the web app's service worker.
+fn payload(
+    mut alert: Alert,
+    web_url: Option<&str>,
+    unread: Option<u32>,
+    content: &Content,
+) -> String {
     loop {
         // Safari on macOS plays a sound only if `silent` is given.
         let mut shown = json!({"title": alert.title, "tag": alert.tag, "silent": matches!(content, Content::Resolved(_))});
@@ -124,8 +129,8 @@ fn payload(mut alert: Alert, page: Option<&str>, unread: Option<u32>, content: &
         if content.is_urgent() {
             (shown["requireInteraction"], shown["renotify"]) = (json!(true), json!(true));
         }
-        if let Some(page) = page {
-            shown["navigate"] = json!(alert.link(page));
+        if let Some(web_url) = web_url {
+            shown["navigate"] = json!(alert.link(web_url));
         }
         if let Some(label) = &alert.label {
             shown["data"] = json!({"room": label});
@@ -310,10 +315,10 @@ mod tests {
     fn the_longest_names_and_text_fit_into_the_payload() {
         let mut longest = excerpt(&"𠀀".repeat(48), &"𠀀".repeat(300));
         longest.author = "𠀀".repeat(32);
-        let page = format!("https://chat.example/{}/", "a".repeat(178));
+        let web_url = format!("https://chat.example/{}/", "a".repeat(178));
         let payload = payload(
             longest.alert(TargetText::All),
-            Some(&page),
+            Some(&web_url),
             None,
             &Content::Urgent(Vec::new()),
         );

@@ -82,7 +82,7 @@ impl NodeHandle {
         self.shared.listen
     }
 
-    /// Returns the public URL of the chat's web page, or `None` if none of this node's web bridges has announced one.
+    /// Returns the public URL of the web app, or `None` if none of this node's web bridges has announced one.
     /// The engine should pass the URL on to the other nodes.
     pub fn public_url(&self) -> Option<PublicUrl> {
         self.shared.metrics.bridges.public_url()

@@ -38,7 +38,7 @@ const CONVERSATIONS_OPENED: usize = 50;
 
 /// When a guest moves to another account, that account can read the guest's direct conversations only once the guest is
 /// offline. The node waits at most this long for that, and checks every `GUEST_LEAVES_POLL`. The session of a closed
-/// page that polled lasts for over a minute.
+/// browser tab that polled lasts for over a minute.
 const GUEST_LEAVES_WITHIN: Duration = Duration::from_secs(120);
 const GUEST_LEAVES_POLL: Duration = Duration::from_millis(250);
 

@@ -284,7 +284,7 @@ impl Shared {
         self.replicator().copies(placed).await
     }
 
-    /// Returns the public URL of the chat's web page, or `None` if no web bridge has announced one.
+    /// Returns the public URL of the web app, or `None` if no web bridge has announced one.
     pub fn public_url(&self) -> Option<PublicUrl> {
         let own = self.metrics.bridges.public_url();
         PublicUrl::choose(own.into_iter().chain(self.replicator().public_urls()))

@@ -185,11 +185,11 @@ impl Shared {
                 .cloned(),
             TargetAddress::Ntfy { .. } | TargetAddress::Mail { .. } => None,
         });
-        let page = target.page.clone();
+        let web_url = target.page.clone();
         let sending = Sending {
             target,
             content,
-            page: page.or_else(|| Some(self.public_url()?.to_string())),
+            web_url: web_url.or_else(|| Some(self.public_url()?.to_string())),
             key,
             unread,
             now: self.now(),
@@ -225,12 +225,12 @@ impl Shared {
     /// Checks that the node can mail the links of `chat claim`.
     pub(crate) fn check_claims_mailable(&self) -> Result<&MailOptions, Refusal> {
         let options = self.required_mail_options()?;
-        let no_page = || {
+        let no_public_url = || {
             unavailable(
                 "a link needs the web app's address: start the bridge with --public-url".to_owned(),
             )
         };
-        self.public_url().map(|_| options).ok_or_else(no_page)
+        self.public_url().map(|_| options).ok_or_else(no_public_url)
     }
 
     pub(crate) async fn mail_claim(&self, to: &str, ticket: TicketInfo) -> Result<(), Refusal> {

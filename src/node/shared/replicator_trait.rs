@@ -159,8 +159,8 @@ pub trait Replicator: Any + Send + Sync {
         Vec::new()
     }
 
-    /// Returns the URLs of the chat's web page that the other linked nodes have announced (`NodeHandle::public_url`).
-    /// They let this node offer links to the page even if no web bridge is connected to this node.
+    /// Returns the URLs of the web app that the other linked nodes have announced (`NodeHandle::public_url`).
+    /// They let this node offer links to the web app even if no web bridge is connected to this node.
     fn public_urls(&self) -> Vec<PublicUrl> {
         Vec::new()
     }

@@ -134,7 +134,7 @@ impl Shared {
         let is_far = |address: &str| !address.is_empty() && !is_loopback(address);
         self.team.is_reachable.load(Ordering::Relaxed)
             || !self.listen.ip().is_loopback()
-            || self.public_url().is_some_and(|page| !page.is_local())
+            || self.public_url().is_some_and(|url| !url.is_local())
             || (self.replicator().nodes().iter()).any(|node| is_far(&node.address))
     }
 

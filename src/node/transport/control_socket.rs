@@ -14,7 +14,7 @@ use chat_common::socket_path::SocketPath;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::accounts::{AccountRequest, UserRef};
 use chat_protocol::control::{ClaimObstacles, ControlAnswer, ControlRequest, REQUEST_BYTES_MAX};
-use chat_protocol::files::DEFAULT_PAGE;
+use chat_protocol::files::DEFAULT_WEB_URL;
 use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame};
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ClientFrame, ErrorCode, Refusal, ServerFrame};
@@ -203,7 +203,7 @@ impl ControlConnection {
                 max: shared.files.settings().max,
                 page: shared
                     .public_url()
-                    .map_or(DEFAULT_PAGE.to_owned(), |page| page.to_string()),
+                    .map_or(DEFAULT_WEB_URL.to_owned(), |url| url.to_string()),
             },
             ControlRequest::ImportFile {
                 file,

@@ -86,7 +86,7 @@ pub struct BridgeReady {
     /// is safe from eavesdropping. A node of an older version would close the link on receiving that word.
     #[serde(default)]
     pub secure: bool,
-    /// Whether the web bridge may report the public URL of its page (the `u` line). A node of an older version would
+    /// Whether the web bridge may report the public URL of its web app (the `u` line). A node of an older version would
     /// close the link on receiving that line.
     #[serde(default)]
     pub public_url: bool,

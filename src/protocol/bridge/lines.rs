@@ -20,7 +20,7 @@
 //!   p1                           a ping
 //!   f1                           a request for the statistics of all nodes; only one may be open at a time
 //!   t1 1798761600                the bridge's HTTPS certificate expires at this time, in seconds since the epoch
-//!   u1 https://chat.example/     people open the bridge's page at this address
+//!   u1 https://chat.example/     people open the bridge's web app at this address
 //! node → bridge
 //!   s7,8 {frame}                 a frame for sessions 7 and 8 only
 //!   s7,8 154:n1-4f2a {frame}     the same; the frame is event 154 of the log n1-4f2a
@@ -101,7 +101,7 @@ pub enum ToNode<'a> {
         number: u32,
         expires: i64,
     },
-    /// The public URL of the web bridge's page. The node ignores a URL that it cannot parse, because a later version
+    /// The public URL of the web app. The node ignores a URL that it cannot parse, because a later version
     /// may allow more forms of URL.
     PublicUrl {
         number: u32,

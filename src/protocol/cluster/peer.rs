@@ -91,7 +91,7 @@ pub enum PeerFrame {
         /// The facts that the sender has stored: the highest `seq` for each origin.
         #[serde(default, skip_serializing_if = "VersionVector::is_empty")]
         facts: VersionVector,
-        /// The public URL of the chat's web page, as reported by the web bridges (`chat-web`) that are connected to the
+        /// The public URL of the web app, as reported by the web bridges (`chat-web`) that are connected to the
         /// sender. The receiver ignores a URL that it cannot parse.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         public_url: Option<String>,

@@ -16,7 +16,7 @@ pub struct Target {
     /// Whether it gets nothing but urgent messages. Nodes up to version 0.5.0 ignore this.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub only_urgent: bool,
-    /// The address of the chat's page, for links.
+    /// The address of the web app, for links.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub page: Option<String>,
     /// Earlier messages are not sent to the target.

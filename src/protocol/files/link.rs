@@ -1,4 +1,4 @@
-//! The link to a file: `files/MESSAGE/FILE/NAME`, below the address of the page.
+//! The link to a file: `files/MESSAGE/FILE/NAME`, below the address of the web app.
 
 use std::fmt;
 
@@ -83,9 +83,9 @@ impl FileMessage {
         self.replace_addresses(text, |_| String::new())
     }
 
-    /// Returns the text with this message's files at the page's present address, which ends with a slash.
-    pub fn with_address(&self, text: &str, page: &str) -> String {
-        self.replace_addresses(text, |link| format!("{page}{}", link.path()))
+    /// Returns the text with this message's files at the web app's present address, which ends with a slash.
+    pub fn with_address(&self, text: &str, public_url: &str) -> String {
+        self.replace_addresses(text, |link| format!("{public_url}{}", link.path()))
     }
 
     fn replace_addresses(&self, text: &str, address: impl Fn(&FileLink) -> String) -> String {
@@ -183,12 +183,12 @@ impl FileLink {
         Some(FileLink { key, name })
     }
 
-    /// Returns the path below the address of the page.
+    /// Returns the path below the address of the web app.
     pub fn path(&self) -> String {
         format!("{FOLDER}{}/{}", self.key, self.name.encoded())
     }
 
-    /// Returns the line for the message. `base` is the address of the page, with its last slash.
+    /// Returns the line for the message. `base` is the address of the web app, with its last slash.
     pub fn markdown(&self, base: &str) -> String {
         let (label, name) = (self.name.label(), self.name.in_address().encoded());
         format!("[{label}]({base}{FOLDER}{}/{name})", self.key)

@@ -25,11 +25,11 @@ pub const MESSAGE_FILES_MAX: usize = 10;
 /// An import writes this, the name and a backtick for a file that does not come.
 pub const NAMED_FILE_PREFIX: &str = "file: `";
 
-/// The base of links if neither a public URL nor a bridge says where the page is.
-pub const DEFAULT_PAGE: &str = "http://localhost:8080/";
+/// The base of links if neither a public URL nor a bridge says where the web app is.
+pub const DEFAULT_WEB_URL: &str = "http://localhost:8080/";
 
 /// A bridge sets this header to the address at which it was asked, such as `https://chat.example/`.
-pub const PAGE_HEADER: &str = "chat-page";
+pub const WEB_URL_HEADER: &str = "chat-page";
 
 /// A bridge sets this header if nobody can eavesdrop between it and its client.
 pub const SECURE_HEADER: &str = "chat-secure";

@@ -1,7 +1,7 @@
 //! Whether the chat is well: alarms as data, what nodes and bridges report, and the one function that judges it.
 //!
 //! Each node writes a [`NodeReport`] and sends it to the others in a [`NodeFrame`]. [`judge()`] makes the list of alarms
-//! from all reports. The monitor, `chat status`, `chat doctor`, `/health`, `/metrics`, the page and the messages to the
+//! from all reports. The monitor, `chat status`, `chat doctor`, `/health`, `/metrics`, the web app and the messages to the
 //! owners show that list. [`released`] reads the sentences of nodes that send no reports.
 //!
 //! Only `released` may decide by the wording of an alarm.

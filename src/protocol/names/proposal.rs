@@ -1,4 +1,4 @@
-//! Proposes a valid name for a text that is none, such as `noor.haddad` for `Noor Haddad`. The page does the same; both
+//! Proposes a valid name for a text that is none, such as `noor.haddad` for `Noor Haddad`. The web app does the same; both
 //! read `tests/cases/name-proposals.json`.
 
 use super::letters::{self, is_name_char};

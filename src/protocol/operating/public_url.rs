@@ -1,4 +1,4 @@
-//! The public URL of the chat's web page, which a web bridge (`chat-web`) serves.
+//! The public URL of the web app, which a web bridge (`chat-web`) serves.
 
 use std::fmt;
 use std::str::FromStr;
@@ -10,11 +10,11 @@ use crate::accounts::TicketCode;
 /// Greatest length of a public URL in bytes. The QR code for a longer link would be too tall for a terminal.
 const PUBLIC_URL_BYTES_MAX: usize = 200;
 
-/// The public URL of the chat's web page, such as `https://chat.example/`. It ends with a slash.
+/// The public URL of the web app, such as `https://chat.example/`. It ends with a slash.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PublicUrl(Url);
 
-/// The error for a string that is not a valid URL for the chat's web page.
+/// The error for a string that is not a valid URL for the web app.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("expected the web app's URL, such as https://chat.example/ or http://10.0.0.1:8080/chat/")]
 pub struct BadPublicUrl;
@@ -26,7 +26,7 @@ impl PublicUrl {
         self.0.origin().ascii_serialization()
     }
 
-    /// Returns the link that opens the page with this ticket. The ticket is in the URL's fragment, so the browser sends
+    /// Returns the link that opens the web app with this ticket. The ticket is in the URL's fragment, so the browser sends
     /// it to no server.
     pub fn link_to(&self, ticket: &TicketCode) -> String {
         format!("{self}#code={}", ticket.as_str())
@@ -77,15 +77,15 @@ impl FromStr for PublicUrl {
         let mut url = Url::parse(text).map_err(|_| BadPublicUrl)?;
         url.set_query(None);
         url.set_fragment(None);
-        // Without a trailing slash, a browser would resolve the page's relative URLs against the parent path.
+        // Without a trailing slash, a browser would resolve the web app's relative URLs against the parent path.
         if !url.path().ends_with('/') {
             url.set_path(&format!("{}/", url.path()));
         }
-        let is_page = matches!(url.scheme(), "http" | "https")
+        let is_valid = matches!(url.scheme(), "http" | "https")
             && url.username().is_empty()
             && url.password().is_none()
             && url.as_str().len() <= PUBLIC_URL_BYTES_MAX;
-        is_page.then_some(PublicUrl(url)).ok_or(BadPublicUrl)
+        is_valid.then_some(PublicUrl(url)).ok_or(BadPublicUrl)
     }
 }
 

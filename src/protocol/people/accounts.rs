@@ -380,7 +380,7 @@ pub enum AccountAnswer {
         name: String,
         token: String,
         /// The webhook URL through which other tools, such as Alertmanager, can post messages as this app. Absent if
-        /// the node does not know the public URL of the chat's web page.
+        /// the node does not know the public URL of the web app.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         url: Option<String>,
     },
@@ -442,7 +442,7 @@ pub struct TicketInfo {
     pub id: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub ticket: Option<String>,
-    /// A link that opens the chat's web page with this ticket. Absent if the nodes do not know the page's public URL.
+    /// A link that opens the web app with this ticket. Absent if the nodes do not know the web app's public URL.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub url: Option<String>,
     /// For a sign-in or password code: the user whom it signs in. For an invitation: the user who created it.

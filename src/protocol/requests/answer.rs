@@ -386,7 +386,7 @@ extension_frames! {
     Located {
         room: String,
         id: MessageId,
-        /// The link to the message; absent if no bridge has told the nodes the page's address.
+        /// The link to the message; absent if no bridge has told the nodes the web app's address.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         url: Option<String>,
     },

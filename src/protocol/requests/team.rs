@@ -26,7 +26,7 @@ pub struct TeamInfo {
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub exposed: bool,
-    /// The public address of the page, if a bridge has one.
+    /// The public address of the web app, if a bridge has one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub url: Option<String>,
     /// Present while `chat up` runs an open chat that only its own machine can reach.
@@ -63,7 +63,7 @@ pub enum TrialStep {
 pub struct TeamInvitation {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub ticket: Option<String>,
-    /// Also absent if no bridge has told the nodes the page's address.
+    /// Also absent if no bridge has told the nodes the web app's address.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub url: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none", default)]

@@ -1,7 +1,7 @@
 //! Dates in search queries, such as `before:2026-11-01`. A node would interpret such a date in UTC, but the user means
 //! the local time zone. So the client converts dates to Unix microseconds before it sends the query.
 //!
-//! `tests/cases/search-dates.json` lists the rules as a table. The web page's tests use the same table.
+//! `tests/cases/search-dates.json` lists the rules as a table. The web app's tests use the same table.
 
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;

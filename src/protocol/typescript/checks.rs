@@ -1,11 +1,11 @@
-//! Generates the page's check of each frame that a server sends, from the TypeScript types that `ts-rs` has written.
+//! Generates the web app's check of each frame that a server sends, from the TypeScript types that `ts-rs` has written.
 //! The checks are made of the functions in `web/src/protocol/checks.ts`.
 
 use std::collections::BTreeMap;
 use std::iter::Peekable;
 use std::vec::IntoIter;
 
-/// Fields that the page does not use, and so accepts with any value: the figures differ between versions.
+/// Fields that the web app does not use, and so accepts with any value: the figures differ between versions.
 const UNCHECKED: &[&str] = &["figures"];
 
 /// A TypeScript type, as far as the frames need it.
@@ -83,7 +83,7 @@ impl Generator<'_> {
 
     fn check(&mut self, of: &Type) -> String {
         match of {
-            // A newer server may send a word that the page does not know, such as another error code.
+            // A newer server may send a word that the web app does not know, such as another error code.
             Type::Literal(_) => "check.text".to_owned(),
             Type::Named(name) => self.named_check(name),
             Type::Array(item) => format!("check.arrayOf({})", self.check(item)),

@@ -176,7 +176,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_are_read_as_on_the_page() {
+    fn durations_are_read_as_in_the_web_app() {
         let cases = include_str!("../../../tests/cases/alerts.json");
         let cases: serde_json::Value = serde_json::from_str(cases).unwrap();
         for case in cases["pauses"].as_array().unwrap() {

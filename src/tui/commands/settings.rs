@@ -56,7 +56,7 @@ pub(crate) fn away_set(state: &mut State, on: bool) {
 pub(super) fn mute(state: &mut State, arguments: &str) -> Outcome {
     let mut words = arguments.split_whitespace().skip(1);
     if words.next().is_some_and(|word| word.parse::<u32>().is_ok()) {
-        // On the browser page and in other chat programs, `/mute NAME MINUTES` forbids a person to write. Do the same
+        // In the web app and in other chat programs, `/mute NAME MINUTES` forbids a person to write. Do the same
         // here if a number follows the name.
         return private_rooms::silence(state, arguments);
     }

@@ -34,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quiet_hours_are_read_as_on_the_page() {
+    fn quiet_hours_are_read_as_in_the_web_app() {
         let cases = include_str!("../../../tests/cases/alerts.json");
         let cases: serde_json::Value = serde_json::from_str(cases).unwrap();
         for case in cases["hours"].as_array().unwrap() {

@@ -314,7 +314,7 @@ pub enum Overlay {
     Reactions(Box<ReactionPicker>),
 }
 
-/// A link to the chat's web page, with a new sign-in code or invitation in it.
+/// A link to the web app, with a new sign-in code or invitation in it.
 #[derive(Clone, Debug)]
 pub struct NewLink {
     /// A sentence that says what the link is for, with the URL at its end.

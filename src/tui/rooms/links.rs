@@ -18,7 +18,7 @@ pub fn copy(state: &mut State, id: MessageId) -> Outcome {
     asking.then(|state, it| copy_located(state, &it.id, it.url))
 }
 
-/// Copies the link with which the node has answered. `url` is absent if the chat has no page.
+/// Copies the link with which the node has answered. `url` is absent if the chat has no web app.
 fn copy_located(state: &mut State, id: &MessageId, url: Option<String>) -> Vec<Effect> {
     let link = sanitize_text(&url.unwrap_or_else(|| link_to(None, id)), false);
     state.links.copied = Some(link.clone());

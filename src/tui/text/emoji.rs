@@ -3,7 +3,7 @@
 use unicode_segmentation::UnicodeSegmentation;
 
 /// The reactions that the reaction picker offers first, in this order. The first four are the quick reactions of the
-/// browser page.
+/// web app.
 pub const QUICK_REACTIONS: &[&str] = &["👍", "❤️", "😂", "🎉", "👀", "✅", "🙏", "😮"];
 
 /// Returns the quick reactions with their names.

@@ -1,4 +1,4 @@
-//! Widens a search that has found nothing to the beginnings of words. The page has the same rule, and
+//! Widens a search that has found nothing to the beginnings of words. The web app has the same rule, and
 //! `tests/cases/search-prefixes.json` has the cases.
 
 use chat_markup::is_unspaced;

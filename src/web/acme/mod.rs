@@ -94,7 +94,7 @@ impl Acme {
             .filter(|own| own != self.settings.host.as_str());
         let source = turns::challenge_source(Arc::downgrade(&app), own_host);
         self.tls.answer_checks(self.hosts(), source);
-        let (origin, redirects) = (self.settings.host.page().origin(), self.settings.redirects);
+        let (origin, redirects) = (self.settings.host.url().origin(), self.settings.redirects);
         let redirecting = async {
             if redirects && listen.port() == 443 {
                 redirect::run(&app, SocketAddr::new(listen.ip(), 80), &origin).await;

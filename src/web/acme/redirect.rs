@@ -1,4 +1,4 @@
-//! Sends browsers from port 80 to the https page.
+//! Sends browsers from port 80 to the web app at https.
 
 use std::convert::Infallible;
 use std::net::SocketAddr;

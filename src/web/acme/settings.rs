@@ -33,7 +33,7 @@ pub struct Settings {
 #[derive(Clone, Debug)]
 pub struct HostName {
     name: String,
-    page: PublicUrl,
+    url: PublicUrl,
 }
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
@@ -66,8 +66,8 @@ impl HostName {
     }
 
     /// Returns `https://HOST/`.
-    pub fn page(&self) -> &PublicUrl {
-        &self.page
+    pub fn url(&self) -> &PublicUrl {
+        &self.url
     }
 
     /// Returns false for a name that the public DNS cannot have.
@@ -97,10 +97,10 @@ impl FromStr for HostName {
             return Err(BadHostName::Other);
         };
         let name = name.strip_suffix('.').unwrap_or(&name).to_owned();
-        let page = format!("https://{name}/").parse().ok();
-        let page = page.filter(|_| name.split('.').all(is_label));
-        let page = page.ok_or(BadHostName::Other)?;
-        Ok(HostName { name, page })
+        let url = format!("https://{name}/").parse().ok();
+        let url = url.filter(|_| name.split('.').all(is_label));
+        let url = url.ok_or(BadHostName::Other)?;
+        Ok(HostName { name, url })
     }
 }
 
@@ -163,7 +163,7 @@ mod tests {
         ] {
             let host: HostName = typed.parse().unwrap();
             assert_eq!(host.as_str(), name);
-            assert_eq!(host.page().to_string(), format!("https://{name}/"));
+            assert_eq!(host.url().to_string(), format!("https://{name}/"));
         }
     }
 

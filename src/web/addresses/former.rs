@@ -1,10 +1,10 @@
-//! `--former-url`: sends people on to the public address. Webhooks, scripts and open pages get their answers as before,
+//! `--former-url`: sends people on to the public address. Webhooks, scripts and open browser tabs get their answers as before,
 //! because few of them follow a redirect. This code does no I/O.
 
 use axum::http::{HeaderMap, Method, Request, header};
 use chat_protocol::public_url::PublicUrl;
 
-use crate::assets::is_page;
+use crate::assets::is_index;
 
 #[derive(Debug)]
 pub struct FormerAddresses(pub(super) Vec<PublicUrl>);
@@ -32,7 +32,7 @@ impl FormerAddresses {
         }
         let accepted = request.headers().get(header::ACCEPT);
         let accepted = accepted.and_then(|accepted| accepted.to_str().ok());
-        let is_opened = is_page(request.uri().path())
+        let is_opened = is_index(request.uri().path())
             || accepted.is_some_and(|accepted| accepted.contains("text/html"));
         let reads = matches!(*request.method(), Method::GET | Method::HEAD);
         (is_opened && reads).then(|| target.trim_start_matches('/').to_owned())

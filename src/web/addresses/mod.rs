@@ -1,12 +1,12 @@
-//! The chat's addresses beside the public one: the bridges' own names, which a page uses while its bridge is silent,
+//! The chat's addresses beside the public one: the bridges' own names, which a browser tab uses while its bridge is silent,
 //! and former public addresses.
 //!
-//! The page gets the own names in its HTML, so they always agree with its security policy, also in a browser's copy.
+//! The web app gets the own names in its HTML, so they always agree with its security policy, also in a browser's copy.
 //! `web/src/transport/bridges.ts` is the other side.
 //!
-//! Before each connection, the page races `GET /bridge` at its own address and, 300 ms later, at the other names.
-//! Another name wins only by signing the page's nonce and its own configured origin. The HTML has the public key, and a
-//! proof lasts a minute. Other names get no cookie, so the page fetches files there with its token. An open page asks
+//! Before each connection, the web app races `GET /bridge` at its own address and, 300 ms later, at the other names.
+//! Another name wins only by signing the web app's nonce and its own configured origin. The HTML has the public key, and a
+//! proof lasts a minute. Other names get no cookie, so the web app fetches files there with its token. An open tab asks
 //! for the names after each new connection and every five minutes, and reloads at a safe moment if one is new.
 //!
 //! The bridge never signs an origin merely because a request names it.
@@ -37,10 +37,10 @@ use super::http_error::{HttpError, json_response};
 use super::origin_guard::is_origin;
 use super::router::CONTENT_SECURITY_POLICY;
 
-/// Marks the page of a bridge that may not know the other bridges. The browser then keeps the names that it has.
+/// Marks the HTML of a bridge that may not know the other bridges. The browser then keeps the names that it has.
 const NO_NODE_HEADER: &str = "chat-no-node";
 
-/// A page's nonce is a UUID, which has 36 bytes.
+/// The web app's nonce is a UUID, which has 36 bytes.
 const NONCE_BYTES_MAX: usize = 64;
 
 #[derive(Debug)]
@@ -65,7 +65,7 @@ impl Addresses {
     }
 }
 
-/// Handles `GET /bridge?nonce=…`, with which a page finds a bridge that has a node and belongs to its chat.
+/// Handles `GET /bridge?nonce=…`, with which the web app finds a bridge that has a node and belongs to its chat.
 pub async fn describe(
     State(app): State<Arc<App>>,
     uri: Uri,
@@ -91,9 +91,9 @@ pub async fn describe(
     if let (Some(origin), Some(nonce)) = (origin, &query.nonce) {
         answer["proof"] = app.addresses.key.prove(origin, nonce).into();
     }
-    let page = app.gateway.public_url.borrow().clone();
-    if let (Some(_), Some(page)) = (app.addresses.former.asked_at(&headers), page) {
-        answer["moved_to"] = page.to_string().into();
+    let public_url = app.gateway.public_url.borrow().clone();
+    if let (Some(_), Some(public_url)) = (app.addresses.former.asked_at(&headers), public_url) {
+        answer["moved_to"] = public_url.to_string().into();
     }
     Ok(json_response(StatusCode::OK, answer.to_string()))
 }
@@ -108,30 +108,30 @@ fn is_own_name_checked(app: &App) -> bool {
     })
 }
 
-/// Returns the page, with the key and the names of the bridges if they have any.
-pub fn page(app: &App, asked: &HeaderMap) -> Option<Response<Body>> {
+/// Returns the web app's HTML, with the key and the names of the bridges if they have any.
+pub fn web_app(app: &App, asked: &HeaderMap) -> Option<Response<Body>> {
     let mut origins = app.cluster.own_origins();
     // They go into a header and into HTML.
     origins.retain(|origin| is_origin(origin));
     let origins = origins.join(" ");
-    let mut page = if origins.is_empty() {
+    let mut response = if origins.is_empty() {
         app.assets.get("/", asked)?
     } else {
         let bridges = format!("{} {origins}", app.addresses.key.public());
-        let mut page = app.assets.page_with_bridges(&bridges)?;
+        let mut response = app.assets.index_with_bridges(&bridges)?;
         let policy = HeaderValue::try_from(policy_with(&origins)).ok()?;
-        let headers = page.headers_mut();
+        let headers = response.headers_mut();
         headers.insert(header::CONTENT_SECURITY_POLICY, policy);
-        page
+        response
     };
     if app.cluster.alarms().is_none() {
-        let headers = page.headers_mut();
+        let headers = response.headers_mut();
         headers.insert(NO_NODE_HEADER, HeaderValue::from_static("true"));
     }
-    Some(page)
+    Some(response)
 }
 
-/// Lets the page connect to these origins and play the files that it has fetched there. It loads no code from them.
+/// Lets the web app connect to these origins and play the files that it has fetched there. It loads no code from them.
 fn policy_with(origins: &str) -> String {
     let sockets = origins.replace("http://", "ws://");
     let sockets = sockets.replace("https://", "wss://");

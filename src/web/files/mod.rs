@@ -21,7 +21,7 @@ use chat_common::starttls::cluster_fingerprint;
 use chat_gateway::switchboard::LinkState;
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
 use chat_protocol::cluster_secret::Secret;
-use chat_protocol::files::{PAGE_HEADER, SECURE_HEADER};
+use chat_protocol::files::{SECURE_HEADER, WEB_URL_HEADER};
 use chat_protocol::{ErrorCode, SecretKeys};
 use futures_util::{StreamExt, TryStreamExt, stream};
 
@@ -122,8 +122,8 @@ impl FileRequest {
             ),
             ("x-forwarded-for", Some(self.caller.address.to_string())),
             (
-                PAGE_HEADER,
-                self.app.page_of(&self.caller, &self.head.headers),
+                WEB_URL_HEADER,
+                self.app.web_url_of(&self.caller, &self.head.headers),
             ),
             (SECURE_HEADER, is_secure.then(|| "true".to_owned())),
         ] {

@@ -28,7 +28,7 @@ pub trait SshDownloads {
 impl SshDownloads for Bridge {
     fn downloads_over_ssh(&self) -> impl Fn(UnixStream, IpAddr) -> BoxFuture<'static, ()> + use<> {
         let routes = Router::new().route("/files/{*path}", get(super::handle).put(super::handle));
-        // The client's `Host` is not the page's address, and must not get into the link to a copy.
+        // The client's `Host` is not the web app's address, and must not get into the link to a copy.
         let routes = routes.layer(map_request(async |mut request: Request| {
             request.headers_mut().remove(header::HOST);
             request

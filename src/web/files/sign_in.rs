@@ -1,5 +1,5 @@
 //! Lets a link to a private file open in a browser. A link sends no token. So in place of a refusal, the browser gets a
-//! small page, which trades the token that the chat's page has saved for the cookie, and loads the link again.
+//! small page, which trades the token that the web app has saved for the cookie, and loads the link again.
 
 use axum::body::Body;
 use axum::http::request::Parts;

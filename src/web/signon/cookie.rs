@@ -11,7 +11,7 @@ use crate::seal::{Seal, SealId};
 /// How long a person may take at the provider, in seconds.
 pub const STARTED_SECONDS: u64 = 600;
 
-/// How long a person may take for the page's questions, in seconds.
+/// How long a person may take for the web app's questions, in seconds.
 pub const RESULT_SECONDS: u64 = 300;
 
 /// How far a sign-on has come.

@@ -61,9 +61,9 @@ pub(crate) struct SignOn {
 impl SignOn {
     pub(super) fn new(settings: Settings, secret: &Secret) -> SignOn {
         let key = blake3::derive_key("chat 2026 sign-on cookie v1", &secret.bridge_key());
-        let page = settings.start_url().unwrap_or_default();
+        let start_url = settings.start_url().unwrap_or_default();
         SignOn {
-            cookies: Cookies::new(key, format!("{} {page}", settings.source.issuer())),
+            cookies: Cookies::new(key, format!("{} {start_url}", settings.source.issuer())),
             settings,
             requests: Mutex::default(),
             used: Mutex::default(),
@@ -77,8 +77,8 @@ impl SignOn {
 
 impl Settings {
     fn start_url(&self) -> Option<String> {
-        let page = self.public_url.as_ref()?;
-        Some(format!("{page}signon/start"))
+        let public_url = self.public_url.as_ref()?;
+        Some(format!("{public_url}signon/start"))
     }
 }
 

@@ -24,7 +24,7 @@ use super::id_token::{self, BadToken, Expected};
 use super::keys::KeySet;
 use super::trouble::Trouble;
 
-/// A start asks the provider again after this time. So the page can say that the provider is down, where the browser
+/// A start asks the provider again after this time. So the web app can say that the provider is down, where the browser
 /// would show only its own error.
 const ENDPOINTS_FRESH: Duration = Duration::from_secs(10);
 

@@ -1,5 +1,5 @@
-//! The steps of a sign-on: `/signon/start`, the provider's page, `/signon/callback`, the chat's page at `#signon`, and
-//! `/signon/finish`. No URL has a token, or words that the page shows: a link could put any words there.
+//! The steps of a sign-on: `/signon/start`, the provider's page, `/signon/callback`, the web app at `#signon`, and
+//! `/signon/finish`. No URL has a token, or words that the web app shows: a link could put any words there.
 
 use std::sync::Arc;
 
@@ -27,8 +27,8 @@ use crate::body;
 use crate::http_error::{HttpError, json_response};
 use crate::trusted_proxies::{AddressSource, Caller};
 
-/// The page, as seen from `/signon/start` and `/signon/callback` below any path.
-const PAGE: &str = "../#signon";
+/// The web app, as seen from `/signon/start` and `/signon/callback` below any path.
+const WEB_APP: &str = "../#signon";
 
 /// Maximum bytes of the body of `/signon/finish`: a name and a password, or a token.
 const CHOICE_BYTES_MAX: usize = 8 * 1024;
@@ -54,7 +54,7 @@ pub fn routes() -> Router<Arc<App>> {
         .route("/signon/finish", post(finish))
 }
 
-/// Tells the page the label, and where to start: the cookie must be set on the host to which the provider returns.
+/// Tells the web app the label, and where to start: the cookie must be set on the host to which the provider returns.
 async fn describe(State(app): State<Arc<App>>, RawQuery(query): RawQuery) -> Answer {
     // Each sign-in page asks, and browsers log a 404 as an error.
     if app.signon.is_none() && query.as_deref() == Some("optional") {
@@ -79,11 +79,11 @@ async fn start(
         Source::Provider(provider) => provider,
         Source::Proxy(proxy) => {
             let claims = visit.check_proxy().and_then(|()| proxy.identify(&headers));
-            return visit.back_to_page(claims);
+            return visit.back_to_web_app(claims);
         }
     };
     if let Err(failure) = visit.count() {
-        return visit.back_to_page(Err(failure));
+        return visit.back_to_web_app(Err(failure));
     }
     let (prompt, mut earlier) = match visit.signon.cookies.open(visit.scheme, &headers, now()) {
         Some((_, Stage::Refused(prompt))) => (Some(prompt), Vec::new()),
@@ -100,7 +100,7 @@ async fn start(
     };
     match provider.authorization_url(&attempt).await {
         Ok(url) => visit.redirect(url.as_str(), Some(Stage::Started(attempt))),
-        Err(failure) => visit.back_to_page(Err(failure)),
+        Err(failure) => visit.back_to_web_app(Err(failure)),
     }
 }
 
@@ -133,10 +133,10 @@ async fn callback(
                 Ok(()) => provider.identify(&attempt, back, rules).await,
                 Err(failure) => Err(failure),
             };
-            visit.back_to_page(claims)
+            visit.back_to_web_app(claims)
         }
         // Any site can send a browser here. That reaches no provider, and does not spoil a sign-on that is under way.
-        _ => visit.redirect(PAGE, None),
+        _ => visit.redirect(WEB_APP, None),
     }
 }
 
@@ -184,7 +184,7 @@ impl<'a> Visit<'a> {
     fn new(app: &'a App, caller: Caller) -> Result<Visit<'a>, HttpError> {
         let signon = app.signon.as_ref().ok_or_else(not_set_up)?;
         let is_https = match &signon.settings.public_url {
-            Some(page) => page.origin().starts_with("https:"),
+            Some(public_url) => public_url.origin().starts_with("https:"),
             None => caller.is_https.unwrap_or(app.tls.is_some()),
         };
         Ok(Visit {
@@ -214,10 +214,10 @@ impl<'a> Visit<'a> {
         is_admitted.then_some(()).ok_or_else(Failure::too_many)
     }
 
-    fn back_to_page(&self, claims: Result<Claims, Failure>) -> Answer {
+    fn back_to_web_app(&self, claims: Result<Claims, Failure>) -> Answer {
         let person = claims.and_then(|claims| self.signon.settings.rules.admit(&claims));
         let stage = person.map_or_else(Stage::Failed, Stage::Admitted);
-        self.redirect(PAGE, Some(stage))
+        self.redirect(WEB_APP, Some(stage))
     }
 
     fn redirect(&self, to: &str, stage: Option<Stage>) -> Answer {

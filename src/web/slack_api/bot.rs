@@ -24,7 +24,7 @@ pub(super) struct Bot {
     pub(super) rooms: Vec<AppRoom>,
     pub(super) may_read: bool,
     pub(super) session: Arc<AppSession>,
-    pub(super) page: Option<String>,
+    pub(super) web_url: Option<String>,
 }
 
 /// A room that the session has joined, or a direct conversation.
@@ -56,7 +56,7 @@ impl Bot {
         }
         let session = AppSession::sign_in(&app, &caller, &token, presence).await?;
         let mut bot = Bot {
-            page: app.page_of(&caller, headers),
+            web_url: app.web_url_of(&caller, headers),
             app,
             caller,
             token,
@@ -82,9 +82,9 @@ impl Bot {
         &self.session.user.user
     }
 
-    /// Returns the page's address as the app has reached it.
-    pub(super) fn page(&self) -> Result<&str, ApiError> {
-        self.page
+    /// Returns the web app's address as the app has reached it.
+    pub(super) fn web_url(&self) -> Result<&str, ApiError> {
+        self.web_url
             .as_deref()
             .ok_or_else(|| ApiError::invalid("this call needs the header `Host`"))
     }

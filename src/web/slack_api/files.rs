@@ -69,7 +69,10 @@ fn links(message: &Message) -> Vec<FileLink> {
 /// A bot sends its token to `url_private`. So that address is this bridge's, and never the one in the author's text.
 fn describe(bot: &Bot, message: &Message, link: &FileLink, id: String) -> Value {
     let (name, seconds) = (link.name.as_str(), message.ts.0 / 1_000_000);
-    let url = bot.page().ok().map(|page| format!("{page}{}", link.path()));
+    let url = bot
+        .web_url()
+        .ok()
+        .map(|web_url| format!("{web_url}{}", link.path()));
     json!({
         "id": id,
         "name": name,

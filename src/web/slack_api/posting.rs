@@ -132,7 +132,7 @@ pub(super) async fn permalink(call: &Call) -> Result<Value, ApiError> {
         .await?;
     let url = match url {
         Some(url) => url,
-        None => call.bot.page()?.to_owned() + &link_to(None, &id),
+        None => call.bot.web_url()?.to_owned() + &link_to(None, &id),
     };
     Ok(json!({"channel": channel.id, "permalink": url}))
 }

@@ -9,7 +9,7 @@ use super::{Call, ids};
 pub(super) async fn auth_test(call: &Call) -> Result<Value, ApiError> {
     let bot = &call.bot;
     Ok(json!({
-        "url": bot.page()?,
+        "url": bot.web_url()?,
         "team": team_name(call).await?,
         "team_id": ids::TEAM,
         "user": bot.name(),
@@ -23,7 +23,7 @@ pub(super) async fn info(call: &Call) -> Result<Value, ApiError> {
     Ok(json!({"team": {
         "id": ids::TEAM,
         "name": team_name(call).await?,
-        "url": call.bot.page()?,
+        "url": call.bot.web_url()?,
         "domain": "chat",
         "email_domain": "",
         "icon": {"image_default": true},

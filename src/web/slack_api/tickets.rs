@@ -19,7 +19,8 @@ pub(super) enum Ticket {
     Socket {
         token: String,
         /// Slack's Python client leaves the port out of the WebSocket's `Host`, so the address comes from the earlier call.
-        page: Option<String>,
+        #[serde(rename = "page")]
+        web_url: Option<String>,
     },
     Upload {
         token: String,
@@ -74,7 +75,7 @@ mod tests {
         let bridge = |key| Tickets(Seal::new([key; 32], String::new()));
         let ticket = Ticket::Socket {
             token: "app-SECRET".to_owned(),
-            page: None,
+            web_url: None,
         };
         let text = bridge(1).issue(&ticket, 1_000).unwrap();
         assert!(!text.contains("SECRET"));

@@ -68,7 +68,9 @@ pub(super) async fn address(call: &Call) -> Result<Value, ApiError> {
     let ticket = SlackApi::of(&bot.app)
         .tickets
         .issue(&ticket, tickets::now())?;
-    Ok(json!({"upload_url": format!("{}api/upload/{ticket}", bot.page()?), "file_id": id.encode()}))
+    Ok(
+        json!({"upload_url": format!("{}api/upload/{ticket}", bot.web_url()?), "file_id": id.encode()}),
+    )
 }
 
 /// Takes the bytes as they are, or as the file of a form. Libraries read only the status of this answer.

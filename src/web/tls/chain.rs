@@ -26,11 +26,11 @@ pub struct Chain {
     pub expires_at: i64,
     /// From this time on, the expiry is worth a warning.
     pub warns_at: i64,
-    /// Reasons for which browsers may refuse the page.
+    /// Reasons for which browsers may refuse the web app.
     pub warnings: Vec<CertificateWarning>,
 }
 
-/// A problem of a certificate, because of which browsers may refuse the page, now or soon. As text, it is a sentence
+/// A problem of a certificate, because of which browsers may refuse the web app, now or soon. As text, it is a sentence
 /// for the log.
 #[derive(Debug, PartialEq, Eq)]
 pub enum CertificateWarning {

@@ -1,14 +1,14 @@
 //! Large frames in several WebSocket messages, for clients that ask for `/ws?parts`.
 //!
-//! A browser tells a page nothing of a message until it is complete, so a large frame on a slow line looks like a dead
-//! server. Each part shows the page that its connection makes progress.
+//! A browser tells the web app nothing of a message until it is complete, so a large frame on a slow line looks like a dead
+//! server. Each part shows the web app that its connection makes progress.
 
 use axum::http::Uri;
 use tokio_tungstenite::tungstenite::Error;
 use tokio_tungstenite::tungstenite::protocol::frame::FrameHeader;
 use tokio_tungstenite::tungstenite::protocol::frame::coding::{Data, OpCode};
 
-/// Maximum bytes of a frame in one part. They take half a second at 64 kbit/s, and a page allows six of silence.
+/// Maximum bytes of a frame in one part. They take half a second at 64 kbit/s, and the web app allows six of silence.
 const PART_BYTES: usize = 4096;
 
 /// The first character of a part says whether another follows. A whole frame begins with `{`.

@@ -92,7 +92,7 @@ fn check_own_name(name: &HostName, export: &Export) -> Result<(), ExitError> {
         .own_origins
         .iter()
         .filter(|(_, host)| *host != host_name());
-    match others.find(|(origin, _)| *origin == name.page().origin()) {
+    match others.find(|(origin, _)| *origin == name.url().origin()) {
         Some((_, host)) => Err(failure(format!(
             "{name} is the own name of {host}: give this machine another one; nothing was changed"
         ))),

@@ -111,10 +111,10 @@ pub(super) async fn wait_for_bridge(
 
 pub(super) async fn print_what_is_left(settings: &Settings) -> Result<(), ExitError> {
     let web = |key| settings.get("web", key);
-    let page = web("public-url").and_then(|url| url.parse::<PublicUrl>().ok());
+    let public_url = web("public-url").and_then(|url| url.parse::<PublicUrl>().ok());
     let shared = web("https")
         .map(str::to_owned)
-        .or(page.map(|page| page.host().to_string()));
+        .or(public_url.map(|url| url.host().to_string()));
     let mut addresses = BTreeSet::new();
     if let Some(own) = web("own-name") {
         addresses.extend(

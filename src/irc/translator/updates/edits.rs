@@ -94,7 +94,7 @@ impl Translator {
             },
             text: format!(
                 "[edited] {}",
-                readable(id, &edit.text, self.shared.page.as_deref())
+                readable(id, &edit.text, self.shared.public_url.as_deref())
             ),
             id: None,
             ts: edit.ts,

@@ -60,7 +60,7 @@ pub(super) struct KnownNode {
     lost_at: Moment,
     /// The account facts that the node has, according to its last `Beat` frame; `None` before the first one.
     facts: Option<VersionVector>,
-    /// The URL of the web page that the peer's web bridges serve, according to the peer's last `Beat` frame.
+    /// The URL of the web app that the peer's web bridges serve, according to the peer's last `Beat` frame.
     public_url: Option<PublicUrl>,
 }
 
@@ -175,14 +175,14 @@ impl KnownNodes {
         }
     }
 
-    /// Records the URL of the web page that a peer's web bridges serve. `link` identifies the peer.
+    /// Records the URL of the web app that a peer's web bridges serve. `link` identifies the peer.
     pub fn set_public_url(&mut self, link: LinkId, url: Option<PublicUrl>) {
         if let Some(known) = self.behind(link) {
             known.public_url = url;
         }
     }
 
-    /// Returns the URLs of the web pages that the linked nodes' web bridges serve.
+    /// Returns the URLs of the web apps that the linked nodes' web bridges serve.
     pub fn public_urls(&self) -> Vec<PublicUrl> {
         let urls = self.linked().filter_map(|known| known.public_url.clone());
         urls.collect()

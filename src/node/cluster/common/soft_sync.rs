@@ -36,7 +36,7 @@ const SAVE_EVERY_REVS: u64 = 256;
 const REPORT_WAIT: Duration = Duration::from_secs(1);
 
 /// Returns the heartbeat frame. It contains the latest revisions of this node's presence, soft rows and account
-/// facts, so that peers can request the changes that they lack. It also contains the URL of the web page that this
+/// facts, so that peers can request the changes that they lack. It also contains the URL of the web app that this
 /// node's web bridges serve.
 pub fn beat(node: &NodeHandle) -> PeerFrame {
     PeerFrame::Beat {

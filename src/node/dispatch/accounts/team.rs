@@ -124,7 +124,7 @@ pub(in crate::dispatch) async fn invitation(
     }
     let shown = newest.map(|(_, code, expires)| TeamInvitation {
         ticket: Some(code.as_str().to_owned()),
-        url: shared.public_url().map(|page| page.link_to(&code)),
+        url: shared.public_url().map(|url| url.link_to(&code)),
         expires: Some(expires),
     });
     Ok(shown.unwrap_or_default())
@@ -168,7 +168,7 @@ pub async fn owner_link(shared: &Shared) -> Result<TicketInfo, Refusal> {
     let purpose = TicketPurpose::Invite { rooms: Vec::new() };
     let info = TicketInfo {
         ticket: Some(code.as_str().to_owned()),
-        url: shared.public_url().map(|page| page.link_to(&code)),
+        url: shared.public_url().map(|url| url.link_to(&code)),
         ..describe(shared, &id, &purpose, None, expires)
     };
     let change = Change::Ticket {

@@ -161,7 +161,7 @@ async fn store_ticket(
     let mut info = describe(shared, &id, &purpose, None, expires);
     info.id = Some(short_id(&id).to_owned());
     info.ticket = Some(code.as_str().to_owned());
-    info.url = shared.public_url().map(|page| page.link_to(&code));
+    info.url = shared.public_url().map(|url| url.link_to(&code));
     Ok(info)
 }
 
@@ -463,7 +463,7 @@ fn first_rooms(shared: &Shared, invited: &[RoomName]) -> Vec<RoomRef> {
 fn needs_name(shared: &Shared) -> Refusal {
     let place = shared
         .public_url()
-        .map_or("in the web app".to_owned(), |page| format!("at {page}"));
+        .map_or("in the web app".to_owned(), |url| format!("at {url}"));
     let message = format!(
         "this is an invitation, which needs a name and a new password: open it {place} or in the terminal client, \
          and get a sign-in code there"

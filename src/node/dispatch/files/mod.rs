@@ -14,7 +14,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use chat_protocol::files::{FIGURES_PATH, PAGE_HEADER, SECURE_HEADER};
+use chat_protocol::files::{FIGURES_PATH, SECURE_HEADER, WEB_URL_HEADER};
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ErrorCode, Refusal, ServerFrame};
@@ -116,10 +116,10 @@ impl FileRequest {
     }
 
     /// Returns the address at which the bridge was asked.
-    fn page(&self) -> Option<PublicUrl> {
+    fn web_url(&self) -> Option<PublicUrl> {
         match self.client {
             FileClient::Direct { .. } => None,
-            FileClient::Bridge => self.header(PAGE_HEADER)?.parse().ok(),
+            FileClient::Bridge => self.header(WEB_URL_HEADER)?.parse().ok(),
         }
     }
 }

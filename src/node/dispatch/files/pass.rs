@@ -45,8 +45,8 @@ pub(super) fn holder(request: &FileRequest) -> Option<TokenUser> {
 fn with_cookie(request: &FileRequest, value: &str) -> FileResponse {
     let mut cookie = format!("{}={value}; HttpOnly; SameSite=Lax", cookie_name(request));
     if request
-        .page()
-        .is_some_and(|page| page.origin().starts_with("https:"))
+        .web_url()
+        .is_some_and(|web_url| web_url.origin().starts_with("https:"))
     {
         cookie += "; Secure";
     }

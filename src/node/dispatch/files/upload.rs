@@ -6,7 +6,9 @@ use std::io;
 use chat_common::listen::counted_address;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::Rank;
-use chat_protocol::files::{DEFAULT_PAGE, FileKey, FileLink, FileMessage, FileName, FilesAnswer};
+use chat_protocol::files::{
+    DEFAULT_WEB_URL, FileKey, FileLink, FileMessage, FileName, FilesAnswer,
+};
 use chat_protocol::{ErrorCode, Refusal, RoomRef, Uid};
 use futures_util::{StreamExt, TryStreamExt};
 use http::{StatusCode, header};
@@ -90,9 +92,9 @@ fn link_response(
     copies: u32,
     warning: Option<String>,
 ) -> FileResponse {
-    let page = request.shared.public_url().or_else(|| request.page());
-    let page = page.map_or(DEFAULT_PAGE.to_owned(), |page| page.to_string());
-    let link = link.markdown(&page);
+    let web_url = request.shared.public_url().or_else(|| request.web_url());
+    let web_url = web_url.map_or(DEFAULT_WEB_URL.to_owned(), |web_url| web_url.to_string());
+    let link = link.markdown(&web_url);
     let answer = FilesAnswer::File {
         link,
         copies,

@@ -59,12 +59,12 @@ async fn add(
 ) -> Result<TargetId, Refusal> {
     check_offered(context, kind)?;
     let (shared, sign_in) = (&context.shared, context.user.sign_in());
-    let page = change
+    let web_url = change
         .page
         .as_deref()
         .map(str::parse::<PublicUrl>)
         .transpose();
-    let page = page.map_err(|error| Refusal::field("page", error))?;
+    let web_url = web_url.map_err(|error| Refusal::field("page", error))?;
     let mut address = checked_address(context, kind, change).await?;
     let alone = shared.redeeming.lock().await;
     let all = targets(context);
@@ -101,8 +101,8 @@ async fn add(
         only_urgent: change
             .only_urgent
             .unwrap_or(known.is_some_and(|it| it.only_urgent)),
-        page: page
-            .map(|page| page.to_string())
+        page: web_url
+            .map(|web_url| web_url.to_string())
             .or_else(|| known?.page.clone()),
         added: known.map_or(shared.now(), |known| known.added),
         signed_in_at: sign_in.at,

@@ -21,7 +21,7 @@ use super::link::BridgeLink;
 use crate::dispatch;
 use crate::shared::Shared;
 
-/// The own name of a bridge that is gone may pass to a stranger, so pages lose it after this many microseconds: a week.
+/// The own name of a bridge that is gone may pass to a stranger, so browsers lose it after this many microseconds: a week.
 const NAME_KEPT_US: i64 = 7 * 86_400_000_000;
 
 /// The number of a question, and the task that answers it. A task of its own goes on while the link's output is full,

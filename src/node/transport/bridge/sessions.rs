@@ -83,7 +83,7 @@ impl BridgeLink {
             Some(ToNode::PublicUrl { url, .. }) => match url.parse() {
                 Ok(url) => {
                     self.bridge.set_public_url(url);
-                    // The other nodes learn the web page's URL from this node's next heartbeat. This call makes the
+                    // The other nodes learn the web app's URL from this node's next heartbeat. This call makes the
                     // node send that heartbeat earlier.
                     self.shared.replicator().soft_changed();
                 }

@@ -16,7 +16,7 @@ const UPLOAD_AGAIN_US: i64 = 24 * 3_600_000_000;
 /// If that fails, the earlier upload serves up to this age.
 const UPLOAD_LASTS_US: i64 = 6 * UPLOAD_AGAIN_US;
 
-/// The characters of a link besides the file's name, with room for a long address of the page.
+/// The characters of a link besides the file's name, with room for a long address of the web app.
 const LINK_CHARS_USUAL: usize = 200;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -93,7 +93,7 @@ impl State {
         }
     }
 
-    /// Returns the indexes of all rooms in the order of the list, which is that of the page: the favourites, the
+    /// Returns the indexes of all rooms in the order of the list, which is that of the web app: the favourites, the
     /// conversations and the rooms, each by name.
     pub(crate) fn ordered_rooms(&self) -> Vec<usize> {
         let mut order: Vec<usize> = (0..self.rooms.len()).collect();

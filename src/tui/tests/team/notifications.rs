@@ -48,7 +48,7 @@ fn rings_for(alice: &mut TestClient, message: Message) -> bool {
 }
 
 #[test]
-fn the_level_of_a_room_decides_as_on_the_page() {
+fn the_level_of_a_room_decides_as_in_the_web_app() {
     for case in cases("levels") {
         let room = if case["conversation"] == true {
             "@bob"

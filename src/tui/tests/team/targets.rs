@@ -1,4 +1,4 @@
-//! Tests where typed lines go, and whom they mention. The page shares the cases in `tests/cases/targets.json`.
+//! Tests where typed lines go, and whom they mention. The web app shares the cases in `tests/cases/targets.json`.
 
 use super::*;
 

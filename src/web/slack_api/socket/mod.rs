@@ -65,14 +65,14 @@ pub(super) async fn address(call: &Call) -> Result<Value, ApiError> {
     call.bot.check_reads()?;
     let ticket = Ticket::Socket {
         token: call.bot.token.clone(),
-        page: call.bot.page.clone(),
+        web_url: call.bot.web_url.clone(),
     };
     let ticket = SlackApi::of(&call.bot.app)
         .tickets
         .issue(&ticket, tickets::now())?;
     // Slack's address has a query, and its libraries append to that.
     Ok(
-        json!({"url": format!("{}api/socket/{ticket}?v=1", call.bot.page()?.replacen("http", "ws", 1))}),
+        json!({"url": format!("{}api/socket/{ticket}?v=1", call.bot.web_url()?.replacen("http", "ws", 1))}),
     )
 }
 
@@ -82,7 +82,7 @@ pub(super) async fn connect(
     Extension(caller): Extension<Caller>,
     mut request: Request,
 ) -> Result<Response<Body>, HttpError> {
-    let Some(Ticket::Socket { token, page }) =
+    let Some(Ticket::Socket { token, web_url }) =
         SlackApi::of(&app).tickets.open(&ticket, tickets::now())
     else {
         return Err(tickets::expired());
@@ -97,7 +97,7 @@ pub(super) async fn connect(
     )
     .await
     .map_err(|error| error.refusal)?;
-    bot.page = page.or(bot.page);
+    bot.web_url = web_url.or(bot.web_url);
     app.tasks.spawn_boxed(async move {
         if let Ok(upgraded) = upgraded.await {
             let size = Some(MESSAGE_BYTES_MAX);

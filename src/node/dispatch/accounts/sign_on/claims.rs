@@ -38,7 +38,7 @@ pub(super) enum Claim {
     },
 }
 
-/// Returns the name that the page offers to an unknown person.
+/// Returns the name that the web app offers to an unknown person.
 pub(super) fn proposal(
     shared: &Shared,
     request: &SignOn,

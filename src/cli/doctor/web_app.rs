@@ -43,13 +43,13 @@ type Answer = (StatusCode, Option<Value>);
 
 /// Checks that this chat's bridge answers at the machine `peer`.
 pub(super) async fn check_health(
-    page: &str,
+    web_url: &str,
     peer: SocketAddr,
     checkup: Option<&Checkup>,
 ) -> Result<(), Finding> {
-    match ask(page, peer, Request::get("/health"), None).await {
-        Ok(answer) => judge_health(page, answer, checkup),
-        Err(error) => Err(explain_no_answer(page, peer, &error)),
+    match ask(web_url, peer, Request::get("/health"), None).await {
+        Ok(answer) => judge_health(web_url, answer, checkup),
+        Err(error) => Err(explain_no_answer(web_url, peer, &error)),
     }
 }
 
@@ -59,9 +59,9 @@ pub(super) async fn check(
     checkup: Option<&Checkup>,
     now: Ts,
 ) -> Vec<Finding> {
-    let page = url.to_string();
+    let web_url = url.to_string();
     let file_max = checkup.map_or(FileSettings::default().max, |checkup| checkup.file_max);
-    let health = ask(&page, machine.peer, http::Request::get("/health"), None).await;
+    let health = ask(&web_url, machine.peer, http::Request::get("/health"), None).await;
     let health = health.ok().and_then(|(_, body)| body).unwrap_or_default();
     let mut findings = vec![
         match health["has_encrypted_network"] == true && url.origin().starts_with("http:") {
@@ -71,18 +71,18 @@ pub(super) async fn check(
             ),
             false => check_certificate(url, machine.peer, now).await,
         },
-        check_websocket(&page, machine).await,
-        check_upload(&page, machine.peer, file_max).await,
+        check_websocket(&web_url, machine).await,
+        check_upload(&web_url, machine.peer, file_max).await,
     ];
     findings.extend(health["untrusted_proxy"].as_str().map(|proxy| {
-        let text = format!("{page} is behind a proxy that the bridge does not trust, so webhooks and apps are rejected");
+        let text = format!("{web_url} is behind a proxy that the bridge does not trust, so webhooks and apps are rejected");
         Finding::problem(Topic::Address, text, format!("start the bridge with --trusted-proxy {proxy}"))
     }));
     findings
 }
 
 async fn ask(
-    page: &str,
+    web_url: &str,
     peer: SocketAddr,
     request: http::request::Builder,
     body: Option<ByteStream>,
@@ -90,7 +90,7 @@ async fn ask(
     let wait = body.as_ref().map_or(REQUEST_WAIT, |_| UPLOAD_WAIT);
     let asking = async {
         let request = request.body(()).map_err(io::Error::other)?;
-        let connection = FileConnection::to_bridge(page, peer).await?;
+        let connection = FileConnection::to_bridge(web_url, peer).await?;
         let (head, body) = connection.send(request, body).await?.into_parts();
         let body = Limited::new(body, ANSWER_BYTES_MAX).collect().await.ok();
         let json = body.and_then(|body| serde_json::from_slice(&body.to_bytes()).ok());
@@ -99,11 +99,11 @@ async fn ask(
     timeout(wait, asking).await.map_err(io::Error::from)?
 }
 
-fn explain_no_answer(page: &str, peer: SocketAddr, error: &FilesError) -> Finding {
-    let url = Url::parse(page).ok();
+fn explain_no_answer(web_url: &str, peer: SocketAddr, error: &FilesError) -> Finding {
+    let url = Url::parse(web_url).ok();
     let host = url.as_ref().and_then(Url::host_str).unwrap_or_default();
     let (ip, port) = (peer.ip(), peer.port());
-    let (reason, text) = (error.to_string(), format!("{page}: {error}"));
+    let (reason, text) = (error.to_string(), format!("{web_url}: {error}"));
     let is_refused = matches!(error, FilesError::Connection(error) if error.kind() == ErrorKind::ConnectionRefused);
     if reason.contains("certificate") || reason.contains("fatal alert") {
         let fix = format!("it must be valid for {host}, and come with its chain\n{RENEW}");
@@ -127,19 +127,19 @@ fn explain_no_answer(page: &str, peer: SocketAddr, error: &FilesError) -> Findin
     Finding::problem(Topic::Address, text, fix)
 }
 
-fn judge_health(page: &str, answer: Answer, checkup: Option<&Checkup>) -> Result<(), Finding> {
+fn judge_health(web_url: &str, answer: Answer, checkup: Option<&Checkup>) -> Result<(), Finding> {
     let (status, body) = (answer.0, answer.1.unwrap_or_default());
     let problem = |text: &str, fix: &str| {
         Err(Finding::problem(
             Topic::Address,
-            format!("{page} {text}"),
+            format!("{web_url} {text}"),
             fix,
         ))
     };
     let Some(nodes) = body["nodes"].as_array() else {
         let is_bridge = body["type"] == "error";
         let fix = match status.as_u16() {
-            403 if is_bridge => format!("start the bridge with --public-url {page}"),
+            403 if is_bridge => format!("start the bridge with --public-url {web_url}"),
             404 if is_bridge => {
                 "start the bridge with the --base-path that the proxy passes on".to_owned()
             }
@@ -159,7 +159,7 @@ fn judge_health(page: &str, answer: Answer, checkup: Option<&Checkup>) -> Result
         let fix = "start the bridge with the nodes' --secret-file (packages: /etc/chat/secret)";
         Err(Finding::problem(
             Topic::Secret,
-            format!("{page}: {message}"),
+            format!("{web_url}: {message}"),
             fix,
         ))
     } else if status != StatusCode::OK {
@@ -224,12 +224,12 @@ pub(super) fn judge_certificate(begin: Option<Ts>, end: Ts, now: Ts) -> Finding 
     }
 }
 
-async fn check_websocket(page: &str, machine: &Route) -> Finding {
-    let Err(error) = query::greeting_at(page, machine).await else {
+async fn check_websocket(web_url: &str, machine: &Route) -> Finding {
+    let Err(error) = query::greeting_at(web_url, machine).await else {
         return Finding::ok(Topic::WebSocket, "it opens");
     };
     let fix = match error.to_string().contains("403") {
-        true => format!("start the bridge with --public-url {page}"),
+        true => format!("start the bridge with --public-url {web_url}"),
         false => "let the proxy pass the headers Upgrade and Connection; for nginx:\n\
                   proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade;"
             .to_owned(),
@@ -241,7 +241,7 @@ async fn check_websocket(page: &str, machine: &Route) -> Finding {
 
 /// Begins an upload of the largest size. It has no token, so the chat refuses it and stores nothing, but a proxy with a
 /// lower limit refuses it first. A proxy that counts only the bytes as they pass is not noticed.
-async fn check_upload(page: &str, peer: SocketAddr, bytes: u64) -> Finding {
+async fn check_upload(web_url: &str, peer: SocketAddr, bytes: u64) -> Finding {
     static PIECE: [u8; 1 << 16] = [0; 1 << 16];
     if bytes == 0 {
         return Finding::ok(Topic::Uploads, "they are turned off");
@@ -251,7 +251,7 @@ async fn check_upload(page: &str, peer: SocketAddr, bytes: u64) -> Finding {
     let pieces = sizes.map(|left| Ok(Bytes::from_static(&PIECE[..left.min(PIECE.len())])));
     let request = Request::put("/files/check").header(header::CONTENT_LENGTH, bytes);
     let size = ByteSize(bytes);
-    let reason = match ask(page, peer, request, Some(stream::iter(pieces).boxed())).await {
+    let reason = match ask(web_url, peer, request, Some(stream::iter(pieces).boxed())).await {
         Ok((_, Some(body))) if body["type"] == "error" => {
             return Finding::ok(
                 Topic::Uploads,
