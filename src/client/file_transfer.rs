@@ -213,7 +213,7 @@ impl FileServers {
     }
 }
 
-/// What a client does with one server. An async closure would do, but its future could not move to another thread.
+/// One attempt at a transfer, with one server. An async closure would do, but its future could not move to another thread.
 trait Transfer {
     type Output: Send;
 

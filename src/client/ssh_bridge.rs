@@ -11,7 +11,7 @@ use tokio::net::UnixStream;
 use super::dialing::Progress;
 use super::node_stream::NodeStream;
 
-/// What stands for the bridge wherever the client shows an address.
+/// The name that stands for the bridge wherever the client shows an address.
 pub const ADDRESS: &str = "ssh";
 
 /// The client's name in the user's list of devices. The usual one would tell the server's host name.

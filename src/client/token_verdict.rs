@@ -1,4 +1,4 @@
-//! What a server's answer says about a token. Only a revocation lets a device delete its token and its offline copy: any
+//! Judges a token by a server's answer. Only a revocation lets a device delete its token and its offline copy: any
 //! other server at the chat's address may be gone in a minute. `tests/cases/token-verdicts.json` has the rule, which the
 //! web app shares.
 

@@ -15,7 +15,7 @@ use tracing::Instrument;
 
 use super::Gateway;
 
-/// What the bridge gives to the server of one port.
+/// The handles that the bridge gives to the server of one port.
 #[derive(Debug)]
 pub struct Entrance {
     pub gateway: Arc<Gateway>,

@@ -54,7 +54,7 @@ const SSH_KEY_TIMEOUT: Duration = Duration::from_secs(3);
 /// How long a node may take to sign a challenge. The client gives the bridge up after three seconds.
 const PROOF_TIMEOUT: Duration = Duration::from_millis(1500);
 
-/// What an entrance shares with the tasks that keep its link.
+/// The state that an entrance shares with the tasks that keep its link.
 #[derive(Debug)]
 pub struct Gateway {
     pub switchboard: Arc<Switchboard>,

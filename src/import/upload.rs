@@ -43,7 +43,7 @@ const NAME_BYTES: usize = 512;
 /// JSON writes a control character, which is one byte, as `\u0001`.
 const ESCAPED_BYTES: usize = 6;
 
-/// What the node has stored, or would store in a dry run.
+/// The counts of the items that the node has stored, or would store in a dry run.
 #[derive(Default)]
 pub(super) struct UploadCounts {
     pub people: ImportCounts,

@@ -1,4 +1,4 @@
-//! What a connection knows of a channel or a direct conversation.
+//! The state of a channel or a direct conversation on one connection.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};

@@ -1,4 +1,4 @@
-//! Who is online in a channel, as one client has been told.
+//! The people who are online in a channel, as one client has been told.
 //!
 //! A thousand clients in one room each need the same thousand names. So the bridge stores each person once, and a roster
 //! has one bit for them. A roster shows only what its own connection has put into it.

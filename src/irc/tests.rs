@@ -1,4 +1,4 @@
-//! What real sockets show badly: time limits, refusals in an awkward order, and limits one past their value.
+//! Tests the cases that are hard to provoke on real sockets: time limits, refusals in an awkward order, and limits one past their value.
 
 use serde_json::{Value, json};
 

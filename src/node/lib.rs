@@ -213,7 +213,7 @@ pub trait NodeExt {
     fn set_clock_error(&self, error_us: i64);
 }
 
-/// What a node takes of its disk.
+/// The disk space that a node uses.
 #[derive(Clone, Copy, Debug)]
 pub struct Space {
     /// The log and the files, which a backup copies.

@@ -31,7 +31,7 @@ pub(super) const ALGORITHMS: &[Algorithm] = &[
 /// Smaller RSA keys can be broken, and larger ones take too long to check.
 const RSA_BITS: RangeInclusive<u32> = 2048..=8192;
 
-/// Who has connected, as far as SSH can tell.
+/// The person who has connected, as far as SSH can tell.
 #[derive(Clone, Default)]
 pub(super) struct Visitor {
     /// The login name, if a user could have it.

@@ -54,7 +54,7 @@ const WINDOW_BYTES: u32 = 64 * 1024;
 /// Maximum number of requests of a channel that wait in the bridge.
 const CHANNEL_REQUESTS_MAX: usize = 16;
 
-/// What the sessions of a connection share.
+/// The state that the sessions of a connection share.
 pub(super) struct Connection {
     pub server: Arc<Server>,
     pub address: IpAddr,

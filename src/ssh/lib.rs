@@ -58,7 +58,7 @@ pub struct Settings {
 /// Answers the HTTP request of a child for a file, on behalf of the SSH client with this address.
 pub(crate) type Downloads = Box<dyn Fn(UnixStream, IpAddr) -> BoxFuture<'static, ()> + Send + Sync>;
 
-/// What all connections share.
+/// The state that all connections share.
 struct Server {
     entrance: Arc<Entrance>,
     protocol: Arc<russh::server::Config>,

@@ -36,13 +36,13 @@ impl SessionLimits {
     }
 
     /// # Errors
-    /// What to tell the visitor.
+    /// The error is the text for the visitor.
     pub(super) fn admit_session(&self) -> Result<SemaphorePermit<'_>, &'static str> {
         (self.sessions.try_acquire()).map_err(|_| "the server is full; try again later")
     }
 
     /// # Errors
-    /// What to tell the visitor.
+    /// The error is the text for the visitor.
     pub(super) fn admit_stranger(
         &self,
         address: IpAddr,

@@ -26,7 +26,7 @@ const REPORT_EVERY: Duration = Duration::from_secs(2);
 /// How long a stopping bridge waits for the node to take its goodbye.
 const GOODBYE_WAIT_MAX: Duration = Duration::from_millis(500);
 
-/// What the bridge knows of itself and of the others.
+/// The bridge's view of its own health, and of the cluster's.
 #[derive(Debug, Default)]
 pub struct ClusterWatch {
     /// Not set for a node's port for metrics, which is no bridge.

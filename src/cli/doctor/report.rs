@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use chat_protocol::text::clean;
 use serde_json::json;
 
-/// What a finding is about, in the order of the report.
+/// The topic of a finding, in the order of the report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Topic {
     Node,
@@ -41,7 +41,7 @@ pub(super) struct Finding {
     pub level: Level,
     pub topic: Topic,
     pub text: String,
-    /// What to type or change; it may have several lines.
+    /// The command or change that fixes it; it may have several lines.
     pub fix: Option<String>,
 }
 

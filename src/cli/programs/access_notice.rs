@@ -1,4 +1,4 @@
-//! What a starting program says about who gets in: a warning if the chat is open to other machines, and the owner's link.
+//! The notices about access that a program prints at its start: a warning if the chat is open to other machines, and the owner's link.
 
 use std::net::SocketAddr;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! What `chat up` prints at its start: how to connect, and who gets in.
+//! The text that `chat up` prints at its start: how to connect, and who gets in.
 
 use std::fmt::Write as _;
 use std::net::SocketAddr;

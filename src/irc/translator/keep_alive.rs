@@ -25,7 +25,7 @@ pub(super) struct KeepAlive {
     is_pinged: bool,
     confirm_at: Option<Instant>,
     pings: u32,
-    /// What the answer to the last `PING` confirms.
+    /// The receipts that the answer to the last `PING` confirms.
     unconfirmed: Vec<Receipt>,
 }
 

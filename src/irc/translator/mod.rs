@@ -71,7 +71,7 @@ const INPUT_BYTES_MAX: usize = 64 * 1024;
 /// No further command is handled while this many bytes wait for the client.
 const OUTPUT_BYTES_MAX: usize = 16 * 1024;
 
-/// What all IRC connections of a bridge share.
+/// The state that all IRC connections of a bridge share.
 #[derive(Debug, Default)]
 pub struct Shared {
     /// The server's name in IRC.

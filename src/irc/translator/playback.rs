@@ -23,7 +23,7 @@ const CONTEXT_MAX: usize = 10;
 /// For this many microseconds, such a message is played even if nothing is unread: a day. An answer may still come.
 const CONTEXT_US: i64 = 24 * 3600 * 1_000_000;
 
-/// What the list of rooms says about a room's unread messages. Nodes of every version give this list.
+/// A room's unread count, from the list of rooms. Nodes of every version give this list.
 #[derive(Clone, Copy)]
 pub(super) struct Unread {
     count: u32,

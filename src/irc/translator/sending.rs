@@ -1,4 +1,4 @@
-//! What the client writes: messages, reactions, typing and deletions.
+//! Translates the client's writes: messages, reactions, typing and deletions.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -10,7 +10,7 @@ use crate::compose::Styled;
 /// Maximum length of `<address|label>`. The limit keeps the time linear.
 const REFERENCE_CHARS_MAX: usize = 4096;
 
-/// What becomes of `<address|label>` and `<!here>`, which Mattermost accepts from integrations only.
+/// The treatment of `<address|label>` and `<!here>`, which Mattermost accepts from integrations only.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum SlackLinks {
     Kept,

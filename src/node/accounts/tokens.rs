@@ -209,7 +209,7 @@ impl Tokens {
         let payload: Payload = serde_json::from_slice(&payload).ok()?;
         let at = payload.signed_in.unwrap_or(payload.issued);
         let password_at = payload.password.unwrap_or(at);
-        // Whoever knows the former secret could make a device from the future, which no sign-out would end.
+        // An attacker with the former secret could make a device from the future, which no sign-out would end.
         if payload.v != VERSION || (is_of_former_secret && at.max(password_at) > now) {
             return None;
         }

@@ -52,7 +52,7 @@ pub struct Discipline {
     set_back_until: Moment,
 }
 
-/// What the machines' clocks say about the node's time.
+/// The verdict of the machines' clocks on the node's time.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) enum Vote {
     #[default]

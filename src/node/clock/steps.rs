@@ -19,7 +19,7 @@ pub(crate) struct Steps {
     pause_left_us: i64,
 }
 
-/// What the data folder remembers, so that a restart confirms nothing.
+/// The clock's state in the data folder. It is stored so that a restart confirms nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct ClockRecord {
     pub time: Ts,

@@ -113,7 +113,7 @@ pub mod rooms {
         pub received_at: Option<Instant>,
     }
 
-    /// What `Subscriptions::drain_due` passes on.
+    /// An item that `Subscriptions::drain_due` passes on.
     #[doc(hidden)]
     #[derive(Debug)]
     pub enum Due<'a> {

@@ -53,7 +53,7 @@ use super::store::file_folder::FileFolder;
 pub struct FileSettings {
     /// The size of the largest upload; 0 turns uploads off.
     pub max: u64,
-    /// What a user may upload in a day; 0 for no limit.
+    /// The bytes that a user may upload in a day; 0 for no limit.
     pub per_day: u64,
     /// The free space that files leave to messages.
     pub keep_free: u64,
@@ -79,7 +79,7 @@ pub(crate) struct Files {
     copies_wanted: u32,
     folder: FileFolder,
     store: Store,
-    /// What each subfolder holds. The lock is held during disk I/O, so only threads for blocking work take it.
+    /// The number and size of the files in each subfolder. The lock is held during disk I/O, so only threads for blocking work take it.
     usage: Mutex<Box<[tidying::Usage; 256]>>,
     /// The sums of `usage`.
     stored_files: AtomicU64,

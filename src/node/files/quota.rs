@@ -18,7 +18,7 @@ const DAY: Duration = Duration::from_secs(24 * 3600);
 /// Maximum payers that the node remembers. Beyond it, the node forgets the one whose day ends first.
 const PAYERS_MAX: usize = 100_000;
 
-/// Whose quota an upload uses. Those whose accounts anybody can make share that of their address.
+/// The owner of the quota that an upload uses. Users whose accounts anybody can make share the quota of their address.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Payer {
     User(Uid),

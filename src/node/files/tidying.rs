@@ -32,7 +32,7 @@ pub(crate) enum WithoutMessage {
     Remove,
 }
 
-/// What a sweep needs to know beside the log.
+/// The inputs that a sweep needs beside the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct SweepRules {
     pub without_message: WithoutMessage,

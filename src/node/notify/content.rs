@@ -1,4 +1,4 @@
-//! What a notification says. A target that may not read a message learns neither its room, its author nor its text.
+//! The text of a notification. A target that may not read a message learns neither its room, its author nor its text.
 
 use chat_markup::plain_text;
 use chat_protocol::health::is_alarm_message;

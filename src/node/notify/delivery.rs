@@ -31,7 +31,7 @@ pub struct Sending<'a> {
 #[derive(Debug)]
 pub struct Failure {
     pub kind: FailureKind,
-    /// What the user may see: a status, but nothing that a server has written.
+    /// The text that the user may see: a status, but nothing that a server has written.
     pub answer: String,
     /// For the log. It has no path, because the path of a target's URL is its secret.
     pub detail: String,

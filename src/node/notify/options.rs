@@ -1,4 +1,4 @@
-//! What the operator decides about notifications.
+//! The operator's settings for notifications.
 
 use std::str::FromStr;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Who is online, in which rooms, and under which name.
+//! The online users, with their rooms and names.
 
 pub mod names;
 pub mod people;

@@ -113,7 +113,7 @@ pub struct User {
     #[deprecated = "always false: the node no longer treats a new user differently"]
     pub new: bool,
     sign_in: Mutex<DeviceSignIn>,
-    /// What this node knew of the user's second factor when it last found the session in order.
+    /// The user's second factor, as this node knew it when it last found the session in order.
     known_factor: Mutex<KnownFactor>,
     /// Set while this session runs a request that signs out devices. If the request signs out this device too, the
     /// session stays open until the client has the response.

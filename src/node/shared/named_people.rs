@@ -1,4 +1,4 @@
-//! Whom the words with `@` in a text name, and which of them notify nobody.
+//! Finds the people whom a text mentions with `@`, and the mentions that notify nobody.
 
 use std::collections::BTreeSet;
 

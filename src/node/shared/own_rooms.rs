@@ -7,7 +7,7 @@ use super::Shared;
 use crate::online::presence::SessionId;
 use crate::store::{Reader, StoreError};
 
-/// What the store says about a user and a room.
+/// The stored state of one user in one room.
 pub(crate) struct Stored {
     pub marker: VersionVector,
     pub own: Switch,

@@ -79,7 +79,7 @@ struct Watcher {
     last_reading: ReadingStamp,
 }
 
-/// Whose changes a user's clients need. It only grows while the user has a session.
+/// The set of people whose changes a user's clients need. It only grows while the user has a session.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 enum Interest {
     #[default]

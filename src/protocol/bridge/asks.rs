@@ -126,7 +126,7 @@ pub struct SignOn {
     pub device: Option<String>,
 }
 
-/// Who an unknown person wants to be.
+/// The account that an unknown person chooses at their first sign-on.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 #[serde(untagged)]
 pub enum SignOnChoice {

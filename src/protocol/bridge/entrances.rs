@@ -1,4 +1,4 @@
-//! What a bridge reports about its ports for SSH and IRC, whenever it changes.
+//! The report that a bridge sends about its ports for SSH and IRC, whenever it changes.
 //!
 //! ```text
 //! bridge → node   e1 [{"kind":"ssh","address":"0.0.0.0:2222","sessions":3}]    only if `bridge_ready` has `entrances`

@@ -1,4 +1,4 @@
-//! What a bridge's SSH server and the child process of one SSH session tell each other. The child gets a [`Start`] in
+//! The messages between a bridge's SSH server and the child process of one SSH session. The child gets a [`Start`] in
 //! an environment variable, and no arguments, so no text of a visitor reaches the parser of options. Then it is a plain
 //! client on a Unix socket, with one more request, [`RememberKey`].
 

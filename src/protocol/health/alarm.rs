@@ -21,12 +21,12 @@ pub struct Alarm {
     pub level: AlarmLevel,
     /// The node or bridge that has the trouble; empty if it is the whole chat's.
     pub node: String,
-    /// What the alarm is about, such as another node or a webhook; otherwise the same as `node`.
+    /// The subject of the alarm, such as another node or a webhook; otherwise the same as `node`.
     pub subject: String,
     pub since: Ts,
     /// For people. No code decides by it.
     pub text: String,
-    /// What to type or change. It may have several lines.
+    /// The command or change that fixes it. It may have several lines.
     pub fix: String,
 }
 

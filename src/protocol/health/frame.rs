@@ -37,7 +37,7 @@ pub enum NodeFrame {
     TimeConfirmed(Ts),
     #[serde(rename = "node_paging")]
     Paging(PagingNews),
-    /// What one of a member's clients has received; see the request `receipts`.
+    /// The messages that one of a member's clients has received; see the request `receipts`.
     #[serde(rename = "node_receipts")]
     Receipts {
         uid: Uid,

@@ -26,7 +26,7 @@ pub const CPU_WARNING: f64 = 90.0;
 /// A warning appears if the https certificate of a web bridge expires within this many seconds: two weeks.
 pub const CERTIFICATE_WARNING_S: i64 = 14 * 86_400;
 
-/// What follows from a node's earlier figures.
+/// A node's recent load, calculated from its earlier figures.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct RecentLoad {
     /// Of one core, over the last ten seconds.

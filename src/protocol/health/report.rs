@@ -1,4 +1,4 @@
-//! What nodes and bridges report about themselves. All fields have defaults, so that versions can differ.
+//! The reports that nodes and bridges send about themselves. All fields have defaults, so that versions can differ.
 
 use std::collections::BTreeMap;
 
@@ -63,7 +63,7 @@ pub struct BridgeReport {
     /// Such as `SSH`.
     pub entrances: Vec<String>,
     pub order: Option<CertificateOrder>,
-    /// Who vouches for people at single sign-on.
+    /// The issuer that vouches for people at single sign-on.
     pub issuer: Option<String>,
     /// True in the last report before a planned stop.
     pub is_stopping: bool,
@@ -119,7 +119,7 @@ pub struct Forgotten {
     pub at: Ts,
 }
 
-/// What the owners were last told about one trouble. Of two versions, the later one counts.
+/// The last notice to the owners about one trouble. Of two versions, the later one counts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ToldAlarm {
     pub key: AlarmKey,

@@ -1,4 +1,4 @@
-//! What a node tells `chat doctor` about itself and its cluster.
+//! The report that a node gives `chat doctor` about itself and its cluster.
 
 use serde::{Deserialize, Serialize};
 
@@ -38,7 +38,7 @@ pub const SLOW_ERASING: &str = "erasing deleted messages will be slow and delay 
 pub const SLOW_ERASING_FIX: &str =
     "install a package, or run `cargo install --locked --path .` in a clone";
 
-/// Whom the node could notify of an alarm.
+/// The people whom the node could notify of an alarm.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct AlarmDelivery {
     pub owners: Vec<OwnerReach>,

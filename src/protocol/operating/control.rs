@@ -207,7 +207,7 @@ pub enum ControlAnswer {
     AccessEnded(EndedAccess),
 }
 
-/// What ends when everybody's access does.
+/// The credentials that end when the operator ends everybody's access.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct EndedAccess {
     pub members: usize,
@@ -324,7 +324,7 @@ pub struct ImportCounts {
     pub future: usize,
 }
 
-/// What one run of `chat import` has brought.
+/// The summary of one run of `chat import`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ImportRun {
     pub id: String,
@@ -337,7 +337,7 @@ pub struct ImportRun {
     pub open_rooms: Vec<RoomName>,
 }
 
-/// What an undo takes out.
+/// The counts of the items that an undo removes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UndoCounts {
     pub messages: usize,

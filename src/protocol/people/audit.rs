@@ -25,11 +25,11 @@ pub struct AuditRecord {
     pub node: String,
     pub why: String,
     pub void: bool,
-    /// Who decided what, and why. Clients show this, so they need not know the kind.
+    /// A sentence that names the actor, the decision and the reason. Clients show this, so they need not know the kind.
     pub text: String,
 }
 
-/// What was decided. Most kinds are about the entry's `user`.
+/// The kind of a decision. Most kinds are about the entry's `user`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum Decision {

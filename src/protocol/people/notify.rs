@@ -101,7 +101,7 @@ pub struct TargetInfo {
     pub problem: Option<String>,
 }
 
-/// What a target's service has answered to a test.
+/// The answer of a target's service to a test.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct TestResult {

@@ -46,7 +46,7 @@ pub enum RoomFlag {
     Muted,
 }
 
-/// What the nodes have sent to a target about one room.
+/// The events of one room that the nodes have sent to a target.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sent(VersionVector);
 

@@ -9,7 +9,7 @@ use crate::{MessageId, Ts, Uid};
 /// The reaction that pins a message.
 pub const PIN: &str = "📌";
 
-/// What a user has not read in one room.
+/// A user's unread counts in one room.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct RoomUnread {

@@ -1,4 +1,4 @@
-//! What node, gateway and client have to know about each request, and the requests that came after version 0.2.0.
+//! The properties of each request that node, gateway and client need, and the requests that came after version 0.2.0.
 //!
 //! [`ClientFrame`] and [`ServerFrame`] are public, so they cannot get new variants. Newer requests and frames are
 //! *extensions*: private types beside them, which look the same on the wire. [`AnyRequest`] and [`AnyFrame`] hold
@@ -106,7 +106,7 @@ pub enum RoomUse<'a> {
     Joined(&'a RoomRef),
 }
 
-/// What the gateway does besides forwarding a request, when the answer arrives or the node is lost.
+/// The work that the gateway does besides forwarding a request, when the answer arrives or the node is lost.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Relay {
     /// Only forwards the request and its answer.

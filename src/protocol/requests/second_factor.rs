@@ -46,7 +46,7 @@ pub struct FactorStatus {
     pub setup: Option<FactorSetup>,
 }
 
-/// Who has a second factor, and whether everybody must.
+/// The chat's policy for second factors, and the members' use of them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct FactorPolicy {

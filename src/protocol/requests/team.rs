@@ -7,10 +7,10 @@ use crate::limits::TEAM_NAME_CHARS_MAX;
 use crate::text::parse_line;
 use crate::{Refusal, RoomRef, Ts, request};
 
-/// What administrators read if the chat is open, and other machines can reach it.
+/// The warning that administrators read if the chat is open, and other machines can reach it.
 pub const OPEN_WARNING: &str = "This chat is open: everybody who can reach it can read and write.";
 
-/// What one user may know about the team.
+/// The team's details, as far as one user may see them.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct TeamInfo {

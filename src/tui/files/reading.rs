@@ -1,4 +1,4 @@
-//! What the user does with the files of a stored message: previews, the viewer, and saving.
+//! The user's actions on the files of a stored message: previews, the viewer, and saving.
 
 use chat_protocol::files::{FileKey, FileLink};
 use chat_protocol::server::MessageUpdate;

@@ -10,7 +10,7 @@ use crossterm::event::KeyCode;
 use super::key::{Key, alt, ctrl, plain};
 use super::keys::{Action, BINDINGS, HelpSection};
 
-/// What a key does.
+/// The action to which a key is bound.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum KeyAction {
     Released(Action),

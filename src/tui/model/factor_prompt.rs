@@ -9,12 +9,12 @@ pub(crate) struct FactorPrompt {
     pub purpose: FactorPurpose,
     /// Present while the user sets up an authenticator app.
     pub setup: Option<FactorSetup>,
-    /// What to type, or what was wrong.
+    /// The instruction for the user, or the last error.
     pub why: String,
     pub typed: String,
 }
 
-/// What the client does with the code.
+/// The step for which the client needs the code.
 #[derive(Clone, Debug)]
 pub(crate) enum FactorPurpose {
     /// Repeats this sign-in.
@@ -27,7 +27,7 @@ pub(crate) enum FactorPurpose {
     TurnOff,
 }
 
-/// What the client remembers between a request with a password and the node's answer.
+/// The state that the client keeps between a request with a password and the node's answer.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct FactorExchange {
     /// The last such request.

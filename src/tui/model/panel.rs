@@ -88,7 +88,7 @@ impl Panel {
     }
 }
 
-/// What the user does while a panel is on top.
+/// An input from the user while a panel is on top.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PanelInput<'a> {
     Key(&'a KeyEvent),

@@ -1,4 +1,4 @@
-//! What the client knows of a room beside its messages. It asks the node for these only while the room is shown.
+//! The details of a room beside its messages. The client asks the node for these only while the room is shown.
 
 use std::collections::{HashMap, HashSet};
 

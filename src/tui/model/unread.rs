@@ -1,4 +1,4 @@
-//! What the user has not read. The node counts; the client adds only the messages that arrive afterwards.
+//! The user's unread counts. The node counts; the client adds only the messages that arrive afterwards.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;

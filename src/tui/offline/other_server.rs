@@ -1,4 +1,4 @@
-//! What the user sees and can do while another server answers in place of their chat. The network client keeps the token
+//! Handles the case that another server answers in place of the user's chat. The network client keeps the token
 //! and goes on trying.
 
 use chat_client::Command;

@@ -1,4 +1,4 @@
-//! What the client may use of the machine that it runs on. In an SSH session that machine is the chat's server, and the
+//! Limits the client's use of the machine that it runs on. In an SSH session that machine is the chat's server, and the
 //! user is a visitor. All that the runtime does with the machine, apart from saving its own state, is decided here.
 
 use std::future;
@@ -36,7 +36,7 @@ pub enum Confinement {
     },
 }
 
-/// What the client tells the task that looks after the visitor's SSH key.
+/// An event that the client sends to the task that looks after the visitor's SSH key.
 #[derive(Debug)]
 pub enum KeyEvent {
     Session(Box<Session>),
@@ -48,7 +48,7 @@ pub enum KeyEvent {
     SignedOut,
 }
 
-/// What that task has the client show.
+/// A notice that the key's task asks the client to show.
 #[derive(Debug, PartialEq)]
 pub enum KeyNotice {
     /// Asks whether the key shall sign this user in from now on.

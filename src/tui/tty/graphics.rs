@@ -18,7 +18,7 @@ pub enum ImageSetting {
     Fixed(Graphics),
 }
 
-/// What the terminal can show, and how it is reached.
+/// The terminal's support for images, and whether tmux stands in between.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ImageSupport {
     pub graphics: Graphics,

@@ -52,12 +52,12 @@ pub struct Acme {
     tls: Arc<Ordered>,
     /// Set while the last order has failed.
     pause: Option<Pause>,
-    /// What the authority has last said about renewing, and when to ask it again.
+    /// The authority's last advice about renewing, and when to ask it again.
     advice: Option<Advice>,
     advice_due: i64,
 }
 
-/// What a failed order has cost.
+/// The cost of a failed order.
 enum Loss {
     Nothing,
     /// The authority may have issued one that the bridge will never get.

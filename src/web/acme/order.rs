@@ -39,7 +39,7 @@ pub(super) enum OrderError {
     Invalid,
 }
 
-/// What a bridge asks the authority for.
+/// The certificate that a bridge requests from the authority.
 pub(super) struct Wish<'a> {
     pub hosts: Vec<String>,
     /// A renewal that names its predecessor is exempt from rate limits.

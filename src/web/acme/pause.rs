@@ -18,7 +18,7 @@ pub(super) struct Pause {
     until: i64,
     /// Until then the authority wants no request, so not even the operator ends the pause earlier.
     asked_until: i64,
-    /// What went wrong, as the log has told it.
+    /// The reason for the failure, in the words of the log.
     pub reason: String,
     /// The names that were ordered.
     #[serde(default)]

@@ -1,4 +1,4 @@
-//! What the operator says about the certificate: the host name and the certificate authority.
+//! The operator's settings for the certificate: the host name and the certificate authority.
 
 use std::fmt;
 use std::net::IpAddr;

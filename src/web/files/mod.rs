@@ -39,7 +39,7 @@ const PASSED_ON: [HeaderName; 5] = [
     header::IF_NONE_MATCH,
 ];
 
-/// What the bridge needs to open a connection for files.
+/// The keys that the bridge needs to open a connection for files.
 #[derive(Clone)]
 pub struct FileKeys {
     /// The fingerprint of the nodes' TLS key.

@@ -1,4 +1,4 @@
-//! What the web bridge remembers of earlier requests. A restart loses it, and a second bridge does not share it. Then a
+//! The web bridge's memory of earlier requests. A restart loses it, and a second bridge does not share it. Then a
 //! retry may be shown twice, a message no longer names the alerts that have left it, and a report that leaves out
 //! alerts gets a new message.
 

@@ -35,14 +35,14 @@ use super::app::App;
 use super::http_error::json_response;
 use super::trusted_proxies::Caller;
 
-/// What the incoming webhooks of a web bridge share.
+/// The state that the incoming webhooks of a web bridge share.
 #[derive(Debug, Default)]
 pub struct HookState {
     memory: memory::Memory,
     budget: intake::Budget,
 }
 
-/// What a tool has to say.
+/// The content of a tool's post.
 #[derive(Debug)]
 enum HookNotice {
     /// One message, or several for a long text.

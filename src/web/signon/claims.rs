@@ -1,4 +1,4 @@
-//! What a provider or a proxy says about a person, and the operator's rules that judge it. This code does no I/O.
+//! The claims that a provider or a proxy makes about a person, and the operator's rules that judge them. This code does no I/O.
 
 use std::fmt;
 use std::str::FromStr;

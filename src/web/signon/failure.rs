@@ -29,7 +29,7 @@ impl Failure {
         }
     }
 
-    /// What the provider or the proxy has sent does not prove who the person is.
+    /// The answer of the provider or the proxy does not prove who the person is.
     pub fn untrusted(reason: impl AsRef<str>) -> Failure {
         let reason = logged(reason.as_ref());
         Failure {

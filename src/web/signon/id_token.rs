@@ -23,7 +23,7 @@ pub struct Expected<'a> {
     pub now: u64,
 }
 
-/// What is wrong with a token. Each text goes on after "the provider's ID token".
+/// The reason why a token is rejected. Each text goes on after "the provider's ID token".
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum BadToken {
     #[error("cannot be read; it must be signed, and not encrypted")]

@@ -1,4 +1,4 @@
-//! What a bridge remembers about recent sign-ons. This code does no I/O; times are seconds since 1970.
+//! A bridge's record of recent sign-ons. This code does no I/O; times are seconds since 1970.
 
 use std::collections::{HashMap, VecDeque};
 use std::net::{IpAddr, Ipv6Addr};

@@ -45,7 +45,7 @@ pub struct Settings {
     pub public_url: Option<PublicUrl>,
 }
 
-/// Who vouches for people.
+/// The service that vouches for people.
 pub enum Source {
     Provider(Box<Provider>),
     Proxy(ProxyHeaders),

@@ -44,7 +44,7 @@ const ENCODED: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'_')
     .remove(b'~');
 
-/// What the operator has registered with the provider.
+/// The client that the operator has registered with the provider.
 pub struct Client {
     pub issuer: Issuer,
     pub id: String,

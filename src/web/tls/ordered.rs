@@ -36,7 +36,7 @@ pub struct ChallengeSource(
     pub Box<dyn Fn(String) -> BoxFuture<'static, Option<[u8; 32]>> + Send + Sync>,
 );
 
-/// What the connections and the task that orders certificates share. Times are in seconds since the epoch.
+/// The state that the connections and the task that orders certificates share. Times are in seconds since the epoch.
 #[derive(Debug)]
 pub struct Ordered {
     host: String,

@@ -14,7 +14,7 @@ use crate::names::{format_id, mask};
 use crate::render::{quote, replying};
 use crate::room::{KnownMessage, Reactions, covers};
 
-/// What an update says about a message. An absent part has not changed.
+/// The changes that an update makes to a message. An absent part has not changed.
 struct Change<'a> {
     ts: Ts,
     /// The time of the edit, and the new text.

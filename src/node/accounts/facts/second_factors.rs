@@ -33,7 +33,7 @@ struct FactorHistory {
     removals: Vec<Ts>,
 }
 
-/// What the node that admitted a device knew of the member's second factors.
+/// The member's second factor, as the node knew it when it admitted a device.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum KnownFactor {
     /// The time of the newest factor, even if that was removed since; 0 if there was none.

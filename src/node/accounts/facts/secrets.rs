@@ -1,4 +1,4 @@
-//! Whoever knows the cluster's secret can make a credential for any account. So a fact that makes one names the secret of
+//! The cluster's secret is enough to make a credential for any account. So a fact that makes one names the secret of
 //! its time, and counts only while that secret is trusted. A start with a wrong secret therefore destroys nothing.
 //!
 //! A second factor's seed follows from that secret and a salt, and is stored nowhere.

@@ -47,7 +47,7 @@ pub(crate) struct SignOnLink {
     made: Option<Arc<Fact>>,
 }
 
-/// What the bridge said at the newest sign-on of an issuer. So a new `--signon-days` applies to everybody.
+/// The terms that the bridge stated at the newest sign-on of an issuer. So a new `--signon-days` applies to everybody.
 #[derive(Debug, PartialEq)]
 pub(crate) struct IssuerTerms {
     pub days: u32,

@@ -66,7 +66,7 @@ const LEAVE_WAIT_MAX: Duration = Duration::from_secs(1);
 /// Maximum reads and writes of the store that run for peers at the same time.
 const STORE_JOBS_MAX: usize = 256;
 
-/// What the node passes to the driver.
+/// An input that the node passes to the driver.
 pub enum NodeInput {
     Presence(PresenceChanges),
     Typing(Typist),

@@ -1,4 +1,4 @@
-//! What the tasks of the engine share.
+//! The state that the tasks of the engine share.
 
 use std::sync::{Arc, Mutex};
 

@@ -13,7 +13,7 @@ const LONG_PAUSE: Duration = Duration::from_millis(3_200);
 /// For this long after a pause, a node must not give up on its peers and send with what it has.
 const PATIENCE: Duration = Duration::from_secs(9);
 
-/// What a node has on its disk.
+/// The data that a node has on its disk.
 #[derive(Clone, Debug, Default)]
 pub struct Holdings {
     pub events: VersionVector,
@@ -22,7 +22,7 @@ pub struct Holdings {
     pub soft_rev: u64,
 }
 
-/// What a node's jobs would do now.
+/// The actions that a node's jobs would take now.
 #[derive(Clone, Debug, Default)]
 pub struct Verdicts {
     pub sends: bool,
@@ -38,7 +38,7 @@ pub struct Verdicts {
 struct Watched {
     checked_at: Moment,
     has_sent: bool,
-    /// What a majority had when the node started or woke up.
+    /// The data that a majority had when the node started or woke up.
     missed: Holdings,
     patient_until: Moment,
     /// The errors that its clock has had, in hours.
@@ -47,7 +47,7 @@ struct Watched {
 
 pub struct JobOracle {
     nodes: Vec<Watched>,
-    /// What the peer had when the link opened.
+    /// The data that the peer had when the link opened.
     links: BTreeMap<(usize, LinkId), Holdings>,
     /// These count towards no majority.
     lost_disks: BTreeSet<usize>,

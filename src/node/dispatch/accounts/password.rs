@@ -71,7 +71,7 @@ pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError
     });
     match replacement {
         Some(replacement) => {
-            // Whoever has replaced the password could also turn on a second factor, and so lock the member out.
+            // An intruder who has replaced the password could also turn on a second factor, and so lock the member out.
             let factor = shared.accounts.look(|it| it.second_factor(uid).cloned());
             let factor = factor.filter(|it| it.made.fact.ts > replacement.since);
             let removal = factor.map(|_| second_factor::removal(uid));

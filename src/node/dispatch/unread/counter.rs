@@ -41,7 +41,7 @@ pub(in crate::dispatch) struct Counter<'a> {
     pub(super) cache: Cache,
 }
 
-/// What a counter has read once and needs again.
+/// The data that a counter has read once and needs again.
 #[derive(Default)]
 pub(super) struct Cache {
     /// Leads from each message of a thread to the thread.

@@ -1,4 +1,4 @@
-//! Whose messages a user sees, and by which words others mention the user.
+//! Decides whose messages a user sees, and by which words others mention the user.
 
 use std::ops::Range;
 

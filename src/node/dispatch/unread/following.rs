@@ -1,4 +1,4 @@
-//! Who follows a thread, and since when. That follows from the thread's messages and each user's last choice, so all
+//! Finds the followers of a thread, and since when they follow it. That follows from the thread's messages and each user's last choice, so all
 //! nodes agree on it, whichever of them took the messages.
 
 use std::collections::BTreeSet;
@@ -23,7 +23,7 @@ pub(super) struct UserThread {
     changes: Vec<(Ts, bool)>,
 }
 
-/// What a new reply means for the people of its thread.
+/// The effect of a new reply on the people of its thread.
 pub(crate) struct ReplyEffect {
     /// The thread's first message.
     pub thread: MessageId,

@@ -36,7 +36,7 @@ pub(crate) enum Need {
     AllFacts,
 }
 
-/// What a node knows. The simulation has its own source of the answers.
+/// The questions about how far a node is up to date. The simulation has its own source of the answers.
 pub(crate) trait Knowledge {
     fn lets_people_in(&self) -> bool;
     fn holds_jobs(&self) -> bool;

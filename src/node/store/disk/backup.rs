@@ -70,14 +70,14 @@ pub struct Label {
     pub created: Ts,
 }
 
-/// What a restored data folder contains.
+/// The contents of a restored data folder.
 pub struct Inventory {
     pub messages: u64,
     pub files: usize,
     pub facts: Vec<Arc<Fact>>,
 }
 
-/// What a new backup gets beside the log.
+/// The parts of a new backup beside the log.
 pub struct Contents<'a> {
     pub secret: Option<&'a [u8]>,
     pub others: OtherNodes,

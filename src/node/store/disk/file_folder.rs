@@ -36,7 +36,7 @@ pub struct FileFolder {
     root: PathBuf,
 }
 
-/// What the folder has of one message.
+/// The folder's entries for one message.
 #[derive(Debug, Default)]
 pub(crate) struct Listing {
     pub files: Vec<FileId>,

@@ -27,7 +27,7 @@ const SETTING_ASIDE: &str = "before-restore.part";
 /// A node must start within this time. A restart some weeks later must not take the chat back by surprise.
 pub const READY_FOR: Duration = Duration::from_secs(3600);
 
-/// What a folder holds before it is replaced.
+/// The contents of a folder before it is replaced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Occupant {
     /// The folder is missing or empty, or its node has not begun or joined a chat.

@@ -13,7 +13,7 @@ use crate::store::error::StoreError;
 use crate::store::tables::event_rows::kind;
 use crate::store::writing::registers;
 
-/// What the log says about the files of a message.
+/// The files of a message, according to the log.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Attachments {
     /// The message has not come yet, or has expired.

@@ -31,7 +31,7 @@ pub(in crate::store) struct ThreadIndexer<'a> {
     pub message_positions: &'a MessagePositions,
 }
 
-/// What the index needs of a message in the log.
+/// The fields of a logged message that the index needs.
 struct Logged {
     id: MessageId,
     place: MessagePosition,

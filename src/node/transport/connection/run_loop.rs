@@ -39,7 +39,7 @@ enum Wakeup {
     OtherWork,
 }
 
-/// What follows a round of the loop.
+/// The next step of the connection's loop.
 #[derive(Debug, PartialEq, Eq)]
 enum Round {
     /// More work is pending. Other tasks run first.

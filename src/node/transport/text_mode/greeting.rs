@@ -1,4 +1,4 @@
-//! What a person at `telnet` reads before signing in.
+//! The greeting that a person at `telnet` reads before signing in.
 
 use chat_protocol::accounts::Access;
 use chat_protocol::server::Connect;

@@ -63,7 +63,7 @@ pub struct TextMode {
     zone: TimeZone,
     /// Whether a name is enough to get in, for the greeting.
     access: Access,
-    /// What an administrator would be told about the team.
+    /// The team's details, as an administrator would get them.
     team: TeamInfo,
     /// The current time. The connection updates it before each call of [`TextMode::typed`].
     now: Ts,

@@ -75,7 +75,7 @@ pub(crate) enum Source {
     Clipboard,
 }
 
-/// What the user has done to attach something.
+/// The input with which the user has attached something.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Trigger {
     /// This line, which returns to the composer after a failure.

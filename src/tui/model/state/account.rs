@@ -1,4 +1,4 @@
-//! What the commands and dialogs about the account remember between two steps, and the state of an SSH session.
+//! The state that the account's commands and dialogs keep between two steps, and that of an SSH session.
 
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::requests::ExtensionBody;

@@ -43,7 +43,7 @@ pub(in crate::hooks) struct Report {
     pub(super) notes: Vec<String>,
 }
 
-/// What a report's own status says about the alerts that are left out.
+/// The state of the alerts that a report leaves out, according to the report's own status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LeftOutState {
     Firing,

@@ -23,7 +23,7 @@ pub(crate) struct External {
     pub is_removal_stored: bool,
     /// Whether a node of 0.4.0 would lift any removal together with the end date.
     pub is_marked_as_ended: bool,
-    /// Whether no valid fact makes the person external, but their invitation was void.
+    /// Whether no valid fact makes the person external, but the fact that let them in was void.
     pub is_implied: bool,
     /// Whether a rule of single sign-on has decided it, and so may undo it.
     pub is_by_sign_on: bool,

@@ -25,7 +25,7 @@ pub(super) const CODE_CHARS: usize = 16;
 /// Hexadecimal digits of a recovery code's hash.
 const HASH_CHARS: usize = 32;
 
-/// What the nodes store of a second factor. As a text it is the `id` of a setup, so a setup leaves nothing on a node.
+/// The stored part of a second factor. As a text it is the `id` of a setup, so a setup leaves nothing on a node.
 #[derive(Debug, PartialEq)]
 pub(super) struct Enrolment {
     pub salt: String,
