@@ -1,5 +1,5 @@
 // @ts-check
-// What people do in a working day. A new feature joins the day with a row here, and a method of the clients.
+// The activities of a working day. A new feature joins the day with a row here, and a method of the clients.
 
 import { setTimeout as sleep } from "node:timers/promises";
 

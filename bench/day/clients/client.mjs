@@ -1,5 +1,5 @@
 // @ts-check
-// What the simulated page and terminal client have in common: rooms, unread counts, and the actions of their user.
+// The common base of the simulated web app and terminal client: rooms, unread counts, and the actions of their user.
 
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -386,7 +386,7 @@ export class Client extends Session {
     });
   }
 
-  // What the server says.
+  // The handlers of the server's frames.
 
   on_disconnected() {
     [this.count_answers, this.has_counts, this.has_directory] = [0, false, false];

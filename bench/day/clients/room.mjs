@@ -1,5 +1,5 @@
 // @ts-check
-// What a simulated client knows of one room.
+// A simulated client's state of one room.
 
 /** @typedef {import("./transports.mjs").Frame} Frame */
 /** @typedef {{ id: string, ts: number, uid: string, is_reply: boolean, is_mention: boolean, has_summary: boolean }} Message */

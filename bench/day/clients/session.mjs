@@ -17,7 +17,7 @@ const IN_FLIGHT_MAX = 2;
 const PING_AFTER_MS = 3000;
 const PONG_WAIT_MS = 3000;
 
-/** What happens to a number of clients together. */
+/** The summed counters of several clients. */
 export class Tally {
   received_bytes = 0;
   /** The connections that clients have given up, because the server was silent for too long. */

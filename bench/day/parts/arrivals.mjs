@@ -1,5 +1,5 @@
 // @ts-check
-// What one more person costs in a team of any size: their first screen, and what the others hear of their arrival.
+// The cost of one more person in a team of any size: their first screen, and the others' notices of their arrival.
 
 import { setTimeout as sleep } from "node:timers/promises";
 

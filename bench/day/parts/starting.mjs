@@ -1,5 +1,5 @@
 // @ts-check
-// What a node's start costs: the memory of old urgent alerts, and what it exchanges with a peer that has nothing new.
+// The cost of a node's start: the memory of old urgent alerts, and its traffic with a peer that has nothing new.
 
 import { execFileSync } from "node:child_process";
 import { readFileSync, rmSync, statSync } from "node:fs";

@@ -14,7 +14,7 @@ export interface Provider {
   start: string;
 }
 
-/** Who a person is whom the chat does not know yet: a new member, a member with a password, or a guest. */
+/** The identity of a person whom the chat does not know yet: a new member, a member with a password, or a guest. */
 export type Choice = { name: string; password?: string; code?: string } | { token: string };
 
 export type Finished =

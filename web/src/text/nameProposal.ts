@@ -7,7 +7,7 @@ import { isLetter } from "./letters";
 
 export interface Proposal {
   name: string;
-  /** What the typed text has and a name cannot have, such as `spaces`. */
+  /** The part of the typed text that a name cannot have, such as `spaces`. */
   wrong: string;
 }
 

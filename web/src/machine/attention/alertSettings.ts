@@ -8,7 +8,7 @@ import { nodeKeepsSettings } from "./notifySettings";
 
 export const MINUTE_US = 60_000_000;
 
-/** What the browser saves, so that the settings also hold at a node that is too old for them. */
+/** The settings that the browser saves, so that they also hold at a node that is too old for them. */
 export type SavedAlerts = Pick<Alerts, "stored" | "local"> & { uid: string };
 
 export function restoreAlertSettings({ state }: UpdateContext, saved: SavedAlerts | null): void {

@@ -1,4 +1,7 @@
-/** What `/help` and the completion say about each command. The page loads these texts when it first needs them. */
+/**
+ * The description of each command, for `/help` and the completion. The web app loads these texts when it first needs
+ * them.
+ */
 
 type CommandHelp = [name: string, args: string, does: string];
 

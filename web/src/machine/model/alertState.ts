@@ -1,4 +1,4 @@
-/** What the page knows about the user's notifications: the settings, and the addresses to which nodes send them. */
+/** The state of the user's notifications: the settings, and the addresses to which nodes send them. */
 import type { Frame, Vector } from "../../protocol/frames";
 import type { NotifyLevel, TargetText } from "../../protocol/generated";
 

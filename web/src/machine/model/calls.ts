@@ -1,4 +1,4 @@
-/** What the node has told about the ways in which the user is called: threads, groups and urgent messages. */
+/** The state that decides which messages need the user's attention: threads, groups and urgent messages. */
 import type { Group, ThreadState, UncalledWord, UrgentMessage } from "../../protocol/generated";
 
 export interface Calls {

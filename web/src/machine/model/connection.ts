@@ -54,7 +54,7 @@ export interface Connection {
    * a failed attempt.
    */
   hasReceived: boolean;
-  /** What the bridge has last reported on this connection. An older bridge reports nothing. */
+  /** The fitness that the bridge has last reported on this connection. An older bridge reports nothing. */
   fitness: Fitness | null;
   /**
    * The search for a fitter bridge. `dueAt` is the time of the next look in milliseconds, and infinite during a look.
@@ -94,7 +94,7 @@ export interface Connection {
   isSecure: boolean;
   /** Whether the chat is closed: people can sign in only with a password or an invitation, and not with just a name. */
   isChatClosed: boolean;
-  /** What the last attempt has met. */
+  /** The obstacle that the last attempt has met. */
   obstacle: Obstacle | null;
   /** In the phase `ended`: the reason why the web app must not reconnect. */
   endReason: string;

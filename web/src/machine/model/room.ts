@@ -106,7 +106,7 @@ export interface Arrival {
   isInThread?: boolean;
 }
 
-/** What the page knows about the threads of a room. */
+/** The known threads of a room. */
 export interface Threads {
   /** By the id of a thread's first message. */
   summaries: Record<string, ThreadSummary>;

@@ -1,4 +1,6 @@
-/** What the node has said about renamed and archived rooms. It holds by name, also for rooms that are not open. */
+/**
+ * The renamed and archived rooms that the node has reported. They are kept by name, also for rooms that are not open.
+ */
 export interface RoomStates {
   archived: string[];
   /** Each name that the node has explained, with the room's present name. That is empty if there is no such room. */

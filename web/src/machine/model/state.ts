@@ -272,7 +272,7 @@ export interface State {
   signInForm: SignInForm;
   /** The team's name, ready to be shown. It outlasts a sign-out. */
   teamName: string | null;
-  /** What the user may know about the team. The flags are absent until the node has answered. */
+  /** The details of the team that the user may see. The flags are absent until the node has answered. */
   team: Omit<TeamInfo, "name">;
   connection: Connection;
   limits: Limits;

@@ -1,4 +1,4 @@
-/** What the user does to catch up: going to the next unread room, and marking messages as read or unread. */
+/** The user's actions for catching up: going to the next unread room, and marking messages as read or unread. */
 import type { ClientFrame } from "../../protocol/frames";
 import { UNREAD_MAX } from "../../protocol/limits";
 import { canBeUnread, clearCounts, recordSeen, sendReadMarker } from "../attention/unread";

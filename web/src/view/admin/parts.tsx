@@ -1,4 +1,4 @@
-/** What the tables, the details and the forms have in common. */
+/** Parts that the tables, the details and the forms share. */
 import { For, type JSX } from "solid-js";
 import type { Cell, ClientZone, Form } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";

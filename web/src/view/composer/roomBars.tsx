@@ -1,4 +1,4 @@
-/** What a writer has to know about a room: that it is archived, or that external members read it. */
+/** Bars that warn a writer that a room is archived, or that external members read it. */
 import { createMemo, Show, type JSX } from "solid-js";
 import { currentRoom, signedName, type Room } from "../../machine/model/state";
 import { decidesAbout } from "../../machine/people/personActions";

@@ -1,4 +1,4 @@
-/** Who has pinned a message, and its reactions, with a button to add another one. */
+/** Shows who has pinned a message, and its reactions, with a button to add another one. */
 import { For, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { toggleReaction } from "../../machine/messages/composer";

@@ -1,4 +1,4 @@
-/** What notifies the user, when, and where. */
+/** The settings for which messages notify the user, when, and where. */
 import { createMemo, For, onMount, Show, type JSX } from "solid-js";
 import { levelOf, quietHours } from "../../machine/attention/alertRules";
 import { requestPreferences } from "../../machine/attention/preferences";

@@ -57,7 +57,7 @@ export function findSwitcherItems(state: State, query: string): SwitcherItem[] {
   const isNew = (room: string) => !all.some((item) => item.room === room);
   const addNew = (room: string, description: string) =>
     found.push({ kind: "room", room, name: room, description, unread: 0, uid: null });
-  // What is meant for a person must not be one key away from a public room of their name.
+  // A message that is meant for a person must not be one key away from a public room of their name.
   const isUnsure = isSearching(state.onDemand, query);
   const isPerson = sign !== "#" && (isUnsure || state.directory.byName(name) !== undefined);
   const isFree = sign !== "&" && !isPerson && isNew(name);
