@@ -142,7 +142,12 @@ export async function watched_terminal(talk, machines) {
     /** While the client looks for a fitter machine, it has several connections. */
     async connection() {
       const [{ port, address }, ...more] = (await connections_to_bridges()).filter(is_terminal);
-      return more.length === 0 && { id: port, machine: machines.find((it) => it.address === address).name };
+      return (
+        more.length === 0 && {
+          id: port,
+          machine: machines.find((machine) => machine.address === address).name,
+        }
+      );
     },
     async restart() {
       terminal.close();

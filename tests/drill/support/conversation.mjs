@@ -79,7 +79,8 @@ export class Conversation {
 
   /** Waits until pat has a message that contains `text`, and returns it. */
   arrives(text, deadline_ms) {
-    const find = async () => (await this.#pat.history(this.room)).find((it) => it.text.includes(text));
+    const find = async () =>
+      (await this.#pat.history(this.room)).find((message) => message.text.includes(text));
     return until(`pat gets "${text}"`, find, deadline_ms);
   }
 

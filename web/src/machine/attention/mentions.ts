@@ -23,7 +23,10 @@ export const GROUP_MENTIONS = ["@here", "@room", "@channel", "@all", "@everyone"
 export function unseenCount(state: State, isCounted: (room: Room) => boolean = () => true): number {
   const inThreads = (room: Room) =>
     state.calls.countsAllReplies
-      ? state.calls.unreadThreads.reduce((sum, it) => sum + (it.room === room.name ? it.unread : 0), 0)
+      ? state.calls.unreadThreads.reduce(
+          (sum, thread) => sum + (thread.room === room.name ? thread.unread : 0),
+          0,
+        )
       : room.mentionsInThreads;
   const inRooms = state.rooms
     .filter(isCounted)

@@ -51,7 +51,7 @@ export function dropReturned({ offline }: State, held: Vector): void {
 function withMissing(state: State, coverage: BackupCoverage): LostMessage[] {
   const found = new Map(state.offline.lost.messages.map((message) => [message.id, { ...message }]));
   for (const [room, messages] of heldMessages(state))
-    for (const message of messages.filter((it) => isLost(it, coverage))) {
+    for (const message of messages.filter((held) => isLost(held, coverage))) {
       const { id, nonce, from, uid, ts, origin, seq = 0, text, replyTo } = message;
       found.set(id, { room, id, nonce, from, uid, ts, origin, seq, text, replyTo });
     }

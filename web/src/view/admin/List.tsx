@@ -52,7 +52,12 @@ export function List(props: ListProps): JSX.Element {
           )
         }
       </Show>
-      <div ref={(it) => (list = it)} tabindex="-1" hidden={opened() !== undefined} class="outline-none">
+      <div
+        ref={(element) => (list = element)}
+        tabindex="-1"
+        hidden={opened() !== undefined}
+        class="outline-none"
+      >
         <div class="flex flex-wrap gap-2 not-empty:mb-3">
           <FormButtons forms={table()?.actions ?? []} open={open} />
         </div>

@@ -34,7 +34,7 @@ export function HistoryStart(props: { room: Room; rendersAll: boolean }): JSX.El
             </Show>
           </p>
         </Match>
-        <Match when={trial()}>{(it) => <TrialGuide trial={it()} />}</Match>
+        <Match when={trial()}>{(running) => <TrialGuide trial={running()} />}</Match>
         <Match when={props.room.timeline.length === 0}>
           <p class="pb-6">No messages yet.</p>
         </Match>

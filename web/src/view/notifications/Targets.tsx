@@ -92,7 +92,7 @@ function Target(props: { id: string; number: number; report: Report }): JSX.Elem
   const setOnlyUrgent = (box: HTMLInputElement) => {
     const [report, { id }] = [props.report, target()];
     run(changes.setOnlyUrgent, target(), box.checked, (note, context) => {
-      box.checked = context.state.alerts.targets.some((it) => it.id === id && it.only_urgent);
+      box.checked = context.state.alerts.targets.some((saved) => saved.id === id && saved.only_urgent);
       report(note);
     });
   };

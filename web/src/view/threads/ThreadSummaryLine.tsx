@@ -40,7 +40,7 @@ export function ThreadSummaryLine(props: { room: Room; message: Message; replies
       {unread() > 0 && <span class="count">{countText(unread())} new</span>}
       {leftOut() > 0 && <span class="flex-none text-muted">{leftOut()} not in the offline copy</span>}
       <Show when={leftOut() === 0 && summary()?.last}>
-        {(it) => <span class="truncate text-muted">Last reply {formatMoment(it())}</span>}
+        {(last) => <span class="truncate text-muted">Last reply {formatMoment(last())}</span>}
       </Show>
       <span class="sr-only">
         {joinNames(people().map(({ name, uid }) => state.directory.markedName(name, uid)))}
