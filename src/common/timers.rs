@@ -1,4 +1,7 @@
 //! Waits that tests can change. They are no settings for operators, and may go away in any version.
+//!
+//! Each such wait is a [`Timer`]. The released options `--notify-waits` and `--alarm-minute` set some of them, and so do
+//! the durations in the public `Tuning` of a node and of a bridge.
 
 use std::sync::LazyLock;
 use std::time::Duration;
@@ -28,6 +31,12 @@ impl Timers {
         let ms = changed.find_map(|(changed, ms)| ms.parse().ok().filter(|_| changed == name));
         ms.map_or(usual, Duration::from_millis)
     }
+
+    /// Returns these timers with one of them changed. The memory is never freed, so call it only while a program starts.
+    #[must_use]
+    pub fn with(self, Timer(name, _): Timer, length: Duration) -> Timers {
+        Timers(format!("{name}={},{}", length.as_millis(), self.0).leak())
+    }
 }
 
 impl Default for Timers {
@@ -50,5 +59,14 @@ mod tests {
             ["poll", "poll-again", "again"].map(|name| length(name).as_millis()),
             [20, 30, 1000]
         );
+    }
+
+    #[test]
+    fn an_option_overrides_the_variable_and_keeps_its_other_timers() {
+        let poll = Timer("poll", Duration::from_secs(1));
+        let ping = Timer("ping", Duration::from_secs(1));
+        let timers = Timers("poll=20,ping=30").with(poll, Duration::from_millis(5));
+        assert_eq!(timers.get(poll), Duration::from_millis(5));
+        assert_eq!(timers.get(ping), Duration::from_millis(30));
     }
 }

@@ -23,13 +23,13 @@ use super::accounts::admin::{self, AdminToken};
 use super::clock::NodeClock;
 use super::config::Config;
 use super::files::FileSettings;
-use super::health::HealthOptions;
+use super::health::{ALARM_MINUTE, HealthOptions};
 use super::jobs::supervision::start_job;
 use super::jobs::{
     erasing, external_members, files, forwarding, health, housekeeping, mention_notices, notifying,
     on_call, publish, restore_record, retention, room_changes, unused_rooms,
 };
-use super::notify::NotifyOptions;
+use super::notify::{NotifyOptions, Waits};
 use super::online::names::Names;
 use super::online::people::People;
 use super::online::presence::Presence;
@@ -102,7 +102,8 @@ pub(super) async fn start(
     let tls = ClusterKey::new(&config.secret)?;
     engine.claim().await?;
     let clock = Arc::new(NodeClock::start_wrong(tuning.clock_error_us));
-    clock.prepare(features.health.minute, features.health.trusts_clock);
+    let minute = features.timers.get(ALARM_MINUTE);
+    clock.prepare(minute, features.health.trusts_clock);
     let opened = open(config.clone(), tuning, Arc::clone(&clock)).await?;
     let shared = Shared::new(Parts {
         hub: Hub::new(opened.store.held()),
@@ -128,10 +129,13 @@ pub(super) async fn start(
     shared.passwords.prepare(features.password_min);
     shared.files.prepare(features.files).await;
     shared.measure_disk().await;
-    shared.notifier.prepare(features.notify, opened.preferences);
+    let waits = Waits::of(features.timers);
+    shared
+        .notifier
+        .prepare(features.notify, waits, opened.preferences);
     shared
         .health
-        .prepare(features.health, &shared.config.data, shared.now());
+        .prepare(features.health, minute, &shared.config.data, shared.now());
     shared.resume_clock();
     apps::restore_progress(&shared);
     let tasks = TaskTracker::new();

@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use chat_common::listen::VANISHED_AFTER;
+use chat_common::timers::Timer;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::public_url::PublicUrl;
 use ipnet::IpNet;
@@ -63,6 +64,15 @@ pub struct BridgeFeatures {
     pub process: Option<u64>,
 }
 
+const POLL_SESSION_IDLE: Timer = Timer("web-poll-session-idle", Duration::from_secs(60));
+const PING_EVERY: Timer = Timer("web-ping-every", Duration::from_secs(30));
+const HELLO: Timer = Timer("web-hello", Duration::from_secs(30));
+const BODY: Timer = Timer("web-body", Duration::from_secs(10));
+const HANDSHAKE: Timer = Timer("web-handshake", Duration::from_secs(10));
+const VANISHED: Timer = Timer("web-vanished", VANISHED_AFTER);
+const FIRST_REQUEST: Timer = Timer("web-first-request", Duration::from_secs(10));
+const IDLE: Timer = Timer("web-idle", Duration::from_secs(150));
+
 /// Timeouts that the operator cannot configure. Tests shorten them.
 #[derive(Clone, Copy, Debug)]
 pub struct Tuning {
@@ -88,14 +98,14 @@ pub struct Tuning {
 impl Default for Tuning {
     fn default() -> Tuning {
         Tuning {
-            poll_session_idle: Duration::from_secs(60),
-            ping_every: Duration::from_secs(30),
-            hello: Duration::from_secs(30),
-            body: Duration::from_secs(10),
-            handshake: Duration::from_secs(10),
-            vanished_after: VANISHED_AFTER,
-            first_request: Duration::from_secs(10),
-            idle: Duration::from_secs(150),
+            poll_session_idle: POLL_SESSION_IDLE.get(),
+            ping_every: PING_EVERY.get(),
+            hello: HELLO.get(),
+            body: BODY.get(),
+            handshake: HANDSHAKE.get(),
+            vanished_after: VANISHED.get(),
+            first_request: FIRST_REQUEST.get(),
+            idle: IDLE.get(),
         }
     }
 }

@@ -3,7 +3,8 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use chat_node::health::{AlarmRoom, HealthOptions};
+use chat_common::timers::Timers;
+use chat_node::health::{ALARM_MINUTE, AlarmRoom, HealthOptions};
 use clap::Args;
 use jiff::civil::Time;
 
@@ -38,14 +39,18 @@ pub(crate) struct HealthArgs {
 
 impl HealthArgs {
     pub(crate) fn options(&self) -> HealthOptions {
-        let usual = HealthOptions::default();
         HealthOptions {
             room: self.alarm_room.clone().unwrap_or_default(),
             process: process_id(),
             trusts_clock: self.trust_clock,
-            minute: self
-                .alarm_minute
-                .map_or(usual.minute, Duration::from_millis),
+        }
+    }
+
+    /// Returns the timers with the change that `--alarm-minute` makes.
+    pub(crate) fn set_timers(&self, timers: Timers) -> Timers {
+        match self.alarm_minute {
+            Some(ms) => timers.with(ALARM_MINUTE, Duration::from_millis(ms)),
+            None => timers,
         }
     }
 
@@ -55,7 +60,7 @@ impl HealthArgs {
             folder: std::path::absolute(folder).unwrap_or_else(|_| folder.clone()),
             at: self.backup_at.unwrap_or(Time::constant(3, 0, 0, 0)),
             keep: self.backup_keep.map_or(7, usize::from),
-            minute: self.options().minute,
+            minute: self.set_timers(Timers::default()).get(ALARM_MINUTE),
         })
     }
 }

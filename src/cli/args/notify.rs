@@ -1,6 +1,9 @@
 //! The options about notifications, which `chat-node` and `chat up` share.
 
 use chat_common::outbound::parse_network;
+use std::time::Duration;
+
+use chat_common::timers::{Timer, Timers};
 use chat_node::notify::{MailOptions, MailServer, NotifyOptions, Waits};
 use clap::Args;
 use ipnet::IpNet;
@@ -25,9 +28,12 @@ pub(crate) struct NotifyArgs {
     #[arg(long, value_name = "ADDRESS", requires = "smtp")]
     mail_from: Option<Mailbox>,
     /// For tests: shorter waits in milliseconds, such as idle=50,turn=500
-    #[arg(long, value_name = "WAITS", hide = true)]
-    notify_waits: Option<Waits>,
+    #[arg(long, value_name = "WAITS", hide = true, value_parser = changed_waits)]
+    notify_waits: Option<ChangedWaits>,
 }
+
+#[derive(Clone, Debug)]
+struct ChangedWaits(Vec<(Timer, Duration)>);
 
 impl NotifyArgs {
     pub(crate) fn options(&self) -> NotifyOptions {
@@ -37,9 +43,31 @@ impl NotifyArgs {
             allow: self.push_allow.clone(),
             contact: self.push_contact.clone(),
             mail: mail.map(|(server, from)| MailOptions { server, from }),
-            waits: self.notify_waits.unwrap_or_default(),
         }
     }
+
+    /// Returns the timers with the changes that `--notify-waits` makes.
+    pub(crate) fn set_timers(&self, mut timers: Timers) -> Timers {
+        if let Some(ChangedWaits(changes)) = &self.notify_waits {
+            for &(timer, length) in changes {
+                timers = timers.with(timer, length);
+            }
+        }
+        timers
+    }
+}
+
+/// Parses a list such as `idle=50,turn=500`, in milliseconds.
+fn changed_waits(text: &str) -> Result<ChangedWaits, String> {
+    let mut changes = Vec::new();
+    for item in text.split(',') {
+        let wrong = || format!("{item} is not like idle=3000");
+        let (name, ms) = item.split_once('=').ok_or_else(wrong)?;
+        let timer = Waits::timer(name).ok_or_else(wrong)?;
+        let ms: u32 = ms.parse().map_err(|_| wrong())?;
+        changes.push((timer, Duration::from_millis(ms.into())));
+    }
+    Ok(ChangedWaits(changes))
 }
 
 fn contact(text: &str) -> Result<String, &'static str> {

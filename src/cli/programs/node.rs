@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use chat_client::query;
 use chat_common::dial::{dialable_address, is_loopback};
+use chat_common::timers::Timers;
 use chat_node::cluster::nats::NatsServer;
 use chat_node::config::{Config, PeerPort};
 use chat_node::store::MARKS;
@@ -73,6 +74,7 @@ pub(crate) async fn run(
     let stop = stop_signal::stop_signal()?;
     tls::reload_on_hangup(None, &stop)?;
     let secret = configs[0].secret.clone();
+    let timers = all.notify.set_timers(Timers::default());
     let features = Features {
         files: all.files.settings(all.file_cache),
         notify: all.notify.options(),
@@ -80,7 +82,7 @@ pub(crate) async fn run(
         team: all.team.team.clone(),
         password_min: all.team.password_min,
         earlier_chat: earlier_chat::find(&all.health, &configs),
-        ..Features::default()
+        timers: all.health.set_timers(timers),
     };
     let nodes = start_nodes(configs, &nats, features, source).await?;
     let figures = match args.metrics {

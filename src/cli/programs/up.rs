@@ -1,6 +1,7 @@
 //! `chat up`: runs nodes and a web bridge in one process, and prints how to connect.
 
 use chat_common::output::Stream;
+use chat_common::timers::Timers;
 use chat_node::{Config, Features, Node, SharedTeam, TrialControl};
 
 use super::bridge_setup::{BridgeSetup, entrance_addresses};
@@ -16,6 +17,7 @@ use crate::cli::process::stop_signal;
 use crate::cli::settings::secret;
 
 fn features(options: &FileOptions, configs: &[Config]) -> Features {
+    let timers = options.up_notify.set_timers(Timers::default());
     Features {
         files: options.up.settings(None),
         notify: options.up_notify.options(),
@@ -23,7 +25,7 @@ fn features(options: &FileOptions, configs: &[Config]) -> Features {
         team: options.up_team.team.clone(),
         password_min: options.up_team.password_min,
         earlier_chat: earlier_chat::find(&options.up_health, configs),
-        ..Features::default()
+        timers: options.up_health.set_timers(timers),
     }
 }
 

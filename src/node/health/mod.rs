@@ -16,6 +16,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, OnceLock};
+use std::time::Duration;
 
 use chat_common::lock::lock;
 use chat_common::private_file;
@@ -30,7 +31,7 @@ pub(crate) use self::journal::Onsets;
 use self::load::LoadHistory;
 pub(crate) use self::notices::Notice;
 use self::notices::Notices;
-pub use self::options::{AlarmRoom, HealthOptions};
+pub use self::options::{ALARM_MINUTE, AlarmRoom, HealthOptions};
 pub(crate) use self::peers::{PeerReports, ReportLink};
 use self::roster::Roster;
 pub(crate) use self::roster::Sighting;
@@ -47,6 +48,7 @@ type AlarmSource = Box<dyn Fn() -> Vec<Alarm> + Send + Sync>;
 #[derive(Default)]
 pub(crate) struct HealthWatch {
     options: OnceLock<HealthOptions>,
+    minute: OnceLock<Duration>,
     started: OnceLock<Ts>,
     pub peers: Arc<PeerReports>,
     /// The reports that were made from the figures of linked nodes that send none.
@@ -106,7 +108,8 @@ pub(crate) struct Record {
 
 impl HealthWatch {
     /// Takes the settings, and reads the record. Call it before the engine starts.
-    pub(crate) fn prepare(&self, options: HealthOptions, data: &Path, now: Ts) {
+    pub(crate) fn prepare(&self, options: HealthOptions, minute: Duration, data: &Path, now: Ts) {
+        self.minute.get_or_init(|| minute);
         let text = std::fs::read_to_string(data.join(FILE_NAME));
         let read = text.ok().map(|text| serde_json::from_str(&text));
         if let Some(Err(error)) = &read {
@@ -118,8 +121,8 @@ impl HealthWatch {
             ..Record::default()
         });
         record.has_crashed = std::mem::replace(&mut record.is_running, true);
-        record.roster.begin(now, options.minute_us());
-        record.notices.begin(now, options.minute_us());
+        record.roster.begin(now, self.minute_us());
+        record.notices.begin(now, self.minute_us());
         *lock(&self.record) = record;
         self.options.get_or_init(|| options);
         self.started.get_or_init(|| now);
@@ -131,6 +134,26 @@ impl HealthWatch {
 
     pub(crate) fn options(&self) -> &HealthOptions {
         self.options.get_or_init(HealthOptions::default)
+    }
+
+    /// Returns the length of [`ALARM_MINUTE`] on this node.
+    pub(crate) fn minute(&self) -> Duration {
+        *self.minute.get_or_init(|| ALARM_MINUTE.get())
+    }
+
+    pub(crate) fn minute_us(&self) -> i64 {
+        self.minute().as_micros() as i64
+    }
+
+    /// Returns the time for which one node may notify the owners, before the next one tries.
+    pub(crate) fn turn(&self) -> Duration {
+        self.minute() / 4
+    }
+
+    /// Returns how often the alarms are judged: each second, and at least five times in a turn. With fewer ticks, two
+    /// nodes would find that it is their turn at the same moment.
+    pub(crate) fn tick(&self) -> Duration {
+        (self.turn() / 5).min(Duration::from_secs(1))
     }
 
     /// Registers the alarms of a built-in engine. The function must not block.

@@ -3,15 +3,17 @@
 use std::str::FromStr;
 use std::time::Duration;
 
+use chat_common::timers::Timer;
 use chat_protocol::RoomRef;
 
-#[derive(Clone, Debug)]
+/// All waits of the alarms and of the nightly backup are multiples or parts of this.
+pub const ALARM_MINUTE: Timer = Timer("alarm-minute", Duration::from_secs(60));
+
+#[derive(Clone, Debug, Default)]
 pub struct HealthOptions {
     pub room: AlarmRoom,
     /// See `Member::process`.
     pub process: Option<u64>,
-    /// All waits of the alarms are multiples or parts of this. Tests shorten it.
-    pub minute: Duration,
     /// The value of `--trust-clock`.
     pub trusts_clock: bool,
 }
@@ -25,34 +27,6 @@ pub enum AlarmRoom {
     /// An open room, or a private one as an owner names it.
     Room(RoomRef),
     Off,
-}
-
-impl Default for HealthOptions {
-    fn default() -> HealthOptions {
-        HealthOptions {
-            room: AlarmRoom::Direct,
-            process: None,
-            minute: Duration::from_secs(60),
-            trusts_clock: false,
-        }
-    }
-}
-
-impl HealthOptions {
-    /// Returns the time for which one node may notify the owners, before the next one tries.
-    pub(crate) fn turn(&self) -> Duration {
-        self.minute / 4
-    }
-
-    /// Returns how often the alarms are judged: each second, and at least five times in a turn. With fewer ticks, two
-    /// nodes would find that it is their turn at the same moment.
-    pub(crate) fn tick(&self) -> Duration {
-        (self.turn() / 5).min(Duration::from_secs(1))
-    }
-
-    pub(crate) fn minute_us(&self) -> i64 {
-        self.minute.as_micros() as i64
-    }
 }
 
 impl FromStr for AlarmRoom {

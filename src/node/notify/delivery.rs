@@ -62,7 +62,7 @@ impl Notifier {
         if proxy.is_some() && destination.allows_all() {
             return Ok(());
         }
-        let found = timeout(options.waits.request, destination.resolve()).await;
+        let found = timeout(self.waits().request, destination.resolve()).await;
         found.ok().and_then(Result::ok).map(drop).ok_or_else(|| {
             let message = "the URL must be https on port 443, and lead to a public address; \
                            the operator can allow others with --push-allow";
@@ -98,7 +98,7 @@ impl Notifier {
             _ => web_push::request(&mut destination, sending, self),
         };
         let request = request.map_err(Failure::unsendable)?;
-        within(options.waits.request, async {
+        within(self.waits().request, async {
             let answer = outbound::send(&destination, request).await;
             let answer = answer.map_err(Failure::unreachable)?;
             judge(answer, address.kind(), destination.url.path())

@@ -25,6 +25,7 @@ mod preferences;
 mod recent_mentions;
 mod rejected_pages;
 mod schedule;
+mod waits;
 mod web_push;
 
 use std::collections::HashMap;
@@ -40,18 +41,20 @@ pub(crate) use self::content::{Content, Excerpt};
 pub(crate) use self::delivery::{Failure, FailureKind, Sending};
 pub use self::mail::MailServer;
 pub(crate) use self::mail::{check_mail_address, check_server, send_now};
-pub use self::options::{MailOptions, NotifyOptions, Waits};
+pub use self::options::{MailOptions, NotifyOptions};
 pub(crate) use self::pager::{Bundle, Page, Pager, end_of_rounds, round_at};
 pub(crate) use self::preferences::Preferences;
 pub(crate) use self::recent_mentions::RecentMentions;
 pub(crate) use self::rejected_pages::nobody_paged;
 pub(crate) use self::schedule::{Attempt, MAIL_FRESH_US, Note, QueueKey, Schedule};
+pub use self::waits::Waits;
 pub(crate) use self::web_push::{check_subscription, new_push_key};
 
 /// A node's state about notifications.
 #[derive(Default)]
 pub(crate) struct Notifier {
     options: OnceLock<NotifyOptions>,
+    waits: OnceLock<Waits>,
     pub preferences: Preferences,
     pub health: Arc<health::Health>,
     pub pager: Mutex<Pager>,
@@ -63,8 +66,9 @@ pub(crate) struct Notifier {
 
 impl Notifier {
     /// Call it once, before the node serves clients.
-    pub fn prepare(&self, options: NotifyOptions, stored: Vec<(Uid, Preference)>) {
+    pub fn prepare(&self, options: NotifyOptions, waits: Waits, stored: Vec<(Uid, Preference)>) {
         self.options.get_or_init(|| options);
+        self.waits.get_or_init(|| waits);
         for (uid, preference) in stored {
             self.preferences.merge(uid, preference);
         }
@@ -74,12 +78,16 @@ impl Notifier {
         self.options.get_or_init(NotifyOptions::default)
     }
 
+    pub fn waits(&self) -> Waits {
+        *self.waits.get_or_init(Waits::default)
+    }
+
     /// Counts a test or a guess at a code.
     ///
     /// # Errors
     /// `rate_limited`, if the user's last one was only just now.
     pub fn count_try(&self, uid: &Uid) -> Result<(), Refusal> {
-        let (mut tried_at, pause) = (lock(&self.tried_at), self.options().waits.test);
+        let (mut tried_at, pause) = (lock(&self.tried_at), self.waits().test);
         tried_at.retain(|_, at| at.elapsed() < pause);
         if let Some(at) = tried_at.get(uid) {
             let left_ms = pause.saturating_sub(at.elapsed()).as_millis() as u64 + 1;

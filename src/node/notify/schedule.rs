@@ -19,7 +19,7 @@ use chat_protocol::{MessageId, Origin, RoomKey, Seq, Ts, Uid};
 
 use self::attempt::Outcome;
 pub use self::attempt::{Attempt, MAIL_FRESH_US};
-use super::options::{MAIL_PATIENCE, Waits};
+use super::waits::{MAIL_PATIENCE, Waits};
 use crate::job_order::{Candidates, JobOrder, Order, Turns, after};
 
 /// Maximum notes. Beyond it, the oldest tenth is dropped.

@@ -8,6 +8,15 @@ use chat_protocol::limits::ADDRESS_CONNECTIONS_MAX;
 
 use crate::online::presence::NODE_SILENT_US_MAX;
 
+const HELLO: Timer = Timer("hello", Duration::from_secs(30));
+const TEXT_HELLO: Timer = Timer("text-hello", Duration::from_secs(120));
+const VANISHED: Timer = Timer("vanished", VANISHED_AFTER);
+const NODE_SILENT: Timer = Timer(
+    "node-silent",
+    Duration::from_micros(NODE_SILENT_US_MAX.unsigned_abs()),
+);
+const UNUSED_ROOM: Timer = Timer("unused-room", Duration::from_secs(3600));
+
 /// Limits that cannot be configured; tests shorten them.
 #[derive(Clone, Copy, Debug)]
 pub struct Tuning {
@@ -36,14 +45,14 @@ pub struct Tuning {
 impl Default for Tuning {
     fn default() -> Tuning {
         Tuning {
-            hello: Duration::from_secs(30),
-            text_hello: Duration::from_secs(120),
+            hello: HELLO.get(),
+            text_hello: TEXT_HELLO.get(),
             connections_per_address: ADDRESS_CONNECTIONS_MAX,
             loopback_limited: false,
-            vanished_after: VANISHED_AFTER,
+            vanished_after: VANISHED.get(),
             compare_every: None,
-            node_silent: Duration::from_micros(NODE_SILENT_US_MAX.unsigned_abs()),
-            unused_room: Duration::from_secs(3600),
+            node_silent: NODE_SILENT.get(),
+            unused_room: UNUSED_ROOM.get(),
             clock_error_us: 0,
             shares_loopback: false,
         }

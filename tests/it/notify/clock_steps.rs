@@ -4,17 +4,23 @@ use std::time::Duration;
 
 use chat::node::config::PeerPort;
 use chat::node::{Node, Tuning};
+use chat_common::timers::Timers;
 use chat_node::{Features, NodeExt};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::service::Service;
-use super::{AT_ONCE, add_topic, notify};
+use super::{add_topic, notify};
 use crate::cluster::{history, wait_until};
 use crate::moderation::at_shell;
 use crate::people_support::{DAY_US, PASSWORD, accepted, sign_in};
 use crate::programs::{Workspace, path_str};
 use crate::support::{Client, config, texts};
+
+const TIMERS: Timers = Timers(
+    "alarm-minute=200,notify-urgent=1000,notify-idle=0,notify-active=0,notify-settle=0,notify-room=0,\
+     notify-test=0,notify-retry=50,notify-request=30000",
+);
 
 struct Machine {
     node: Node,
@@ -40,11 +46,10 @@ impl Machine {
             search: false,
         });
         config.join = Vec::from_iter(join.iter().map(|it| it.node.peer.unwrap().to_string()));
-        features.health.minute = Duration::from_millis(200);
+        features.timers = TIMERS;
         features.health.room = "off".parse().unwrap();
         features.health.trusts_clock = trusts_clock;
         features.notify.allow = vec!["127.0.0.0/8".parse().unwrap()];
-        features.notify.waits = format!("{AT_ONCE},urgent=1000").parse().unwrap();
         let tuning = Tuning {
             clock_error_us,
             ..Tuning::default()

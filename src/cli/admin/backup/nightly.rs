@@ -33,7 +33,7 @@ pub(crate) struct Schedule {
     pub folder: PathBuf,
     pub at: Time,
     pub keep: usize,
-    /// See `HealthOptions::minute`.
+    /// The length of the timer `ALARM_MINUTE`.
     pub minute: Duration,
 }
 

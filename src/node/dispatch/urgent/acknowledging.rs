@@ -105,7 +105,7 @@ async fn store_acknowledgement(
         }
     };
     let retrying = async move {
-        let mut backoff = Backoff::new(shared.notifier.options().waits.retry);
+        let mut backoff = Backoff::new(shared.notifier.waits().retry);
         while react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true)
             .await
             .is_err_and(|it| it.code.is_passing())

@@ -96,6 +96,6 @@ pub(super) async fn probe_disk(shared: Arc<Shared>) {
 pub(super) async fn measure_disk(shared: Arc<Shared>) {
     loop {
         shared.measure_disk().await;
-        ticks::pause(shared.health.options().minute / 12).await;
+        ticks::pause(shared.health.minute() / 12).await;
     }
 }

@@ -18,7 +18,7 @@ pub(super) async fn watch(shared: Arc<Shared>) {
     let Some(options) = shared.mail_options() else {
         return;
     };
-    let (minute, host) = (shared.health.options().minute, options.server.host());
+    let (minute, host) = (shared.health.minute(), options.server.host());
     sleep(minute / 2).await;
     loop {
         let failure = check_server(options, STEP_LIMIT).await.err();

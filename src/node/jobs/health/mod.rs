@@ -130,7 +130,7 @@ fn inherit_nodes(shared: &Shared) {
 
 async fn watch(shared: Arc<Shared>) {
     let (watch, mut ticks) = (&shared.health, ticks::every(TICK));
-    let judge_every = watch.options().tick();
+    let judge_every = watch.tick();
     let (mut sent, mut sent_at) = (NodeReport::default(), Instant::now());
     loop {
         tokio::select! {
@@ -143,7 +143,7 @@ async fn watch(shared: Arc<Shared>) {
         }
         let health = shared.judge_health();
         // The alarms of a start are over within moments.
-        if shared.started.elapsed() >= watch.options().minute / 4 {
+        if shared.started.elapsed() >= watch.minute() / 4 {
             lock(&watch.record)
                 .journal
                 .record(&health.alarms, health.time);
@@ -212,7 +212,7 @@ async fn save(shared: &Shared, unsaved: &mut Option<String>) {
 /// Nodes that send no reports have to be asked.
 async fn follow_released_nodes(shared: Arc<Shared>) {
     loop {
-        ticks::pause(shared.health.options().minute / 12).await;
+        ticks::pause(shared.health.minute() / 12).await;
         shared.ask_released().await;
     }
 }

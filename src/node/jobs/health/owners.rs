@@ -41,20 +41,22 @@ pub(super) async fn tell(shared: Arc<Shared>) {
     let (mut backoff, mut retry_at) = (Backoff::new(super::TICK), Instant::now());
     let mut fitness = shared.health.fitness();
     loop {
-        ticks::pause(options.tick()).await;
+        ticks::pause(shared.health.tick()).await;
         shared.up_to_date(Need::CaughtUp).await;
         if std::mem::replace(&mut fitness, shared.health.fitness()) != fitness {
             retry_at = Instant::now();
         }
         let health = lock(&shared.health.latest).clone();
-        let turns = shared.job_order().turns(Order::ByName, options.turn());
+        let turns = shared
+            .job_order()
+            .turns(Order::ByName, shared.health.turn());
         let notice = lock(&shared.health.record)
             .notices
             .due(&health, turns.map(|it| it.delay));
         let Some(notice) = notice.filter(|_| retry_at <= Instant::now()) else {
             continue;
         };
-        let nonce = |room: &RoomKey| nonce(&notice, room, &health, options.minute_us());
+        let nonce = |room: &RoomKey| nonce(&notice, room, &health, shared.health.minute_us());
         match post(&shared, compose(&notice), nonce).await {
             Ok(false) => {}
             Ok(true) => {
@@ -80,14 +82,14 @@ pub(super) async fn tell_of_crash(shared: Arc<Shared>) {
         return;
     }
     shared.accounts.current().await;
-    sleep(watch.options().minute / 2).await;
+    sleep(watch.minute() / 2).await;
     shared.up_to_date(Need::CaughtUp).await;
     let key = (AlarmKind::NodeDown, name.clone());
     if lock(&watch.record).notices.has_told(&key, watch.started()) {
         return;
     }
     // A node that keeps crashing sends one message in an hour.
-    let hour = watch.started().0 / (60 * watch.options().minute_us());
+    let hour = watch.started().0 / (60 * watch.minute_us());
     let text = format!(
         "The node `{name}` is running again after an unclean shutdown, such as a crash, a power cut or a disk failure. To find the cause, run `journalctl -u chat-node` on its machine."
     );

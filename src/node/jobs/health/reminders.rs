@@ -30,7 +30,7 @@ pub(super) async fn send(shared: Arc<Shared>) {
     let mut sent: HashMap<Uid, String> = HashMap::new();
     // Since when each member's reminder has been due. A second node's message has the same id, and changes nothing.
     let mut waiting: HashMap<Uid, Ts> = HashMap::new();
-    let turn = shared.health.options().minute / 4;
+    let turn = shared.health.minute() / 4;
     loop {
         sleep(turn).await;
         shared.up_to_date(Need::CaughtUp).await;

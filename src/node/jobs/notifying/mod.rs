@@ -68,7 +68,7 @@ async fn notify(shared: &Arc<Shared>, follower: &mut Follower) {
     }
     // Somebody may have lost a room or a device while this node was down.
     shared.accounts.current().await;
-    let mut schedule = Schedule::new(&shared.config.name, options.waits, shared.now());
+    let mut schedule = Schedule::new(&shared.config.name, shared.notifier.waits(), shared.now());
     let mut last_round = shared.now();
     let mut noting = Noting::new(Arc::clone(shared));
     let (start_attempt, due) = mpsc::channel(ATTEMPTS_QUEUED_MAX);

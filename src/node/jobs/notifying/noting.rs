@@ -197,7 +197,7 @@ impl Noting {
         if is_guest && shared.is_public(&event.room) {
             return false;
         }
-        let pause_us = shared.notifier.options().waits.everybody.as_micros() as i64;
+        let pause_us = shared.notifier.waits().everybody.as_micros() as i64;
         let ts = event.ts.min(shared.now());
         let last = self.everybody_notified.get(&event.room);
         if last.is_some_and(|last| (ts.0 - last.0).abs() < pause_us) {

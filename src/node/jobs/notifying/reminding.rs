@@ -15,7 +15,7 @@ use crate::support::ticks;
 pub(super) async fn run(shared: Arc<Shared>) {
     let mut given_up = Vec::new();
     loop {
-        ticks::pause(shared.notifier.options().waits.reminders).await;
+        ticks::pause(shared.notifier.waits().reminders).await;
         if let Err(error) = look(&shared, &mut given_up).await {
             tracing::debug!(%error, "cannot send the reminders yet");
         }
@@ -54,7 +54,7 @@ async fn remind(shared: &Shared, (name, room): (MarkName, RoomKey)) -> Result<()
         Ok((reader.unless_damaged(id)?, marks))
     };
     let (id, marks) = shared.store.read(read).await?;
-    let turn = shared.notifier.options().waits.turn;
+    let turn = shared.notifier.waits().turn;
     if !marks
         .remind_at
         .is_some_and(|due| shared.job_order().has_turn(due, turn, shared.now()))

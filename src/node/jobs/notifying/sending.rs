@@ -50,7 +50,7 @@ pub(super) async fn run_all(
     mut due: mpsc::Receiver<(Attempt, Arc<Audience>)>,
     report: mpsc::Sender<Attempt>,
 ) {
-    let recording = Recording::new(shared.notifier.options().waits.turn / COMMITS_PER_TURN);
+    let recording = Recording::new(shared.notifier.waits().turn / COMMITS_PER_TURN);
     let (shared, slots, recording, report) = (&shared, &Slots::new(), &recording, &report);
     // Has one attempt for each queue of the schedule at most. A lower limit would let a host that hangs block the others.
     let mut running = FuturesUnordered::new();

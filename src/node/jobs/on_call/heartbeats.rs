@@ -55,7 +55,7 @@ pub(crate) async fn run(shared: Arc<Shared>) {
     };
     loop {
         let paused = Instant::now();
-        ticks::pause(shared.health.options().tick()).await;
+        ticks::pause(shared.health.tick()).await;
         if paused.elapsed() > FROZEN {
             job.seen.clear();
         }
@@ -136,7 +136,7 @@ impl Heartbeats {
     async fn judge(&mut self, it: &Watched<'_>, pages: Vec<Urgent>) -> Result<(), Refusal> {
         let shared = Arc::clone(&self.shared);
         let (waits, now, period) = (
-            shared.notifier.options().waits,
+            shared.notifier.waits(),
             shared.now(),
             Duration::from_secs(it.expected.every_s.into()),
         );

@@ -46,13 +46,13 @@ pub(crate) async fn run(shared: Arc<Shared>) {
         if groups.is_empty() {
             shared.accounts.changed_since(revision).await;
         }
-        ticks::pause(shared.health.options().tick()).await;
+        ticks::pause(shared.health.tick()).await;
     }
 }
 
 impl Handover {
     async fn look(&mut self, shared: &Arc<Shared>, group: &str, schedule: &Schedule) {
-        let (now, turn) = (shared.now(), shared.notifier.options().waits.turn);
+        let (now, turn) = (shared.now(), shared.notifier.waits().turn);
         self.due_since = shared
             .due_handover(group, schedule)
             .map(|_| self.due_since.unwrap_or(now).min(now));

@@ -345,8 +345,7 @@ impl Shared {
 
     fn let_people_in(&self) {
         if !self.accounts.is_current() {
-            self.progress()
-                .hold_jobs(self.notifier.options().waits.settle);
+            self.progress().hold_jobs(self.notifier.waits().settle);
         }
         self.accounts.set_current();
     }

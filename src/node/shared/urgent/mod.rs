@@ -99,7 +99,7 @@ impl Shared {
             lock(&self.notifier.pager).acknowledgement_is_stored(&urgent.id);
         }
         let acknowledged_by = stored.or(heard.acknowledged_by);
-        let round = round_at(urgent.since, self.notifier.options().waits, self.now());
+        let round = round_at(urgent.since, self.notifier.waits(), self.now());
         let is_deleted = text.is_none();
         let state = match round {
             _ if acknowledged_by.is_some() => Urgency::Acknowledged,

@@ -53,7 +53,7 @@ struct Paging {
 /// Never returns.
 pub(super) async fn run(shared: Arc<Shared>) {
     shared.accounts.current().await;
-    let waits = shared.notifier.options().waits;
+    let waits = shared.notifier.waits();
     let mut paging = Paging {
         job_order: JobOrder::new(&shared.config.name, waits.settle, shared.now()),
         rounds: Rounds {
@@ -90,7 +90,7 @@ pub(super) async fn run(shared: Arc<Shared>) {
 impl Paging {
     async fn look(&mut self) -> Result<(), StoreError> {
         let shared = Arc::clone(&self.shared);
-        let (waits, now) = (shared.notifier.options().waits, shared.now());
+        let (waits, now) = (shared.notifier.waits(), shared.now());
         let was_caught_up = shared.is_up_to_date(Need::CaughtUp);
         let has_other_nodes = self.job_order.observe(shared.candidates(), now);
         self.update_watched(now);

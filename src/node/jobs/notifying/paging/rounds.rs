@@ -46,15 +46,13 @@ impl Rounds {
         open: &[UrgentState],
     ) -> Result<Vec<Alarm>, StoreError> {
         let (shared, options) = (&self.shared, self.shared.notifier.options());
+        let waits = shared.notifier.waits();
         let by_id: HashMap<_, _> = open.iter().map(|it| (&it.urgent.id, it)).collect();
         let open = Vec::from_iter(open.iter().map(|it| (it, paged_devices(shared, it))));
         hear_stored_progress(shared, &open).await?;
         let (bundles, now) = (bundles(&open), shared.now());
-        let resolved = lock(&shared.notifier.pager).take_resolved(
-            |it| bundles.contains_key(it),
-            options.waits,
-            now,
-        );
+        let resolved =
+            lock(&shared.notifier.pager).take_resolved(|it| bundles.contains_key(it), waits, now);
         for (target, ids) in resolved {
             self.spawn(self.clone().tell_resolved(target, ids));
         }
@@ -62,8 +60,7 @@ impl Rounds {
             .into_values()
             .filter(|it| options.offers(it.0.target.address.kind()))
         {
-            let Some(due) =
-                lock(&shared.notifier.pager).begin(bundle, job_order, options.waits, now)
+            let Some(due) = lock(&shared.notifier.pager).begin(bundle, job_order, waits, now)
             else {
                 continue;
             };
@@ -90,7 +87,7 @@ impl Rounds {
             &self.shared,
             self.send(&to, Content::Urgent(excerpts)).await,
         );
-        let (waits, now, mut rows) = (shared.notifier.options().waits, shared.now(), Vec::new());
+        let (waits, now, mut rows) = (shared.notifier.waits(), shared.now(), Vec::new());
         let news = lock(&shared.notifier.pager).finish(&bundle, result, waits, now);
         for (news, register) in news.into_iter().zip(registers) {
             rows.extend(news.paged.iter().map(|(_, paged)| match result {
@@ -244,7 +241,7 @@ async fn hear_stored_progress(shared: &Shared, open: &[Open<'_>]) -> Result<(), 
 /// Returns an alarm if no service has accepted a page for the message, or if nobody is left to page, as after a ban.
 /// Administrators read alarms, so it names nothing of a private room.
 fn alarm(shared: &Shared, job_order: &JobOrder, (it, devices): &Open<'_>) -> Option<Alarm> {
-    let (waits, now, urgent) = (shared.notifier.options().waits, shared.now(), &it.urgent);
+    let (waits, now, urgent) = (shared.notifier.waits(), shared.now(), &it.urgent);
     let patience = waits.turn * ALARM_AFTER_TURNS;
     let is_paged = {
         let (pager, last_round) = (

@@ -22,7 +22,7 @@ const UNANSWERED: &str = "unanswered";
 
 /// Call this when the message's hour is over. If a reply is needed, it tries until that is stored or cannot be.
 pub(super) async fn reply(shared: Arc<Shared>, it: UrgentState) {
-    let mut backoff = Backoff::new(shared.notifier.options().waits.retry);
+    let mut backoff = Backoff::new(shared.notifier.waits().retry);
     while let Err(error) = try_reply(&shared, &it.urgent).await {
         if shared.store.is_damage(&error) {
             return tracing::warn!(%error, "cannot reply to an urgent message");
@@ -41,13 +41,13 @@ async fn try_reply(shared: &Arc<Shared>, urgent: &Urgent) -> Result<(), Refusal>
         return Ok(());
     };
     // After a start, unreadable reactions would make all of the last day's messages seem unanswered.
-    let end = end_of_rounds(it.urgent.since, shared.notifier.options().waits);
+    let end = end_of_rounds(it.urgent.since, shared.notifier.waits());
     if !it.knows_reactions && end < shared.health.started() {
         return Ok(());
     }
     let was_resolved_late = urgent
         .resolved_at
-        .is_some_and(|at| at >= end && at < after(end, shared.notifier.options().waits.urgent));
+        .is_some_and(|at| at >= end && at < after(end, shared.notifier.waits().urgent));
     match &it.acknowledged_by {
         Some(uid) if shared.replied_at(&urgent.id, UNANSWERED).await?.is_some() => {
             let text = format!(
