@@ -15,6 +15,7 @@ pub mod output;
 pub mod packet_size;
 pub mod private_file;
 pub mod resolver;
+pub mod rng;
 pub mod socket_path;
 pub mod spawn;
 pub mod starttls;

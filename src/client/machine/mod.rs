@@ -23,6 +23,7 @@ mod unreplicated;
 
 use std::collections::BTreeMap;
 
+use chat_common::rng::Rng;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::password::Password;
@@ -96,6 +97,7 @@ pub struct Machine {
     is_racing: bool,
     next_blind_move_ms: u64,
     now: Moment,
+    /// Spreads the retries of many clients over time.
     rng: Rng,
     /// The effects that the current call of `update` will return.
     effects: Vec<AnyEffect>,
@@ -187,7 +189,7 @@ impl Machine {
             is_racing: false,
             next_blind_move_ms: 0,
             now: Moment::default(),
-            rng: Rng(seed),
+            rng: Rng::new(seed),
             effects: Vec::new(),
         }
     }
@@ -497,21 +499,5 @@ fn request_room(request: &AnyRequest) -> Option<&RoomRef> {
     match (rule.room, rule.rate) {
         (RoomUse::Joined(room), Rate::Other) => Some(room),
         _ => None,
-    }
-}
-
-/// Pseudo-random numbers (SplitMix64, Steele et al. 2014), which spread the retries of many clients over time.
-#[derive(Debug)]
-struct Rng(u64);
-
-impl Rng {
-    /// Returns a number from 0.0 to 1.0.
-    fn next_f64(&mut self) -> f64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = self.0;
-        mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        mixed ^= mixed >> 31;
-        (mixed >> 11) as f64 / (1u64 << 53) as f64
     }
 }

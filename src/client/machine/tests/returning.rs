@@ -84,7 +84,7 @@ fn a_client_that_gets_pongs_waits_for_its_answers_without_a_ping() {
 fn clients_spread_their_return_after_all_nodes_were_down() {
     let pauses = (0..50).map(|seed| {
         let mut harness = returned();
-        harness.machine.rng = Rng(seed);
+        harness.machine.rng = Rng::new(seed);
         harness.apply(Input::Lost("refused".to_owned()));
         harness.machine.wake_at_ms() - harness.now.ms
     });
@@ -99,7 +99,7 @@ fn clients_spread_their_return_after_all_nodes_were_down() {
 fn a_client_dials_the_name_of_a_silent_bridge_again_at_once() {
     for seed in 0..50 {
         let mut harness = ClientHarness::new(&["https://chat.example.org"]);
-        (harness.machine.has_extensions, harness.machine.rng) = (true, Rng(seed));
+        (harness.machine.has_extensions, harness.machine.rng) = (true, Rng::new(seed));
         harness.open_session();
         harness.clear();
         for ms in [connection::SILENCE_MS, connection::PROBE_TIMEOUT_MS, 200] {

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::rng::Rng;
 use chat_protocol::peer::PeerFrame;
 use chat_protocol::text::Text;
 use chat_protocol::{
@@ -12,19 +13,6 @@ use chat_protocol::{
 };
 
 use super::{Effect, LinkId, Moment, Replication};
-
-/// Pseudo-random numbers from a seed (SplitMix64).
-pub struct Rng(u64);
-
-impl Rng {
-    pub fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut z = self.0;
-        z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (z ^ (z >> 31)) % bound
-    }
-}
 
 pub fn origin(node: usize) -> Origin {
     Origin::parse(&format!("n{node}-0000")).unwrap()
@@ -81,7 +69,7 @@ impl TestCluster {
         };
         TestCluster {
             now: Moment::ZERO,
-            rng: Rng(seed),
+            rng: Rng::new(seed),
             nodes: (0..nodes).map(node).collect(),
             in_transit: BTreeMap::new(),
             arrivals: BTreeMap::new(),

@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
+use chat_common::rng::Rng;
 use chat_protocol::time_units::{DAY_US, HOUR_US};
 
-use super::Rng;
 use crate::cluster::replication::Moment;
 
 /// A restore from a backup that lasts longer than this has late peers.

@@ -23,10 +23,7 @@ mod node;
 mod oracle;
 mod people;
 mod readers;
-mod rng;
 mod tests;
 mod trace;
 mod world;
 mod writers;
-
-pub use rng::Rng;

@@ -7,9 +7,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use chat_common::rng::Rng;
 use chat_protocol::peer::PeerFrame;
 
-use super::Rng;
 use crate::cluster::replication::{LinkId, Moment};
 
 /// Time without any data after which a node closes a link.

@@ -5,10 +5,10 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::rng::Rng;
 use chat_protocol::{Event, Origin, Seq, Ts};
 use tokio::sync::oneshot;
 
-use super::Rng;
 use super::accounts::{AccountOutput, AccountProcess};
 use crate::clock::{ClockRecord, Discipline, OWN_LOG_AHEAD_US, Steps};
 use crate::cluster::common::known_nodes::KnownNodes;

@@ -1,12 +1,12 @@
 //! Simulated owners, administrators, members and guests, who make decisions such as promoting or removing each other.
 //! Each decision is submitted to one node, and is allowed by the ranks that this node has stored.
 
+use chat_common::rng::Rng;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, PasswordHash, Rank, RoomRole, TicketId, TicketPurpose};
 use chat_protocol::{RoomName, RoomNameExt, Ts, Uid, UserName};
 
-use super::Rng;
 use crate::accounts::facts::{Account, Accounts, DeviceSignIn};
 
 const PEOPLE: [&str; 7] = ["olga", "dora", "anna", "adam", "bob", "carol", "kim"];

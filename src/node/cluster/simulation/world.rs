@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use chat_common::rng::Rng;
 use chat_protocol::peer::PeerFrame;
 use chat_protocol::{MessageId, RoomKey, Ts};
 
-use super::Rng;
 use super::accounts::AccountProcess;
 use super::fact_oracle::FactOracle;
 use super::faults::{self, Fault, PlannedFault};
@@ -83,7 +83,7 @@ pub struct World {
 impl World {
     pub fn new(seed: u64) -> World {
         chosen::set_seed(seed);
-        let mut rng = Rng::from_seed(seed);
+        let mut rng = Rng::new(seed);
         let count = 3 + rng.below(5).min(rng.below(5)) as usize;
         let from = Duration::from_secs(2);
         let plan = faults::plan(&mut rng, count, from, FAULTS_DURATION, seed % 4 == 3);

@@ -5,9 +5,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use chat_common::rng::Rng;
 use chat_protocol::{Body, MessageId, Nonce, RoomKey, RoomName, Text, Ts, Uid, UserName};
 
-use super::Rng;
 use crate::cluster::replication::Moment;
 use crate::store::NewEvent;
 

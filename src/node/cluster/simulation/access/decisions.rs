@@ -1,5 +1,6 @@
 //! Random decisions about invitations, external members, sign-on, claims and names, each as a node would allow it.
 
+use chat_common::rng::Rng;
 use chat_protocol::AccessExt;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms, SignedOn};
@@ -8,7 +9,6 @@ use chat_protocol::{RoomName, Ts, Uid, UserName};
 
 use crate::accounts::facts::{Accounts, Occasion};
 use crate::cluster::simulation::people::{ROOM_NAMES, first_members, new_member, rank, uid};
-use crate::cluster::simulation::rng::Rng;
 
 /// The time between two decisions.
 pub const STEP_US: i64 = 1_000;

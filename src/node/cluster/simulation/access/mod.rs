@@ -6,11 +6,11 @@
 mod decisions;
 mod invariant;
 
+use chat_common::rng::Rng;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::{Origin, Ts};
 
 pub use self::invariant::violations;
-use super::rng::Rng;
 use crate::accounts::facts::Facts;
 use crate::support::injected_faults::{InjectedFault, inject_fault};
 use crate::support::sample_size::sample_size;
@@ -48,7 +48,7 @@ impl Replica {
 
 /// Three nodes decide on their own, and only now and then does one get the facts of another.
 fn run(seed: u64) -> Result<(), String> {
-    let mut chance = Rng::from_seed(seed);
+    let mut chance = Rng::new(seed);
     let mut nodes = ["n1-a", "n2-a", "n3-a"].map(|origin| Replica {
         origin: Origin::parse(origin).unwrap(),
         facts: Facts::default(),

@@ -3,13 +3,13 @@
 
 use std::time::Duration;
 
+use chat_common::rng::Rng;
 use chat_protocol::fact::{Author, Change, Rank, RoomRole};
 use chat_protocol::time_units::HOUR_US;
 use chat_protocol::{Body, Nonce, RoomKey, RoomName, Text, UserName};
 
 use super::World;
 use crate::accounts::account_store::AccountStore;
-use crate::cluster::simulation::Rng;
 use crate::cluster::simulation::fact_oracle::FactOracle;
 use crate::cluster::simulation::faults::Fault;
 use crate::cluster::simulation::people::{
@@ -29,7 +29,7 @@ impl World {
     /// Starts nodes that all know the same people: two owners, two administrators, and the members Bob and Carol.
     pub(super) fn with_people(nodes: usize) -> World {
         chosen::set_seed(1);
-        let mut world = World::quiet(nodes, Rng::from_seed(1));
+        let mut world = World::quiet(nodes, Rng::new(1));
         world.start_all();
         world.run_for(SETTLED_AFTER);
         let mut changes = first_members();
@@ -310,7 +310,7 @@ fn a_node_with_an_old_backup_does_not_reuse_the_numbers_of_lost_facts() {
 
 #[test]
 fn a_node_that_gets_facts_ends_its_link_to_a_node_that_cannot_store_them() {
-    let mut world = World::quiet(3, Rng::from_seed(1));
+    let mut world = World::quiet(3, Rng::new(1));
     world.nodes[2].is_old = true;
     world.cut_off(&[1]);
     world.start_all();
