@@ -1,11 +1,13 @@
 //! The administrator's token: a file in the data folder that only the person who runs the node can
 //! read. A client that sends the file's content becomes an administrator.
 
-use std::fs::{self, OpenOptions};
-use std::io::{self, Write};
-use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
+use std::fs;
+use std::io;
+use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::time::Duration;
+
+use chat_common::private_file;
 
 /// The name of the file with the administrator's token, in the node's data folder.
 pub const FILE_NAME: &str = "admin-token";
@@ -26,7 +28,7 @@ pub(crate) fn end_with_former_secret(folder: &Path, fingerprint: &str) {
     let before = text.lines().next().unwrap_or_default();
     if before != fingerprint && (before.is_empty() || AdminToken::make(folder).is_ok()) {
         // A node must start on a full disk, and the next start tries again.
-        let _ = chat_common::private_file::replace(&path, &format!("{fingerprint}\n{before}"));
+        let _ = private_file::replace(&path, &format!("{fingerprint}\n{before}"));
     }
 }
 
@@ -63,18 +65,12 @@ impl AdminToken {
         blake3::hash(said.as_bytes()) == blake3::hash(self.0.as_bytes())
     }
 
-    /// Creates a token. Writes it to a temporary file first, so that no reader of the real file sees half a token.
+    /// Creates a token and its file.
     fn make(folder: &Path) -> io::Result<AdminToken> {
         let mut bytes = [0u8; TOKEN_BYTES];
         getrandom::fill(&mut bytes).map_err(io::Error::other)?;
         let token: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
-        let (path, new) = (folder.join(FILE_NAME), folder.join("admin-token.new"));
-        let mut options = OpenOptions::new();
-        options.write(true).create(true).truncate(true).mode(0o600);
-        let mut file = options.open(&new)?;
-        writeln!(file, "{token}")?;
-        file.sync_all()?;
-        fs::rename(&new, &path)?;
+        private_file::replace(&folder.join(FILE_NAME), &format!("{token}\n"))?;
         Ok(AdminToken(token))
     }
 }

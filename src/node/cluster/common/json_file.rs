@@ -1,10 +1,10 @@
 //! Reads and writes the small JSON files in the data folder, in which a node remembers the other nodes.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt;
+use std::fs;
+use std::io;
 use std::path::Path;
 
+use chat_common::private_file;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -20,14 +20,7 @@ pub fn read_file<T: DeserializeOwned>(path: &Path) -> io::Result<T> {
     Ok(serde_json::from_slice(&fs::read(path)?)?)
 }
 
-/// Writes a new JSON file and then renames it, so that a crash leaves either the old content or the new.
+/// Replaces a JSON file, so that a crash leaves either the old content or the new.
 pub fn write_file(folder: &Path, name: &str, content: &impl Serialize) -> io::Result<()> {
-    let (path, new) = (folder.join(name), folder.join(format!("{name}.new")));
-    let mut options = OpenOptions::new();
-    options.write(true).create(true).truncate(true).mode(0o600);
-    let mut file = options.open(&new)?;
-    file.write_all(&serde_json::to_vec(content)?)?;
-    file.sync_all()?;
-    fs::rename(&new, &path)?;
-    File::open(folder)?.sync_all()
+    private_file::replace(&folder.join(name), &serde_json::to_string(content)?)
 }

@@ -2,12 +2,13 @@
 //! itself: a copy of it, or one that has lost its content, looks like any other.
 
 use std::collections::BTreeSet;
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Write};
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
+use std::fs;
+use std::io;
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::UNIX_EPOCH;
 
+use chat_common::private_file;
 use chat_protocol::Ts;
 use serde::{Deserialize, Serialize};
 
@@ -162,16 +163,9 @@ impl FolderRecord {
         Ok(())
     }
 
-    /// Writes a new file and then renames it, so that a crash leaves either the old record or the new.
+    /// Replaces the record, so that a crash leaves either the old one or the new.
     pub(crate) fn save(&self, folder: &Path) -> io::Result<()> {
-        let draft = folder.join(format!("{PROVENANCE_FILE}.new"));
-        let mut options = OpenOptions::new();
-        options.write(true).create(true).truncate(true).mode(0o600);
-        let mut file = options.open(&draft)?;
-        file.write_all(&serde_json::to_vec(self)?)?;
-        file.sync_all()?;
-        fs::rename(&draft, folder.join(PROVENANCE_FILE))?;
-        File::open(folder)?.sync_all()
+        private_file::replace(&folder.join(PROVENANCE_FILE), &serde_json::to_string(self)?)
     }
 }
 
