@@ -59,3 +59,4 @@ pub use requests::{ClientFrameExt, answer, table as request};
 pub use response_id::ServerFrameExt;
 pub use server::ServerFrame;
 pub use text::Text;
+pub use texts::plural::counted;

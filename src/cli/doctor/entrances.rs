@@ -4,16 +4,16 @@ use std::net::SocketAddr;
 
 use chat_client::query::QUERY_TIMEOUT;
 use chat_common::dial;
-use chat_protocol::PublicUrlExt;
 use chat_protocol::bridge::entrances::{EntranceFigures, EntranceKind};
 use chat_protocol::checkup::Checkup;
 use chat_protocol::public_url::PublicUrl;
+use chat_protocol::{PublicUrlExt, counted};
 use futures_util::future::join_all;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, BufReader};
 use tokio::time::timeout;
 
 use super::names;
-use super::report::{Finding, Topic, counted};
+use super::report::{Finding, Topic};
 
 /// The longest first line of an SSH server (RFC 4253, section 4.2).
 const SSH_BANNER_BYTES_MAX: u64 = 255;

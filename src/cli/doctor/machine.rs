@@ -4,10 +4,10 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use chat_node::store::backup;
-use chat_protocol::Ts;
 use chat_protocol::time_units::DAY_US;
+use chat_protocol::{Ts, counted};
 
-use super::report::{Finding, Topic, counted};
+use super::report::{Finding, Topic};
 use crate::cli::admin::backup::nightly;
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::how_to_run::shell_word;

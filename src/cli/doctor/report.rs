@@ -3,6 +3,7 @@
 use std::fmt::Write;
 use std::net::IpAddr;
 
+use chat_protocol::counted;
 use chat_protocol::text::clean;
 use serde_json::json;
 
@@ -154,12 +155,4 @@ pub(super) fn as_json(findings: &[Finding]) -> String {
         json!({"level": level, "topic": topic, "text": finding.text, "fix": finding.fix})
     });
     format!("{}\n", json!({"findings": Vec::from_iter(findings)}))
-}
-
-/// Returns words such as `1 day` or `3 days`.
-pub(super) fn counted(count: impl ToString, noun: &str) -> String {
-    match count.to_string().as_str() {
-        "1" => format!("1 {noun}"),
-        count => format!("{count} {noun}s"),
-    }
 }

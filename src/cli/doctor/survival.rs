@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use chat_protocol::checkup::{AlarmDelivery, Checkup, OwnerReach};
+use chat_protocol::counted;
 use chat_protocol::health::{Health, Presence};
 
-use super::report::{Finding, Level, Topic, counted};
+use super::report::{Finding, Level, Topic};
 
 const TURN_ON: &str = "as an owner, turn on notifications on your phone, and try them with /notify test\n\
                        do that again after each new password, which removes them";

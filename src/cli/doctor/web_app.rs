@@ -13,7 +13,7 @@ use chat_protocol::checkup::Checkup;
 use chat_protocol::files::ByteSize;
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::time_units::DAY_US;
-use chat_protocol::{PublicUrlExt, Ts};
+use chat_protocol::{PublicUrlExt, Ts, counted};
 use futures_util::{StreamExt, stream};
 use http::{Request, StatusCode, header};
 use http_body_util::{BodyExt, Limited};
@@ -21,7 +21,7 @@ use serde_json::Value;
 use tokio::time::timeout;
 use url::Url;
 
-use super::report::{Finding, Topic, counted};
+use super::report::{Finding, Topic};
 
 /// How long a request may take.
 const REQUEST_WAIT: Duration = Duration::from_secs(6);

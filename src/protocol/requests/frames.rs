@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{EndedInvitations, ExtensionBody, Group, PeopleList, UrgentMessage, devices_answer};
 use crate::accounts::UnconfirmedNode;
+use crate::counted;
 use crate::limits::SERVER_LINE_BYTES_MAX;
 use crate::{Re, Ts, Uid, account_text};
 
@@ -29,15 +30,11 @@ pub struct Erased {
 
 impl Erased {
     fn lines(&self) -> Vec<String> {
-        let count = |count: u32, what: &str| match count {
-            1 => format!("1 {what}"),
-            _ => format!("{count} {what}s"),
-        };
         let what = format!(
             "{}, {} and {}",
-            count(self.messages, "message"),
-            count(self.reactions, "reaction"),
-            count(self.devices, "device")
+            counted(self.messages, "message"),
+            counted(self.reactions, "reaction"),
+            counted(self.devices, "device")
         );
         let mut lines = vec![match self.done {
             true => format!("{} is removed; erased: {what}", self.user),

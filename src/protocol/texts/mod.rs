@@ -3,6 +3,7 @@
 pub mod dates;
 pub mod message_link;
 pub mod outgoing_text;
+pub mod plural;
 pub mod printed;
 pub mod text;
 pub mod typed_line;

@@ -6,6 +6,7 @@ use chat_node::AccountsExt;
 use chat_node::accounts::facts::Facts;
 use chat_node::store::backup::{self, Label};
 use chat_node::store::replacement::{Occupant, Replaced, Replacement};
+use chat_protocol::counted;
 use chat_protocol::text::clean;
 
 use super::restore::PROGRAM;
@@ -82,8 +83,6 @@ impl Source<'_> {
         let inventory = backup::inventory(folder).map_err(failure)?;
         let mut facts = Facts::default();
         facts.add(inventory.facts);
-        let counted =
-            |count: u64, noun: &str| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
         let text = format!(
             "this backup of {} is from {}, and has {}, {} and {}",
             self.label.info.node,

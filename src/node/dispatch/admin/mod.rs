@@ -115,9 +115,3 @@ fn parse_room(typed: &str) -> Result<RoomRef, Refusal> {
 fn invalid(message: impl Into<String>) -> Refusal {
     Refusal::new(ErrorCode::BadFrame, message.into())
 }
-
-/// Returns a text such as `1 day` or `30 days`.
-fn counted(count: impl std::fmt::Display, noun: &str) -> String {
-    let count = count.to_string();
-    format!("{count} {noun}{}", if count == "1" { "" } else { "s" })
-}

@@ -2,13 +2,13 @@
 
 use chat_protocol::dates::{parse_reminder, parse_time};
 use chat_protocol::fact::on_call::{Expectation, Rotation};
-use chat_protocol::{Refusal, Ts, TsExt};
+use chat_protocol::{Refusal, Ts, TsExt, counted};
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 use jiff::{Span, SpanRelativeTo, Timestamp};
 
 use super::lists::find_group;
-use super::{Admin, counted, invalid};
+use super::{Admin, invalid};
 use crate::on_call::Schedule;
 
 pub(super) const DAY_S: u32 = 86_400;

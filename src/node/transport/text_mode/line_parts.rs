@@ -105,11 +105,3 @@ pub(super) fn reactions(by_emoji: &BTreeMap<String, Vec<String>>) -> String {
         .map(|(emoji, names)| format!("{emoji} {}", names.join(", ")));
     said.collect::<Vec<_>>().join("; ")
 }
-
-/// Formats a number of things as `1 message` or `2 messages`.
-pub(super) fn count_noun(n: usize, one: &str) -> String {
-    match n {
-        1 => format!("1 {one}"),
-        n => format!("{n} {one}s"),
-    }
-}

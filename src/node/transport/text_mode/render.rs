@@ -7,7 +7,7 @@ use chat_protocol::server::{
     CloseReason, Disconnect, ErrorFrame, History, Message, MessageUpdate, Renamed, Results, Room,
     RoomInfo, Session, TopicChanged, UserLeft, UserListUpdate,
 };
-use chat_protocol::{ClientFrame, ErrorCode, Re, ServerFrame, account_text};
+use chat_protocol::{ClientFrame, ErrorCode, Re, ServerFrame, account_text, counted};
 use unicode_width::UnicodeWidthStr;
 
 use super::line_parts::{self, write_notice};
@@ -262,10 +262,7 @@ fn rooms(mode: &mut TextMode, rooms: &[RoomInfo], out: &mut Vec<u8>) {
     }
     write_notice(
         out,
-        &format!(
-            "{} (* you are in it)",
-            line_parts::count_noun(rooms.len(), "room")
-        ),
+        &format!("{} (* you are in it)", counted(rooms.len(), "room")),
     );
     for room in rooms {
         let mark = if room.joined { '*' } else { ' ' };
@@ -379,10 +376,7 @@ fn message_block(
     };
     write_notice(
         out,
-        &format!(
-            "{}{older}:",
-            line_parts::count_noun(messages.len(), "message")
-        ),
+        &format!("{}{older}:", counted(messages.len(), "message")),
     );
     for message in messages {
         let text = message.text.as_deref().unwrap_or_default();
@@ -411,7 +405,7 @@ fn results(mode: &mut TextMode, results: &Results, out: &mut Vec<u8>) {
         out,
         &format!(
             "{} found{newest}:",
-            line_parts::count_noun(results.messages.len(), "message")
+            counted(results.messages.len(), "message")
         ),
     );
     for message in results.messages.iter().rev() {
@@ -426,7 +420,7 @@ pub(super) fn pins(mode: &mut TextMode, messages: &[Message], more: bool, out: &
     if messages.is_empty() {
         return write_notice(out, "no pinned messages");
     }
-    let count = line_parts::count_noun(messages.len(), "pinned message");
+    let count = counted(messages.len(), "pinned message");
     let older = if more {
         " (older pins are not shown)"
     } else {

@@ -4,11 +4,9 @@ use chat_protocol::accounts::{NewTicket, TicketInfo};
 use chat_protocol::admin::ChangeReport;
 use chat_protocol::limits::{INVITATION_DAYS_MAX, INVITATION_USES_MAX};
 use chat_protocol::requests::InvitationAction;
-use chat_protocol::{Refusal, RoomRef};
+use chat_protocol::{Refusal, RoomRef, counted};
 
-use super::{
-    Admin, Attempt, Outcome, counted, invalid, parse_number, parse_rooms, report, with_link,
-};
+use super::{Admin, Attempt, Outcome, invalid, parse_number, parse_rooms, report, with_link};
 use crate::dispatch::accounts::{external_members, team, tickets};
 use crate::dispatch::admin::lists::describe_invitation;
 use crate::dispatch::rooms::room_states;

@@ -18,7 +18,7 @@ use chat_protocol::fact::Rank;
 use chat_protocol::version::Requirement;
 use chat_protocol::{Refusal, RoomRef, Ts, Uid, UserName, request};
 
-use super::{Admin, counted, invalid, parse_room};
+use super::{Admin, invalid, parse_room};
 use crate::dispatch::accounts::{find_person, not_secure};
 
 /// A list in a change has at most this many names. Each can take a decision.

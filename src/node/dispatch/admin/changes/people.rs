@@ -7,10 +7,10 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::limits::MUTE_MINUTES_MAX;
 use chat_protocol::requests::EndedInvitations;
 use chat_protocol::text::parse_reason;
-use chat_protocol::{Uid, UserName};
+use chat_protocol::{Uid, UserName, counted};
 
 use super::{
-    Admin, Attempt, Outcome, Target, counted, invalid, line_with, parse_number, report, unchanged,
+    Admin, Attempt, Outcome, Target, invalid, line_with, parse_number, report, unchanged,
     unconfirmed_line, with_link,
 };
 use crate::accounts::facts::{Accounts, AccountsExt};

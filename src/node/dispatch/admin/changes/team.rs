@@ -4,11 +4,10 @@ use chat_protocol::Refusal;
 use chat_protocol::accounts::{Access, UserRef};
 use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::{AccessExt, FIRST_ROOM, RoomRef};
+use chat_protocol::{AccessExt, FIRST_ROOM, RoomRef, counted};
 
 use super::{
-    Admin, Attempt, Outcome, counted, invalid, line_with, parse_rooms, report, unchanged,
-    unconfirmed_line,
+    Admin, Attempt, Outcome, invalid, line_with, parse_rooms, report, unchanged, unconfirmed_line,
 };
 use crate::dispatch::accounts::{external_members, moderation, second_factor, team};
 use crate::dispatch::retention;

@@ -11,12 +11,12 @@ mod shifts;
 mod team;
 
 use chat_protocol::admin::{Cell, FieldKind, FormField, ListName, RowDetails, Table};
-use chat_protocol::{Refusal, request};
+use chat_protocol::{Refusal, counted, request};
 
 pub(super) use self::groups::find_group;
 pub(super) use self::invitations::describe_invitation;
 use super::filter::Query;
-use super::{Admin, counted, invalid};
+use super::{Admin, invalid};
 
 const PRIVATE_ROOMS_NOTE: &str = "Private rooms are shown only to their members.";
 const LAST_DAY_HINT: &str = "A date such as 2027-03-31, or a time such as 30 days or 1 month";
