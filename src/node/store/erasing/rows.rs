@@ -69,7 +69,7 @@ impl Log {
         };
         let mut events: Vec<(Oid, i64)> = self
             .conn
-            .prepare_cached(&format!("SELECT oid, seq FROM events INDEXED BY unerased_edits WHERE target = ?1 AND kind = 1 AND text <> '{ERASED_TEXT}'"))?
+            .prepare_cached(&format!("SELECT oid, seq FROM events INDEXED BY unerased_edits WHERE target = ?1 AND kind = {} AND text <> '{ERASED_TEXT}'", kind::EDIT))?
             .query_map([id.as_str()], |row| Ok((row.get(0)?, row.get(1)?)))?
             .collect::<Result<_, _>>()?;
         let message = self.message_positions.position(&self.conn, uid, nonce)?;

@@ -6,6 +6,7 @@ use rusqlite::OptionalExtension;
 
 use super::reader::Reader;
 use crate::store::error::StoreError;
+use crate::store::tables::event_rows::kind::MESSAGE;
 
 impl Reader {
     /// Returns the time of the user's newest message in these rooms. It reads an index entry for each of their messages.
@@ -24,7 +25,7 @@ impl Reader {
         // The table `identity` lacks the newest messages of each origin.
         let select = format!("SELECT max(ts) FROM (SELECT ts FROM identity WHERE uid = ?1 AND rid IN ({rids})
              UNION ALL SELECT e.ts FROM origins o CROSS JOIN events e
-                 ON e.rid IN ({rids}) AND e.oid = o.oid AND e.seq > o.identified WHERE e.kind = 0 AND e.uid = ?1)");
+                 ON e.rid IN ({rids}) AND e.oid = o.oid AND e.seq > o.identified WHERE e.kind = {MESSAGE} AND e.uid = ?1)");
         let newest: Option<i64> = self
             .conn()
             .query_row(&select, [uid.as_str()], |row| row.get(0))?;

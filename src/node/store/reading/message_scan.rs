@@ -12,6 +12,7 @@ use super::reader::Reader;
 use crate::store::HeldLogs;
 use crate::store::UnreadLogs;
 use crate::store::error::StoreError;
+use crate::store::tables::event_rows::kind::MESSAGE;
 use crate::store::writing::merge;
 
 /// A message that is not deleted, with its current text.
@@ -120,10 +121,10 @@ impl Reader {
         room: &RoomKey,
         UnreadLogs { read, up_to, .. }: &UnreadLogs,
     ) -> Result<Option<Ts>, StoreError> {
-        let mut select = self.conn().prepare_cached(
+        let mut select = self.conn().prepare_cached(&format!(
             "SELECT ts FROM events INDEXED BY events_by_room
-             WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND seq <= ?4 AND kind = 0 ORDER BY seq LIMIT 1",
-        )?;
+             WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND seq <= ?4 AND kind = {MESSAGE} ORDER BY seq LIMIT 1"
+        ))?;
         let (rid, mut times) = (self.rid(room)?, Vec::new());
         for (origin, to) in up_to.iter() {
             let oid = self.interner().oid(self.conn(), origin)?;
@@ -156,10 +157,10 @@ impl Reader {
         logs: &HeldLogs,
     ) -> Result<VersionVector, StoreError> {
         let (read, uncovered) = (&stored.read, &stored.up_to);
-        let mut select = self.conn().prepare_cached(
+        let mut select = self.conn().prepare_cached(&format!(
             "SELECT seq FROM events INDEXED BY events_by_room
-             WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND kind = 0 AND ts > ?4 ORDER BY seq LIMIT 1",
-        )?;
+             WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND kind = {MESSAGE} AND ts > ?4 ORDER BY seq LIMIT 1"
+        ))?;
         let (rid, mut marker) = (self.rid(room)?, VersionVector::new());
         for (origin, last) in logs.held.iter() {
             let later: Option<i64> = match uncovered.get(origin) {

@@ -18,7 +18,7 @@ use rusqlite::Connection;
 use super::current_message;
 use super::room_logs::RoomLogs;
 use crate::store::error::StoreError;
-use crate::store::tables::event_rows;
+use crate::store::tables::event_rows::{self, kind::MESSAGE};
 use crate::store::tables::interner::{Interner, Oid, Rid};
 use crate::store::tables::message_id_index::{MessagePosition, MessagePositions};
 use crate::store::writing::{merge, registers};
@@ -355,18 +355,18 @@ impl Reader {
         let span = (read, up_to);
         match room {
             RoomKey::Room(_) => {
-                let sql = "SELECT count(*) FROM (SELECT 1 FROM events
-                   WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND seq <= ?4 AND kind = 0 LIMIT ?5)";
+                let sql = &format!("SELECT count(*) FROM (SELECT 1 FROM events
+                   WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND seq <= ?4 AND kind = {MESSAGE} LIMIT ?5)");
                 self.count_missed(room, span, max, |conn, (rid, oid, from, to, max)| {
                     let mut select = conn.prepare_cached(sql)?;
                     select.query_row((rid, oid, from, to, max), |row| row.get(0))
                 })
             }
             RoomKey::Direct(..) => {
-                let sql = "SELECT count(*) FROM (SELECT 1 FROM events e
-                   WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND seq <= ?4 AND kind = 0 AND uid <> ?6
+                let sql = &format!("SELECT count(*) FROM (SELECT 1 FROM events e
+                   WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND seq <= ?4 AND kind = {MESSAGE} AND uid <> ?6
                      AND NOT EXISTS (SELECT 1 FROM changed c
-                       WHERE c.uid = e.uid AND c.nonce = e.nonce AND c.deleted) LIMIT ?5)";
+                       WHERE c.uid = e.uid AND c.nonce = e.nonce AND c.deleted) LIMIT ?5)");
                 self.count_missed(room, span, max, |conn, (rid, oid, from, to, max)| {
                     let mut select = conn.prepare_cached(sql)?;
                     select.query_row((rid, oid, from, to, max, by.as_str()), |row| row.get(0))

@@ -9,6 +9,7 @@ use chat_protocol::text::clean;
 use chat_protocol::{MessageId, OriginExt, RoomKey, Ts};
 use rusqlite::{Connection, OptionalExtension};
 
+use super::event_rows::kind::{DELETE, EDIT, MESSAGE};
 use super::index_cursor::IndexCursor;
 use super::interner::{Interner, Rid};
 use crate::store::error::StoreError;
@@ -96,10 +97,11 @@ impl Log {
     /// Indexes the events behind the cursors, within the open transaction.
     pub(in crate::store) fn index_missing_mentions(&self) -> Result<(), StoreError> {
         let conn = &self.conn;
-        let mut select = conn.prepare(
-            "SELECT rid, ts, iif(kind = 0, NULL, target) FROM events
-             WHERE oid = ?1 AND seq > ?2 AND (kind IN (1, 2) OR (kind = 0 AND instr(text, '@')))",
-        )?;
+        let mut select = conn.prepare(&format!(
+            "SELECT rid, ts, iif(kind = {MESSAGE}, NULL, target) FROM events
+             WHERE oid = ?1 AND seq > ?2
+               AND (kind IN ({EDIT}, {DELETE}) OR (kind = {MESSAGE} AND instr(text, '@')))"
+        ))?;
         CURSOR.catch_up(self, |oid, cursor| {
             if self.interner.origin(conn, oid)?.is_of_import() {
                 return Ok(());

@@ -13,6 +13,7 @@ use super::rows::{self, Entry};
 use crate::store::erasing::{meta_number, set_meta_number};
 use crate::store::error::StoreError;
 use crate::store::reading::current_message::MESSAGE_JOINS;
+use crate::store::tables::event_rows::kind::{DELETE, EDIT, MESSAGE};
 use crate::store::tables::index_cursor::IndexCursor;
 use crate::store::tables::interner::{Interner, Rid};
 use crate::store::tables::message_id_index::{MessagePosition, MessagePositions};
@@ -195,7 +196,9 @@ impl ThreadIndexer<'_> {
     }
 
     fn replies_to(&self, id: &MessageId) -> Result<Vec<MessageId>, StoreError> {
-        let mut select = self.conn.prepare_cached("SELECT uid || '.' || nonce FROM events INDEXED BY replies WHERE kind = 0 AND target = ?1")?;
+        let mut select = self.conn.prepare_cached(&format!(
+            "SELECT uid || '.' || nonce FROM events INDEXED BY replies WHERE kind = {MESSAGE} AND target = ?1"
+        ))?;
         let ids = select.query_and_then([id.as_str()], |row| parse_id(row.get(0)?))?;
         ids.collect()
     }
@@ -223,10 +226,10 @@ impl Log {
             set_meta_number(conn, REMOVED_KEY, next_removed)?;
         }
         // An empty index needs only the replies, which bring the first messages and the present texts along.
-        let mut select = conn.prepare(
-            "SELECT iif(kind = 0, uid || '.' || nonce, target), kind = 0, target IS NOT NULL FROM events
-             WHERE oid = ?1 AND seq > ?2 AND iif(?3, kind = 0 AND target IS NOT NULL, kind <= 2)",
-        )?;
+        let mut select = conn.prepare(&format!(
+            "SELECT iif(kind = {MESSAGE}, uid || '.' || nonce, target), kind = {MESSAGE}, target IS NOT NULL FROM events
+             WHERE oid = ?1 AND seq > ?2 AND iif(?3, kind = {MESSAGE} AND target IS NOT NULL, kind IN ({MESSAGE}, {EDIT}, {DELETE}))"
+        ))?;
         CURSOR.catch_up(self, |oid, after| {
             let mut events = select.query((oid, after, is_new))?;
             while let Some(event) = events.next()? {
