@@ -12,6 +12,7 @@ use crate::capabilities::Capability;
 use crate::formatting::to_markdown;
 use crate::line::{Command, Line};
 use crate::names::{channel_of, target_of};
+use crate::render::Kind;
 
 /// Why the client joins a room.
 #[derive(Clone, Copy)]
@@ -226,7 +227,7 @@ impl Translator {
         let request = request::Topic {
             room: self.rooms[at].id.clone(),
             topic: to_markdown(new),
-            nonce: Some(self.next_nonce("irc-")),
+            nonce: Some(self.nonces.next(Kind::Plain)),
             after: Some(self.rooms[at].last_ts),
         };
         self.own_change = Some(OwnChange::Topic);

@@ -16,6 +16,7 @@ mod live;
 mod mentions;
 mod moderation;
 mod multiline;
+mod nonces;
 mod pipelining;
 mod playback;
 mod presence;
@@ -37,6 +38,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
+use self::nonces::Nonces;
 use chat_common::debounce::Debouncer;
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::PrintedUrgent;
@@ -106,8 +108,7 @@ pub struct Translator {
     shared: Arc<Shared>,
     now: Now,
     is_secure: bool,
-    /// A random number that no other connection has, and a count of the messages. Together they make a nonce.
-    nonces: (u64, u64),
+    nonces: Nonces,
     enabled: Capabilities,
     input: Splitter,
     /// A command that was taken from `input`, and has to wait.
@@ -173,7 +174,7 @@ impl Translator {
             shared,
             now,
             is_secure: peer.is_secure,
-            nonces: (random, 0),
+            nonces: Nonces::new(random),
             enabled: Capabilities::default(),
             input: Splitter::default(),
             next: None,
@@ -349,6 +350,14 @@ impl Translator {
         me.is_some_and(|me| !me.is_app && me.rank != Rank::Guest)
     }
 
+    fn room(&self, label: &str) -> Option<&Room> {
+        self.find_room(label).map(|at| &self.rooms[at])
+    }
+
+    fn room_mut(&mut self, label: &str) -> Option<&mut Room> {
+        self.find_room(label).map(|at| &mut self.rooms[at])
+    }
+
     /// Returns the index of a room in `rooms`. It is valid until the present step returns.
     fn find_room(&self, label: &str) -> Option<usize> {
         let mut rooms = self.rooms.iter();
@@ -385,6 +394,10 @@ impl Translator {
             self.rooms.remove(oldest);
         }
         Some(self.add_room(id, label))
+    }
+
+    fn open_room_mut(&mut self, label: &str) -> Option<&mut Room> {
+        self.open_room(label).map(|at| &mut self.rooms[at])
     }
 
     fn add_room(&mut self, id: RoomRef, label: &str) -> usize {

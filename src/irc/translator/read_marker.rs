@@ -92,12 +92,16 @@ impl Translator {
 
     /// A member who writes in a room has read it. Receiving does not count, because IRC clients stay connected while
     /// nobody looks at them.
-    pub(super) fn mark_read_by_writing(&mut self, at: usize, sent: &Sent) {
-        if self.is_member() && std::mem::take(&mut self.rooms[at].has_unread) {
-            let (room, mut since) = (self.rooms[at].id.clone(), self.rooms[at].seen.clone());
-            if room.is_direct() {
+    pub(super) fn mark_read_by_writing(&mut self, sent: &Sent) {
+        if self.is_member()
+            && let Some(room) = self.room_mut(&sent.room)
+            && std::mem::take(&mut room.has_unread)
+        {
+            let mut since = room.seen.clone();
+            if room.id.is_direct() {
                 since.advance(&sent.origin, sent.seq);
             }
+            let room = room.id.clone();
             self.send_unanswered(request::Read { room, since });
         }
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use chat_protocol::server::{Message, Sent};
 use chat_protocol::text::act;
-use chat_protocol::{ErrorCode, MessageId, Nonce, Refusal, RoomRef, Text, Ts, UserName, request};
+use chat_protocol::{ErrorCode, MessageId, Refusal, RoomRef, Text, Ts, UserName, request};
 
 use super::presence::AWAY_TEXT;
 use super::replies::numeric::*;
@@ -62,7 +62,7 @@ impl Translator {
             Ok(checked) => checked,
             Err(refusal) => return self.refuse_message(&target, kind, &text, &refusal),
         };
-        let nonce = self.next_nonce(kind.nonce_prefix());
+        let nonce = self.nonces.next(kind);
         let request = request::Send {
             after: self.last_ts(&room),
             room,
@@ -72,7 +72,6 @@ impl Translator {
         };
         self.ask(request, move |this, answer| match answer {
             Ok(sent) => this.message_sent(&sent, &text, outgoing.reply_to),
-
             Err(refusal) => this.refuse_message(&target, kind, text.as_str(), &refusal),
         });
     }
@@ -100,9 +99,6 @@ impl Translator {
     }
 
     fn message_sent(&mut self, sent: &Sent, text: &Text, reply_to: Option<MessageId>) {
-        let Some(at) = self.open_room(&sent.room) else {
-            return;
-        };
         let message = Message {
             room: sent.room.clone(),
             id: sent.id.clone(),
@@ -119,8 +115,11 @@ impl Translator {
             reactions: BTreeMap::new(),
             late: false,
         };
-        self.rooms[at].remember(&KnownMessage::of(&message));
-        self.rooms[at].last_ts = self.rooms[at].last_ts.max(sent.ts);
+        let Some(room) = self.open_room_mut(&sent.room) else {
+            return;
+        };
+        room.remember(&KnownMessage::of(&message));
+        room.last_ts = room.last_ts.max(sent.ts);
         let target = target_of(&sent.room);
         let is_to_self = target == self.nick();
         if is_to_self || self.has(Capability::EchoMessage) {
@@ -137,7 +136,7 @@ impl Translator {
         if is_answered && self.neighbour(&target).is_some_and(|person| person.away) {
             self.numeric(AWAY, &[&target], AWAY_TEXT);
         }
-        self.mark_read_by_writing(at, sent);
+        self.mark_read_by_writing(sent);
     }
 
     pub(super) fn tag_message(&mut self, command: &Command) {
@@ -155,7 +154,9 @@ impl Translator {
             };
             return self.react(room, id, emoji.to_owned(), on);
         }
-        if let (Some(state), false) = (command.tag("+typing"), self.is_app()) {
+        if let Some(state) = command.tag("+typing")
+            && !self.is_app()
+        {
             let on = state == "active";
             self.send_unanswered(request::Typing { room, on });
             if self.has(Capability::EchoMessage) && self.has(Capability::MessageTags) {
@@ -173,7 +174,7 @@ impl Translator {
             id: id.clone(),
             emoji: emoji.clone(),
             on,
-            nonce: Some(self.next_nonce("irc-")),
+            nonce: Some(self.nonces.next(Kind::Plain)),
         };
         self.ask(request, move |this, answer| {
             let target = target_of(&label);
@@ -211,7 +212,7 @@ impl Translator {
             after: self.last_ts(&room),
             room,
             id: id.clone(),
-            nonce: Some(self.next_nonce("irc-")),
+            nonce: Some(self.nonces.next(Kind::Plain)),
         };
         self.ask(request, move |this, answer| {
             if let Err(refusal) = answer {
@@ -240,31 +241,21 @@ impl Translator {
         id: &MessageId,
         change: impl FnOnce(&mut KnownMessage),
     ) {
-        if let Some(at) = self.find_room(label)
-            && let Some(mut known) = self.rooms[at].known(id).cloned()
+        if let Some(room) = self.room_mut(label)
+            && let Some(mut known) = room.known(id).cloned()
         {
             change(Arc::make_mut(&mut known));
-            self.rooms[at].replace(known);
+            room.replace(known);
         }
     }
 
     fn last_ts(&self, room: &RoomRef) -> Option<Ts> {
-        let at = self.find_room(&room.to_string())?;
-        Some(self.rooms[at].last_ts)
+        self.room(&room.to_string()).map(|room| room.last_ts)
     }
 
     /// Returns whether this connection has sent the message. It gets its echo with the acknowledgement.
     pub(super) fn has_sent(&self, message: &Message) -> bool {
-        message
-            .nonce
-            .as_str()
-            .contains(&format!("{:016x}", self.nonces.0))
-    }
-
-    pub(super) fn next_nonce(&mut self, prefix: &str) -> Nonce {
-        let (random, count) = &mut self.nonces;
-        *count += 1;
-        Nonce::parse(&format!("{prefix}{random:016x}{count:x}")).expect("it is short and ASCII")
+        self.nonces.has_made(&message.nonce, Kind::of(&message.id))
     }
 }
 
