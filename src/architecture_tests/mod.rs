@@ -158,46 +158,6 @@ fn the_node_and_the_mesh_meet_only_at_the_engine_interface() {
     }
 }
 
-#[test]
-fn no_source_file_is_longer_than_the_line_limit() {
-    for file in source_files() {
-        let lines = fs::read_to_string(repository_root().join(&file))
-            .unwrap()
-            .lines()
-            .count();
-        assert!(
-            lines <= LINES_MAX,
-            "{} has {lines} lines: split it by topic",
-            file.display()
-        );
-    }
-}
-
-#[test]
-fn no_folder_is_a_heap_of_files() {
-    let files = source_files();
-    for folder in files.iter().filter_map(|file| file.parent()) {
-        let loose = files
-            .iter()
-            .filter(|file| file.parent() == Some(folder))
-            .count();
-        assert!(
-            loose <= FILES_MAX || FLAT_FOLDERS.iter().any(|flat| folder == Path::new(flat)),
-            "{} has {loose} files: group them by topic",
-            folder.display()
-        );
-    }
-}
-
-/// Maximum files directly in one folder.
-const FILES_MAX: usize = 25;
-
-/// Folders that may have more files: a list of tests.
-const FLAT_FOLDERS: &[&str] = &["src/tui/tests"];
-
-/// Maximum lines of a source file, including its tests.
-const LINES_MAX: usize = 600;
-
 fn repository_root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }

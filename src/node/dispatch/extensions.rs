@@ -55,10 +55,6 @@ fn run<'a>(
     Box::pin(run_handler(shared, actor, session, is_secure, request))
 }
 
-#[expect(
-    clippy::too_many_lines,
-    reason = "only one match lets the compiler find a request without a handler"
-)]
 async fn run_handler(
     shared: &Arc<Shared>,
     actor: &Actor,

@@ -284,7 +284,6 @@ impl AlarmKind {
     }
 
     /// Returns the usual advice. An alarm that knows better has its own.
-    #[expect(clippy::too_many_lines, reason = "a table with a row for each kind")]
     fn fix(self) -> &'static str {
         use AlarmKind as K;
         match self {

@@ -345,7 +345,6 @@ pub struct Candidate {
 
 impl State {
     /// Returns the initial state. `seed` is a random number, from which the client makes unique ids for its messages.
-    #[expect(clippy::too_many_lines, reason = "a line for each field")]
     pub fn new(now: Ts, zone: TimeZone, theme: Theme, size: (u16, u16), seed: u64) -> State {
         State {
             now,

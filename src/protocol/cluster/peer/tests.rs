@@ -68,7 +68,6 @@ fn soft_page() -> SoftPage {
 }
 
 /// Returns one frame of each type.
-#[expect(clippy::too_many_lines, reason = "a list")]
 fn frames() -> Vec<PeerFrame> {
     let origin = Origin::parse("n1-4f2a").unwrap();
     vec![
