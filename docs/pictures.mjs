@@ -11,7 +11,8 @@ import { room_link } from "../tests/e2e/support/team.mjs";
 import { accept, add_rooms, create_link, new_team } from "../tests/e2e/support/welcome.mjs";
 
 const images = join(root, "docs/images");
-const [browser, full_browser] = [await launch(), await launch(FULL_CHROMIUM)];
+const browser = await launch();
+const full_browser = await launch(FULL_CHROMIUM);
 const endings = [() => browser.close(), () => full_browser.close()];
 const on_end = (end) => endings.push(end);
 

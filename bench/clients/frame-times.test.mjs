@@ -23,7 +23,10 @@ const TRIES = 3;
 /** How much the tab's memory may grow while the messages arrive, measured after garbage collection. */
 const GROWTH_MIB_MAX = 2;
 
-let space, browser, node, web;
+let space;
+let browser;
+let node;
+let web;
 
 before(async () => {
   space = workspace();

@@ -26,7 +26,12 @@ const HALF_A_FRAME_MS = 8;
 /** The text of the newest message in the large room. */
 const NEWEST = `message ${MESSAGES - 1}`;
 
-let space, tmux, browser, node, web, address;
+let space;
+let tmux;
+let browser;
+let node;
+let web;
+let address;
 
 before(async () => {
   space = workspace();

@@ -19,7 +19,11 @@ const PERFORMANCE_MIN = 95;
 /** Lighthouse's default: a phone is this many times slower than a desktop computer. */
 const PHONE_SLOWDOWN = 4;
 
-let space, browser, node, web, port;
+let space;
+let browser;
+let node;
+let web;
+let port;
 
 before(async () => {
   space = workspace();

@@ -30,6 +30,7 @@ test("scrolling back through 50,000 messages is smooth and causes no jumps", asy
   assert.ok(at(0.1) < 25 * slower, `the fastest tenth of the frames takes ${at(0.1)} ms`);
   assert.ok(at(0.99) < 9 * at(0.5), `p99 of frames ${at(0.99)} ms, median ${at(0.5)} ms`);
   const fifth = Math.floor(frames.length / 5);
-  const [early, late] = [at(0.5, frames.slice(0, fifth)), at(0.25, frames.slice(-fifth))];
+  const early = at(0.5, frames.slice(0, fifth));
+  const late = at(0.25, frames.slice(-fifth));
   assert.ok(late < 2.5 * early, `frames take ${early} ms with few messages loaded, and ${late} ms with most`);
 });

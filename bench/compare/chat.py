@@ -13,9 +13,13 @@ from .server import HOST, PASSWORD, PORT, Json, PendingRequests, SearchableServe
 NODE_PORT = PORT + 1
 
 # The header of a WebSocket frame (RFC 6455, section 5.2).
-FINAL, OPCODE_BITS = 0x80, 0x0F
-TEXT, PING, PONG = 1, 9, 10
-MASKED, LENGTH_16_BITS = 0x80, 126
+FINAL = 0x80
+OPCODE_BITS = 0x0F
+TEXT = 1
+PING = 9
+PONG = 10
+MASKED = 0x80
+LENGTH_16_BITS = 126
 ZERO_MASK = bytes(4)
 
 

@@ -116,7 +116,8 @@ class Prosody(XmppServer):
         self.package.unpack("lua5.4", "lua-dbi-sqlite3")
 
     def start(self, data: Path) -> None:
-        root, libraries = self.package.root, self.package.libraries()
+        root = self.package.root
+        libraries = self.package.libraries()
         (data / "certs").mkdir()
         (data / "prosody.cfg.lua").write_text(f"""
             run_as_root = true
@@ -164,7 +165,8 @@ class Ejabberd(XmppServer):
         self.package.unpack("erlang-p1-sqlite3")
 
     def start(self, data: Path) -> None:
-        root, libraries = self.package.root, self.package.libraries()
+        root = self.package.root
+        libraries = self.package.libraries()
         schema = next(path for path in root.rglob("lite.sql") if path.exists())
         with closing(sqlite3.connect(data / "ejabberd.sqlite3")) as database:
             database.executescript(schema.read_text())

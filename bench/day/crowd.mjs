@@ -37,10 +37,8 @@ export class Crowd {
     const { page, terminal } = CLIENT_CLASSES;
     /** @type {Client[]} */
     this.clients = range(count).map((at) => {
-      const [{ name, rooms }, { node, bridge }] = [
-        team.people[at % team.people.length],
-        machines[at % machines.length],
-      ];
+      const { name, rooms } = team.people[at % team.people.length];
+      const { node, bridge } = machines[at % machines.length];
       const options = {
         account: accounts[name],
         rooms,
@@ -61,7 +59,8 @@ export class Crowd {
    * @param {{ is_visible?: boolean }} [options]
    */
   async arrive({ is_visible = false } = {}) {
-    const [waiting, deadline_s] = [[...this.clients], now_s() + ARRIVAL_MAX_S];
+    const waiting = [...this.clients];
+    const deadline_s = now_s() + ARRIVAL_MAX_S;
     const watchdog = setTimeout(() => this.close(), ARRIVAL_MAX_S * 1000);
     const admit = async () => {
       for (let client; now_s() < deadline_s && (client = waiting.shift());) {

@@ -38,7 +38,8 @@ export const RETENTION_DAYS = { keeping_all: HISTORY_DAYS + 30, expiring_a_day: 
  */
 export async function histories(size, versions, cache) {
   const folder = join(cache, `${size.people}-people-${size.absent ?? 0}-absent-${size.messages}-messages`);
-  const [team, record_file] = [new Team(size.people), join(folder, "record.json")];
+  const team = new Team(size.people);
+  const record_file = join(folder, "record.json");
   let record = existsSync(record_file) ? JSON.parse(readFileSync(record_file, "utf8")) : null;
   if (!record || Date.now() - record.built > DAY_MS || (versions[0].is_released && !record.is_released)) {
     rmSync(folder, { recursive: true, force: true });
@@ -98,7 +99,8 @@ function make_log(team, size, programs, data) {
     const [code] = await once(sqlite, "exit");
     if (code !== 0) throw new Error(`sqlite3 cannot write into ${data}`);
     const node = await servers.start_node("n1", { data });
-    const [names, accounts] = [[MONITOR, ...team.people.map(({ name }) => name)], {}];
+    const names = [MONITOR, ...team.people.map(({ name }) => name)];
+    const accounts = {};
     const sign_in = async () => {
       for (let name; (name = names.pop());) {
         const { session, close } = await open_script(node.address, { name, password: PASSWORD });

@@ -17,8 +17,10 @@ export const ALERT_ROOM = "alerts";
 export const GROUP = "oncall";
 /** The account that writes the alerts. */
 export const MONITOR = "monitor";
-/** The nonces of two of its messages. It has edited the status often, and the incident has a long thread. */
-export const [STATUS, INCIDENT] = ["status", "incident"];
+/** The nonce of the monitor's message that it has edited often. */
+export const STATUS = "status";
+/** The nonce of the monitor's message that has a long thread. */
+export const INCIDENT = "incident";
 export const INCIDENT_ROOM = "room1";
 export const INCIDENT_PEOPLE = 20;
 
@@ -56,7 +58,8 @@ export class Team {
     /** @type {Map<string, string[]>} */
     this.members = new Map(this.rooms.map((room) => [room, []]));
     this.people = range(people).map((at) => {
-      const [name, first] = [`person${at}`, Math.floor((at * room_count) / people) + 1];
+      const name = `person${at}`;
+      const first = Math.floor((at * room_count) / people) + 1;
       const count = Math.min(ROOMS_OF_A_PERSON, room_count);
       const rooms = range(count).map((step) => this.rooms[(first + step) % room_count]);
       for (const room of rooms) this.members_of(room).push(name);

@@ -75,7 +75,8 @@ export class Meter {
   by_thread() {
     const totals = new Map();
     for (const [id, { name, cpu_s, bytes }] of this.threads) {
-      const [before, total] = [this.threads_before.get(id), totals.get(name) ?? { name, cpu_s: 0, bytes: 0 }];
+      const before = this.threads_before.get(id);
+      const total = totals.get(name) ?? { name, cpu_s: 0, bytes: 0 };
       total.cpu_s += cpu_s - (before?.cpu_s ?? 0);
       total.bytes += bytes - (before?.bytes ?? 0);
       totals.set(name, total);

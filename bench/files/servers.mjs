@@ -48,7 +48,8 @@ export async function start_bridge(node) {
 
 /** Serves the workspace as Debian's configuration would, with `sendfile`. Returns the address. */
 export async function start_nginx() {
-  const [address, folder] = [await lasting_address(), space.folder];
+  const address = await lasting_address();
+  const folder = space.folder;
   const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${folder}/${name};`);
   writeFileSync(
     `${folder}/nginx.conf`,

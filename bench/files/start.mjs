@@ -25,8 +25,10 @@ function store(data, uid, nonce) {
 /** Makes a chat with so many messages that have a file each. Returns its user's token. */
 async function fill(name, count) {
   const node = await start_node(name);
-  const [user, bridge] = [await sign_in(node, { name: "person" }), await start_bridge(node)];
-  let path, sent;
+  const user = await sign_in(node, { name: "person" });
+  const bridge = await start_bridge(node);
+  let path;
+  let sent;
   for (let first = 0; first < count; first += BATCH) {
     const send = (at) => {
       path = store(`${space.folder}/${name}`, user.uid, `f${first + at}`);
@@ -47,7 +49,8 @@ async function fill(name, count) {
 
 /** Returns the time from the start of the program until a user has the newest messages. */
 async function time_start(name, token) {
-  let node, user;
+  let node;
+  let user;
   const ms = await time(async () => (user = await sign_in((node = await start_node(name)), { token })));
   user.close();
   await node.stop();
@@ -55,7 +58,8 @@ async function time_start(name, token) {
 }
 
 export async function start() {
-  const [full, empty] = [await fill("full", FILES), await fill("empty", 0)];
+  const full = await fill("full", FILES);
+  const empty = await fill("empty", 0);
   await run("sync", "-f", space.folder);
   const turns = [];
   while (turns.length < TURNS) turns.push([await time_start("full", full), await time_start("empty", empty)]);

@@ -69,7 +69,8 @@ function processor_us({ pid }) {
 /** Returns the node's processor time for a message in µs, with `at_once` messages on their way. */
 async function cost(node, at_once) {
   const writer = await tcp_client(node.listen, { name: `writer${randomBytes(4).toString("hex")}` }, "lobby");
-  const [before, end] = [processor_us(node), performance.now() + TURN_MS];
+  const before = processor_us(node);
+  const end = performance.now() + TURN_MS;
   let count = 0;
   const write = async () => {
     for (; performance.now() < end; count++) await writer.send(TEXT);
@@ -97,7 +98,8 @@ async function delays(node, token, is_over) {
     if (type === "new_message") found.push(performance.now() - Number(text));
   });
   const writer = await tcp_client(node.listen, { token }, "probes");
-  const [began, acknowledged] = [performance.now(), []];
+  const began = performance.now();
+  const acknowledged = [];
   while (!is_over(performance.now() - began)) {
     acknowledged.push(writer.send(String(performance.now())));
     await sleep(PROBE_MS);
@@ -114,7 +116,8 @@ const counter = new Int32Array(new SharedArrayBuffer(4));
 const pushes = () => Atomics.load(counter, 0);
 const service = new Worker(new URL("service.mjs", import.meta.url), { workerData: { pushes: counter } });
 const [service_port] = await once(service, "message");
-const [space, nodes] = [workspace(), []];
+const space = workspace();
+const nodes = [];
 try {
   nodes.push(await start_node(space, "without"));
   const tokens = await add_members(nodes[0]);
@@ -129,7 +132,9 @@ try {
     for (const _ of range(COST_TURNS)) for (const at of [0, 1]) costs[at].push(await cost(nodes[at], at_once));
     rows.push([`processor time for a message, ${at_once} at a time, µs`, ...costs.map(median)]);
   }
-  const [calm, busy, bystander] = [[], [], []];
+  const calm = [];
+  const busy = [];
+  const bystander = [];
   const [plain, pushing] = nodes;
   const [token] = tokens;
   const during_pushes = async (node) => {

@@ -77,9 +77,11 @@ export function measure_cluster({ version, history }) {
     });
     /** Returns the usage in each second of the work, and the number of seconds. */
     const rate_during = async (work) => {
-      const [began_s, before] = [now_s(), await totals()];
+      const began_s = now_s();
+      const before = await totals();
       await work();
-      const [seconds, after] = [now_s() - began_s, await totals()];
+      const seconds = now_s() - began_s;
+      const after = await totals();
       return { rate: usage_by((key) => (after[key] - before[key]) / seconds), seconds };
     };
 

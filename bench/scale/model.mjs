@@ -18,7 +18,8 @@ import { SERVING_NODES } from "./cluster.mjs";
 export function predict(small, large, { people, nodes }) {
   /** @type {(cost: (result: Result) => number) => number} */
   const extend = (cost) => {
-    const [of_small, of_large] = [cost(small) / small.people, cost(large) / large.people];
+    const of_small = cost(small) / small.people;
+    const of_large = cost(large) / large.people;
     const slope = Math.max(0, (of_large - of_small) / (large.people - small.people));
     return people * (of_large + slope * (people - large.people));
   };

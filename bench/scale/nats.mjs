@@ -15,11 +15,9 @@ const PROGRAM = process.env.NATS_SERVER ?? "/usr/sbin/nats-server";
 export async function start_nats(servers) {
   const documented = readFileSync(join(root, "docs/SCALE.md"), "utf8").split("```nats\n")[1].split("```")[0];
   const three_addresses = () => Promise.all(range(3).map(lasting_address));
-  const [clients, routes, monitors] = [
-    await three_addresses(),
-    await three_addresses(),
-    await three_addresses(),
-  ];
+  const clients = await three_addresses();
+  const routes = await three_addresses();
+  const monitors = await three_addresses();
   const processes = range(3).map((at) => {
     const config = documented
       .replace("nats1", `nats${at + 1}`)

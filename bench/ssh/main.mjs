@@ -45,7 +45,8 @@ async function measure(chat, tmux) {
 
   const own = children(pid).map(private_mib);
   if (own.length !== windows.length) throw new Error(`${windows.length} sessions have ${own.length} processes`);
-  const [process_mib, bridge_mib] = [sum(own) / own.length, (private_mib(pid) - before.mib) / SESSIONS];
+  const process_mib = sum(own) / own.length;
+  const bridge_mib = (private_mib(pid) - before.mib) / SESSIONS;
   console.log(`| for each of ${SESSIONS} idle sessions | chat | wanted |\n|---|---:|---:|`);
   console.log(`| its process, MiB | ${process_mib.toFixed(2)} | |`);
   console.log(`| in the bridge, MiB | ${bridge_mib.toFixed(2)} | |`);
@@ -54,7 +55,8 @@ async function measure(chat, tmux) {
 }
 
 const space = workspace();
-const [chat, tmux] = [await ssh_chat(space), terminals(space)];
+const chat = await ssh_chat(space);
+const tmux = terminals(space);
 const interrupted = new Promise((_, reject) => {
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => reject(new Error("interrupted")));
 });

@@ -42,7 +42,8 @@ for (const [at, [which, browser]] of Object.entries(BROWSER_BY_MACHINE).entries(
 
 test("with two machines gone people keep writing, and what only those had returns with their disks", async (t) => {
   const { team, machines } = chat;
-  const [victims, last] = [machines.slice(0, 2), machines[2]];
+  const victims = machines.slice(0, 2);
+  const last = machines[2];
   const outage = new Outage(chat, "two", victims, table);
   t.after(() => outage.close());
   const pages = [...open_pages("Chromium"), ...open_pages("Firefox")];

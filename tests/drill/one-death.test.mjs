@@ -9,7 +9,8 @@ import { three_machines } from "./support/setup.mjs";
 import { Table } from "./support/table.mjs";
 
 test("the first machine dies, people in Chromium and terminals go on, and the owner is told", async (t) => {
-  const [chat, table] = [await three_machines({ minute_ms: 10_000 }), new Table()];
+  const chat = await three_machines({ minute_ms: 10_000 });
+  const table = new Table();
   t.after(() => table.save());
   const kinds = [...open_pages("Chromium"), first_visit_in_chromium, terminal_client, chat_send, chat_tail];
   await machine_dies(t, chat, chat.machines[0], kinds, table);

@@ -11,7 +11,8 @@ const CERTIFICATE_S = 300;
 
 test("a dead address fails a renewal until its record is deleted, and its machine can be forgotten", async () => {
   const { dns, machines } = await three_machines({ certificate_s: CERTIFICATE_S });
-  const [survivors, dead] = [machines.slice(0, 2), machines[2]];
+  const survivors = machines.slice(0, 2);
+  const dead = machines[2];
   const addresses = survivors.map(({ address }) => address);
   const serials = () =>
     Promise.all(survivors.map(async (machine) => (await machine.certificate()).serialNumber));

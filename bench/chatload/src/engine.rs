@@ -143,7 +143,8 @@ impl Engine {
         }
         let took = (now_ns() - start) as f64 / 1e9;
         // Waits until the server is quiet, because it may still be sending notices about other users' joins.
-        let (mut quiet_since, mut bytes) = (now_ns(), self.bytes);
+        let mut quiet_since = now_ns();
+        let mut bytes = self.bytes;
         while now_ns() < quiet_since + QUIET_NS && now_ns() < give_up {
             self.turn(IDLE_NS)?;
             if self.bytes > bytes + QUIET_BYTES {

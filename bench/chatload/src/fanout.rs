@@ -107,8 +107,11 @@ impl Publishing<'_> {
         let start = now_ns();
         let warm = start + (span.warmup * 1e9) as u64;
         let end = warm + (span.secs * 1e9) as u64;
-        let (mut now, mut from, mut stalled) = (start, None, false);
-        let (mut progress_at, mut delivered) = (start, 0);
+        let mut now = start;
+        let mut from = None;
+        let mut stalled = false;
+        let mut progress_at = start;
+        let mut delivered = 0;
         while now < end && !stalled {
             if from.is_none() && now >= warm {
                 from = Some(Counts::take(&self.engine.track, &common.pid));
@@ -180,7 +183,8 @@ impl Publishing<'_> {
 
 /// Receives the deliveries that are still on their way and returns how many never arrived.
 fn wait_for_the_rest(engine: &mut Engine) -> io::Result<u64> {
-    let (mut progress_at, mut delivered) = (now_ns(), engine.track.delivered);
+    let mut progress_at = now_ns();
+    let mut delivered = engine.track.delivered;
     while engine.track.delivered < engine.track.due() && now_ns() < progress_at + STALL_NS {
         engine.turn(IDLE_NS)?;
         if engine.track.delivered > delivered {

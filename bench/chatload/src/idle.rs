@@ -18,7 +18,8 @@ use crate::track::Tracker;
 /// If the run cannot be set up or breaks off.
 pub fn run(options: &Idle, run: u32) -> io::Result<bool> {
     let common = &options.common;
-    let (rss_before, cpu_before) = (rss_kib(&common.pid), cpu_us(&common.pid));
+    let rss_before = rss_kib(&common.pid);
+    let cpu_before = cpu_us(&common.pid);
     let mut engine = Engine::new(Tracker::new(run, 0, 0))?;
     let setup_s = engine.set_up(common, options.conns, |number| {
         let room = format!("idle{run:08x}-{}", number / options.per_room as usize);

@@ -31,7 +31,9 @@ pub fn run(options: &Ingest, run: u32) -> io::Result<bool> {
     let start = now_ns();
     let warm = start + (options.span.warmup * 1e9) as u64;
     let end = warm + (options.span.secs * 1e9) as u64;
-    let (mut now, mut from, mut payload) = (start, None, Vec::new());
+    let mut now = start;
+    let mut from = None;
+    let mut payload = Vec::new();
     while now < end {
         if from.is_none() && now >= warm {
             from = Some((now, engine.acks.count, Usage::take(&common.pid)));

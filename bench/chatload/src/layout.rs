@@ -106,7 +106,8 @@ impl Layout {
                 // The rooms are divided into layers, and each session joins one room of every layer. Each layer groups
                 // the sessions differently, so that a session meets different members in each of its rooms.
                 let width = sessions / members;
-                let (seat, column) = (connection / width, connection % width);
+                let seat = connection / width;
+                let column = connection % width;
                 let rooms = (0..rooms / width).map(|layer| {
                     let shift = seat * layer % width;
                     let room = layer * width + (column + width - shift) % width;

@@ -14,7 +14,9 @@ import { tcp } from "./transports.mjs";
  */
 export async function open_script(address, claim) {
   const waiting = new Map();
-  let [re, is_closed, received] = [0, false, 0];
+  let re = 0;
+  let is_closed = false;
+  let received = 0;
   const connection = tcp(address, {
     bytes: (count) => (received += count),
     frame(frame) {

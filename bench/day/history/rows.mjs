@@ -98,9 +98,12 @@ export class HistoryRows {
       place,
       size: { messages: count, boots, is_plain },
     } = this;
-    const [began, talk_rooms, threads] = [place.ts, team.rooms.slice(1), new Map()];
+    const began = place.ts;
+    const talk_rooms = team.rooms.slice(1);
+    const threads = new Map();
     for (let at = 0; at < count; at++) {
-      const [days, oid] = [(at / count) * HISTORY_DAYS, FIRST_ID + Math.floor((at * boots) / count)];
+      const days = (at / count) * HISTORY_DAYS;
+      const oid = FIRST_ID + Math.floor((at * boots) / count);
       place.ts = Math.max(place.ts, began + Math.round((days < 1 ? days : days + GAP_DAYS) * DAY_US));
       if (oid !== place.oid) [place.oid, place.seq] = [oid, 0];
       if (!is_plain) yield* this.bots_and_incident(at);
@@ -123,7 +126,8 @@ export class HistoryRows {
    * @returns {Generator<import("./sql.mjs").Row, Thread>}
    */
   *talk(room, people, thread) {
-    const [author, rid] = [this.random.pick(people), this.rids.get(room)];
+    const author = this.random.pick(people);
+    const rid = this.rids.get(room);
     const id = yield* this.event(room, author, message_text(this.random, people), { target: thread?.id });
     const { ts } = this.place;
     if (!this.size.is_plain && this.random.next() < SAVED_SHARE) {
@@ -164,7 +168,8 @@ export class HistoryRows {
     if (at % MESSAGES_PER.answer === 0) yield* this.edited(STREAMED_EDITS, streamed_texts(this.random, 1)[0]);
     if (at !== Math.floor(messages * 0.99)) return;
     yield* this.edited(Math.ceil(messages / MESSAGES_PER.status_edit), "all is well", STATUS);
-    const [room, people] = [INCIDENT_ROOM, this.team.members_of(INCIDENT_ROOM).slice(0, INCIDENT_PEOPLE)];
+    const room = INCIDENT_ROOM;
+    const people = this.team.members_of(INCIDENT_ROOM).slice(0, INCIDENT_PEOPLE);
     const id = yield* this.event(room, MONITOR, "the shop is down", { own_nonce: INCIDENT });
     const thread = { id, ts: this.place.ts, room, people: new Set([MONITOR]) };
     for (const _ of range(INCIDENT_REPLIES)) yield* this.talk(room, people, thread);
@@ -186,7 +191,8 @@ export class HistoryRows {
     text,
     { target, kind = KINDS.message, own_nonce = nonce(this.random, this.place.ts / 1000) } = {},
   ) {
-    const [{ place }, uid] = [this, this.uids.get(name)];
+    const { place } = this;
+    const uid = this.uids.get(name);
     yield [
       "events",
       place.oid,
@@ -206,7 +212,8 @@ export class HistoryRows {
 
   /** @type {(...changes: object[]) => Rows} */
   *fact(...changes) {
-    const [[origin], seq] = [this.origins, ++this.facts];
+    const [origin] = this.origins;
+    const seq = ++this.facts;
     const fact = {
       origin,
       seq,

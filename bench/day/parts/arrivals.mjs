@@ -25,11 +25,9 @@ export function arrivals(subject) {
       const tabs = crowd({ count: Math.min(MEASURED.people, team.people.length) });
       await calm([node, bridge], now_s() + SETTLING_MAX_S);
       const heard = () => others.reduce((bytes, other) => bytes + other.received_bytes(), 0);
-      const [meters, end_s, heard_before] = [
-        [new Meter(node), new Meter(bridge)],
-        now_s() + MEASURED.max_s,
-        heard(),
-      ];
+      const meters = [new Meter(node), new Meter(bridge)];
+      const end_s = now_s() + MEASURED.max_s;
+      const heard_before = heard();
       let count = 0;
       for (const tab of /** @type {import("../clients/web-app.mjs").WebApp[]} */ (tabs.clients)) {
         if (now_s() > end_s) break;

@@ -15,9 +15,12 @@ export function day(subject) {
     const people = crowd({ terminal_share: TERMINAL_SHARE });
     await people.arrive();
     people.show();
-    const [of_node, of_bridge, tally] = [new Meter(node), new Meter(bridge), people.count_from_now()];
+    const of_node = new Meter(node);
+    const of_bridge = new Meter(bridge);
+    const tally = people.count_from_now();
     const sampler = setInterval(() => of_node.sample_threads(), 1000);
-    let done, has_ended;
+    let done;
+    let has_ended;
     try {
       done = await play(people, subject.history, node, { share: 1, seconds: DAY_S });
       people.close();

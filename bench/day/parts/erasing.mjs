@@ -38,7 +38,8 @@ const STEPS = [
 /** @param {import("../stage.mjs").Subject} subject */
 export function erasing(subject) {
   return on_stage(subject, async ({ node }) => {
-    const [author, figures] = [await open_author(node, subject.history), {}];
+    const author = await open_author(node, subject.history);
+    const figures = {};
     for (const step of STEPS) Object.assign(figures, await step(author));
     return figures;
   });
@@ -51,7 +52,8 @@ export function erasing(subject) {
  */
 async function cost(author, label, request) {
   const change = await prepare_change(author, request);
-  const [meter, deadline_s] = [new Meter(author.node), now_s() + ERASING_MAX_S];
+  const meter = new Meter(author.node);
+  const deadline_s = now_s() + ERASING_MAX_S;
   await change.send();
   let has_ended = false;
   while (!has_ended && now_s() < deadline_s)
@@ -68,14 +70,16 @@ async function cost(author, label, request) {
  * @param {Author} author
  */
 async function wait_for_search(author) {
-  const [change, began_s] = [await prepare_change(author, EDIT), now_s()];
+  const change = await prepare_change(author, EDIT);
+  const began_s = now_s();
   const is_in_time = () => now_s() < began_s + ERASING_MAX_S;
   const is_over = async () => now_s() > began_s + PROBING_MIN_S && (await change.is_erased());
   const is_found = async (query) => (await author.script.ask({ type: "search", query })).messages.length > 0;
   await change.send();
   let longest_s = 0;
   for (let probe = 0; is_in_time() && !(await is_over()); probe++) {
-    const [text, sent_s] = [`probe${probe}x`, now_s()];
+    const text = `probe${probe}x`;
+    const sent_s = now_s();
     await author.script.ask({ type: "send", room: author.room, text });
     while (is_in_time() && !(await is_found(text))) await sleep(20);
     longest_s = Math.max(longest_s, now_s() - sent_s);
@@ -103,7 +107,8 @@ async function prepare_change({ node, script, room, messages }, request) {
  * @returns {Promise<Author>}
  */
 async function open_author(node, { team, accounts }) {
-  const [{ uid, token }, room] = [accounts[team.people[0].name], team.people[0].rooms[0]];
+  const { uid, token } = accounts[team.people[0].name];
+  const room = team.people[0].rooms[0];
   const script = await open_script(node.address, { token });
   await script.ask({ type: "join", room, limit: 0 });
   const messages = [];

@@ -19,7 +19,8 @@ export function idle(subject) {
     await tabs.arrive();
     tabs.show();
     await sleep(SETTLING_S * 1000);
-    const [of_node, of_bridge] = [new Meter(node), new Meter(bridge)];
+    const of_node = new Meter(node);
+    const of_bridge = new Meter(bridge);
     await sleep(IDLE_S * 1000);
     const with_tabs = {
       "node and bridge, % of a core": (100 * (of_node.cpu_s() + of_bridge.cpu_s())) / IDLE_S,

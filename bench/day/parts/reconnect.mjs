@@ -34,12 +34,10 @@ export function reconnect(subject) {
 async function measure(label, tabs, node, bridge) {
   await calm([node, bridge], now_s() + RETURN_MAX_S);
   const { clients } = tabs;
-  const [of_node, of_bridge, tally, began_s] = [
-    new Meter(node),
-    new Meter(bridge),
-    tabs.count_from_now(),
-    now_s(),
-  ];
+  const of_node = new Meter(node);
+  const of_bridge = new Meter(bridge);
+  const tally = tabs.count_from_now();
+  const began_s = now_s();
   for (const tab of clients) void tab.write("the database is back");
   for (const tab of clients) Object.assign(tab, { address: bridge.address }).connect();
   const wait_for = async (is_done) => {

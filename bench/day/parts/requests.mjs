@@ -31,7 +31,8 @@ export function counts(subject) {
  */
 export async function cpu_ms(node, script, frame) {
   await script.ask(frame);
-  const [meter, end_s] = [new Meter(node), now_s() + REPEAT_FOR_S];
+  const meter = new Meter(node);
+  const end_s = now_s() + REPEAT_FOR_S;
   let count = 0;
   for (; now_s() < end_s; count++) await script.ask(frame);
   return (1000 * meter.cpu_s()) / count;

@@ -20,7 +20,8 @@ const loopback_bytes = () => Number(/lo:\s*(\d+)/.exec(readFileSync("/proc/net/d
 export function starting({ version, history }) {
   return with_servers(version.programs, async (servers) => {
     const first = await servers.start_node("n1", { copy_of: history.data });
-    const [start_s, memory] = [cpu_s(first), own_memory_bytes(first)];
+    const start_s = cpu_s(first);
+    const memory = own_memory_bytes(first);
     const args = ["--peer", "127.0.0.1:0", "--join", first.peer];
     const settle = async (node) => {
       const deadline_s = now_s() + EXCHANGE_MAX_S;
@@ -32,7 +33,8 @@ export function starting({ version, history }) {
     await settle(second);
     await second.stop();
     const exchanged_at_start = async (label) => {
-      const [bytes, node] = [loopback_bytes(), await servers.start_node("n2", { args })];
+      const bytes = loopback_bytes();
+      const node = await servers.start_node("n2", { args });
       const figures = at_least_unless(await settle(node), { [label]: (loopback_bytes() - bytes) / MB });
       await node.stop();
       return figures;

@@ -37,7 +37,8 @@ export function joining(subject) {
     return sum(Object.values((await script.ask({ type: "unread" }).finally(script.close)).since));
   };
   return on_stage(subject, async ({ servers, node }) => {
-    const [events, deadline_s] = [await events_of(node), now_s() + JOINING_MAX_S];
+    const events = await events_of(node);
+    const deadline_s = now_s() + JOINING_MAX_S;
     const joiner = await servers.start_node("n2", { args: ["--peer", "127.0.0.1:0", "--join", node.peer] });
     const meter = new Meter(joiner);
     let has_ended = false;

@@ -24,7 +24,8 @@ export function threads(subject) {
       await Promise.all(tabs.clients.map(reply));
       await Promise.all(tabs.clients.map((tab) => tab.request({ type: "mark_read" })));
       await sleep(2 * REPLY_EVERY_MS);
-      const [meter, tally] = [new Meter(node), tabs.count_from_now()];
+      const meter = new Meter(node);
+      const tally = tabs.count_from_now();
       for (const _ of range(MEASURED_REPLIES)) await Promise.all([reply(author), sleep(REPLY_EVERY_MS)]);
       if (!followers.every((tab) => tab.unread_threads.some(({ id }) => id === reply_to)))
         throw new Error("a follower misses the reply");

@@ -14,7 +14,8 @@ export const ROOT = "/run/drill/pebble/root.pem";
 /** Starts the authority, and makes it the only one that the office and the machines trust. */
 export async function start_authority(dns, lifetime_s) {
   const home = folder("pebble");
-  const [certificate, privateKey] = [`${home}/server.pem`, `${home}/server.key`];
+  const certificate = `${home}/server.pem`;
+  const privateKey = `${home}/server.key`;
   await run([
     ..."openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -noenc -days 2".split(" "),
     ...`-subj /CN=${HOST} -addext subjectAltName=DNS:${HOST} -addext basicConstraints=critical,CA:FALSE`.split(

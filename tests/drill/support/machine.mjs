@@ -94,7 +94,8 @@ export class Machine {
       for (const [key, value] of Object.entries(settings)) {
         const [before, from] = text.split(new RegExp(`^(?=\\[${section}\\]$)`, "m"));
         const [own, ...after] = from.split(/^(?=\[)/m);
-        const [line, present] = [`${key} = ${JSON.stringify(value)}`, new RegExp(`^#?${key} = .*`, "m")];
+        const line = `${key} = ${JSON.stringify(value)}`;
+        const present = new RegExp(`^#?${key} = .*`, "m");
         text = [before, present.test(own) ? own.replace(present, line) : `${own}${line}\n`, ...after].join(
           "",
         );

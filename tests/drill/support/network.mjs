@@ -40,7 +40,8 @@ export async function plug_in(namespace, port, address) {
 
 /** Starts dnsmasq. `set` replaces the records of a name, which the server then gives in this order. */
 export function name_server(ttl_s = 300) {
-  const [file, records] = [`${folder("dns")}/records`, new Map()];
+  const file = `${folder("dns")}/records`;
+  const records = new Map();
   writeFileSync(file, "");
   const server = start("dnsmasq", [
     ..."dnsmasq --keep-in-foreground --conf-file=/dev/null --pid-file= --user=root --log-facility=-".split(

@@ -50,7 +50,8 @@ export class Outage {
   /** Silences the victims while people write. Returns the messages that a victim has acknowledged with two copies. */
   async strike() {
     const writer = await this.team.connect("pat", this.victims[0]);
-    const [room, safe] = [`${this.name}-writer`, []];
+    const room = `${this.name}-writer`;
+    const safe = [];
     await writer.join(room);
     const write = (text) => writer.send(room, text).then(({ copies }) => copies >= 2 && safe.push(text));
     let count = 0;

@@ -93,7 +93,8 @@ export async function add(machine, first) {
 async function assert_own_certificates(machines) {
   const keys = new Set();
   for (const machine of machines) {
-    const [shared, own] = [await machine.certificate(), await machine.certificate(machine.own_name)];
+    const shared = await machine.certificate();
+    const own = await machine.certificate(machine.own_name);
     assert.equal(shared.fingerprint256, own.fingerprint256);
     const names = shared.subjectAltName.split(", ");
     assert.deepEqual(new Set(names), new Set([`DNS:${SHARED_NAME}`, `DNS:${machine.own_name}`]));

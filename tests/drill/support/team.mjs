@@ -49,7 +49,8 @@ export async function found_team(machine, code) {
 
 /** Starts a Web Push service, and returns the list to which it adds each decrypted notification. */
 async function subscribe_phone(member) {
-  const [privateKey, authSecret] = [createECDH("prime256v1"), randomBytes(16).toString("base64url")];
+  const privateKey = createECDH("prime256v1");
+  const authSecret = randomBytes(16).toString("base64url");
   const p256dh = privateKey.generateKeys("base64url");
   const pushes = [];
   const server = createServer(async (request, response) => {

@@ -13,8 +13,10 @@ import { loadObject, mayStoreCopyOf, saveValue } from "./storage";
 const DATABASE = `${NAMESPACE}offline`;
 const DELETED_AT = "copy-deleted";
 const RECORDS = "records";
-/** No room's name has a space. */
-const [FILES, HEAD, PEOPLE] = [" files", " head", " people"];
+// No room's name has a space, so these keys never clash with a room's.
+const FILES = " files";
+const HEAD = " head";
+const PEOPLE = " people";
 
 /** `writer` names the tab that has written all records. */
 type Head = Omit<StoredCopy, "rooms" | "directory" | "files"> & { writer: string };

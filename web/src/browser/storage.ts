@@ -155,7 +155,8 @@ function toOutboxChange(nonce: string, oldValue: string | null, value: string | 
  * when the token changes, the stored name and uid are already up to date.
  */
 function toSignInChange(token: string | null): TabChange | null {
-  const [name, uid] = [read(`${PREFIX}name`), read(`${PREFIX}uid`)];
+  const name = read(`${PREFIX}name`);
+  const uid = read(`${PREFIX}uid`);
   return token === null || name === null || uid === null ? null : { kind: "signed_in", name, uid, token };
 }
 

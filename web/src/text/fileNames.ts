@@ -71,7 +71,8 @@ export function kindOfName(name: string): FileKind {
 
 export function formatSize(bytes: number): string {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];
-  let [amount, unit] = [bytes, 0];
+  let amount = bytes;
+  let unit = 0;
   for (; amount >= 1024 && unit < units.length - 1; unit++) amount /= 1024;
   return `${Number(amount.toFixed(amount < 100 ? 1 : 0))} ${units[unit]}`;
 }

@@ -51,7 +51,8 @@ function splitCells(line: string): string[] {
 
 /** Removes spaces and tabs at both ends. A regular expression for the end would take quadratic time. */
 export function trimSpaces(text: string): string {
-  let [from, to] = [0, text.length];
+  let from = 0;
+  let to = text.length;
   while (text[from] === " " || text[from] === "\t") from++;
   while (to > from && (text[to - 1] === " " || text[to - 1] === "\t")) to--;
   return text.slice(from, to);

@@ -57,7 +57,8 @@ export function dayNumber(ts: number): number {
 
 /** Returns a future moment in words: the time of day and, unless the moment is today, also the day. */
 export function momentText(ms: number, nowMs: number): string {
-  const [ts, now] = [ms * 1000, nowMs * 1000];
+  const ts = ms * 1000;
+  const now = nowMs * 1000;
   const clock = clockTime(ts);
   return dayNumber(ts) === dayNumber(now) ? clock : `${dayName(ts, nowMs)}, ${clock}`;
 }

@@ -75,7 +75,8 @@ export function keepHistory({ state, run }: Chat): void {
     isOnCover = entry.isCover === true;
     if (entry.id !== id) {
       rememberPlace();
-      const [left, place] = [places.get(id), places.get(entry.id)];
+      const left = places.get(id);
+      const place = places.get(entry.id);
       // The entry of a link to a message gets the room's address again, and its jump adds another.
       const isLink = linkedMessage(location.hash) !== null;
       id = entry.id;
@@ -92,7 +93,8 @@ export function keepHistory({ state, run }: Chat): void {
     addCover();
   });
   createEffect(() => {
-    const [room, jumps] = [state.current, state.jumpCount];
+    const room = state.current;
+    const jumps = state.jumpCount;
     if (room === "") return;
     const timer = setTimeout(() => {
       const address = `#${encodeURIComponent(room)}`;

@@ -2,7 +2,9 @@ use super::*;
 
 /// Feeds `data` to the session byte by byte. Keeps an incomplete frame for the next call of `feed`, as the engine does.
 fn drip(session: &mut Session, data: &[u8]) -> (Vec<String>, Vec<u8>) {
-    let (mut seen, mut out, mut pending) = (Vec::new(), Vec::new(), Vec::new());
+    let mut seen = Vec::new();
+    let mut out = Vec::new();
+    let mut pending = Vec::new();
     for &byte in data {
         pending.push(byte);
         let used = session.feed(&pending, &mut out, &mut |event| {

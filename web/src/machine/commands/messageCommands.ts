@@ -77,7 +77,8 @@ export const remind: RunCommand = (context, room, argument, nonce) => {
 };
 
 export const also: RunCommand = (context, room, text, nonce) => {
-  const [own, replyTo] = [commandTarget(context.state, room), room.draft.replyTo ?? room.threadId];
+  const own = commandTarget(context.state, room);
+  const replyTo = room.draft.replyTo ?? room.threadId;
   if (countScalars(text) > context.state.limits.text) return warningNote(TOO_LONG);
   if (text !== "" && replyTo !== null)
     addToOutbox(context, room.name, nonce, { kind: "send", text, replyTo, isBroadcast: true });

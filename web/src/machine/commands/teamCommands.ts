@@ -77,7 +77,9 @@ function askForConversation(
   text: string,
   nonce: string,
 ): ComposerNote {
-  const [held, key, inThread] = [`/msg ${users.join(",")} `, draftKey(from), from.threadId !== null];
+  const held = `/msg ${users.join(",")} `;
+  const key = draftKey(from);
+  const inThread = from.threadId !== null;
   changeDraft(context, held, inThread);
   requestAnswer(context, { type: "conversation", users }, (answer, context) => {
     const { state } = context;

@@ -52,7 +52,8 @@ export function merged(
   const isOwn = ({ id, reply_to }: WireMessage): boolean =>
     reply_to === undefined || threads.broadcasts.includes(id);
   const from = Math.max(copied.reset.from, (all.filter(isOwn).at(-COPY_LIMITS.newest - 1)?.ts ?? -1) + 1);
-  const [recent, pins] = [all.filter(({ ts }) => ts >= from), all.filter(isPinned).slice(-COPY_LIMITS.pins)];
+  const recent = all.filter(({ ts }) => ts >= from);
+  const pins = all.filter(isPinned).slice(-COPY_LIMITS.pins);
   const kept = new Set(
     [
       ...recent.filter(isOwn),

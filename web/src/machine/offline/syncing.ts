@@ -129,7 +129,8 @@ function requestPage(context: UpdateContext, request: CopyRequest, earlier?: Pro
 /** Each finished room counts at once, so that a poor connection makes progress too. */
 function applyPage(context: UpdateContext, { rooms, next, persist }: CopyPage, progress: Progress): void {
   const { offline } = context.state;
-  const [entries, last] = [[...progress.unfinished, ...rooms], next && rooms.at(-1)?.room];
+  const entries = [...progress.unfinished, ...rooms];
+  const last = next && rooms.at(-1)?.room;
   for (const { room, threads } of rooms) {
     progress.listed.add(room);
     // A tab that had no connection has missed these notices.

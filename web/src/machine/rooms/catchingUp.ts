@@ -33,7 +33,8 @@ export function nextUnreadRoom(
  * node that is told how far the user has read counts that itself. */
 export function unreadFrom(state: State, room: Room, topId: string | null): number {
   const { timeline, unread } = room;
-  const [first, top] = [timeline.indexOf(room.firstUnread ?? ""), timeline.indexOf(topId ?? "")];
+  const first = timeline.indexOf(room.firstUnread ?? "");
+  const top = timeline.indexOf(topId ?? "");
   if (room.isHeldUnread || state.calls.isSupported || unread >= UNREAD_MAX || first < 0 || top <= first)
     return unread;
   const passed = timeline

@@ -12,7 +12,8 @@ const DOWNLOAD_KEPT_MS = 60_000;
 
 export function SetupSteps(props: { setup: FactorSetup }): JSX.Element {
   const { state } = useChat();
-  const [key, codes] = [useCopy(), useCopy()];
+  const key = useCopy();
+  const codes = useCopy();
   const url = createMemo(() => (props.setup.url.startsWith("otpauth://") ? props.setup.url : undefined));
   const codesText = () => props.setup.recovery_codes.map((code) => `${sanitizeLine(code)}\n`).join("");
   const title = () => `Recovery codes for ${state.teamName ?? "the chat"} (${location.host})`;

@@ -31,7 +31,8 @@ export function List(props: ListProps): JSX.Element {
     () => props.list,
     () => `${props.scope ?? ""} ${filter()}`,
   );
-  let [list, opener]: (HTMLElement | undefined)[] = [];
+  let list: HTMLElement | undefined;
+  let opener: HTMLElement | undefined;
   const open = (step: string | Form) => {
     opener = document.activeElement as HTMLElement;
     setOpened(step);

@@ -29,7 +29,8 @@ function Warning(props: { room: Room; buttonClass: string; file: Attachment }): 
   onMount(() => {
     let isShown = true;
     onCleanup(() => (isShown = false));
-    const [warning, room] = [text(), props.room];
+    const warning = text();
+    const room = props.room;
     const tell = (answer: string) => {
       if (isShown) setWho(answer);
       // The user has sent the draft before the answer came.
@@ -39,7 +40,8 @@ function Warning(props: { room: Room; buttonClass: string; file: Attachment }): 
     whoCanOpen(chat.state, props.file.path, props.room.name).then(tell, () => {});
   });
   const attachCopy = () => {
-    const [room, file] = [props.room, props.file];
+    const room = props.room;
+    const file = props.file;
     const link = new RegExp(`(^\\[.*\\]\\()?\\S*${keyOf(file)}/[\\w.%-]*(\\?\\w+)?\\)?`, "gm");
     chat.run(changeDraft, room.draft.text.replace(link, "").trim(), room.threadId !== null);
     uploadsOf(chat).add(room, [file]);

@@ -22,7 +22,8 @@ export function copyMessages(event: ClipboardEvent, state: State, room: Room): v
   const selected = [...log.querySelectorAll("article")].filter(
     (article) => selectedText(article, range) !== "",
   );
-  const [first, last] = [selected[0], selected.at(-1)];
+  const first = selected[0];
+  const last = selected.at(-1);
   if (!first || !last || (first === last && textElement(first)?.contains(range.startContainer))) return;
   const messages = messagesBetween(state, room, idOf(first), idOf(last));
   const lines = messages.map((message, at) => {

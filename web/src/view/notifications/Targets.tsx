@@ -83,14 +83,16 @@ function Target(props: { id: string; number: number; report: Report }): JSX.Elem
   );
   const name = () => sanitizeLine(changes.targetName(target()));
   const setText = (field: HTMLSelectElement) => {
-    const [report, before] = [props.report, target()];
+    const report = props.report;
+    const before = target();
     run(changes.setTargetText, before, field.value as TargetText, (note) => {
       if (note.tone === "warn") field.value = before.text;
       report(note);
     });
   };
   const setOnlyUrgent = (box: HTMLInputElement) => {
-    const [report, { id }] = [props.report, target()];
+    const report = props.report;
+    const { id } = target();
     run(changes.setOnlyUrgent, target(), box.checked, (note, context) => {
       box.checked = context.state.alerts.targets.some((saved) => saved.id === id && saved.only_urgent);
       report(note);

@@ -77,7 +77,9 @@ function restoreFocus(before: Element | null, row: HTMLElement | null | undefine
 }
 
 function placeBeside(dialog: HTMLElement, anchor: DOMRect): void {
-  const [width, height, gap] = [dialog.offsetWidth, dialog.offsetHeight, 8];
+  const width = dialog.offsetWidth;
+  const height = dialog.offsetHeight;
+  const gap = 8;
   const top = anchor.top > height + 2 * gap ? anchor.top - height - gap : anchor.bottom + gap;
   // The limits are in CSS, because a phone's keyboard makes the window smaller.
   const within = (px: number, size: number, window: string) =>

@@ -31,7 +31,8 @@ export function useSettledMatches(typed: () => string): (action: () => void) => 
   const isSearching = useMatches(typed);
   let waiting: { text: string; action: () => void } | null = null;
   createEffect(() => {
-    const [searches, text] = [isSearching(), typed()];
+    const searches = isSearching();
+    const text = typed();
     if (waiting?.text !== text || state.connection.phase !== "up") waiting = null;
     if (searches || !waiting) return;
     queueMicrotask(waiting.action);

@@ -18,7 +18,8 @@ export function SignOnBar(): JSX.Element {
     if (hasRunOut(state))
       return "Your sign-on has expired. Sign in again, and all your devices work as before.";
     if (state.signOnDue === null || state.connection.phase === "ended") return null;
-    const [ms, now] = [state.signOnDue / 1000, Date.now()];
+    const ms = state.signOnDue / 1000;
+    const now = Date.now();
     return `To stay in this chat, sign in again ${ms > now ? `by ${momentText(ms, now)}` : "now"}.`;
   };
   return (

@@ -19,7 +19,9 @@ export function TeamDialog(): JSX.Element {
   const { state, run } = useChat();
   const close = useClose();
   const isWelcome = state.team.welcome === true;
-  const [naming, choosing, finishing] = [useRequests(), useRequests(), useRequests()];
+  const naming = useRequests();
+  const choosing = useRequests();
+  const finishing = useRequests();
   const [typedName, setTypedName] = createSignal<string | null>(null);
   const [typedRooms, setTypedRooms] = createSignal("");
   const set = async (requests: typeof naming, change: Change) =>

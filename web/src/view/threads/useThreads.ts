@@ -26,7 +26,8 @@ export function useThreads(room: () => Room, list: () => VirtualList): void {
     const rows = [...list().shown().entries.values()]
       .map(({ item }) => timeline.indexOf(item.id))
       .filter((at) => at >= 0);
-    let [first = 0, last = 0] = [rows[0], rows.at(-1)];
+    let first = rows[0] ?? 0;
+    let last = rows.at(-1) ?? 0;
     // Folded replies have no row, and any of them may have been sent to the room too.
     const isHidden = (at: number) => {
       const item = at < 0 ? undefined : timeline.at(at);

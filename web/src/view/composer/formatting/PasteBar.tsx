@@ -69,7 +69,8 @@ function converted(
   html: string,
   plain: string,
 ): string | null {
-  const [before, after] = [value.slice(0, selectionStart), value.slice(selectionEnd)];
+  const before = value.slice(0, selectionStart);
+  const after = value.slice(selectionEnd);
   if (isInCodeBlock(value, selectionStart) || messageTextOf(before) === null || before.endsWith("]("))
     return null;
   const markdown = htmlToMarkdown(html, plain);

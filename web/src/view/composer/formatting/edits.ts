@@ -19,7 +19,8 @@ export interface Edit {
 export function wrap({ value, selectionStart: from, selectionEnd: to }: Field, mark: string): Edit {
   while (from < to && /\s/.test(value.charAt(from))) from++;
   while (from < to && /\s/.test(value.charAt(to - 1))) to--;
-  const [selected, size] = [value.slice(from, to), mark.length];
+  const selected = value.slice(from, to);
+  const size = mark.length;
   // Two stars are bold, and not italic twice.
   const isMark = (stars = "") => mark !== "*" || stars.length % 2 === 1;
   const closes = value.startsWith(mark, to) && isMark(/^\*+/.exec(value.slice(to))?.[0]);
@@ -51,7 +52,8 @@ export function codeBlock(field: Field): Edit {
   const { from, to, lines } = selectedLines(field);
   const code = lines.join("\n");
   const fence = fenceFor(code);
-  const [text, size] = [`${fence}\n${code}\n${fence}`, fence.length + 1];
+  const text = `${fence}\n${code}\n${fence}`;
+  const size = fence.length + 1;
   if (from >= size && field.value.startsWith(text, from - size))
     return { from: from - size, to: to + size, text: code, select: [from - size, to - size] };
   return { from, to, text, select: [from + size, to + size] };
