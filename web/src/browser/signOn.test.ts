@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { currentRoom, initialState, type State } from "../machine/model/state";
+import { chooseName } from "../machine/session/session";
 import { TestClient } from "../machine/testClient";
 import { errorFrame, only, sessionFrame, wireMessage } from "../machine/testFrames";
 import type { ClientFrame } from "../protocol/frames";
@@ -176,4 +177,18 @@ test("a link fails while the bridge is silent, and names a room if it has no pro
   browser.routes["/signon"] = () => new Response(null, { status: 204 });
   await signOn.followLink(client, "terminal");
   expect(client.state.current).toBe("terminal");
+});
+
+test("without single sign-on, a guest who follows a link to #terminal joins that room", async () => {
+  await reload();
+  browser.routes["/signon"] = () => new Response(null, { status: 204 });
+  browser.node.restore();
+  browser.node.isMember = false;
+  browser.location.hash = "#terminal";
+  const { state, run } = await browser.open(SIGNED_OUT);
+  run(chooseName, "mia");
+  await browser.pass();
+  expect(signOn.provider()).toBeNull();
+  expect(browser.location.assign).not.toHaveBeenCalled();
+  expect(currentRoom(state)).toMatchObject({ name: "terminal", phase: "open" });
 });

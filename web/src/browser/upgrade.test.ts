@@ -1,7 +1,7 @@
 import { beforeEach, expect, test, vi } from "vitest";
 import { onScrolled } from "../machine/attention/unread";
 import { changeDraft, startReply, submitDraft } from "../machine/messages/composer";
-import { setOverlay } from "../machine/panels/ui";
+import { onPartLoadFailed, setOverlay } from "../machine/panels/ui";
 import { reconnect } from "../machine/session/connection";
 import { currentBridge, HOME, setCurrentBridge } from "../transport/bridges";
 import type { Chat } from "./runtime";
@@ -83,6 +83,31 @@ test("a broken page is reloaded under the user's hands if their texts are saved"
   chat.run(changeDraft, "half");
   for (const type of ["keydown", "vite:preloadError"]) browser.fire(type);
   await browser.pass();
+  expect(reloads()).toBe(1);
+});
+
+test("a missing part reloads the web app only once, and then the user is asked to", async () => {
+  browser.fire("vite:preloadError");
+  await browser.pass();
+  expect([reloads(), chat.state.toasts]).toEqual([1, []]);
+  browser.fire("vite:preloadError");
+  await browser.pass();
+  expect(reloads()).toBe(1);
+  expect(chat.state.toasts).toMatchObject([{ text: "This page is out of date. Reload it." }]);
+});
+
+test("a missing part does not reload the web app until a draft that the storage refuses is gone", async () => {
+  vi.spyOn(Object.getPrototypeOf(localStorage), "setItem").mockImplementation(() => {
+    throw new Error("the storage is full");
+  });
+  chat.run(changeDraft, "only here");
+  browser.fire("vite:preloadError");
+  chat.run(onPartLoadFailed);
+  expect(chat.state.toasts[0]?.text).toContain("The page may be out of date");
+  await browser.pass(10_000);
+  expect(reloads()).toBe(0);
+  chat.run(changeDraft, "");
+  await browser.pass(1000);
   expect(reloads()).toBe(1);
 });
 

@@ -308,6 +308,14 @@ describe("changes of a private room's members", () => {
     reason: "leave",
     total: 1,
   });
+  const quit = ({ name, uid }: { name: string; uid: string }, room = LEADS): ServerFrame => ({
+    type: "user_leave",
+    room,
+    user: name,
+    uid,
+    reason: "quit",
+    total: 1,
+  });
   /**
    * Returns the timeline's notices after the client has received `frames`. Each entry is a name and a kind of change.
    */
@@ -324,6 +332,25 @@ describe("changes of a private room's members", () => {
     expect(noticesAfter(membersFrame(mia, dora), membersFrame(mia, emil))).toEqual([
       ["dora removed", "emil added"],
     ]);
+  });
+
+  test("one notice names a former member, who has also gone offline, and then the new ones", () => {
+    const olga = { name: "olga", uid: "olga" };
+    const frames = [membersFrame(mia, dora), membersFrame(mia), quit(dora), membersFrame(mia, emil, olga)];
+    expect(noticesAfter(...frames)).toEqual([["dora removed", "emil added", "olga added"]]);
+  });
+
+  test.each([LEADS, "lobby"])("guests come online and go offline in %s", (room) => {
+    const client = addedClient();
+    client.receive(membersFrame(mia, dora, emil));
+    client.receive(quit(dora, room));
+    client.receive({ type: "user_join", room, user: emil, total: 2 });
+    expect(client.room(room).timeline.at(-1)).toMatchObject({
+      changes: [
+        { user: dora, kind: "offline" },
+        { user: emil, kind: "online" },
+      ],
+    });
   });
 
   test("the first list, the same list and the user's own entry show nothing", () => {

@@ -130,6 +130,31 @@ describe("the connection", () => {
     expect(openedTransports(client)).toEqual(["ws"]);
   });
 
+  test("a client that must poll tries no WebSocket, neither as a probe nor after a failure", () => {
+    const client = new TestClient();
+    const savedState = { ...TestClient.emptySavedState(), name: "mia", token: "token" };
+    client.dispatch({ type: "started", tab: "", savedState, pollOnly: true, room: null, isSecure: true });
+    for (let i = 0; i < 3; i++) failConnection(client);
+    expect(openedTransports(client)).toEqual(["poll", "poll", "poll", "poll"]);
+    client.connect();
+    expect(connectionState(client.state.connection)).toBe("polling");
+    client.advance(33_000);
+    expect(client.effects).not.toContainEqual({ type: "probe_socket" });
+  });
+
+  test("the pauses between failed attempts grow, and the user can end one at once", () => {
+    const client = TestClient.inLobby();
+    for (let i = 0; i < 8; i++) failConnection(client);
+    const pauses = client.effects.flatMap((effect) => (effect.type === "retry_after" ? effect.ms : []));
+    expect(pauses).toEqual([50, 100, 200, 400, 800, 1600, 2500, 2500]);
+
+    client.dispatch({ type: "connection_closed", serial: client.state.connection.serial });
+    expect(connectionState(client.state.connection)).toBe("offline");
+    expect(client.run(retryNow)).toMatchObject([{ type: "open" }]);
+    client.connect();
+    expect(client.state.connection.phase).toBe("up");
+  });
+
   test("the client ignores the frames and the end of an old connection", () => {
     const client = TestClient.inLobby();
     const old = client.state.connection.serial;
