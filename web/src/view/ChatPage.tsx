@@ -1,5 +1,5 @@
 /**
- * The chat screen: the list of rooms, the current room and its people. On narrow screens, the two lists are drawers
+ * The chat page: the list of rooms, the current room and its people. On narrow screens, the two lists are drawers
  * over the room.
  */
 import { createEffect, createMemo, createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
