@@ -34,12 +34,22 @@ export async function launch(executablePath = HEADLESS_SHELL, more = []) {
   return lag_ms > 0 ? add_lag(browser, lag_ms) : browser;
 }
 
-/** Opens the page and logs in as `name`. */
+/**
+ * Returns a time zone in which it is now between noon and one o'clock, and which has no daylight saving time. The node
+ * stamps messages with the real time, so a story whose result depends on the date needs a zone that is far from midnight.
+ */
+export function midday_zone() {
+  // The names of these zones count the hours behind UTC.
+  const hours_behind = new Date().getUTCHours() - 12;
+  return `Etc/GMT${hours_behind < 0 ? "" : "+"}${hours_behind}`;
+}
+
+/** Opens the web app and logs in as `name`. */
 export async function join_as(browser, url, name, options = {}) {
   return join_in(await browser.newContext({ viewport: { width: 1200, height: 800 }, ...options }), url, name);
 }
 
-/** Opens the page in an existing browser context and logs in as `name`. */
+/** Opens the web app in an existing browser context and logs in as `name`. */
 export async function join_in(context, url, name) {
   const page = await context.newPage();
   await submit_name(page, url, name);
@@ -54,7 +64,7 @@ export async function submit_name(page, url, name) {
   await page.getByRole("button", { name: "Join" }).click();
 }
 
-/** Waits for the room that the address names, and creates it if the page asks. */
+/** Waits for the room that the address names, and creates it if the web app asks. */
 export async function open_or_create_room(page, state) {
   const create = page.getByRole("button", { name: "Create the public room" });
   await create.or(page.locator("[role=log]")).first().waitFor();
@@ -63,7 +73,7 @@ export async function open_or_create_room(page, state) {
 }
 
 /**
- * Waits until the page has its lasting connection and the messages of its room. On a busy machine it polls at first, and
+ * Waits until the web app has its lasting connection and the messages of its room. On a busy machine it polls at first, and
  * would reconnect in the middle of the story. It tries a WebSocket at least every 30 seconds.
  */
 export async function room_is_open(page, state = page.url().includes("transport=poll") ? "polling" : "online") {
@@ -72,9 +82,11 @@ export async function room_is_open(page, state = page.url().includes("transport=
   await page.locator("[role=log][aria-busy=false]").waitFor();
 }
 
-/** Runs in the page. On a busy machine, the page would give its first WebSocket up and poll. */
+/** Runs in the page. On a busy machine, the web app would give its first WebSocket up and poll. */
 export function stop_clock_while_connecting() {
-  const [now, Socket, stopped_at] = [Date.now, WebSocket, Date.now()];
+  const now = Date.now;
+  const Socket = WebSocket;
+  const stopped_at = Date.now();
   Date.now = () => stopped_at;
   globalThis.WebSocket = class extends Socket {
     constructor(url) {
@@ -84,7 +96,7 @@ export function stop_clock_while_connecting() {
   };
 }
 
-/** Waits until the service worker has saved the page, and returns the worker's scope. */
+/** Waits until the service worker has saved the web app, and returns the worker's scope. */
 export const worker_is_active = (page) =>
   page.evaluate(async () => {
     const late = new Promise((_, reject) => setTimeout(reject, 60_000, new Error("no service worker is active")));
@@ -103,7 +115,7 @@ export async function say_and_wait(page, text) {
   await page.locator('article[data-status="sent"]', { hasText: text }).last().waitFor();
 }
 
-/** Makes the viewport tall enough for all message rows, because the page renders only the rows near the viewport. */
+/** Makes the viewport tall enough for all message rows, because the web app renders only the rows near the viewport. */
 export const show_all = (page, height = 4000) => page.setViewportSize({ width: 1200, height });
 
 export const message_rows = (page) => page.locator("[role=log] article[data-message-id]");

@@ -61,7 +61,7 @@ export async function hostile(target) {
   };
 }
 
-/** Returns the response that a normal server would send to this request, so that the page does not get stuck. */
+/** Returns the response that a normal server would send to this request, so that the web app does not get stuck. */
 function answer_to({ type, re, name, room, nonce }) {
   const here = { re, room, messages: [], more: false };
   switch (type) {
@@ -83,7 +83,7 @@ function answer_to({ type, re, name, room, nonce }) {
 }
 
 /**
- * Returns a parser for the WebSocket frames of a client. These frames are masked, and the page never fragments them.
+ * Returns a parser for the WebSocket frames of a client. These frames are masked, and the web app never fragments them.
  */
 function reader(heard) {
   let held = Buffer.alloc(0);
@@ -266,10 +266,10 @@ export function hostile_lines() {
   const lines = Object.keys(message).flatMap((key) => wrong.map((value) => ({ ...message, id: `m.${key}`, [key]: value })));
   const golden = readFileSync(new URL("../../golden/server.jsonl", import.meta.url), "utf8");
   const odd = new Set(golden.trim().split("\n").map((line) => JSON.parse(line).type));
-  // It has no fields that could be wrong, and makes the page load a history that this server does not keep.
+  // It has no fields that could be wrong, and makes the web app load a history that this server does not keep.
   odd.delete("history_changed");
   for (const type of odd) {
-    // With a room, `expelled` is valid, and would take the page out of the room in which the test looks.
+    // With a room, `expelled` is valid, and would take the web app out of the room in which the test looks.
     lines.push({ type }, { type, room: type === "expelled" ? "elsewhere" : "lobby" }, { type, room: null, users: "x", messages: {}, since: [], re: {} });
     lines.push({ type, room: "__proto__", re: "__proto__", user: { name: {}, uid: [] }, total: "many", rooms: [[]] });
   }

@@ -7,7 +7,7 @@ export function add_lag(browser, most_ms) {
   browser.newContext = async (options) => {
     const context = await new_context(options);
     await context.addInitScript(delay_connections, most_ms);
-    // Delays the parts of the page that load on demand. The page may have closed by then.
+    // Delays the parts of the web app that load on demand. The page may have closed by then.
     const load_late = (route) => setTimeout(() => route.fallback().catch(() => {}), Math.random() * most_ms);
     await context.route("**/assets/*.js", load_late);
     return context;

@@ -1,5 +1,5 @@
 // Measures how slow the machine is at the moment. Shared virtual machines have phases in which everything takes three
-// times as long, even by the clock of a single thread. A fixed limit for a time would then fail whatever the page does.
+// times as long, even by the clock of a single thread. A fixed limit for a time would then fail whatever the web app does.
 
 /** The time that one sample in `slowdown` takes on the slowest machine for which the tests' limits are meant, in ms. */
 const REFERENCE_MS = 200;
@@ -8,7 +8,7 @@ const SLOWDOWN_MAX = 4;
 
 /**
  * Returns the factor by which a test must stretch its limits: 1 on a machine as fast as the reference or faster, and 2
- * on one half as fast. It times a fixed amount of layout in an empty page, so our page has no influence on the result.
+ * on one half as fast. It times a fixed amount of layout in an empty page, so our web app has no influence on the result.
  */
 export async function slowdown(browser) {
   const page = await browser.newPage();

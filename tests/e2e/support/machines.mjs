@@ -6,7 +6,7 @@ import { lasting_address, run_chat, start, until, workspace } from "./programs.m
 
 const port_of = (address) => address.split(":")[1];
 
-/** Starts a machine for each name, and waits until the page lists them all. */
+/** Starts a machine for each name, and waits until the web app lists them all. */
 export async function machines(on_end, names, node_args = []) {
   const space = workspace();
   const running = [];

@@ -1,9 +1,9 @@
-// Opens the page on a long room, and scrolls through it.
+// Opens the web app on a long room, and scrolls through it.
 
 import { join_in } from "./browser.mjs";
 import { scripted } from "./scripted-server.mjs";
 
-/** Maximum number of message rows that the page may contain in a window that is 800 pixels high. */
+/** Maximum number of message rows that the web app may contain in a window that is 800 pixels high. */
 export const ROWS_MAX = 220;
 
 /** Returns a text of varying length, from a few words to ten lines. */
@@ -28,7 +28,7 @@ export async function open_list(browser, on_end, script, { fed = false, opens_at
     const view = document.querySelector("[role=log]");
     const frame = () => new Promise(requestAnimationFrame);
     // Resolves when the layout of the next animation frame is final. A newly created `ResizeObserver` runs last, after
-    // the page's observers have corrected the layout.
+    // the web app's observers have corrected the layout.
     const painted = () =>
       new Promise((resolve) => {
         const last = new ResizeObserver(() => resolve(last.disconnect()));

@@ -1,4 +1,4 @@
-// Contains functions that many tests of the page use.
+// Contains functions that many tests of the web app use.
 
 import { messages, open_or_create_room } from "./browser.mjs";
 import { expect } from "./test.mjs";
@@ -6,11 +6,11 @@ import { expect } from "./test.mjs";
 export const connection = (page) => page.getByRole("status", { name: "Connection" });
 export const article = (page, text) => page.locator("article", { hasText: text });
 
-/** Waits until the page reports this connection state. */
+/** Waits until the web app reports this connection state. */
 export const is = (page, state, deadline_ms = 15_000) =>
   connection(page).and(page.locator(`[data-state="${state}"]`)).waitFor({ timeout: deadline_ms });
 
-/** Waits until the page shows these texts as sent messages, each once and in this order. */
+/** Waits until the web app shows these texts as sent messages, each once and in this order. */
 export async function shows(page, expected, deadline_ms = 15_000) {
   const found = async () =>
     (await messages(page)).flatMap((message) => {
@@ -53,7 +53,7 @@ export async function in_settings(page, act) {
 export async function enter(page, room) {
   await type_room(page, room);
   await page.keyboard.press("Enter");
-  // The page asks again if the name is similar to another room's.
+  // The web app asks again if the name is similar to another room's.
   const heading = page.getByRole("heading", { name: room, level: 1 });
   await heading.or(page.getByRole("button", { name: "Create the public room" })).waitFor();
   await open_or_create_room(page);
@@ -66,7 +66,7 @@ export async function account(page, item) {
 }
 
 /**
- * Signs out a guest. The page first warns the guest about what will be lost, so this function also confirms the dialog.
+ * Signs out a guest. The web app first warns the guest about what will be lost, so this function also confirms the dialog.
  */
 export async function sign_out(page) {
   await account(page, "Sign out");
@@ -74,8 +74,8 @@ export async function sign_out(page) {
 }
 
 /**
- * On a busy machine, a WebSocket may take so long to open that the page closes it and polls instead. The browser then
- * logs this warning, which does not indicate a bug in the page.
+ * On a busy machine, a WebSocket may take so long to open that the web app closes it and polls instead. The browser then
+ * logs this warning, which does not indicate a bug in the web app.
  */
 const LATE_SOCKET = "WebSocket is closed before the connection is established";
 

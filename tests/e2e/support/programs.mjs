@@ -11,6 +11,8 @@ export const root = fileURLToPath(new URL("../../..", import.meta.url));
 
 /** The folder in which cargo puts the built programs. */
 export const target = resolve_path(root, process.env.CARGO_TARGET_DIR || cargo_metadata().target_directory);
+// Playwright's workers inherit the variable, so that only the runner asks cargo.
+process.env.CARGO_TARGET_DIR = target;
 
 function cargo_metadata() {
   const words = ["metadata", "--no-deps", "--format-version", "1", "--offline"];

@@ -1,4 +1,4 @@
-// The real page and the real terminal client, behind the methods of the benchmark's clients. Each records its requests.
+// The real web app and the real terminal client, behind the methods of the benchmark's clients. Each records its requests.
 
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";

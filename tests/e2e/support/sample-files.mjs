@@ -1,4 +1,4 @@
-// Makes images for the tests of files, and brings files into the page as people do.
+// Makes images for the tests of files, and brings files into the web app as people do.
 
 import { readFileSync } from "node:fs";
 import { crc32, deflateSync } from "node:zlib";

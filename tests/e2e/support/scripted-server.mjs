@@ -1,5 +1,5 @@
-// A test server that replaces the web bridge and its node. It serves the built page and one room. It generates the
-// messages of the room only when the page requests them, so even a very long room needs no preparation.
+// A test server that replaces the web bridge and its node. It serves the built web app and one room. It generates the
+// messages of the room only when the web app requests them, so even a very long room needs no preparation.
 
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -47,8 +47,8 @@ function log_of({ begin_us, pace_us, origin, text, over }) {
 }
 
 /**
- * Starts a server with one room, the lobby. `users` are the people in the room besides the page's user. `read` is the
- * number of messages that the page's user has read; 0 means that the user has never been in the room. `respond` may
+ * Starts a server with one room, the lobby. `users` are the people in the room besides the web app's user. `read` is the
+ * number of messages that the web app's user has read; 0 means that the user has never been in the room. `respond` may
  * return a response that replaces the default one for a frame. The result's `feed` is a script that generates the
  * history inside the page. Without that script, tests of the message list would measure the network transfer instead of
  * the list, because a browser that is busy drawing receives only a hundred kilobytes a second.
@@ -70,7 +70,7 @@ export async function scripted({
   const sockets = new Set();
   const since = () => ({ [ORIGIN]: room.count });
 
-  /** Returns the response to a frame from the page. */
+  /** Returns the response to a frame from the web app. */
   const answer = (frame) => {
     const re = frame.re;
     switch (frame.type) {

@@ -1,4 +1,4 @@
-// Two-factor authentication in the page, with `oathtool` as the authenticator app.
+// Two-factor authentication in the web app, with `oathtool` as the authenticator app.
 
 import { execFileSync } from "node:child_process";
 
@@ -20,7 +20,7 @@ export async function type_code(page, code) {
   await page.keyboard.press("Enter");
 }
 
-/** Returns the key and the recovery codes of the setup on the page. */
+/** Returns the key and the recovery codes of the setup on the web app. */
 export async function read_setup(page) {
   const key = (await page.getByTestId("factor-key").innerText()).replaceAll(" ", "");
   return { key, recovery: await page.getByRole("list", { name: "Recovery codes" }).getByRole("listitem").allInnerTexts() };

@@ -1,4 +1,4 @@
-// What the tests of single sign-on share: a real provider, a chat that uses it, and a browser without a page.
+// The tests of single sign-on share a real provider, a chat that uses it, and a browser without a page.
 
 import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";

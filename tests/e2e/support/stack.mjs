@@ -1,17 +1,22 @@
-// Shared parts of the page's tests: a node with a web bridge, a client that writes messages over TCP, and
-// selectors for elements of the page.
+// Shared parts of the web app's tests: a node with a web bridge, a client that writes messages over TCP, and
+// selectors for elements of the web app.
 
 import assert from "node:assert/strict";
 import { connect } from "node:net";
 
 import { lasting_address, run_chat, start, workspace } from "./programs.mjs";
 
-/** Starts a node and a web bridge. `rate` is the node's rate limit, and `node_args` are its other options. */
-export async function stage(browser, { node_args = [], rate = 0, is_restartable = false } = {}) {
+/**
+ * Starts a node and a web bridge. `rate` is the node's rate limit, and `node_args` are its other options. The bridge
+ * listens at `web_listen` if that is given, and `web_args` are its other options.
+ */
+export async function stage(browser, { node_args = [], web_args = [], web_listen = "", rate = 0, is_restartable = false } = {}) {
   const space = workspace();
   const address = () => (is_restartable ? lasting_address() : "127.0.0.1:0");
-  let [listen, web_address] = [await address(), await address()];
-  let node, web;
+  let listen = await address();
+  const web_address = web_listen || (await address());
+  let node;
+  let web;
   /**
    * `meanwhile` runs when the node is up, but no browser can reach it yet. The second argument starts another server at the
    * same addresses: with another data folder, secret, team name or peer.
@@ -23,11 +28,13 @@ export async function stage(browser, { node_args = [], rate = 0, is_restartable 
     node = await start("chat-node", args, space);
     listen = node.ready.nodes[0].listen;
   };
+  const start_bridge = async ({ secret = space.secret } = {}) => {
+    web = await start("chat-web", ["--listen", web_address, "--node", listen, "--secret-file", secret, ...web_args], space);
+  };
   const start_servers = async (meanwhile, options = {}) => {
-    const { secret = space.secret } = options;
     await start_node(options);
     await meanwhile?.();
-    web = await start("chat-web", ["--listen", web_address, "--node", listen, "--secret-file", secret], space);
+    await start_bridge(options);
   };
   const stop_servers = () => web.kill().then(() => node.kill());
   await start_servers();
@@ -36,6 +43,9 @@ export async function stage(browser, { node_args = [], rate = 0, is_restartable 
     stop_servers,
     start_node,
     stop_node: () => node.kill(),
+    start_bridge,
+    /** Returns the bridge's present process, as `start` describes it. */
+    bridge: () => web,
     browser,
     url: `http://${web.ready.web}/`,
     listen,
@@ -77,7 +87,9 @@ async function writer(listen, claim, room) {
   assert.equal(answer.type, "session", answer.message);
   await ask({ type: "join", room });
   const send = (text, more = {}) => ask({ type: "send", room, text, ...more });
-  return { uid: answer.uid, ask, send, close: () => socket.destroy() };
+  /** Returns the texts of the room's newest messages, the oldest first. */
+  const texts = async () => (await ask({ type: "history", room })).messages.map((message) => message.text);
+  return { uid: answer.uid, ask, send, texts, close: () => socket.destroy() };
 }
 
 export const article = (page, text) => page.locator("article", { hasText: text });

@@ -13,7 +13,7 @@ export const PASSWORD = "tea at four";
 
 /**
  * Starts a chat. `member` returns a client with an account, and `sign_in` a page of that account on a new device.
- * `options` are those of `stage`, and `prepare`, which gets each device's browser context before it opens the page.
+ * `options` are those of `stage`, and `prepare`, which gets each device's browser context before it opens the web app.
  */
 export async function empty_team(browser, on_end, options = {}) {
   const chat = await stage(browser, options);
