@@ -1,5 +1,5 @@
-// Tests the page against a malicious server. The page must run no foreign script, load nothing from elsewhere, and keep
-// working.
+// Tests the web app against a malicious server. The web app must run no foreign script, load nothing from elsewhere,
+// and keep working.
 
 import assert from "node:assert/strict";
 
@@ -13,7 +13,7 @@ let space, web, server;
 
 test.beforeAll(async () => {
   space = workspace();
-  // In this test the web bridge only serves the page's files, so it needs no node. The hostile server sends all frames.
+  // In this test the web bridge only serves the web app's files, so it needs no node. The hostile server sends all frames.
   web = await start("chat-web", ["--listen", "127.0.0.1:0", "--node", "127.0.0.1:9", "--secret-file", space.secret], space);
   server = await hostile(web.ready.web);
 });
@@ -25,7 +25,7 @@ test.afterAll(async () => {
 });
 
 /**
- * Opens the page in a phone-sized viewport, and records everything that the page must not do, such as a request to
+ * Opens the web app in a phone-sized viewport, and records everything that the web app must not do, such as a request to
  * another server.
  */
 async function victim(browser) {
@@ -62,7 +62,7 @@ const message = (over) => {
 };
 
 /**
- * Sends a valid message and waits until the page shows it. This proves that the page has handled all earlier frames.
+ * Sends a valid message and waits until the web app shows it. This proves that the web app has handled all earlier frames.
  */
 async function settle(page) {
   const text = `good ${seq}`;
@@ -71,7 +71,7 @@ async function settle(page) {
 }
 
 /**
- * Returns the problems found in the page's DOM: signs that an injected script has run, injected elements, a broken
+ * Returns the problems found in the web app's DOM: signs that an injected script has run, injected elements, a broken
  * layout and invisible characters.
  */
 async function broken(page) {
@@ -133,7 +133,7 @@ test("hostile names, rooms, topics and texts run no scripts and load nothing", a
       }
     }
   }
-  // The page can open a direct conversation with a user whose name is one of the hostile texts.
+  // The web app can open a direct conversation with a user whose name is one of the hostile texts.
   await page.getByRole("button", { name: "Show rooms" }).click();
   await page.getByRole("navigation", { name: "Rooms" }).getByRole("link").first().click();
   await page.getByRole("heading").first().waitFor();
@@ -141,7 +141,7 @@ test("hostile names, rooms, topics and texts run no scripts and load nothing", a
   assert.deepEqual(seen, []);
 });
 
-test("the page ignores invalid frames and keeps working", async ({ browser }) => {
+test("the web app ignores invalid frames and keeps working", async ({ browser }) => {
   const { page, seen } = await victim(browser);
   const lines = hostile_lines();
   for (let from = 0; from < lines.length; from += 20) {

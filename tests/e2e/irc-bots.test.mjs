@@ -37,7 +37,7 @@ function limnoria({ tmux, folder, certificate, port }, name, secret) {
   };
 }
 
-test("Limnoria answers a command from the page, and not again after its restart", async ({ browser, on_end }) => {
+test("Limnoria answers a command from the web app, and not again after its restart", async ({ browser, on_end }) => {
   const team = await irc_team(browser, on_end);
   for (const name of ["carol", "butler"]) (await team.member(name, "ops")).close();
   const { token } = team.people("app", "robot", "--room", "ops", "--read");

@@ -1,4 +1,4 @@
-// Tests weechat and irssi in the same rooms as the page: talk, long texts, and what arrived while one was away.
+// Tests weechat and irssi in the same rooms as the web app: talk, long texts, and what arrived while one was away.
 
 import assert from "node:assert/strict";
 
@@ -22,7 +22,7 @@ async function in_ops(browser, on_end, names, options) {
 const numbered = (word, length) => Array.from({ length }, (_, n) => `${word} ${n + 1}.`);
 const texts_like = async (page, pattern) => (await messages(page)).flatMap(({ text }) => text.match(pattern) ?? []);
 
-test("weechat, irssi and the page talk in a room and directly, and each shows every message once", async ({ browser, on_end }) => {
+test("weechat, irssi and the web app talk in a room and directly, and each shows every message once", async ({ browser, on_end }) => {
   const { team, carol } = await in_ops(browser, on_end, ["alice", "bob"], { rate: 5 });
   const [alice, bob] = await Promise.all([team.weechat("alice"), team.irssi("bob")]);
   await Promise.all([alice.go_to("#ops"), bob.go_to("#ops")]);
@@ -141,7 +141,7 @@ test("irssi gets what it has missed on connecting, and not again at the next rec
   assert.equal(count(await alice.settled(), "missed directly"), 1);
 });
 
-test("CHATHISTORY pages through 1,000 messages, and IRC and the page share what is read", async ({ browser, on_end }) => {
+test("CHATHISTORY pages through 1,000 messages, and IRC and the web app share what is read", async ({ browser, on_end }) => {
   const team = await irc_team(browser, on_end);
   (await team.member("alice", "lobby", "ops")).close();
   const carol = await team.member("carol", "ops");

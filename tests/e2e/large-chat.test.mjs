@@ -1,4 +1,4 @@
-// Tests the page and the terminal client in a chat that is too large for them to load all people and rooms.
+// Tests the web app and the terminal client in a chat that is too large for them to load all people and rooms.
 
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
@@ -32,7 +32,7 @@ async function stranger(on_end, name, full_name) {
   return script;
 }
 
-test("the page loads the people whom it shows, and finds the others and their rooms", async ({ browser, on_end }) => {
+test("the web app loads the people whom it shows, and finds the others and their rooms", async ({ browser, on_end }) => {
   const bridge = await servers.start_bridge(node);
   const page = await browser.newPage({ ...DESKTOP, serviceWorkers: "block" });
   const errors = [];
@@ -63,7 +63,7 @@ test("the page loads the people whom it shows, and finds the others and their ro
   await page.getByRole("dialog").getByText("spare587").waitFor();
   await page.keyboard.press("Escape");
 
-  // Enter comes before the node's answer, while the page knows only absent701 and others with longer names.
+  // Enter comes before the node's answer, while the web app knows only absent701 and others with longer names.
   await page.keyboard.press("Control+k");
   await page.getByRole("combobox", { name: "Room or person" }).evaluate((input) => {
     input.value = "absent70";

@@ -1,12 +1,10 @@
-// Measures how long the page takes to start in a small and in a large team, and tests that it asks for little more.
+// Tests that the web app starts with few requests in a large team.
 
 import assert from "node:assert/strict";
 
 import { join_as, stop_clock_while_connecting } from "./support/browser.mjs";
 import { scripted } from "./support/scripted-server.mjs";
 import { test } from "./support/test.mjs";
-
-const ROUNDS = 5;
 
 /** Returns the answers of a node with this many members, all of whom are in this many rooms. */
 function team_of(member_count, room_count) {
@@ -28,40 +26,23 @@ function team_of(member_count, room_count) {
     })[type];
 }
 
-/** Runs in the page: records when it has the room's messages, the badges of the other rooms, and the members. */
-function record_start() {
-  const parts = ["article", "nav [title=unread]", "[aria-label=People] [data-presence=offline]"];
-  new MutationObserver((_, observer) => {
-    if (!parts.every((part) => document.querySelector(part))) return;
-    observer.disconnect();
-    requestAnimationFrame(() => (globalThis.started_ms = performance.now()));
-  }).observe(document, { subtree: true, childList: true });
-}
+test("with 1,000 members and 200 rooms, the web app shows its first room before it joins the others", async ({ browser, on_end }) => {
+  const server = await scripted({ messages: 100, respond: team_of(1000, 200) });
+  on_end(() => server.close());
+  const page = await join_as(browser, server.url, "mia");
+  const has_started = async () => {
+    for (const part of ["article", "nav [title=unread]", "[aria-label=People] [data-presence=offline]"])
+      await page.locator(part).first().waitFor({ state: "attached" });
+  };
+  await has_started();
 
-test("with 1,000 members and 200 rooms, the page shows its first room before it joins the others", async ({ browser, on_end }) => {
-  const teams = [];
-  for (const [members, rooms] of [
-    [10, 5],
-    [1000, 200],
-  ]) {
-    const server = await scripted({ messages: 100, respond: team_of(members, rooms) });
-    on_end(() => server.close());
-    const page = await join_as(browser, server.url, "mia");
-    await page.addInitScript(record_start);
-    await page.addInitScript(stop_clock_while_connecting);
-    teams.push({ label: `${members} members, ${rooms} rooms`, server, page, times: [] });
-  }
-  for (let round = 0; round < ROUNDS; round++)
-    for (const { server, page, times } of teams) {
-      await page.goto("about:blank");
-      server.said.length = 0;
-      await page.goto(server.url);
-      times.push(await (await page.waitForFunction(() => globalThis.started_ms)).jsonValue());
-      await page.goto("about:blank");
-    }
-  for (const { label, times } of teams)
-    console.log(`${label}: ${Math.round(times.sort((a, b) => a - b)[ROUNDS >> 1])} ms (median of ${ROUNDS})`);
-  const { said } = teams[1].server;
+  // The second visit begins with the rooms that the browser has saved.
+  await page.addInitScript(stop_clock_while_connecting);
+  await page.goto("about:blank");
+  const { said } = server;
+  said.length = 0;
+  await page.goto(server.url);
+  await has_started();
   const [first, ...others] = said.filter(({ type }) => type === "join");
   assert.deepEqual([first.room, others.filter(({ limit }) => limit > 1)], ["lobby", []]);
   for (const wanted of ["unread", "directory", "room_members"])

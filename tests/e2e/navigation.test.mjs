@@ -1,4 +1,4 @@
-// Tests the keyboard shortcuts and the search of the page.
+// Tests the keyboard shortcuts and the search of the web app.
 
 import assert from "node:assert/strict";
 
@@ -6,6 +6,7 @@ import { join_as } from "./support/browser.mjs";
 import { enter } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
 import { article, composer, stage } from "./support/stack.mjs";
+import { room_link } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
 
 let on;
@@ -15,67 +16,75 @@ test.afterAll(async () => on?.close());
 
 const heading = (page, name) => page.getByRole("heading", { name, level: 1 }).waitFor();
 
-test("Ctrl+K finds rooms and people by a few letters, unread rooms first", async () => {
+test("keyboard shortcuts lead to rooms and people", async () => {
   const story = await on.writer("bea", "deploys");
   const page = await join_as(on.browser, on.url, "cas");
   for (const room of ["ops", "deploys", "lobby"]) await enter(page, room);
-  await story.send("something new");
-  await page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name: /deploys.*1/ }).waitFor();
-  const box = composer(page);
-  await box.focus();
-  await page.keyboard.press("Control+k");
-  const input = page.getByRole("combobox", { name: "Room or person" });
-  await expect(input).toBeFocused();
-  const options = page.getByRole("listbox", { name: "Rooms and people" }).getByRole("option");
-  await expect(options.first()).toHaveText(/deploys[^]*1/, { useInnerText: true });
-  await page.keyboard.press("Escape");
-  await expect(box).toBeFocused();
+  const becomes_unread = async () => {
+    await story.send("something new");
+    await room_link(page, /deploys.*1/).waitFor();
+  };
 
-  await page.keyboard.press("Control+k");
-  await expect(input).toBeFocused();
-  await page.keyboard.type("op");
-  await page.keyboard.press("Enter");
-  await heading(page, "ops");
-  await expect(composer(page)).toBeFocused();
-  await page.keyboard.press("Control+k");
-  await expect(input).toBeFocused();
-  await page.keyboard.type("@be");
-  await page.getByRole("option", { name: "bea" }).click();
-  await heading(page, "bea");
-  story.close();
-});
-
-test("Alt with the arrow keys switches rooms, and Ctrl+/ lists the shortcuts", async () => {
-  const page = await join_as(on.browser, on.url, "dot");
-  for (const room of ["aaa", "bbb"]) await enter(page, room);
-  await page.keyboard.press("Alt+ArrowUp");
-  await heading(page, "aaa");
-  await page.keyboard.press("Alt+ArrowDown");
-  await page.keyboard.press("Alt+ArrowDown");
-  await heading(page, "lobby");
-  const story = await on.writer("eli", "aaa");
-  await story.send("psst");
-  await page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name: /aaa.*1/ }).waitFor();
-  await page.keyboard.press("Alt+Shift+ArrowDown");
-  await heading(page, "aaa");
-  await page.keyboard.press("Control+/");
-  await page.getByRole("dialog", { name: "Keys" }).getByText("jump to a room or a person").waitFor();
-  await page.keyboard.press("Escape");
-  await expect(page.getByRole("dialog")).toHaveCount(0);
-  // Some keyboard layouts have `-` where the US layout has `/`. The page must not treat Ctrl+minus as its Ctrl+/
-  // shortcut, because Ctrl+minus zooms the browser out.
-  const kept = await page.evaluate(() => {
-    const press = (init) => !document.body.dispatchEvent(new KeyboardEvent("keydown", { ctrlKey: true, bubbles: true, cancelable: true, ...init }));
-    return { minus: press({ key: "-", code: "Slash" }), cyrillic_k: press({ key: "л", code: "KeyK" }) };
+  await test.step("Alt with the arrow keys switches rooms, and with Shift only to unread ones", async () => {
+    await page.keyboard.press("Alt+ArrowUp");
+    await heading(page, "deploys");
+    await page.keyboard.press("Alt+ArrowDown");
+    await page.keyboard.press("Alt+ArrowDown");
+    await heading(page, "ops");
+    await page.keyboard.press("Alt+ArrowUp");
+    await heading(page, "lobby");
+    await becomes_unread();
+    await page.keyboard.press("Alt+Shift+ArrowDown");
+    await heading(page, "deploys");
+    await expect(page).toHaveTitle(/^deploys/);
+    await room_link(page, "lobby").click();
+    await heading(page, "lobby");
   });
-  assert.deepEqual(kept, { minus: false, cyrillic_k: true });
-  await page.getByRole("dialog", { name: "Go to" }).waitFor();
-  await page.keyboard.press("Escape");
-  await expect(page.getByRole("dialog")).toHaveCount(0);
+
+  await test.step("Ctrl+K finds rooms and people by a few letters, unread rooms first", async () => {
+    await becomes_unread();
+    await composer(page).focus();
+    await page.keyboard.press("Control+k");
+    const input = page.getByRole("combobox", { name: "Room or person" });
+    await expect(input).toBeFocused();
+    const options = page.getByRole("listbox", { name: "Rooms and people" }).getByRole("option");
+    await expect(options.first()).toHaveText(/deploys[^]*1/, { useInnerText: true });
+    await page.keyboard.press("Escape");
+    await expect(composer(page)).toBeFocused();
+
+    await page.keyboard.press("Control+k");
+    await expect(input).toBeFocused();
+    await page.keyboard.type("op");
+    await page.keyboard.press("Enter");
+    await heading(page, "ops");
+    await expect(composer(page)).toBeFocused();
+    await page.keyboard.press("Control+k");
+    await expect(input).toBeFocused();
+    await page.keyboard.type("@be");
+    await page.getByRole("option", { name: "bea" }).click();
+    await heading(page, "bea");
+  });
+
+  await test.step("Ctrl+/ lists the shortcuts, and other keyboard layouts keep theirs", async () => {
+    await page.keyboard.press("Control+/");
+    await page.getByRole("dialog", { name: "Keys" }).getByText("jump to a room or a person").waitFor();
+    await page.keyboard.press("Escape");
+    await expect(page.getByRole("dialog")).toHaveCount(0);
+    // Some keyboard layouts have `-` where the US layout has `/`. The web app must not treat Ctrl+minus as its Ctrl+/
+    // shortcut, because Ctrl+minus zooms the browser out.
+    const kept = await page.evaluate(() => {
+      const press = (init) => !document.body.dispatchEvent(new KeyboardEvent("keydown", { ctrlKey: true, bubbles: true, cancelable: true, ...init }));
+      return { minus: press({ key: "-", code: "Slash" }), cyrillic_k: press({ key: "л", code: "KeyK" }) };
+    });
+    assert.deepEqual(kept, { minus: false, cyrillic_k: true });
+    await page.getByRole("dialog", { name: "Go to" }).waitFor();
+    await page.keyboard.press("Escape");
+    await expect(page.getByRole("dialog")).toHaveCount(0);
+  });
   story.close();
 });
 
-test("Back and Forward of the browser go between the rooms", async () => {
+test("Back and Forward of the browser go between the rooms, and add nothing to its history", async () => {
   const page = await join_as(on.browser, on.url, "fay");
   const at = (room) => page.waitForURL(new RegExp(`#${room}$`));
   await at("lobby");
@@ -83,35 +92,28 @@ test("Back and Forward of the browser go between the rooms", async () => {
     await enter(page, room);
     await at(room);
   }
-  await page.goBack();
-  await heading(page, "one");
-  await page.goBack();
-  await heading(page, "lobby");
-  // The page updates its URL a moment after it has switched rooms. This update must not add an entry to the browser's
-  // history, because a new entry would disable the Forward button.
-  await page.waitForTimeout(500);
-  await page.goForward();
-  await heading(page, "one");
-  await page.goForward();
-  await heading(page, "two");
-});
-
-test("a step back is not followed by another change of the address", async () => {
-  const page = await join_as(on.browser, on.url, "eve");
-  await page.waitForURL(/#lobby$/);
-  await enter(page, "one");
-  await page.waitForURL(/#one$/);
   await page.evaluate(() => {
     window.changes = 0;
     for (const name of ["pushState", "replaceState"]) {
       const original = history[name].bind(history);
-      history[name] = (...values) => (window.changes++, original(...values));
+      history[name] = (...values) => {
+        window.changes++;
+        original(...values);
+      };
     }
   });
   await page.goBack();
+  await heading(page, "one");
+  await page.goBack();
   await heading(page, "lobby");
+  // The web app updates its URL a moment after it has switched rooms. This update must not add an entry to the browser's
+  // history, because a new entry would disable the Forward button.
   await page.waitForTimeout(500);
-  await expect.poll(() => page.evaluate(() => window.changes)).toBe(0);
+  assert.equal(await page.evaluate(() => window.changes), 0);
+  await page.goForward();
+  await heading(page, "one");
+  await page.goForward();
+  await heading(page, "two");
 });
 
 test("text typed while the room switcher loads goes to the switcher, and not to the room", async () => {
@@ -137,7 +139,7 @@ test("text typed while the room switcher loads goes to the switcher, and not to 
   await expect(page.locator("article", { hasText: "bob" })).toHaveCount(0);
 });
 
-/** Answers the page's `find` requests with `answer`; all other frames go to the real web bridge. */
+/** Answers the web app's `find` requests with `answer`; all other frames go to the real web bridge. */
 async function with_search(page, answer) {
   await page.routeWebSocket(/\/ws\b/, (socket) => {
     const server = socket.connectToServer();

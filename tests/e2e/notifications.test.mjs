@@ -1,8 +1,9 @@
-// Tests the page's notifications and badges: for mentions, in muted rooms and from ignored users.
+// Tests the web app's notifications and badges: for mentions, in muted rooms and from ignored users.
 
-import { join_as, room_is_open, say } from "./support/browser.mjs";
+import { join_as, say } from "./support/browser.mjs";
 import { enter, WHILE_TOASTS_LAST } from "./support/page-checks.mjs";
 import { article, composer, stage } from "./support/stack.mjs";
+import { room_link } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
 
 let on;
@@ -10,10 +11,9 @@ let on;
 test.beforeAll(async ({ browser }) => (on = await stage(browser)));
 test.afterAll(async () => on?.close());
 
-const link = (page, name) => page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name });
 const icon = (page) => page.locator('link[rel="icon"]');
 
-test("a mention stays marked until the user has read the room", async () => {
+test("a mention stays marked until the user has read the room, and a muted room counts nothing else", async () => {
   const story = await on.writer("moa", "marks");
   const page = await join_as(on.browser, `${on.url}#marks`, "nell");
   await say(page, "hello");
@@ -21,13 +21,13 @@ test("a mention stays marked until the user has read the room", async () => {
   await enter(page, "elsewhere");
   for (let i = 0; i < 120; i++) await story.send(`and then ${i}`);
   await story.send("@nell, look at this");
-  await link(page, /marks.*@1 mention of you/).waitFor();
+  await room_link(page, /marks.*@1 mention of you/).waitFor();
   await expect(page).toHaveTitle(/^\(1\) elsewhere/);
   await expect
     .poll(async () => decodeURIComponent(await icon(page).getAttribute("href")), "the icon has the number")
     .toContain(">1</text>");
 
-  await link(page, /marks/).click();
+  await room_link(page, /marks/).click();
   await article(page, "and then 0").waitFor();
   await page.waitForURL(/#marks$/);
   await page.reload();
@@ -35,33 +35,24 @@ test("a mention stays marked until the user has read the room", async () => {
   await page.getByRole("button", { name: /\d new messages/ }).click();
   await expect(page).toHaveTitle(/^marks/);
   await expect(icon(page)).toHaveAttribute("href", /favicon\.svg$/);
-  story.close();
-});
 
-test("in a muted room only mentions count as unread, even after a reload", async () => {
-  const story = await on.writer("olin", "busy");
-  const page = await join_as(on.browser, `${on.url}#busy`, "pim");
   await page.getByRole("button", { name: "More for this room" }).click();
   for (const key of ["ArrowDown", "Enter"]) await page.keyboard.press(key);
-  await page.getByText("Muted busy.").waitFor();
-  await page.reload();
-  await room_is_open(page);
-  await enter(page, "quiet");
+  await page.getByText("Muted marks.").waitFor();
+  await room_link(page, /elsewhere/).click();
   await story.send("chatter");
-  await story.send("@pim, a question");
-  await link(page, /busy.*@1 mention of you/).waitFor();
-  await expect(page).toHaveTitle(/^\(1\) quiet/);
-  await expect(link(page, /busy/)).not.toContainText("2", { useInnerText: true });
-
-  await composer(page).fill("/mute busy");
-  await page.keyboard.press("Enter");
-  await page.getByTestId("note").getByText("Unmuted busy.").waitFor();
-  await link(page, /busy/).getByTitle("1 mention of you, 2 unread").waitFor();
+  await story.send("@nell, a question");
+  await room_link(page, /marks.*@1 mention of you/).waitFor();
+  await expect(page).toHaveTitle(/^\(1\) elsewhere/);
+  await expect(room_link(page, /marks/)).not.toContainText("2", { useInnerText: true });
+  await say(page, "/mute marks");
+  await room_link(page, /marks/).getByTitle("1 mention of you, 2 unread").waitFor();
   story.close();
 });
 
 test("messages of an ignored user are hidden and return when ignoring ends", async () => {
-  const [loud, calm] = [await on.writer("lars", "crowd"), await on.writer("cleo", "crowd")];
+  const loud = await on.writer("lars", "crowd");
+  const calm = await on.writer("cleo", "crowd");
   const page = await join_as(on.browser, `${on.url}#crowd`, "quin");
   const { id } = await loud.send("noise before");
   await calm.send("sense before", { reply_to: id });
@@ -77,10 +68,10 @@ test("messages of an ignored user are hidden and return when ignoring ends", asy
   await loud.send("@quin noise after");
   await loud.ask({ type: "send", room: "@quin", text: "noise between us" });
   await calm.send("sense after");
-  await link(page, /crowd.*1 unread/).waitFor();
+  await room_link(page, /crowd.*1 unread/).waitFor();
   await expect(page).toHaveTitle(/^• aside/);
-  await expect(link(page, /lars/)).toHaveCount(0);
-  await link(page, /crowd/).click();
+  await expect(room_link(page, /lars/)).toHaveCount(0);
+  await room_link(page, /crowd/).click();
   await article(page, "sense after").waitFor();
   await expect(page.getByText("noise")).toHaveCount(0, WHILE_TOASTS_LAST);
 

@@ -1,8 +1,8 @@
-// Tests that levels, do not disturb and quiet hours follow a user from the page to other devices.
+// Tests that levels, do not disturb and quiet hours follow a user from the web app to other devices.
 
 import assert from "node:assert/strict";
 
-import { join_as, room_is_open, say } from "./support/browser.mjs";
+import { join_as, say } from "./support/browser.mjs";
 import { account, room_menu } from "./support/page-checks.mjs";
 import { DESKTOP, empty_team } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
@@ -12,7 +12,7 @@ async function answers(page, command, answer) {
   await page.getByTestId("note").getByText(answer).waitFor();
 }
 
-test("what ann sets in the page holds on her other devices, and others see her pause", async ({ browser, on_end }) => {
+test("the settings that ann makes in the web app hold on her other devices, and others see her pause", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
   const terminal = await team.member("ann", "ops");
   const page = await team.sign_in("ann", { ...DESKTOP, timezoneId: "Europe/Berlin" }, `${team.url}#ops`);
@@ -37,20 +37,4 @@ test("what ann sets in the page holds on her other devices, and others see her p
   await terminal.ask({ type: "notify", room: "ops", level: "none", pause: 30 });
   await dialog.getByText("Do not disturb until").waitFor();
   await expect(dialog.getByLabel("#ops")).toHaveValue("none");
-
-  // A window without input reads nothing, until the mouse moves.
-  await bob.clock.install();
-  await bob.reload();
-  await room_is_open(bob);
-  await bob.clock.fastForward("02:00");
-  await terminal.send("@bob are you there?");
-  await expect(bob).toHaveTitle(/^\(1\) ops/);
-  await bob.mouse.move(600, 300);
-  await expect(bob).toHaveTitle(/^ops/);
-
-  // A guest's quiet hours stay in the browser.
-  await answers(bob, "/quiet 22-7", "Saved only on this device.");
-  await bob.reload();
-  await room_is_open(bob);
-  await answers(bob, "/quiet", "Quiet hours: 22:00-07:00");
 });

@@ -1,34 +1,23 @@
-// Tests the copy of the page that the service worker keeps: starts without the bridge, and upgrades.
+// Tests the copy of the web app that the service worker keeps: starts without the bridge, and upgrades.
 
 import assert from "node:assert/strict";
 
 import { join_as, join_in, room_is_open, say, say_and_wait, worker_is_active } from "./support/browser.mjs";
 import { enter, is, shows } from "./support/page-checks.mjs";
-import { lasting_address, start, workspace } from "./support/programs.mjs";
-import { article, composer } from "./support/stack.mjs";
+import { article, composer, stage } from "./support/stack.mjs";
 import { room_link } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
 
-let space, node, web, url;
+let on;
+let url;
 
-const bridge = (listen) =>
-  start("chat-web", ["--listen", listen, "--node", node.ready.nodes[0].listen, "--secret-file", space.secret], space);
-
-test.beforeAll(async () => {
-  space = workspace();
-  const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
-  node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
-  web = await bridge(await lasting_address());
-  url = `http://${web.ready.web}/`;
+test.beforeAll(async ({ browser }) => {
+  on = await stage(browser, { is_restartable: true });
+  url = on.url;
 });
+test.afterAll(async () => on?.close());
 
-test.afterAll(async () => {
-  await web?.kill();
-  await node?.kill();
-  space?.close();
-});
-
-test("without the bridge the page opens and takes a message, which arrives once when the bridge is back", async ({ browser }) => {
+test("without the bridge the web app opens and takes a message, which arrives once when the bridge is back", async ({ browser }) => {
   const first = await join_as(browser, `${url}#ops`, "ann");
   const context = first.context();
   await say_and_wait(first, "an old message");
@@ -37,7 +26,7 @@ test("without the bridge the page opens and takes a message, which arrives once 
   await worker_is_active(first);
   await (await context.newCDPSession(first)).send("Network.clearBrowserCache");
   await first.close();
-  await web.kill();
+  await on.bridge().kill();
 
   const page = await context.newPage();
   await page.goto(url);
@@ -45,7 +34,7 @@ test("without the bridge the page opens and takes a message, which arrives once 
   await expect(composer(page)).toHaveValue("half a thought");
   await room_link(page, "ops").click();
   await say(page, "from the tunnel");
-  // The page writes the room into its address after a moment.
+  // The web app writes the room into its address after a moment.
   await page.waitForURL(`${url}#ops`);
   await page.reload();
   await article(page, "from the tunnel").and(page.locator('[data-status="pending"]')).waitFor();
@@ -53,16 +42,29 @@ test("without the bridge the page opens and takes a message, which arrives once 
   await page.getByRole("button", { name: "Settings" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
 
-  web = await bridge(web.ready.web);
+  await on.start_bridge();
   await shows(page, ["an old message", "from the tunnel"], 30_000);
   await page.reload();
   await shows(page, ["an old message", "from the tunnel"]);
 });
 
-test("the copy stands in for an error or silence, but one reload shows an upgraded page", async ({ browser }) => {
+test("a new copy replaces the older ones, and stands in for an error or silence, but not for an upgrade", async ({ browser }) => {
   const context = await browser.newContext();
+  const other = await context.newPage();
+  await other.goto(`${url}favicon.svg`);
+  await other.evaluate(() => Promise.all(["chat / older", "chat /team/ older"].map((name) => caches.open(name))));
+  await other.close();
   const page = await join_in(context, url, "bob");
   await worker_is_active(page);
+
+  // The worker deletes the older copies of its own chat only, and keeps nothing but the web app.
+  const names = () => page.evaluate(() => caches.keys());
+  await expect.poll(names, "the older copy is gone").not.toContain("chat / older");
+  const [foreign, own] = await names();
+  assert.equal(foreign, "chat /team/ older");
+  const kept = await page.evaluate(async (name) => (await (await caches.open(name)).keys()).map(({ url }) => url), own);
+  assert.deepEqual(kept.filter((address) => !address.startsWith(`${url}assets/`)), [url]);
+
   const reload_with = async (answer) => {
     await context.unrouteAll({ behavior: "ignoreErrors" });
     await context.route(url, answer);
@@ -78,19 +80,4 @@ test("the copy stands in for an error or silence, but one reload shows an upgrad
     await reload_with((route) => route.fulfill({ contentType: "text/html", body }));
     await page.getByRole("heading", { name: "The next version" }).waitFor({ timeout: 3000 });
   }).toPass();
-});
-
-test("a new worker deletes the older copies of its own chat only, and keeps nothing but the page", async ({ browser }) => {
-  const context = await browser.newContext();
-  const other = await context.newPage();
-  await other.goto(`${url}favicon.svg`);
-  await other.evaluate(() => Promise.all(["chat / older", "chat /team/ older"].map((name) => caches.open(name))));
-  const page = await join_in(context, url, "cleo");
-  await worker_is_active(page);
-  const names = () => page.evaluate(() => caches.keys());
-  await expect.poll(names, "the older copy is gone").not.toContain("chat / older");
-  const [foreign, own] = await names();
-  assert.equal(foreign, "chat /team/ older");
-  const kept = await page.evaluate(async (name) => (await (await caches.open(name)).keys()).map(({ url }) => url), own);
-  assert.deepEqual(kept.filter((address) => !address.startsWith(`${url}assets/`)), [url]);
 });
