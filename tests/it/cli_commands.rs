@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::programs::{DEADLINE, RunningProgram, Workspace, path_str};
+use crate::programs::{DEADLINE, RunningProgram, Workspace, path_str, pause_between_runs};
 use crate::support::reusable_address;
 
 fn send(space: &Workspace, node: &str, what: &str) {
@@ -296,6 +296,7 @@ fn status_shows_the_nodes_and_fails_when_one_is_down() {
             break stats;
         }
         assert!(std::time::Instant::now() < end, "{ended:?}");
+        pause_between_runs();
     };
     assert!(
         both_up["nodes"]
@@ -350,6 +351,7 @@ fn status_succeeds_after_a_node_stops_and_fails_after_a_node_crashes() {
                 std::time::Instant::now() < end,
                 "{count}, {code}: {ended:?}"
             );
+            pause_between_runs();
         }
     };
     let two = space.node("n2", &["--join", &one.peer_address()]);

@@ -2,38 +2,38 @@
 
 use std::process::Stdio;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::programs::Workspace;
 
 /// The number of messages that the test sends. They do not fit into one history page.
 const MESSAGES: usize = 450;
 
-#[test]
-fn an_export_has_every_message_once_and_shows_text_as_text() {
+/// So many of them are long, so that a page ends early. More long ones would only slow the test down.
+const LONG_MESSAGES: usize = 90;
+
+#[tokio::test]
+async fn an_export_has_every_message_once_and_shows_text_as_text() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);
     let address = node.address();
     // `chat send` splits its input into messages of up to 4,000 characters. So each of these long lines becomes one
-    // message, and a few calls send all of them.
+    // message.
     let long_line = "x".repeat(3_990);
-    let lines: Vec<String> = (0..MESSAGES)
+    let lines: Vec<String> = (0..LONG_MESSAGES)
         .map(|n| format!("{n:04} {long_line}"))
         .collect();
-    for lines in lines.chunks(90) {
-        let input = space.path("input");
-        std::fs::write(&input, lines.join("\n")).unwrap();
-        let send = ["send", "--node", &address, "--room", "ops", "--markdown"];
-        let mut command = space.command("chat", &send);
-        let stdin = std::fs::File::open(&input).unwrap();
-        assert!(
-            command
-                .stdin(stdin)
-                .stderr(Stdio::null())
-                .status()
-                .unwrap()
-                .success()
-        );
+    let input = space.path("input");
+    std::fs::write(&input, lines.join("\n")).unwrap();
+    let send = ["send", "--node", &address, "--room", "ops", "--markdown"];
+    let mut command = space.command("chat", &send);
+    command.stdin(std::fs::File::open(&input).unwrap());
+    assert!(command.stderr(Stdio::null()).status().unwrap().success());
+    let mut bob = node.connect().await;
+    bob.user_join(json!({"name": "bob"})).await;
+    bob.join("ops").await;
+    for n in LONG_MESSAGES..MESSAGES {
+        bob.say("ops", &format!("{n:04} short")).await;
     }
     let last = [
         "send",

@@ -9,7 +9,7 @@ use std::process::Stdio;
 use serde_json::{Value, json};
 use tokio::task::spawn_blocking;
 
-use crate::programs::{RunningProgram, Workspace, path_str};
+use crate::programs::{RunningProgram, Workspace, path_str, pause_between_runs};
 use crate::support::Client;
 
 /// Returns the messages of the room ops, oldest first.
@@ -219,6 +219,7 @@ fn chat_send_reaches_a_known_cluster_although_the_given_node_is_down() {
     let end = std::time::Instant::now() + crate::programs::DEADLINE;
     while !fs::read_to_string(&known).is_ok_and(|known| known.contains(&two.address())) {
         assert!(std::time::Instant::now() < end, "n1 never told of n2");
+        pause_between_runs();
         space.run("chat", &send).assert_success();
     }
     one.kill();

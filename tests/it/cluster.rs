@@ -9,7 +9,7 @@ use chat::node::{Config, Node, StartError, Tuning};
 use chat_common::timers::Timers;
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::support::{self, Client, DEADLINE, test_secret};
 
@@ -195,10 +195,13 @@ pub async fn wait_linked(members: &[&ClusterNode]) {
     wait_until("the nodes are linked", async || all()).await;
 }
 
+/// Checks less often as the wait grows, so that a test that waits for a timer leaves the processor to the others.
 pub async fn wait_until(what: &str, mut holds: impl AsyncFnMut() -> bool) {
     let waiting = async {
+        let began = Instant::now();
         while !holds().await {
-            sleep(Duration::from_millis(10)).await;
+            let pause = began.elapsed() / 8;
+            sleep(pause.clamp(Duration::from_millis(10), Duration::from_millis(100))).await;
         }
     };
     let held = timeout(DEADLINE, waiting).await;

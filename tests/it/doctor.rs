@@ -3,11 +3,11 @@
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
 use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use serde_json::Value;
 
-use crate::programs::{DEADLINE, RunningProgram, Workspace, path_str};
+use crate::programs::{DEADLINE, RunningProgram, Workspace, path_str, pause_between_runs};
 use crate::support::reusable_address;
 use crate::web_tls::CertificateFiles;
 
@@ -28,7 +28,7 @@ pub fn finding(space: &Workspace, options: &[&str], level: &str, topic: &str) ->
             began.elapsed() < DEADLINE,
             "no {level} of {topic}: {report}"
         );
-        std::thread::park_timeout(Duration::from_millis(100));
+        pause_between_runs();
     }
 }
 

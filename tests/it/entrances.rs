@@ -8,7 +8,7 @@ use serde_json::json;
 use crate::cluster::wait_until;
 use crate::doctor::finding;
 use crate::people_support::sign_in;
-use crate::programs::{DEADLINE, RunningProgram, Workspace};
+use crate::programs::{DEADLINE, RunningProgram, Workspace, pause_between_runs};
 use crate::support::{Client, TestNode};
 
 fn start_chat(space: &Workspace, options: &[&str]) -> (RunningProgram, RunningProgram) {
@@ -51,6 +51,7 @@ fn the_metrics_and_the_doctor_count_sessions() {
     let began = std::time::Instant::now();
     while !finding(&space, &[], "ok", "irc").contains("1 session") {
         assert!(began.elapsed() < DEADLINE, "the node learns of the session");
+        pause_between_runs();
     }
 }
 

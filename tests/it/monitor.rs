@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
-use crate::programs::{DEADLINE, RunningProgram, Workspace};
+use crate::programs::{DEADLINE, RunningProgram, Workspace, pause_between_runs};
 use crate::tui_support::{HomeDir, Terminal};
 
 const F2: &str = "\x1bOQ";
@@ -78,6 +78,7 @@ fn monitor_once_prints_the_statistics_and_shows_a_killed_node_as_down() {
                 return update;
             }
             assert!(Instant::now() < end, "{update}");
+            pause_between_runs();
         }
     };
     let update = until("up");

@@ -123,6 +123,11 @@ impl Workspace {
     }
 }
 
+/// Pauses a loop that runs a program again and again, which would otherwise keep a core busy.
+pub fn pause_between_runs() {
+    std::thread::park_timeout(Duration::from_millis(200));
+}
+
 pub fn path_str(path: &Path) -> &str {
     path.to_str().unwrap()
 }

@@ -257,6 +257,7 @@ async fn a_node_with_an_unwritable_search_index_still_handles_messages() {
             break;
         }
         assert!(began.elapsed() < DEADLINE, "{answer}");
+        tokio::time::sleep(Duration::from_millis(20)).await;
     }
     alice.say("lobby", "more words").await;
     let page = alice

@@ -418,6 +418,7 @@ async fn health_says_which_nodes_are_up() {
                 if answer.json()["status"] == wanted {
                     return answer;
                 }
+                tokio::time::sleep(std::time::Duration::from_millis(20)).await;
             }
         })
         .await
@@ -472,6 +473,7 @@ async fn a_bridge_with_another_secret_is_refused_and_says_so() {
             if answer.json()["message"].is_string() {
                 return answer;
             }
+            tokio::time::sleep(std::time::Duration::from_millis(20)).await;
         }
     };
     let refused = timeout(DEADLINE, refused).await.unwrap();

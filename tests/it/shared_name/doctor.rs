@@ -1,9 +1,9 @@
 //! Tests that `chat doctor` tries every address and own name, and that it ends.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use super::Site;
-use crate::programs::{DEADLINE, Workspace};
+use crate::programs::{DEADLINE, Workspace, pause_between_runs};
 
 /// Runs the doctor until its report has all of these texts.
 fn report_with(site: &Site, texts: &[&str]) -> String {
@@ -17,7 +17,7 @@ fn report_with(site: &Site, texts: &[&str]) -> String {
             return report;
         }
         assert!(began.elapsed() < DEADLINE, "no {texts:?} in\n{report}");
-        std::thread::park_timeout(Duration::from_millis(100));
+        pause_between_runs();
     }
 }
 
