@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Result;
+use chat_common::rng::Rng;
 use tokio::time::{Instant, sleep};
 
 use crate::nats::{self, BrokerServer};
@@ -12,7 +13,6 @@ use crate::network::{self, SERVER_HOSTS};
 use crate::node::{Node, Setup};
 use crate::options::{Fault, Options};
 use crate::recorder::Recorder;
-use crate::rng::Rng;
 
 /// The secret with which the nodes prove to each other that they belong to the same cluster.
 const SECRET: &str = "three nodes that are hurt on purpose\n";
@@ -83,13 +83,13 @@ impl Cluster {
     }
 
     pub fn random_node(&mut self) -> usize {
-        self.rng.below(self.nodes.len())
+        self.rng.index(self.nodes.len())
     }
 
     /// Returns two different nodes.
     pub fn two_random_nodes(&mut self) -> (usize, usize) {
         let one = self.random_node();
-        let other = (one + 1 + self.rng.below(self.nodes.len() - 1)) % self.nodes.len();
+        let other = (one + 1 + self.rng.index(self.nodes.len() - 1)) % self.nodes.len();
         (one, other)
     }
 

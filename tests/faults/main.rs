@@ -32,7 +32,6 @@ mod process;
 mod reader;
 mod recorder;
 mod report;
-mod rng;
 mod run;
 mod sandbox;
 mod shell;

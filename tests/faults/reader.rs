@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::rng::Rng;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep_until};
 
@@ -14,7 +15,6 @@ use crate::judge::room_view::RoomView;
 use crate::network;
 use crate::private_room::{PRIVATE_ROOM, leaks};
 use crate::recorder::Recorder;
-use crate::rng::Rng;
 use crate::writer::ROOMS;
 
 pub const READERS: usize = 4;
@@ -72,7 +72,7 @@ impl Reader {
                 Err(ConnectionLost) => PAUSE,
             };
             sleep_until(Instant::now() + away).await;
-            self.page = PAGE_SIZES[self.rng.below(PAGE_SIZES.len())];
+            self.page = PAGE_SIZES[self.rng.index(PAGE_SIZES.len())];
             self.node = (self.node + 1) % self.nodes;
         }
         self

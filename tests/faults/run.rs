@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Result;
+use chat_common::rng::Rng;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
@@ -21,7 +22,6 @@ use crate::private_room;
 use crate::reader::{READERS, Reader};
 use crate::recorder::Recorder;
 use crate::report::{self, Report};
-use crate::rng::Rng;
 use crate::stall_check;
 use crate::uploader::{self, UPLOADERS, Uploader};
 use crate::writer::{WRITERS, Writer};

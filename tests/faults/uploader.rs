@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
+use chat_common::rng::Rng;
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
@@ -15,7 +16,6 @@ use crate::connection::{Connection, ConnectionLost, User};
 use crate::judge::files::{FILES_ROOM, StoredFile, check};
 use crate::network;
 use crate::recorder::Recorder;
-use crate::rng::Rng;
 
 pub const UPLOADERS: usize = 3;
 
@@ -70,9 +70,9 @@ impl Uploader {
         let opened = Connection::open(node, &mut self.user).await;
         opened.ok().context("no sign-in")?;
         let token = self.user.token().to_owned();
-        let most = [SMALL_BYTES_MAX, LARGE_BYTES_MAX][usize::from(self.rng.below(8) == 0)];
-        let mut bytes = vec![0; self.rng.below(most)];
-        let seed = self.rng.next().to_le_bytes();
+        let most = [SMALL_BYTES_MAX, LARGE_BYTES_MAX][usize::from(self.rng.index(8) == 0)];
+        let mut bytes = vec![0; self.rng.index(most)];
+        let seed = self.rng.next_u64().to_le_bytes();
         blake3::Hasher::new()
             .update(&seed)
             .finalize_xof()
@@ -106,7 +106,7 @@ impl Uploader {
     }
 
     fn random_node(&mut self) -> SocketAddr {
-        network::client_address(self.rng.below(self.nodes))
+        network::client_address(self.rng.index(self.nodes))
     }
 }
 

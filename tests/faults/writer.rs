@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::rng::Rng;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep_until};
 
@@ -14,7 +15,6 @@ use crate::judge::Violation;
 use crate::judge::history::{Ack, Action, Op, parse_position};
 use crate::network;
 use crate::recorder::{Recorder, now_us};
-use crate::rng::Rng;
 
 pub const WRITERS: usize = 10;
 pub const ROOMS: [&str; 4] = ["lobby", "ops", "deploys", "random"];
@@ -77,7 +77,7 @@ impl Writer {
                 continue;
             }
             // Sometimes moves to another node although nothing has failed, so that restarted nodes get clients again.
-            if self.rng.below(100) == 0 {
+            if self.rng.index(100) == 0 {
                 self.next_node();
             }
             let op = self.next_op();
@@ -91,19 +91,19 @@ impl Writer {
     /// Returns the next operation, mostly a message.
     fn next_op(&mut self) -> Op {
         self.written += 1;
-        let room = ROOMS[(self.index + self.rng.below(2)) % ROOMS.len()].to_owned();
+        let room = ROOMS[(self.index + self.rng.index(2)) % ROOMS.len()].to_owned();
         let text = format!("{} says {}", self.user.name, self.written);
         let own = self.random_message(true);
         let other = self.random_message(false);
-        let (room, action) = match (self.rng.below(100), own, other) {
+        let (room, action) = match (self.rng.index(100), own, other) {
             (0..8, Some((room, id)), _) => (room, Action::Edit { id, text }),
             (8..11, Some((room, id)), _) => {
                 self.own.retain(|(_, known)| *known != id);
                 (room, Action::Delete { id })
             }
             (11..20, _, Some((room, id))) => {
-                let emoji = ["👍", "🎉", "👀"][self.rng.below(3)].to_owned();
-                let on = self.rng.below(4) != 0;
+                let emoji = ["👍", "🎉", "👀"][self.rng.index(3)].to_owned();
+                let on = self.rng.index(4) != 0;
                 (room, Action::React { id, emoji, on })
             }
             (20, ..) => (room, Action::Topic { text }),
@@ -122,7 +122,7 @@ impl Writer {
 
     fn random_message(&mut self, own: bool) -> Option<(String, String)> {
         let known = if own { &self.own } else { &self.others };
-        let at = self.rng.below(known.len());
+        let at = self.rng.index(known.len());
         known.get(at).cloned()
     }
 

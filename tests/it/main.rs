@@ -90,8 +90,6 @@ mod retention;
 mod retired_logs;
 /// The seeded random numbers of the fault tests.
 #[allow(dead_code)]
-#[path = "../faults/rng.rs"]
-mod rng;
 mod room_access;
 mod rooms;
 mod seam;

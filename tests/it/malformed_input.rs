@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use chat_common::rng::Rng;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use crate::rng::Rng;
 use crate::support::{Client, DEADLINE, TestNode, golden_requests};
 
 /// The number of damaged lines to send, over all connections.
@@ -41,22 +41,22 @@ fn valid_frames(id: &Value) -> Vec<String> {
 
 fn damage(chance: &mut Rng, line: &str, other: &str) -> Vec<u8> {
     let mut bytes = line.as_bytes().to_vec();
-    for _ in 0..=chance.below(3) {
+    for _ in 0..=chance.index(3) {
         let at = chance
-            .below(bytes.len().max(1))
+            .index(bytes.len().max(1))
             .min(bytes.len().saturating_sub(1));
-        match chance.below(8) {
-            0 => bytes[at] ^= 1 << chance.below(8),
-            1 => bytes[at] = chance.below(256) as u8,
+        match chance.index(8) {
+            0 => bytes[at] ^= 1 << chance.index(8),
+            1 => bytes[at] = chance.index(256) as u8,
             2 => bytes.truncate(at.max(1)),
-            3 => bytes.insert(at, b"{}[]\",:\\0-\xff\xfa\xf0\r\x1b"[chance.below(15)]),
+            3 => bytes.insert(at, b"{}[]\",:\\0-\xff\xfa\xf0\r\x1b"[chance.index(15)]),
             4 => drop(bytes.remove(at)),
             5 => bytes.splice(at..at, other.bytes()).for_each(drop),
             6 => bytes
                 .splice(at..at, b"9999999999999999999999".iter().copied())
                 .for_each(drop),
             _ => {
-                let end = (at + chance.below(12)).min(bytes.len());
+                let end = (at + chance.index(12)).min(bytes.len());
                 let part = bytes[at..end].to_vec();
                 bytes.extend(part);
             }
@@ -153,7 +153,7 @@ async fn send_lines(
         while sent < left {
             let mut bytes = Vec::new();
             for _ in 0..50.min(left - sent) {
-                let (one, other) = (chance.below(frames.len()), chance.below(frames.len()));
+                let (one, other) = (chance.index(frames.len()), chance.index(frames.len()));
                 bytes.extend(damage(chance, &frames[one], &frames[other]));
                 sent += 1;
             }

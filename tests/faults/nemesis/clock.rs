@@ -27,7 +27,7 @@ pub async fn shift_running(world: &mut Cluster, offset: &str) -> Result<Option<I
 /// The node starts cut off from the other nodes, because their timestamps would advance its clock.
 pub async fn start_skewed(world: &mut Cluster) -> Result<Option<Instant>> {
     let seconds = world.rng.between(1, 4);
-    let sign = ["-", "+"][world.rng.below(2)];
+    let sign = ["-", "+"][world.rng.index(2)];
     let at = world.random_node();
     let others = (0..world.nodes.len())
         .chain(network::SERVER_HOSTS)
@@ -53,7 +53,7 @@ pub async fn start_skewed(world: &mut Cluster) -> Result<Option<Instant>> {
 /// Starts a node with a clock that is an hour, a day or over a year off. The others outvote it, so its messages have the
 /// right dates, and no step remains that the operator would have to confirm.
 pub async fn start_far_off(world: &mut Cluster) -> Result<Option<Instant>> {
-    let offset = ["-1h", "+1d", "-400d", "+400d"][world.rng.below(4)];
+    let offset = ["-1h", "+1d", "-400d", "+400d"][world.rng.index(4)];
     let at = world.random_node();
     restart_with_offset(world, at, offset).await?;
     world.wait_random(2_000, 4_000).await;

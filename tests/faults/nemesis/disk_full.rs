@@ -111,7 +111,7 @@ async fn join(node: usize, user: &mut User) -> Result<Connection> {
 
 impl Probe {
     async fn open(world: &mut Cluster, node: usize) -> Result<Probe> {
-        let mut person = User::new(format!("probe-{}", world.rng.next() % 1_000_000));
+        let mut person = User::new(format!("probe-{}", world.rng.next_u64() % 1_000_000));
         let wire = join(node, &mut person).await?;
         Ok(Probe {
             node,

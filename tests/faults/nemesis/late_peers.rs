@@ -40,7 +40,7 @@ pub async fn restore_before_late_peers(world: &mut Cluster) -> Result<Option<Ins
     remove(world, at, &mut user).await?;
     if stop_when_replicated(world, at, "late     ").await? {
         std::fs::remove_dir_all(&data)?;
-        if world.rng.below(3) > 0 {
+        if world.rng.index(3) > 0 {
             chat(&["restore"], &backup, &data)?;
             world.log(format!("late      {name} is restored"));
         } else {

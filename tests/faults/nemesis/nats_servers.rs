@@ -69,5 +69,5 @@ pub async fn split(world: &mut Cluster) -> Result<Option<Instant>> {
 
 fn random_server(world: &mut Cluster) -> Result<usize> {
     ensure!(!world.servers.is_empty(), "this fault needs --nats");
-    Ok(world.rng.below(world.servers.len()))
+    Ok(world.rng.index(world.servers.len()))
 }

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::io::Read;
 use std::os::unix::fs::PermissionsExt;
 
+use chat_common::rng::Rng;
+
 use super::*;
 use crate::cli_import::assert_contains;
-use crate::rng::Rng;
 
 const NAMES: [&str; 4] = ["aash", "bberg", "gus", "kim"];
 
@@ -115,21 +116,21 @@ fn is_with_chat(room: &Value) -> bool {
 async fn act(client: &mut Client, random: &mut Rng) {
     let mut rooms = rooms(client).await;
     rooms.retain(|room| !is_with_chat(room));
-    let room = rooms[random.below(rooms.len())]["room"].as_str().unwrap();
+    let room = rooms[random.index(rooms.len())]["room"].as_str().unwrap();
     let messages = open(client, room).await["messages"]
         .as_array()
         .unwrap()
         .clone();
     let target = messages
-        .get(random.below(messages.len().max(1)))
+        .get(random.index(messages.len().max(1)))
         .unwrap_or(&Value::Null);
-    let (id, text) = (&target["id"], TEXTS[random.below(TEXTS.len())]);
+    let (id, text) = (&target["id"], TEXTS[random.index(TEXTS.len())]);
     let is_changeable = !target["text"].to_string().contains("files/")
         && *target != messages.first().cloned().unwrap_or_default();
-    let mut request = match random.below(9) {
+    let mut request = match random.index(9) {
         0..=2 => json!({"type": "send", "text": text, "reply_to": id}),
         3 => {
-            json!({"type": "react", "id": id, "emoji": (["👍🏽", "❤", ":party:"][random.below(3)]), "on": true})
+            json!({"type": "react", "id": id, "emoji": (["👍🏽", "❤", ":party:"][random.index(3)]), "on": true})
         }
         4 if target["reactions"]["📌"].is_null() => {
             json!({"type": "react", "id": id, "emoji": "📌", "on": true})
@@ -198,7 +199,7 @@ async fn each_person_sees_the_same_after_an_export_and_an_import() {
     let mut random = Rng::new(seed.parse().expect("the seed is a number"));
     let (old, mut people) = team().await;
     for _ in 0..300 {
-        act(&mut people[random.below(NAMES.len())], &mut random).await;
+        act(&mut people[random.index(NAMES.len())], &mut random).await;
     }
     let (new, path) = (Move::invite_only().await, old.space.path("team.zip"));
     assert_contains(

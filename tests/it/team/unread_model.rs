@@ -5,12 +5,12 @@ use std::collections::HashMap;
 
 use chat::node::store::SoftRow;
 use chat::protocol::{Origin, RoomKey, RoomName, Seq, Ts, Uid};
+use chat_common::rng::Rng;
 use serde_json::{Value, json};
 
 use crate::cluster::{ClusterNode, cut_link, linked_pair, wait_until};
 use crate::moderation::at_shell;
 use crate::people_support::{PASSWORD, accepted, mend, wait_agreed};
-use crate::rng::Rng;
 use crate::support::Client;
 
 const ROOMS: [&str; 2] = ["dev", "ops"];
@@ -114,7 +114,7 @@ impl Run {
     fn choose(&mut self, node: usize) -> Option<usize> {
         let is_there = |at: &usize| self.messages[*at].node == node && !self.messages[*at].is_gone;
         let there: Vec<usize> = (0..self.messages.len()).filter(is_there).collect();
-        (!there.is_empty()).then(|| there[self.rng.below(there.len())])
+        (!there.is_empty()).then(|| there[self.rng.index(there.len())])
     }
 
     fn author(&mut self, node: usize, is_own: bool) -> &mut Client {
@@ -126,8 +126,8 @@ impl Run {
     }
 
     async fn step(&mut self) {
-        let (node, room) = (self.rng.below(2), self.rng.below(2));
-        match self.rng.below(25) {
+        let (node, room) = (self.rng.index(2), self.rng.index(2));
+        match self.rng.index(25) {
             0..=8 => self.send(node, ROOMS[room]).await,
             9..=12 => self.change(node).await,
             13 | 14 => self.read(node, room).await,
@@ -152,10 +152,10 @@ impl Run {
     }
 
     async fn send(&mut self, node: usize, room: &'static str) {
-        let (is_own, text) = (self.rng.below(5) == 0, TEXTS[self.rng.below(TEXTS.len())]);
-        let parent = self.choose(node).filter(|_| self.rng.below(3) > 0);
+        let (is_own, text) = (self.rng.index(5) == 0, TEXTS[self.rng.index(TEXTS.len())]);
+        let parent = self.choose(node).filter(|_| self.rng.index(3) > 0);
         let room = parent
-            .filter(|_| self.rng.below(5) > 0)
+            .filter(|_| self.rng.index(5) > 0)
             .map_or(room, |at| self.messages[at].room);
         let reply_to = parent.map(|at| &self.messages[at].sent["id"]);
         let send = json!({"type": "send", "room": room, "text": text, "reply_to": reply_to});
@@ -177,7 +177,7 @@ impl Run {
     /// Edits or deletes a message.
     async fn change(&mut self, node: usize) {
         let Some(at) = self.choose(node) else { return };
-        let (deletes, text) = (self.rng.below(3) == 0, TEXTS[self.rng.below(TEXTS.len())]);
+        let (deletes, text) = (self.rng.index(3) == 0, TEXTS[self.rng.index(TEXTS.len())]);
         let message = &mut self.messages[at];
         (message.is_gone, message.text) = (deletes, text);
         let kind = if deletes { "delete" } else { "edit" };
