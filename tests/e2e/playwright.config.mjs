@@ -1,4 +1,5 @@
-// Decides which stories run together. The projects `quick`, `waiting` and `main` have each story of this folder once.
+// Decides which stories run together. The projects `quick`, `waiting`, `main` and `self-tests` have each story of
+// this folder once.
 
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -15,7 +16,6 @@ const WAITING = [
   "offline-reading",
   "other-bridges",
   "reconnect",
-  "simulated-clients",
   "terminal-offline",
   "transport",
   "unfit-servers",
@@ -23,6 +23,9 @@ const WAITING = [
 
 /** These stories need programs that `./test` builds or downloads only on request. */
 const ON_REQUEST = ["**/e2e/released/*", "**/e2e/ready-made/*"];
+
+/** These stories test the benchmarks, and not the product. */
+const SELF_TESTS = ["**/e2e/simulated-clients.test.mjs"];
 
 const BUSY_WORKERS = Math.max(2, availableParallelism() >> 1);
 const WAITING_WORKERS = 3;
@@ -48,7 +51,8 @@ export default {
   projects: [
     { name: "quick", grep: /@quick/, testIgnore: ON_REQUEST, workers: BUSY_WORKERS, use: { reducedMotion: null } },
     { name: "waiting", grepInvert: /@quick/, testMatch: WAITING, workers: WAITING_WORKERS, fullyParallel: true },
-    { name: "main", grepInvert: /@quick/, testIgnore: [...WAITING, ...ON_REQUEST], workers: BUSY_WORKERS },
+    { name: "main", grepInvert: /@quick/, testIgnore: [...WAITING, ...SELF_TESTS, ...ON_REQUEST], workers: BUSY_WORKERS },
+    { name: "self-tests", testMatch: SELF_TESTS, workers: WAITING_WORKERS, fullyParallel: true },
     { name: "released", testDir: "released", workers: 1 },
     { name: "ready-made", testDir: "ready-made", workers: 1, timeout: 1_800_000 },
   ],

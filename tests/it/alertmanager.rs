@@ -103,7 +103,7 @@ impl Drop for Alertmanager {
 }
 
 #[tokio::test]
-#[ignore = "needs prometheus-alertmanager: ./test e2e runs it"]
+#[ignore = "needs prometheus-alertmanager: ./test rust-all"]
 async fn the_room_tells_the_story_of_the_real_alertmanager_across_a_silence_and_restarts() {
     let address = reusable_address();
     let mut setup = Setup::start().await.with_new_bridge(address).await;

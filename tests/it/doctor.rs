@@ -187,7 +187,7 @@ impl Drop for Nginx {
 }
 
 #[test]
-#[ignore = "needs nginx: ./test e2e runs it"]
+#[ignore = "needs nginx: ./test rust-all"]
 fn a_real_nginx_with_its_defaults_has_no_websocket_and_takes_only_small_files() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);

@@ -1,22 +1,12 @@
-//! Checks that some command runs each ignored test, and that the list of slow tests is sound.
+//! Checks that CI leaves out no test by accident, and that the lists of slow tests and of self-tests are sound.
 
 use std::collections::BTreeSet;
 use std::process::Command;
 
-#[test]
-fn a_command_of_the_test_script_selects_each_ignored_test() {
-    let mut never_run = selected_by("--ignored");
-    assert!(!never_run.is_empty());
-    let calls = ["-rhoP", r"^ignored_tests \K.*", "tests/parts"];
-    for filter in output_lines(Command::new("grep").args(calls)) {
-        let selected = selected_by(&format!("--ignored {filter}"));
-        assert!(!selected.is_empty(), "{filter} selects no test");
-        never_run = &never_run - &selected;
-    }
-    assert!(never_run.is_empty(), "./test never runs {never_run:#?}");
-}
+const SLOW_TESTS: &str = include_str!("../slow.txt");
+const SELF_TESTS: &str = include_str!("../self-tests.txt");
 
-/// `./test` runs the ignored tests of `tests/it` only.
+/// The ignored tests of `tests/it` need a server, and `./test rust-all` runs them.
 #[test]
 fn no_test_is_ignored_or_skipped_anywhere_else() {
     let found = output_lines(
@@ -37,18 +27,28 @@ fn no_test_is_ignored_or_skipped_anywhere_else() {
 }
 
 #[test]
-fn each_slow_test_exists_and_its_topic_keeps_a_quick_one() {
+fn each_listed_test_exists() {
+    let integration_tests = selected_by("");
+    let declarations = ["-rhoP", r"^\s*(async )?(fn|mod) \K\w+", "src"];
+    let names_in_src = output_lines(Command::new("grep").args(declarations));
+    for listed in lines_of(SLOW_TESTS).chain(lines_of(SELF_TESTS)) {
+        let name = listed.trim_end_matches("::").rsplit("::").next().unwrap();
+        let is_integration_test = integration_tests
+            .iter()
+            .any(|test| test.starts_with(listed));
+        assert!(
+            is_integration_test || names_in_src.contains(name),
+            "{listed} selects no test"
+        );
+    }
+}
+
+#[test]
+fn each_topic_keeps_a_quick_test() {
     let all = &selected_by("") - &selected_by("--ignored");
     let mut quick = all.clone();
-    for slow in include_str!("slow.txt")
-        .lines()
-        .filter(|line| !line.starts_with('#'))
-    {
-        assert!(
-            quick.iter().any(|test| test.starts_with(slow)),
-            "{slow} selects no test"
-        );
-        quick.retain(|test| !test.contains(slow));
+    for listed in lines_of(SLOW_TESTS).chain(lines_of(SELF_TESTS)) {
+        quick.retain(|test| !test.contains(listed));
     }
     for (topic, _) in all.iter().filter_map(|test| test.split_once("::")) {
         let topic = format!("{topic}::");
@@ -57,6 +57,10 @@ fn each_slow_test_exists_and_its_topic_keeps_a_quick_one() {
             "./test runs nothing of {topic}"
         );
     }
+}
+
+fn lines_of(list: &str) -> impl Iterator<Item = &str> {
+    list.lines().filter(|line| !line.starts_with('#'))
 }
 
 fn selected_by(filter: &str) -> BTreeSet<String> {

@@ -310,7 +310,7 @@ async fn check_all_proxies(
 }
 
 #[tokio::test]
-#[ignore = "needs nginx, HAProxy and Caddy: ./test e2e runs it"]
+#[ignore = "needs nginx, HAProxy and Caddy: ./test rust-all"]
 async fn users_connect_through_each_proxy_stay_connected_and_are_distinguished() {
     let heading = |kind| match kind {
         Kind::Nginx => "nginx",
@@ -321,7 +321,7 @@ async fn users_connect_through_each_proxy_stay_connected_and_are_distinguished()
 }
 
 #[tokio::test]
-#[ignore = "needs nginx, HAProxy and Caddy: ./test e2e runs it"]
+#[ignore = "needs nginx, HAProxy and Caddy: ./test rust-all"]
 async fn users_connect_below_a_path_through_each_proxy() {
     check_all_proxies(|_| "Below a path", "/chat/", Some("/chat/")).await;
 }

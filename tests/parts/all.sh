@@ -1,19 +1,25 @@
-# what CI runs: `lints`, `licences`, `quick`, `slow`, `e2e`, `clusters`, `api` and `platforms` (as root)
+# what CI runs: `lints`, `licences`, `web`, `rust-all`, `e2e`, `browsers`, `clusters` and `api` (as root)
 need_root
 export CHAT_THOROUGH=1
-part lints
+
+# The compiler takes the processor time that the installs and the first checks leave.
+in_background build_tests
+part format
 part licences
-need "${drill_programs[@]}"
-part quick
-part slow
+need "${drill_programs[@]}" "${browser_programs[@]}"
+part web
+finish_background "Rust: the build"
+part rust-all
+
+# These checks take the time in which the remaining tests wait. They lock the target folder, so those tests must not call cargo.
+build_programs
+find_fault_program
+check_rust() {
+  part clippy
+  part api
+}
+in_background check_rust
 part e2e
-# This compiles while the clusters mostly wait. Ctrl+C and failures must stop the whole process group.
-set -m
-chrt --idle 0 ./test platforms </dev/null &
-set +m
-trap 'kill -- -$! 2>/dev/null' EXIT
-trap 'exit 130' INT TERM
+part browsers
 part clusters
-wait $!
-trap - EXIT
-part api
+finish_background "Rust: lints and the public API"

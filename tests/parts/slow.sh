@@ -1,4 +1,4 @@
-# the Rust tests in tests/it/slow.txt
+# the Rust tests in tests/slow.txt
 need "${rust_programs[@]}"
 step "Rust: the slow tests"
-cargo_tests "--test it" "${slow_tests[@]}"
+rust_tests "${slow_tests[@]}"

@@ -69,7 +69,7 @@ async fn a_webhook_whose_maker_has_left_its_room_is_an_alarm_until_it_is_revoked
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs Python: ./test e2e runs it"]
+#[ignore = "needs Python: ./test rust-all"]
 async fn a_bridge_that_serves_ssh_without_landlock_gives_advice() {
     let space = Workspace::new();
     let n1 = node(&space, "n1", &[]);

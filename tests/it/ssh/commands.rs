@@ -159,7 +159,7 @@ async fn tail_misses_and_repeats_nothing_when_its_node_is_killed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs Debian's python3-paramiko: ./test e2e runs it"]
+#[ignore = "needs Debian's python3-paramiko: ./test rust-all"]
 async fn real_paramiko_runs_many_commands_and_is_told_of_an_unknown_key() {
     let (node, bridge) = node_and_bridge().await;
     let known = Person::guest("sam", &bridge).await;

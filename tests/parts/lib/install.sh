@@ -8,7 +8,7 @@ e2e_programs=("${rust_programs[@]}" "${story_programs[@]}" "${server_programs[@]
   Emoji:fonts-noto-color-emoji certutil:libnss3-tools faketime irssi jq nft:nftables promtool:prometheus sqlite3
   supybot:limnoria venv:python3-venv weechat:weechat-curses)
 browser_programs=(DejaVu:fonts-dejavu-core Emoji:fonts-noto-color-emoji firefox-esr WebKitWebDriver:webkit2gtk-driver Xvfb:xvfb)
-fault_programs=(eatmydata faketime ip:iproute2 mkfs.ext4:e2fsprogs nats-server nft:nftables unshare:util-linux)
+fault_programs=(eatmydata faketime ip:iproute2 jq mkfs.ext4:e2fsprogs nats-server nft:nftables unshare:util-linux)
 drill_programs=("${e2e_programs[@]}" "${fault_programs[@]}" dnsmasq:dnsmasq-base)
 
 # Only root has the servers on the path.

@@ -5,8 +5,9 @@ target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 # Incremental compilation makes a first build a quarter slower, and CI has no second one.
 [ -z "${CI:-}" ] || export CARGO_INCREMENTAL=0
 
-# The names of the Rust tests that only `./test slow` runs.
-mapfile -t slow_tests < <(grep --invert-match --extended-regexp '^(#|$)' tests/it/slow.txt)
+listed_tests() { grep --invert-match --extended-regexp '^(#|$)' "$1"; }
+mapfile -t slow_tests < <(listed_tests tests/slow.txt)
+mapfile -t self_tests < <(listed_tests tests/self-tests.txt)
 
 step() { printf '\n== %d:%02d %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 
@@ -20,14 +21,43 @@ part() (
   source "$file"
 )
 
+# in_background COMMAND...: runs it with only the processor time that nothing else wants, until `finish_background`
+in_background() {
+  background_log=$(mktemp)
+  # With job control, the command gets its own process group, which Ctrl+C and failures then stop as a whole.
+  set -m
+  { chrt --idle --pid 0 "$BASHPID"; "$@"; } </dev/null &>"$background_log" &
+  background_job=$!
+  set +m
+  trap 'kill -- "-$background_job" 2>/dev/null; rm "$background_log"' EXIT
+  trap 'exit 130' INT TERM
+}
+
+# finish_background TITLE: waits for the command, and shows its output from the start
+finish_background() {
+  step "$1"
+  tail --lines=+1 --follow --pid="$background_job" "$background_log"
+  wait "$background_job"
+  trap - EXIT
+  rm "$background_log"
+}
+
+build_tests() { cargo test --locked --no-run --lib --test it --test faults --test api; }
+
+# Calls cargo only once, also for the parts that this one starts.
+build_programs() {
+  [ -n "${has_built_programs:-}" ] || cargo build --locked --quiet
+  has_built_programs=1
+}
+
 # prepare REQUIREMENT...: installs what stories need, and builds the programs
 prepare() {
   need "$@"
   npm_packages
-  cargo build --locked --quiet
+  build_programs
 }
 
-# cargo_tests TARGETS FILTER...: both runners understand parts of names, --skip and --ignored
+# cargo_tests TARGETS FILTER...: both runners understand parts of names, --skip, --ignored and --include-ignored
 cargo_tests() {
   local targets
   read -ra targets <<<"$1"
@@ -43,6 +73,16 @@ cargo_tests() {
 
 rust_tests() { cargo_tests "--lib --test it" "$@"; }
 
+# rust_tests_without NAME... -- OPTION...
+rust_tests_without() {
+  local skipped=()
+  while [ "$1" != -- ]; do
+    skipped+=(--skip "$1")
+    shift
+  done
+  rust_tests "${skipped[@]}" "${@:2}"
+}
+
 # The tests that need a server such as nginx.
 ignored_tests() { cargo_tests "--test it" --ignored "$@"; }
 
@@ -56,4 +96,11 @@ offline_story() {
   unshare --net --mount bash -c "ip link set lo up && stories --project=ready-made ready-made/$1"
 }
 
-fault_tests() { cargo test --locked --quiet --test faults -- "$@"; }
+# Builds the program of tests/faults, and sets `fault_program` to its path.
+find_fault_program() {
+  [ -z "${fault_program:-}" ] || return 0
+  fault_program=$(cargo test --locked --quiet --no-run --test faults --message-format=json-render-diagnostics |
+    jq --raw-output 'select(.target.name == "faults").executable')
+}
+
+fault_tests() { "$fault_program" "$@"; }

@@ -16,7 +16,7 @@ use super::world::World;
 use crate::support::injected_faults::{InjectedFault, inject_fault};
 use crate::support::sample_size::sample_size;
 
-/// Number of simulated clusters among the unit tests. `./test clusters` simulates 100 more.
+/// Number of simulated clusters among the unit tests. `./test simulation` simulates many more.
 const SEEDS: u32 = 20;
 
 /// The checks must notice an injected fault after at most this many simulated clusters.
@@ -58,8 +58,7 @@ fn no_acknowledged_message_is_lost_and_all_nodes_converge() {
         return;
     }
     let seeds = env_number("CHAT_SIMULATION_SEEDS").unwrap_or(sample_size(SEEDS).into());
-    let first = env_number("CHAT_SIMULATION_FIRST_SEED").unwrap_or(0);
-    let (next, acknowledged) = (AtomicU64::new(first), AtomicUsize::new(0));
+    let (next, acknowledged) = (AtomicU64::new(0), AtomicUsize::new(0));
     let decided = AtomicUsize::new(0);
     let failed = Mutex::new(None);
     std::thread::scope(|scope| {
@@ -68,7 +67,7 @@ fn no_acknowledged_message_is_lost_and_all_nodes_converge() {
             scope.spawn(|| {
                 while failed.lock().unwrap().is_none() {
                     let seed = next.fetch_add(1, Ordering::Relaxed);
-                    if seed >= first + seeds {
+                    if seed >= seeds {
                         return;
                     }
                     match run_seed(seed) {

@@ -70,7 +70,7 @@ async fn knock(node: SocketAddr, end: CancellationToken) -> usize {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "needs pebble: ./test e2e runs it"]
+#[ignore = "needs pebble: ./test rust-all"]
 async fn one_command_and_two_links_make_a_team_over_https_and_no_stranger_gets_in() {
     let (space, pebble) = (Workspace::new(), Pebble::start(90 * 86_400).await);
     let (node, end) = (reusable_address(), CancellationToken::new());

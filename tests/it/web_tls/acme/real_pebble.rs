@@ -26,7 +26,7 @@ fn start(space: &Workspace, pebble: &Pebble) -> (ChatUp, Visitor) {
 }
 
 #[tokio::test]
-#[ignore = "needs pebble: ./test e2e runs it"]
+#[ignore = "needs pebble: ./test rust-all"]
 async fn a_host_name_gets_its_certificate_and_a_restart_orders_none() {
     let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
     let (chat, visitor) = start(&space, &pebble);
@@ -60,7 +60,7 @@ async fn a_host_name_gets_its_certificate_and_a_restart_orders_none() {
 }
 
 #[tokio::test]
-#[ignore = "needs pebble: ./test e2e runs it"]
+#[ignore = "needs pebble: ./test rust-all"]
 async fn a_bridge_gets_its_own_certificate_although_the_check_arrives_at_another() {
     let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
     let (chat, visitor) = start(&space, &pebble);
@@ -83,7 +83,7 @@ async fn a_bridge_gets_its_own_certificate_although_the_check_arrives_at_another
 }
 
 #[tokio::test]
-#[ignore = "needs pebble: ./test e2e runs it"]
+#[ignore = "needs pebble: ./test rust-all"]
 async fn a_certificate_is_renewed_while_a_websocket_stays_open() {
     let (space, pebble) = (Workspace::new(), Pebble::start(SHORT_S).await);
     let (chat, visitor) = start(&space, &pebble);
@@ -113,7 +113,7 @@ async fn a_certificate_is_renewed_while_a_websocket_stays_open() {
 }
 
 #[tokio::test]
-#[ignore = "needs pebble: ./test e2e runs it"]
+#[ignore = "needs pebble: ./test rust-all"]
 async fn without_the_authority_the_bridge_keeps_serving_pauses_and_raises_the_alarm() {
     let (space, mut pebble) = (Workspace::new(), Pebble::start(SHORT_S).await);
     let (mut chat, visitor) = start(&space, &pebble);
@@ -146,7 +146,7 @@ async fn without_the_authority_the_bridge_keeps_serving_pauses_and_raises_the_al
 }
 
 #[tokio::test]
-#[ignore = "needs pebble: ./test e2e runs it"]
+#[ignore = "needs pebble: ./test rust-all"]
 async fn a_port_that_the_authority_cannot_reach_is_explained_and_a_restart_keeps_the_pause() {
     let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
     let elsewhere = reusable_address();
@@ -168,7 +168,7 @@ async fn a_port_that_the_authority_cannot_reach_is_explained_and_a_restart_keeps
 }
 
 #[tokio::test]
-#[ignore = "needs pebble: ./test e2e runs it"]
+#[ignore = "needs pebble: ./test rust-all"]
 async fn damaged_files_are_replaced_and_another_authority_gets_its_own() {
     let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
     let (chat, _) = start(&space, &pebble);
@@ -187,7 +187,7 @@ async fn damaged_files_are_replaced_and_another_authority_gets_its_own() {
 }
 
 #[tokio::test]
-#[ignore = "needs pebble: ./test e2e runs it"]
+#[ignore = "needs pebble: ./test rust-all"]
 async fn the_terminal_client_connects_to_the_host_name() {
     let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
     let chat = ChatUp::start(&space, "localhost", pebble.checks_at, |chat| {

@@ -1,0 +1,19 @@
+# the format of all code, and the lints and types of all but Rust
+step "Rust: format"
+cargo fmt --all --check
+
+npm_packages
+step "TypeScript and JavaScript: types, lints and format"
+npm --prefix web run --silent check
+
+need shellcheck
+step "./test: lints"
+# The parts share their variables, which shellcheck cannot follow.
+shellcheck --shell=bash --exclude=SC2034,SC2154 test .ci/run tests/parts/*.sh tests/parts/lib/*.sh
+
+files=(bench/compare-chats bench/compare)
+python_packages python ruff==0.17.8 mypy==2.5.0
+step "Python: lints, format and types"
+"$target/python/bin/ruff" check --no-cache "${files[@]}"
+"$target/python/bin/ruff" format --check --no-cache "${files[@]}"
+"$target/python/bin/mypy" --strict --cache-dir "$target/mypy" "${files[@]}"
