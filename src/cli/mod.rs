@@ -175,7 +175,7 @@ fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitErr
 fn is_server(program: Program, arguments: &[OsString]) -> bool {
     let command = with_default_command(arguments.to_vec()).into_iter().nth(1);
     match program {
-        Program::Chat => command.is_some_and(|it| it == "up"),
+        Program::Chat => command.is_some_and(|command| command == "up"),
         Program::Node | Program::Web => true,
         Program::Tui => false,
     }
@@ -316,7 +316,7 @@ fn trust_encrypted_networks() -> Result<(), ExitError> {
     let list = std::env::var("CHAT_ENCRYPTED_NETWORK").unwrap_or_default();
     let networks = list
         .split([',', ' '])
-        .filter(|it| !it.is_empty())
+        .filter(|network| !network.is_empty())
         .map(args::encrypted_network);
     let invalid = |why| process::exit_error::usage_error(format!("$CHAT_ENCRYPTED_NETWORK: {why}"));
     bridge_stream::trust_networks(networks.collect::<Result<_, _>>().map_err(invalid)?);

@@ -79,7 +79,7 @@ fn is_in_encrypted_network(socket: &TcpStream) -> bool {
     let is_inside = |end: SocketAddr| {
         networks
             .iter()
-            .any(|it| it.contains(&end.ip().to_canonical()))
+            .any(|network| network.contains(&end.ip().to_canonical()))
     };
     socket.local_addr().is_ok_and(is_inside) && socket.peer_addr().is_ok_and(is_inside)
 }

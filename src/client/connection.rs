@@ -349,7 +349,7 @@ impl ClientTask {
                 self.connection = SocketState::Closed;
                 if error
                     .get_ref()
-                    .is_some_and(|it| it.is::<KeyError>() || it.is::<BadCertificate>())
+                    .is_some_and(|cause| cause.is::<KeyError>() || cause.is::<BadCertificate>())
                 {
                     self.events.send(AnyEvent::Distrusted).await;
                 }
@@ -405,7 +405,9 @@ impl ClientTask {
                 Some(AnyFrame::Released(ServerFrame::Stats(stats))) => {
                     self.remember_listed_nodes(stats)
                 }
-                Some(AnyFrame::Released(ServerFrame::Session(it))) => self.note_token(&it.token),
+                Some(AnyFrame::Released(ServerFrame::Session(session))) => {
+                    self.note_token(&session.token)
+                }
                 // The node sets `secure` if the connection is safe from eavesdropping. Without TLS, an attacker could
                 // forge the flag, so the client keeps it only if the connection really is encrypted or local.
                 Some(AnyFrame::Released(ServerFrame::Connect(connect))) => {

@@ -152,7 +152,7 @@ impl FileServers {
         let mut head = Head(format!("/{}", link.path()));
         let answer = self.try_each(&mut head, &BytesDone::default()).await?;
         let disposition = answer.headers().get(header::CONTENT_DISPOSITION);
-        let name = disposition.and_then(|it| Some(it.to_str().ok()?.split_once("''")?.1));
+        let name = disposition.and_then(|header| Some(header.to_str().ok()?.split_once("''")?.1));
         let name = name.and_then(|name| FileName::decode(name).ok());
         Ok(name.unwrap_or_else(|| link.name.clone()))
     }

@@ -35,7 +35,11 @@ impl TokenVerdict {
     /// Judges the refusal of a `user_join` with a token. Returns `None` if it says nothing about the token.
     pub fn of_refusal(error: &ErrorFrame) -> Option<TokenVerdict> {
         match error.code {
-            ErrorCode::BadToken if OTHER_SECRET.iter().any(|it| error.message.starts_with(it)) => {
+            ErrorCode::BadToken
+                if OTHER_SECRET
+                    .iter()
+                    .any(|prefix| error.message.starts_with(prefix)) =>
+            {
                 Some(TokenVerdict::OtherChat)
             }
             ErrorCode::BadToken | ErrorCode::Forbidden => Some(match error.retry_after_ms {

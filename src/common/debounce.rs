@@ -32,7 +32,7 @@ impl<K: PartialEq, V> Debouncer<K, V> {
     /// Replaces the key's value. Returns another value if there is no room for it any more.
     #[must_use]
     pub fn hold(&mut self, key: K, value: V, now: Instant) -> Option<V> {
-        if let Some(held) = self.0.iter_mut().find(|it| it.key == key) {
+        if let Some(held) = self.0.iter_mut().find(|held| held.key == key) {
             (held.value, held.due_at) = (value, (now + REST).min(held.since + HOLD_MAX));
             return None;
         }
@@ -46,22 +46,22 @@ impl<K: PartialEq, V> Debouncer<K, V> {
     }
 
     pub fn take(&mut self, key: &K) -> Option<V> {
-        self.take_where(|it| it.key == *key).pop()
+        self.take_where(|held| held.key == *key).pop()
     }
 
     pub fn deadline(&self) -> Option<Instant> {
-        self.0.iter().map(|it| it.due_at).min()
+        self.0.iter().map(|held| held.due_at).min()
     }
 
     pub fn take_due(&mut self, now: Instant) -> Vec<V> {
-        self.take_where(|it| it.due_at <= now)
+        self.take_where(|held| held.due_at <= now)
     }
 
     fn take_where(&mut self, is_taken: impl Fn(&Held<K, V>) -> bool) -> Vec<V> {
         let taken = self
             .0
-            .extract_if(.., |it| is_taken(it))
-            .map(|it| it.value)
+            .extract_if(.., |held| is_taken(held))
+            .map(|held| held.value)
             .collect();
         self.0.shrink_to_fit();
         taken

@@ -98,7 +98,8 @@ pub fn flush() {
 /// Returns a warning while a stream is blocked.
 pub fn alarm() -> Option<Alarm> {
     let mut queues = Stream::ALL.into_iter().zip(QUEUES.get()?);
-    let (stream, _) = queues.find(|(_, it)| lock(&it.state).writing_for() > BLOCKED_AFTER.get())?;
+    let (stream, _) =
+        queues.find(|(_, queue)| lock(&queue.state).writing_for() > BLOCKED_AFTER.get())?;
     let text = format!("nobody reads its {}, so logs may be lost", stream.name());
     Some(Alarm::new(AlarmKind::OutputBlocked, text))
 }
@@ -143,7 +144,7 @@ impl Queue {
         let mut state = lock(&self.state);
         state.writing_since = None;
         self.changed.notify_all();
-        let woken = self.changed.wait_while(state, |it| it.is_empty());
+        let woken = self.changed.wait_while(state, |state| state.is_empty());
         let mut state = woken.unwrap_or_else(PoisonError::into_inner);
         state.writing_since = Some(Instant::now());
         let Some(text) = state.texts.pop_front() else {
@@ -157,7 +158,7 @@ impl Queue {
     fn flush(&self) {
         let state = lock(&self.state);
         let wait = FLUSH_WAIT_MAX.saturating_sub(state.writing_for());
-        let is_busy = |it: &mut State| !it.is_empty() || it.writing_since.is_some();
+        let is_busy = |state: &mut State| !state.is_empty() || state.writing_since.is_some();
         drop(self.changed.wait_timeout_while(state, wait, is_busy));
     }
 }
@@ -168,7 +169,8 @@ impl State {
     }
 
     fn writing_for(&self) -> Duration {
-        self.writing_since.map_or(Duration::ZERO, |it| it.elapsed())
+        self.writing_since
+            .map_or(Duration::ZERO, |since| since.elapsed())
     }
 }
 

@@ -139,7 +139,7 @@ impl Gateway {
         .await;
         let answer = answer.map_err(|_| unavailable())?.ok();
         let answer: Option<AddressProof> = answer.and_then(|json| serde_json::from_str(&json).ok());
-        Ok(answer.map(|it| it.proof))
+        Ok(answer.map(|answer| answer.proof))
     }
 
     async fn ask_about_key(

@@ -74,7 +74,7 @@ impl Nodes {
         let all = self.all();
         let mut known = lock(&self.fitness);
         known.retain(|other, _| other != address && all.contains(other));
-        known.extend(fitness.map(|it| (address.to_owned(), it)));
+        known.extend(fitness.map(|fitness| (address.to_owned(), fitness)));
     }
 
     pub fn fitness(&self, address: &str) -> Option<Fitness> {

@@ -55,16 +55,24 @@ pub fn decode(mut file: &File, size: (u32, u32)) -> Option<DynamicImage> {
         size: (size.0 as usize, size.1 as usize),
         ..Frame::default()
     };
-    while frame.components.is_empty() || frame.components.iter().any(|it| it.averages.is_empty()) {
+    while frame.components.is_empty()
+        || frame
+            .components
+            .iter()
+            .any(|component| component.averages.is_empty())
+    {
         match input.marker()? {
             0x01 | 0xd0..=0xd9 => {}
             marker => frame.read(marker, &input.segment()?, &mut input)?,
         }
     }
     let at = |nth: usize, x: u32, y: u32| {
-        let (it, (across, down)) = (&frame.components[nth], frame.sampling_max);
-        let (x, y) = (x as usize * it.sampling.0, y as usize * it.sampling.1);
-        it.averages[y / down * it.stride + x / across]
+        let (component, (across, down)) = (&frame.components[nth], frame.sampling_max);
+        let (x, y) = (
+            x as usize * component.sampling.0,
+            y as usize * component.sampling.1,
+        );
+        component.averages[y / down * component.stride + x / across]
     };
     let colour = |x, y| {
         let [light, blue, red] = [0, 1, 2].map(|nth| f32::from(at(nth, x, y)));
@@ -119,7 +127,7 @@ impl Frame {
         let (list, _) = list.as_chunks::<3>();
         let sampling = |byte: u8| (usize::from(byte >> 4), usize::from(byte & 15));
         let samplings = || list.iter().map(|[_, byte, _]| sampling(*byte));
-        let is_valid = samplings().all(|it| matches!(it, (1..=4, 1..=4)));
+        let is_valid = samplings().all(|sampling| matches!(sampling, (1..=4, 1..=4)));
         (is_valid && list.len() <= 3 && self.components.is_empty()).then_some(())?;
         self.sampling_max = samplings().reduce(|a, b| (a.0.max(b.0), a.1.max(b.1)))?;
         let groups = self.groups((1, 1)).0;
@@ -149,8 +157,9 @@ impl Frame {
         };
         let mut members = Vec::new();
         for [id, tables] in list.as_chunks().0 {
-            let is_it = |it: &Component| it.id == *id && it.averages.is_empty();
-            let nth = self.components.iter().position(is_it)?;
+            let is_unread_component =
+                |component: &Component| component.id == *id && component.averages.is_empty();
+            let nth = self.components.iter().position(is_unread_component)?;
             let rows = self.groups((1, 1)).1 * self.components[nth].sampling.1;
             self.components[nth].averages = vec![0; self.components[nth].stride * rows];
             members.push((nth, usize::from(tables >> 4 & 3), 0));
@@ -165,14 +174,16 @@ impl Frame {
                 members.iter_mut().for_each(|(_, _, last)| *last = 0);
             }
             for (nth, table, last) in &mut members {
-                let it = &mut self.components[*nth];
-                let (wide, high) = if is_alone { (1, 1) } else { it.sampling };
+                let component = &mut self.components[*nth];
+                let (wide, high) = if is_alone { (1, 1) } else { component.sampling };
                 for block in 0..wide * high {
                     *last = (*last + input.difference(&self.codes[*table])?).clamp(-4096, 4096);
                     let x = group % across * wide + block % wide;
                     let y = group / across * high + block / wide;
-                    let value = ((*last << shift) + (1 << shift) / 2) * self.steps[it.quantization];
-                    it.averages[y * it.stride + x] = (value / 8 + 128).clamp(0, 255) as u8;
+                    let value =
+                        ((*last << shift) + (1 << shift) / 2) * self.steps[component.quantization];
+                    component.averages[y * component.stride + x] =
+                        (value / 8 + 128).clamp(0, 255) as u8;
                 }
             }
         }

@@ -78,7 +78,9 @@ pub fn preview(file: &File, format: ImageFormat, part: PreviewPart) -> Option<Ve
     };
     let is_grey = !decoded.image.color().has_color();
     let space: &[u8] = if is_grey { b"GRAY" } else { b"RGB " };
-    let fits = |it: &Vec<u8>| it.len() <= PROFILE_BYTES_MAX && it.get(16..20) == Some(space);
+    let fits = |profile: &Vec<u8>| {
+        profile.len() <= PROFILE_BYTES_MAX && profile.get(16..20) == Some(space)
+    };
     let profile = decoded.profile.filter(fits).unwrap_or_default();
     let mut image = shrink(decoded.image, decoded.orientation, part);
     image.apply_orientation(decoded.orientation);

@@ -67,7 +67,9 @@ fn without_tables(file: &File, pixels: u64) -> Option<(Vec<Chunk>, u64)> {
         let inside = chunks(file, inside)?;
         // The decoder panics if lossy data with transparency has another size than its frame.
         let mut sizes = inside.iter().filter_map(Chunk::lossy_size);
-        sizes.all(|it| it == frame.frame_size()).then_some(())?;
+        sizes
+            .all(|dimensions| dimensions == frame.frame_size())
+            .then_some(())?;
         all.extend(inside);
         pixel_bytes += ANIMATION_PIXEL_BYTES;
     }
@@ -80,7 +82,7 @@ fn without_tables(file: &File, pixels: u64) -> Option<(Vec<Chunk>, u64)> {
     let lossy = all
         .iter()
         .filter_map(Chunk::lossy_size)
-        .map(|it| it.0 * it.1);
+        .map(|dimensions| dimensions.0 * dimensions.1);
     let bytes = size + lossy.fold(pixels, u64::max) * pixel_bytes;
     Some((all, bytes))
 }

@@ -174,7 +174,8 @@ impl Attachments {
             let (prepared, name) = match &self.linked[at].1 {
                 Source::Bundled(bundle, file) => {
                     let bundle = self.bundles[*bundle].as_mut();
-                    let prepared = bundle.map(|it| prepare_bundled(it, file, self.bytes_max));
+                    let prepared =
+                        bundle.map(|bundle| prepare_bundled(bundle, file, self.bytes_max));
                     (prepared.unwrap_or(Ok(None)), file.name.clone())
                 }
                 Source::Downloaded(path) => (

@@ -53,7 +53,10 @@ pub(super) async fn keep_claimed_names(
     else {
         return Err(other_version());
     };
-    for person in people.into_iter().filter(|it| it.claimed_by.is_some()) {
+    for person in people
+        .into_iter()
+        .filter(|person| person.claimed_by.is_some())
+    {
         archive.keep_name(person.uid, person.name);
     }
     Ok(())

@@ -37,11 +37,11 @@ pub(crate) fn find(args: &Import) -> Result<Vec<(FileKey, PathBuf)>, ImportError
                 .to_string_lossy();
             let key = FileKey::parse(&name);
             let key = key.ok_or_else(|| about(folder, "chat export has not written it"))?;
-            let is_it = |path: &PathBuf| {
+            let is_wanted_entry = |path: &PathBuf| {
                 let checked = File::open(path).and_then(|file| is_intact(&file, &key.file));
                 checked.unwrap_or(false)
             };
-            let path = entries(folder)?.into_iter().find(is_it);
+            let path = entries(folder)?.into_iter().find(is_wanted_entry);
             let path =
                 path.ok_or_else(|| about(folder, "its file is damaged or cannot be read"))?;
             found.push((key, path));

@@ -156,10 +156,11 @@ fn add_message(
         archive.skipped.add(Skipped::DeletedMessages, 1);
         return Ok(());
     };
-    let files = FileMessage::parse(message.id.as_str()).map(|it| it.attachments(&markdown));
+    let files = FileMessage::parse(message.id.as_str())
+        .map(|file_message| file_message.attachments(&markdown));
     archive
         .skipped
-        .add(Skipped::UnnamedFolder, files.map_or(0, |it| it.len()));
+        .add(Skipped::UnnamedFolder, files.map_or(0, |files| files.len()));
     let post = ImportedPost {
         room: room.clone(),
         // The message of a claimed person shows its owner, but keeps its id.

@@ -73,7 +73,7 @@ pub(super) fn from_title(title: &str) -> String {
 pub(super) fn reaction(name: &str) -> String {
     let custom = || format!(":{}:", name.split_once("::").map_or(name, |(base, _)| base));
     slack_markup::emoji(name)
-        .filter(|it| it != PIN)
+        .filter(|emoji| emoji != PIN)
         .unwrap_or_else(custom)
 }
 

@@ -31,7 +31,7 @@ pub(super) async fn place_channels(
 ) -> Result<(), ImportError> {
     let mut channels = history.channels.clone();
     let listings = history.listings.iter();
-    for listing in listings.filter(|it| it.access == ImportedAccess::Open) {
+    for listing in listings.filter(|listing| listing.access == ImportedAccess::Open) {
         channels
             .entry(listing.id.clone())
             .or_insert_with(|| listing.name.clone());
@@ -47,7 +47,7 @@ pub(super) async fn place_channels(
     let used = used_rooms(shares, node).await?;
     let kept = recognize(&mut found, &own_shares, &used);
     let mut taken = kept.clone();
-    taken.extend(found.iter().map(|it| it.named.clone()));
+    taken.extend(found.iter().map(|room| room.named.clone()));
     let (mut by_id, mut by_name) = (HashMap::new(), HashMap::new());
     for ((id, name), FoundRoom { earlier, named, .. }) in channels.into_iter().zip(found) {
         let mut room = earlier.clone().unwrap_or(named);
@@ -72,7 +72,7 @@ pub(super) async fn place_channels(
     for listing in &mut history.listings {
         let own = history.channels.get(&listing.id);
         let own = own.or((listing.access != ImportedAccess::Open).then_some(&listing.room));
-        let others = own.and_then(|it| shares.get(it)).into_iter().flatten();
+        let others = own.and_then(|room| shares.get(room)).into_iter().flatten();
         listing.room = by_id.get(&listing.id).unwrap_or(&listing.room).clone();
         let others = others.filter(|(room, _)| **room != listing.room);
         let others = others.map(|(room, share)| OtherRoom {
@@ -93,15 +93,18 @@ pub(super) async fn place_closed_channels(
     let private = history
         .listings
         .iter_mut()
-        .filter(|it| it.access == ImportedAccess::Private);
-    let mut listings = Vec::from_iter(
-        private.filter_map(|it| Some((history.private_channels.get(&it.room)?.clone(), it))),
-    );
+        .filter(|listing| listing.access == ImportedAccess::Private);
+    let mut listings = Vec::from_iter(private.filter_map(|listing| {
+        Some((
+            history.private_channels.get(&listing.room)?.clone(),
+            listing,
+        ))
+    }));
     let mut moved = HashMap::new();
     for batch in listings.chunks_mut(ROOMS_MAX) {
         let channels = batch
             .iter()
-            .map(|(id, it)| (id.clone(), it.as_of))
+            .map(|(id, listing)| (id.clone(), listing.as_of))
             .collect();
         let ControlAnswer::ClosableRooms { rooms } = node
             .control(&ControlRequest::ClosableRooms { channels })
@@ -136,7 +139,10 @@ fn recognize(
     shares: &[Option<&BTreeMap<RoomName, Share>>],
     used: &HashSet<RoomName>,
 ) -> HashSet<RoomName> {
-    let mut kept: HashSet<RoomName> = found.iter().filter_map(|it| it.earlier.clone()).collect();
+    let mut kept: HashSet<RoomName> = found
+        .iter()
+        .filter_map(|room| room.earlier.clone())
+        .collect();
     let unrecorded = found.iter_mut().zip(shares);
     let unrecorded = unrecorded.filter_map(|(found, shares)| Some((found, (*shares)?)));
     let unrecorded = Vec::from_iter(unrecorded.filter(|(found, _)| found.earlier.is_none()));

@@ -54,7 +54,7 @@ pub async fn list(
     if runs.is_empty() {
         return Ok("there is no import to undo\n".to_owned());
     }
-    let lines: Vec<String> = runs.iter().map(|it| run_line(it, local_time)).collect();
+    let lines: Vec<String> = runs.iter().map(|run| run_line(run, local_time)).collect();
     let closing = "Nothing was changed. `chat import --undo RUN` takes one of them out.\n";
     Ok(section("Runs, the newest last:", &lines) + closing)
 }

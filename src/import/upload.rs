@@ -150,7 +150,7 @@ async fn send_lists(
     let profiles = history
         .profiles
         .iter()
-        .filter(|it| recorded.contains(&it.uid));
+        .filter(|profile| recorded.contains(&profile.uid));
     for profiles in Vec::from_iter(profiles.cloned())
         .chunks(LIST_BATCH.items)
         .map(<[_]>::to_vec)

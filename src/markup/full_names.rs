@@ -42,9 +42,11 @@ pub fn with_user_names(
 ) -> Result<String, AmbiguousName> {
     let mut replaced = text.to_owned();
     for mention in full_name_mentions(text, people).into_iter().rev() {
-        let mut replacements = Vec::from_iter(mention.owners.iter().map(|it| format!("@{it}")));
+        let mut replacements =
+            Vec::from_iter(mention.owners.iter().map(|owner| format!("@{owner}")));
         let word = mention.first_word();
-        let mentions_others = is_taken(word) || group_words().any(|it| it == fold_name(word));
+        let mentions_others =
+            is_taken(word) || group_words().any(|group_word| group_word == fold_name(word));
         if mentions_others && !mention.begins_with_owner() {
             // Right after a command such as `/msg`, a comma would begin a list of people.
             let before = text[..mention.range.start].trim();
@@ -85,7 +87,7 @@ pub fn full_name_mentions(
         found.sort();
         found.dedup();
         let end = found.last()?.0;
-        found.retain(|it| it.0 == end);
+        found.retain(|candidate| candidate.0 == end);
         Some(FullNameMention {
             range: at..at + 1 + end,
             name: &rest[..end],

@@ -59,13 +59,17 @@ fn replace_mentions(markdown: &str, bots: &[String], is_quoted: impl Fn(usize) -
         true => Vec::from_iter(text.match_indices('@').map(|(at, _)| at)),
         false => spans(&text)
             .into_iter()
-            .filter(|it| matches!(it.kind, SpanKind::Mention { .. }))
-            .map(|it| it.range.start)
+            .filter(|span| matches!(span.kind, SpanKind::Mention { .. }))
+            .map(|span| span.range.start)
             .collect(),
     };
     for at in starts {
         let word = &text[at..text.len() - text[at + 1..].trim_start_matches(is_name_char).len()];
-        let names_bot = |bot: &String| mentions_in(word, bot).iter().any(|it| it.start == 0);
+        let names_bot = |bot: &String| {
+            mentions_in(word, bot)
+                .iter()
+                .any(|mention| mention.start == 0)
+        };
         if bots.iter().any(names_bot) && signs.binary_search(&at).is_ok_and(&is_quoted) {
             result.extend([&text[copied..at], LOOK_ALIKE]);
             copied = at + 1;
@@ -115,8 +119,8 @@ fn mark(value: &mut Value, outer: Mentions) {
         _ => outer,
     };
     match value {
-        Value::Array(items) => items.iter_mut().for_each(|it| mark(it, mentions)),
-        Value::Object(fields) => fields.values_mut().for_each(|it| mark(it, mentions)),
+        Value::Array(items) => items.iter_mut().for_each(|item| mark(item, mentions)),
+        Value::Object(fields) => fields.values_mut().for_each(|field| mark(field, mentions)),
         Value::String(text) if mentions < Mentions::Names => {
             let is_reference = |at: usize| {
                 mentions == Mentions::References

@@ -235,7 +235,7 @@ impl NodeExt for Node {
 
     fn is_fetching(&self) -> bool {
         let backlog = self.shared.backlog();
-        backlog.is_some_and(|it| it.overdue().is_some() && !it.is_stuck)
+        backlog.is_some_and(|backlog| backlog.overdue().is_some() && !backlog.is_stuck)
     }
 
     fn why_incomplete(&self) -> Option<String> {

@@ -83,21 +83,21 @@ fn alarm_delivery(shared: &Shared) -> AlarmDelivery {
     let mut owners: Vec<_> = shared.accounts.look(|accounts| {
         let owners = accounts
             .users()
-            .filter(|(_, it)| it.rank == Rank::Owner && !it.removed);
+            .filter(|(_, account)| account.rank == Rank::Owner && !account.removed);
         owners
-            .filter_map(|(uid, it)| Some((it.name.as_ref()?.to_string(), uid.clone())))
+            .filter_map(|(uid, account)| Some((account.name.as_ref()?.to_string(), uid.clone())))
             .collect()
     });
     owners.sort_by(|one, other| one.0.cmp(&other.0));
     let owners = owners.into_iter().map(|(name, uid)| {
         let mut targets = shared.confirmed_targets(&uid);
         let has_mail = shared.notifier.options().mail.is_some();
-        targets.retain(|(_, it)| has_mail || it.address.kind() != TargetKind::Mail);
+        targets.retain(|(_, target)| has_mail || target.address.kind() != TargetKind::Mail);
         let problems = targets
             .iter()
             .filter_map(|(id, _)| shared.notifier.health.problem(id));
         let failing = problems.count();
-        let settings = shared.accounts.look(|it| it.settings(&uid));
+        let settings = shared.accounts.look(|accounts| accounts.settings(&uid));
         let has_quiet_times =
             settings.quiet_hours().is_some() || shared.paused_until(&uid).is_some();
         OwnerReach {

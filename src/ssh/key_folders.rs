@@ -84,7 +84,9 @@ impl KeyFolders {
         in_use.entry(path.clone()).or_insert(usage).sessions += 1;
         drop(in_use);
         let folders = Arc::clone(self);
-        let shared_lock = File::open(&path).ok().filter(|it| it.lock_shared().is_ok());
+        let shared_lock = File::open(&path)
+            .ok()
+            .filter(|folder| folder.lock_shared().is_ok());
         let folder = OpenFolder {
             folders,
             path,

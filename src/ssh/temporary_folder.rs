@@ -52,7 +52,7 @@ pub(super) fn remove_abandoned(parent: &Path) {
     let user = rustix::process::geteuid().as_raw();
     for entry in fs::read_dir(parent).into_iter().flatten().flatten() {
         let is_ours = entry.file_name().to_string_lossy().starts_with(PREFIX)
-            && (entry.metadata()).is_ok_and(|it| it.is_dir() && it.uid() == user);
+            && (entry.metadata()).is_ok_and(|metadata| metadata.is_dir() && metadata.uid() == user);
         if is_ours
             && let Ok(file) = File::open(entry.path().join(LOCK_FILE))
             && file.try_lock().is_ok()

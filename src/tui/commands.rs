@@ -207,7 +207,9 @@ pub(crate) fn hold_target(state: &mut State) {
         _ => state.composer().text(),
     };
     match line.trim_start().strip_prefix('/').map(split_word) {
-        Some((name, arguments)) => target::hold(state, find(name).map(|it| it.names[0]), arguments),
+        Some((name, arguments)) => {
+            target::hold(state, find(name).map(|command| command.names[0]), arguments)
+        }
         None => state.intent.command = None,
     }
 }

@@ -283,7 +283,12 @@ pub(crate) fn rename(state: &mut State, at: usize, label: &str) {
         label.clone_into(&mut pane.room.name);
     }
     state.move_room_number(&old, label);
-    for visit in state.personal.visits.iter_mut().filter(|it| it.room == old) {
+    for visit in state
+        .personal
+        .visits
+        .iter_mut()
+        .filter(|visit| visit.room == old)
+    {
         label.clone_into(&mut visit.room);
     }
     let ways_back = state.rooms.iter_mut().map(|room| &mut room.way_back);

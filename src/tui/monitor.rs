@@ -167,10 +167,13 @@ fn ask_for_more(state: &mut State) {
         .filter(|name| cluster.asked_for_samples.insert(name.clone()));
     for node in Vec::from_iter(new.take(HISTORIES_AT_ONCE)) {
         let asking = state.ask_node(request::LoadHistory { node });
-        let _ = asking.about(Topic::Monitor).quietly().then(|state, it| {
-            let live = &mut state.monitor.live;
-            live.begin_samples(state.now, &it.node, it.time, &it.samples);
-        });
+        let _ = asking
+            .about(Topic::Monitor)
+            .quietly()
+            .then(|state, history| {
+                let live = &mut state.monitor.live;
+                live.begin_samples(state.now, &history.node, history.time, &history.samples);
+            });
     }
 }
 

@@ -113,13 +113,13 @@ impl App {
                 && self
                     .encrypted_networks
                     .iter()
-                    .any(|it| it.contains(&caller.address)))
+                    .any(|network| network.contains(&caller.address)))
     }
 
     /// Returns the address of the proxy through which the caller seems to come, if the operator has not named it.
     pub fn untrusted_proxy(&self, caller: &Caller) -> Option<IpAddr> {
-        Some(caller.address).filter(|it| {
-            caller.address_source == AddressSource::Unknown && !self.proxies.trusts(*it)
+        Some(caller.address).filter(|address| {
+            caller.address_source == AddressSource::Unknown && !self.proxies.trusts(*address)
         })
     }
 

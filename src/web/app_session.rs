@@ -75,7 +75,7 @@ impl AppSession {
         loop {
             let answer = ask_first(&self.session, &line)
                 .await
-                .map_err(|it| as_passing(it).refusal())?;
+                .map_err(|error| as_passing(error).refusal())?;
             let refusal = match decode_answer(&answer) {
                 Err(refusal) if refusal.code == ErrorCode::RateLimited && may_wait => refusal,
                 answer => return answer,
@@ -109,7 +109,7 @@ pub fn bare_token(token: &str) -> &str {
 pub async fn bot_names(session: &BrowserSession) -> Result<Vec<String>, Refusal> {
     let answer = ask_first(session, &encode(request::Bots {}))
         .await
-        .map_err(|it| as_passing(it).refusal())?;
+        .map_err(|error| as_passing(error).refusal())?;
     match decode_answer::<answer::Bots>(&answer) {
         Err(refusal) if refusal.code == ErrorCode::UnknownType => Ok(Vec::new()),
         answer => Ok(answer?.names),

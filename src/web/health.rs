@@ -178,7 +178,7 @@ pub async fn health(
     let has_alarm = alarms
         .iter()
         .flatten()
-        .any(|it| it.level == AlarmLevel::Alarm);
+        .any(|alarm| alarm.level == AlarmLevel::Alarm);
     let (http, status) = match up {
         _ if refused => (StatusCode::SERVICE_UNAVAILABLE, "down"),
         0 => (StatusCode::SERVICE_UNAVAILABLE, "down"),
@@ -202,7 +202,8 @@ pub async fn health(
 /// With `?for=reading`, it is enough that the bridge's node lets people in: the disks of all nodes fill together.
 pub async fn ready(State(app): State<Arc<App>>, RawQuery(query): RawQuery) -> Response<Body> {
     let fitness = app.gateway.switchboard.lock().fitness();
-    let is_for_reading = query.is_some_and(|it| it.split('&').any(|it| it == "for=reading"));
+    let is_for_reading =
+        query.is_some_and(|query| query.split('&').any(|parameter| parameter == "for=reading"));
     let own_node = match &*app.gateway.switchboard.link.borrow() {
         LinkState::Up { address, .. } => app.health.of(address),
         LinkState::Down | LinkState::Refused => None,
@@ -243,8 +244,8 @@ async fn probe_loop(app: &App, address: &str) {
         app.health.record(address, answer.as_ref());
         app.gateway
             .nodes
-            .set_fitness(address, answer.map(|it| it.fitness));
-        connected = probe.filter(|it| it.connected_at.elapsed() < CONNECTION_AGE_MAX);
+            .set_fitness(address, answer.map(|answer| answer.fitness));
+        connected = probe.filter(|probe| probe.connected_at.elapsed() < CONNECTION_AGE_MAX);
         tokio::time::sleep_until(began + PROBE_EVERY).await;
     }
 }

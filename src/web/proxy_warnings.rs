@@ -52,8 +52,8 @@ impl ProxyWarnings {
     /// Only a private address is reported to the owners, because anybody on the internet could pose as a proxy.
     pub fn rejected_token(&self, proxy: IpAddr) {
         let is_private = match proxy {
-            IpAddr::V4(it) => it.is_private(),
-            IpAddr::V6(it) => it.is_unique_local(),
+            IpAddr::V4(address) => address.is_private(),
+            IpAddr::V6(address) => address.is_unique_local(),
         };
         if is_private || proxy.is_loopback() {
             *lock(&self.last_rejected) = Some((proxy, Instant::now()));

@@ -172,7 +172,8 @@ fn certificate_alarms(tls: &Tls) -> Vec<Alarm> {
 }
 
 fn has_certificate(tls: &Tls) -> bool {
-    tls.as_ordered().is_none_or(|it| it.renews_at().is_some())
+    tls.as_ordered()
+        .is_none_or(|ordered| ordered.renews_at().is_some())
 }
 
 fn time(seconds: i64) -> Ts {

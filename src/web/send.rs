@@ -156,8 +156,8 @@ async fn ask_as_app(
     let named = asked
         .iter()
         .filter_map(|(frame, _)| serde_json::from_str::<FrameRoom>(frame).ok());
-    let rooms = named.filter(|it| matches!(it.room, RoomRef::Room(_) | RoomRef::Private(_)));
-    for room in BTreeSet::from_iter(rooms.map(|it| it.room.to_string())) {
+    let rooms = named.filter(|frame| matches!(frame.room, RoomRef::Room(_) | RoomRef::Private(_)));
+    for room in BTreeSet::from_iter(rooms.map(|frame| frame.room.to_string())) {
         signed_in.ask(joining(RoomRef::parse(&room)?)).await?;
     }
     ask_all(&signed_in.session, asked).await

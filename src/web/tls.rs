@@ -118,7 +118,7 @@ impl Tls {
             && self
                 .resolver
                 .current()
-                .is_some_and(|it| now() < it.warns_at)
+                .is_some_and(|certificate| now() < certificate.warns_at)
     }
 
     fn new(source: Source, resolver: Arc<CertificateResolver>) -> Tls {

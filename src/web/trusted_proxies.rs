@@ -119,7 +119,7 @@ impl TrustedProxies {
             address,
             address_source: told_by,
             is_first_hop: !self.trusts(address)
-                && hops.iter().rposition(|it| *it == Some(address)) == Some(0),
+                && hops.iter().rposition(|hop| *hop == Some(address)) == Some(0),
             is_https: is_https(headers),
             from_https_page,
             asks_for_localhost,
@@ -204,8 +204,8 @@ fn header_entries<T>(
 fn parameter<'a>(element: &'a str, name: &str) -> Option<&'a str> {
     split_unquoted(element, ';').into_iter().find_map(|pair| {
         let (key, value) = pair.split_once('=')?;
-        let is_it = key.trim().eq_ignore_ascii_case(name);
-        is_it.then(|| value.trim().trim_matches('"'))
+        let has_name = key.trim().eq_ignore_ascii_case(name);
+        has_name.then(|| value.trim().trim_matches('"'))
     })
 }
 

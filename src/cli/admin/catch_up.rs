@@ -56,8 +56,8 @@ impl CatchUpWait {
         asked_at: Instant,
         now: Instant,
     ) -> WaitState {
-        let reporting = nodes.iter().filter(|it| it.backlog.is_some());
-        let reporting = Vec::from_iter(reporting.map(|it| (it.name.clone(), it.since)));
+        let reporting = nodes.iter().filter(|node| node.backlog.is_some());
+        let reporting = Vec::from_iter(reporting.map(|node| (node.name.clone(), node.since)));
         // A node that comes or restarts may lack anything, and bring anything.
         if self
             .reporting
@@ -69,9 +69,10 @@ impl CatchUpWait {
         let round_ms = (asked_at - self.round_began).as_millis() as u64;
         let backlogs = nodes
             .iter()
-            .filter_map(|it| Some((clean(&it.name, false), it.backlog?)));
-        let behind = backlogs.filter(|(_, it)| it.lag_ms.is_none_or(|lag| lag > round_ms));
-        match behind.max_by_key(|(_, it)| (it.is_stuck, it.overdue().is_some())) {
+            .filter_map(|node| Some((clean(&node.name, false), node.backlog?)));
+        let behind =
+            backlogs.filter(|(_, backlog)| backlog.lag_ms.is_none_or(|lag| lag > round_ms));
+        match behind.max_by_key(|(_, backlog)| (backlog.is_stuck, backlog.overdue().is_some())) {
             _ if self.rounds_done == ROUNDS => {}
             Some((name, backlog)) if backlog.is_stuck => {
                 let missing = backlog.missing().unwrap_or_else(|| "data".to_owned());
@@ -83,7 +84,7 @@ impl CatchUpWait {
                 return WaitState::Waiting(
                     backlog
                         .overdue()
-                        .map(|it| format!("{name} still lacks {it}")),
+                        .map(|overdue| format!("{name} still lacks {overdue}")),
                 );
             }
             None => (self.round_began, self.rounds_done) = (now, self.rounds_done + 1),
@@ -99,9 +100,9 @@ fn note(node: &NodeStatus) -> Option<String> {
     let name = clean(&node.name, false);
     Some(match node.backlog {
         None => format!("{name} cannot report whether it has all files and personal state"),
-        Some(it) => format!(
+        Some(backlog) => format!(
             "{name} lacks {} that no reachable node has",
-            it.unavailable()?
+            backlog.unavailable()?
         ),
     })
 }
@@ -120,8 +121,10 @@ pub(crate) async fn wait_for_local_node(
             return Ok(None);
         }
         // On NATS, personal state comes through a neighbour, which may still be fetching it.
-        let passes_on = |it: Backlog| it.personal > 0 && it.lag_ms.is_none() && !it.is_stuck;
-        nodes.retain(|it| it.name == stats.node || it.backlog.is_some_and(passes_on));
+        let passes_on = |backlog: Backlog| {
+            backlog.personal > 0 && backlog.lag_ms.is_none() && !backlog.is_stuck
+        };
+        nodes.retain(|node| node.name == stats.node || node.backlog.is_some_and(passes_on));
         match wait.check(&nodes, asked_at, Instant::now()) {
             WaitState::Done(notes) => {
                 notes.iter().for_each(|note| print_notice(program, note));

@@ -75,7 +75,7 @@ async fn warnings(
     };
     let mut named = people(node).await?.into_iter().filter(is_named);
     let (Some(person), None) = (
-        named.next().filter(|it| it.claimed_by.is_none()),
+        named.next().filter(|person| person.claimed_by.is_none()),
         named.next(),
     ) else {
         return Ok(Vec::new());
@@ -111,10 +111,12 @@ async fn hand_over_all(
     if expected.is_empty() {
         return Err(failure(NOBODY));
     }
-    expected.retain(|it| it.claimed_by.is_none() && !it.inactive);
+    expected.retain(|person| person.claimed_by.is_none() && !person.inactive);
     let (mut rows, mut has_failed) = (Vec::new(), false);
     for person in &expected {
-        let mut namesakes = expected.iter().filter(|it| it.namesake == person.namesake);
+        let mut namesakes = expected
+            .iter()
+            .filter(|other| other.namesake == person.namesake);
         let owner = person
             .namesake
             .clone()
@@ -158,13 +160,14 @@ async fn hand_over_all(
         }
         false => print_lines(&Vec::from_iter(
             rows.iter()
-                .map(|it| format!("{}: {}", it.person.name, it.note)),
+                .map(|row| format!("{}: {}", row.person.name, row.note)),
         ))?,
     }
-    if rows
-        .iter()
-        .any(|it| it.ticket.as_ref().is_some_and(|it| it.url.is_none()))
-    {
+    if rows.iter().any(|row| {
+        row.ticket
+            .as_ref()
+            .is_some_and(|ticket| ticket.url.is_none())
+    }) {
         print_notice("chat", NO_ADDRESS);
     }
     match has_failed {
@@ -254,12 +257,15 @@ fn table(rows: &[Handover]) -> String {
             Some(person.name.to_string()),
             person.full_name.clone(),
             person.email.clone(),
-            ticket.and_then(|it| it.url.clone()),
-            ticket.and_then(|it| it.ticket.clone()),
-            ticket.map(|it| local_time(it.expires)),
+            ticket.and_then(|ticket| ticket.url.clone()),
+            ticket.and_then(|ticket| ticket.ticket.clone()),
+            ticket.map(|ticket| local_time(ticket.expires)),
             Some(note.clone()),
         ];
-        text += &(cells.map(|it| cell(&it.unwrap_or_default())).join(",") + "\n");
+        text += &(cells
+            .map(|field| cell(&field.unwrap_or_default()))
+            .join(",")
+            + "\n");
     }
     match text.is_ascii() || std::io::stdout().is_terminal() {
         true => text,
@@ -319,7 +325,7 @@ fn person_line(person: &ImportedPersonInfo) -> String {
     let (name, imported) = (person.name.as_str(), local_time(person.imported_at));
     let details = [
         person.full_name.clone(),
-        person.email.as_ref().map(|it| format!("<{it}>")),
+        person.email.as_ref().map(|email| format!("<{email}>")),
         person.guest.then(|| "(guest)".to_owned()),
         person.inactive.then(|| "(inactive)".to_owned()),
     ];

@@ -19,7 +19,7 @@ pub(crate) async fn dns_advice(before: &Checkup, after: &Checkup) -> String {
         checkup
             .health
             .clone()
-            .map(|it: Health| it.bridges)
+            .map(|health: Health| health.bridges)
             .unwrap_or_default()
     };
     let (mut gone, left) = (bridges(before), bridges(after));

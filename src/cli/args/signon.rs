@@ -176,7 +176,10 @@ impl SignOnArgs {
         let id = id.ok_or("--oidc-issuer needs --oidc-client-id")?;
         let file = self.oidc_secret_file.as_deref();
         let file = file.ok_or("--oidc-issuer needs --oidc-secret-file")?;
-        let is_chosen = |rule: &&Rule| rule.claim().is_some_and(|it| CHOSEN_CLAIMS.contains(&it));
+        let is_chosen = |rule: &&Rule| {
+            rule.claim()
+                .is_some_and(|claim| CHOSEN_CLAIMS.contains(&claim))
+        };
         let mut rules = self.rules();
         if let Some(rule) = rules.find(is_chosen) {
             return Err(format!(

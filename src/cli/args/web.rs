@@ -196,7 +196,7 @@ fn network(text: &str) -> Result<IpNet, String> {
 }
 
 pub(crate) fn encrypted_network(text: &str) -> Result<IpNet, String> {
-    let named = Some(network(text)?).filter(|it| it.prefix_len() > 0);
+    let named = Some(network(text)?).filter(|network| network.prefix_len() > 0);
     named
         .ok_or_else(|| "that is the whole internet: name only the addresses of your VPN".to_owned())
 }

@@ -126,17 +126,18 @@ struct Create {
     allow: Vec<String>,
 }
 
-pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
+pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), ExitError> {
     let Some(verb) = arguments.verb else {
-        return it.list(ListName::Apps, String::new()).await;
+        return context.list(ListName::Apps, String::new()).await;
     };
     match verb {
         Verb::List { filter, creator } => {
-            it.list(ListName::Apps, filter.with([("creator", creator)]))
+            context
+                .list(ListName::Apps, filter.with([("creator", creator)]))
                 .await
         }
-        Verb::Show { name } => it.show(ListName::Apps, name).await,
-        Verb::Create(asked) if asked.post_to.is_some() => create_outgoing(it, asked).await,
+        Verb::Show { name } => context.show(ListName::Apps, name).await,
+        Verb::Create(asked) if asked.post_to.is_some() => create_outgoing(context, asked).await,
         Verb::Create(Create {
             name,
             rooms,
@@ -149,18 +150,20 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
                 (_, true) => AppKind::Webhook,
                 _ => AppKind::Script,
             };
-            it.change(Action::CreateApp {
-                name: name.to_string(),
-                rooms,
-                kind,
-            })
-            .await
+            context
+                .change(Action::CreateApp {
+                    name: name.to_string(),
+                    rooms,
+                    kind,
+                })
+                .await
         }
         Verb::Rooms { name, add, remove } if add.is_empty() && remove.is_empty() => {
-            it.show(ListName::Apps, name).await
+            context.show(ListName::Apps, name).await
         }
         Verb::Rooms { name, add, remove } => {
-            it.change(Action::ChangeAppRooms { name, add, remove })
+            context
+                .change(Action::ChangeAppRooms { name, add, remove })
                 .await
         }
         Verb::Expect {
@@ -168,44 +171,51 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
             every,
             urgent,
         } => {
-            it.change(Action::ExpectHeartbeat {
-                name,
-                every,
-                urgent: urgent.join(","),
-            })
-            .await
+            context
+                .change(Action::ExpectHeartbeat {
+                    name,
+                    every,
+                    urgent: urgent.join(","),
+                })
+                .await
         }
         Verb::Replace { name, token } => {
-            let mut report = it.apply(Action::ReplaceToken { name }).await?;
+            let mut report = context.apply(Action::ReplaceToken { name }).await?;
             report
                 .credentials
-                .sort_by_key(|it| token && it.path.is_some());
-            output::report(&report, it.options.json)
+                .sort_by_key(|credential| token && credential.path.is_some());
+            output::report(&report, context.options.json)
         }
-        Verb::Revoke { name, outgoing } if outgoing || is_only_outgoing(it, &name).await? => {
-            revoke_outgoing(it, UserName::parse(&name).map_err(refused)?).await
+        Verb::Revoke { name, outgoing } if outgoing || is_only_outgoing(context, &name).await? => {
+            revoke_outgoing(context, UserName::parse(&name).map_err(refused)?).await
         }
-        Verb::Revoke { name, .. } => it.change(Action::RevokeApp { name }).await,
+        Verb::Revoke { name, .. } => context.change(Action::RevokeApp { name }).await,
     }
 }
 
-async fn is_only_outgoing(it: &Context, name: &str) -> Result<bool, ExitError> {
-    let rows = it
+async fn is_only_outgoing(context: &Context, name: &str) -> Result<bool, ExitError> {
+    let rows = context
         .table(ListName::Apps, format!("name:{name}"), 2)
         .await?
         .rows;
     Ok(matches!(&rows[..], [only] if only.id.as_ref().is_some_and(|id| id.ends_with("/outgoing"))))
 }
 
-async fn find_outgoing(it: &Context, name: &UserName) -> Result<Option<ForwardInfo>, ExitError> {
-    let ControlAnswer::Forwards { forwards } = it.control(&ControlRequest::Forwards).await? else {
+async fn find_outgoing(
+    context: &Context,
+    name: &UserName,
+) -> Result<Option<ForwardInfo>, ExitError> {
+    let ControlAnswer::Forwards { forwards } = context.control(&ControlRequest::Forwards).await?
+    else {
         return Err(failure(OLDER_NODE));
     };
-    Ok(forwards.into_iter().find(|it| it.name.key() == name.key()))
+    Ok(forwards
+        .into_iter()
+        .find(|forward| forward.name.key() == name.key()))
 }
 
 async fn create_outgoing(
-    it: &Context,
+    context: &Context,
     Create {
         name,
         rooms,
@@ -220,21 +230,22 @@ async fn create_outgoing(
     };
     let (room, before) = (
         room_name(room).map_err(usage_error)?,
-        find_outgoing(it, &name).await?,
+        find_outgoing(context, &name).await?,
     );
     let mut effects = vec![format!("New messages in {room} will be sent to that URL.")];
-    effects.extend(before.iter().map(|it| {
+    effects.extend(before.iter().map(|replaced| {
         format!(
             "This replaces {name}, which posts {} to {}.",
-            it.room, it.to
+            replaced.room, replaced.to
         )
     }));
-    it.confirm(&effects, "Create the outgoing webhook", before.is_some())
+    context
+        .confirm(&effects, "Create the outgoing webhook", before.is_some())
         .await?;
     let lines = vec![format!(
         "Created the outgoing webhook {name}. Its receiver checks the signatures with this secret."
     )];
-    let ControlAnswer::Forwarding { secret } = it
+    let ControlAnswer::Forwarding { secret } = context
         .control(&ControlRequest::Forward {
             name,
             room,
@@ -258,26 +269,29 @@ async fn create_outgoing(
             credentials: vec![secret],
             ..ChangeReport::default()
         },
-        it.options.json,
+        context.options.json,
     )
 }
 
-async fn revoke_outgoing(it: &Context, name: UserName) -> Result<(), ExitError> {
-    let found = find_outgoing(it, &name)
+async fn revoke_outgoing(context: &Context, name: UserName) -> Result<(), ExitError> {
+    let found = find_outgoing(context, &name)
         .await?
         .ok_or_else(|| failure(format!("there is no outgoing webhook {name}")))?;
-    it.confirm(
-        &[format!(
-            "Messages in {} will no longer be sent to {}, not even those that are waiting.",
-            found.room, found.to
-        )],
-        &format!("Revoke {name}"),
-        false,
-    )
-    .await?;
-    it.control(&ControlRequest::EndForward { name }).await?;
+    context
+        .confirm(
+            &[format!(
+                "Messages in {} will no longer be sent to {}, not even those that are waiting.",
+                found.room, found.to
+            )],
+            &format!("Revoke {name}"),
+            false,
+        )
+        .await?;
+    context
+        .control(&ControlRequest::EndForward { name })
+        .await?;
     output::done(
         format!("Revoked the outgoing webhook {}.", found.name),
-        it.options.json,
+        context.options.json,
     )
 }

@@ -33,13 +33,13 @@ pub(in crate::cli) struct Arguments {
     lines: usize,
 }
 
-pub(super) async fn run(it: &Context, mut asked: Arguments) -> Result<(), ExitError> {
+pub(super) async fn run(context: &Context, mut asked: Arguments) -> Result<(), ExitError> {
     // The other nouns have these verbs, so people will type them.
     if asked
         .filter
         .words
         .first()
-        .is_some_and(|it| ["list", "ls", "show"].contains(&it.as_str()))
+        .is_some_and(|word| ["list", "ls", "show"].contains(&word.as_str()))
     {
         asked.filter.words.remove(0);
     }
@@ -49,15 +49,17 @@ pub(super) async fn run(it: &Context, mut asked: Arguments) -> Result<(), ExitEr
         ("since", asked.since),
         ("until", asked.until),
     ]);
-    let mut table = it.table(ListName::AuditLog, filter, asked.lines).await?;
+    let mut table = context
+        .table(ListName::AuditLog, filter, asked.lines)
+        .await?;
     if table.next.is_some() || table.rows.len() > asked.lines {
         table.rows.truncate(asked.lines);
         table
             .notes
             .push("There are older entries; -n COUNT shows more.".to_owned());
     }
-    if let Some(data) = it.operator().ok().and_then(|shell| shell.data) {
+    if let Some(data) = context.operator().ok().and_then(|shell| shell.data) {
         warn_if_incomplete("chat audit-log", "the list", &data).await;
     }
-    output::table(&table, it.options.json)
+    output::table(&table, context.options.json)
 }

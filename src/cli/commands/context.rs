@@ -56,14 +56,19 @@ impl Context {
             ("--ca", &options.ca),
             ("--config", &options.config),
         ] {
-            line.extend(value.iter().flat_map(|it| [option.into(), it.into()]));
+            line.extend(value.iter().flat_map(|path| [option.into(), path.into()]));
         }
-        line.extend(options.log.iter().map(|it| format!("--log={it}").into()));
+        line.extend(
+            options
+                .log
+                .iter()
+                .map(|filter| format!("--log={filter}").into()),
+        );
         line.extend(
             options
                 .server
                 .iter()
-                .map(|it| format!("--node={it}").into()),
+                .map(|node| format!("--node={node}").into()),
         );
         let mut settings: Settings = Program::Chat.layers().read(&line)?;
         let chosen = options.chat.as_deref().map(names::find).transpose()?;
@@ -189,7 +194,7 @@ impl Context {
         if let Connection::Account(client) = &mut node {
             let (address, session) = client.session().await?;
             output::advise(&format!("You are {} at {address}.", session.user));
-            web_app = Some(address).filter(|it| it.contains("://"));
+            web_app = Some(address).filter(|address| address.contains("://"));
         }
         let request = |change: FormValues, confirm| request::AdminChange {
             change,
@@ -212,10 +217,14 @@ impl Context {
                 report.lines.truncate(1);
             }
         }
-        for it in report.credentials.iter_mut().filter(|it| it.url.is_none()) {
-            it.url = web_app
+        for credential in report
+            .credentials
+            .iter_mut()
+            .filter(|credential| credential.url.is_none())
+        {
+            credential.url = web_app
                 .as_ref()
-                .zip(it.path.as_ref())
+                .zip(credential.path.as_ref())
                 .map(|(start, path)| format!("{}/{path}", start.trim_end_matches('/')));
         }
         Ok(report)

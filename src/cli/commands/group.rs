@@ -113,9 +113,9 @@ enum Verb {
     },
 }
 
-pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
+pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), ExitError> {
     let action = match arguments.verb.unwrap_or(Verb::List(Filter::default())) {
-        Verb::List(filter) => return it.list(ListName::Groups, filter.with([])).await,
+        Verb::List(filter) => return context.list(ListName::Groups, filter.with([])).await,
         Verb::Set { name, people } => Action::SetGroup {
             name,
             members: people,
@@ -164,8 +164,8 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
         },
         Verb::Uncover { name, number } => Action::Uncover { name, number },
         Verb::Shifts { name, at } => {
-            let at = at.map(|it| it.replace(' ', "_"));
-            return it
+            let at = at.map(|time| time.replace(' ', "_"));
+            return context
                 .list(
                     ListName::Shifts,
                     Filter::default().with([("group", name), ("at", at)]),
@@ -173,5 +173,5 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
                 .await;
         }
     };
-    it.change(action).await
+    context.change(action).await
 }

@@ -110,7 +110,9 @@ pub(in crate::cli) fn definition() -> Command {
         .iter()
         .flat_map(|group| group.1)
         .filter_map(|&(name, summary)| {
-            let program = Program::ALL.into_iter().find(|it| it.table() == name);
+            let program = Program::ALL
+                .into_iter()
+                .find(|program| program.table() == name);
             Some(match (nouns.find_subcommand(name), program) {
                 (Some(noun), _) if name == "import" => with_options(
                     noun.clone()
@@ -156,11 +158,11 @@ fn import_formats(released: &Command) -> impl Iterator<Item = Command> {
             "json" => &["files_folder"],
             _ => &[],
         };
-        let options = released.get_arguments().filter(|it| {
+        let options = released.get_arguments().filter(|option| {
             ["files", "dry_run"]
                 .iter()
                 .chain(own)
-                .any(|id| it.get_id() == id)
+                .any(|id| option.get_id() == id)
         });
         let absent = ["json", "yes"].map(|id| {
             Arg::new(id)
@@ -170,7 +172,7 @@ fn import_formats(released: &Command) -> impl Iterator<Item = Command> {
         });
         Command::new(format.get_name().to_owned())
             .about(format.get_help().cloned().unwrap_or_default())
-            .args(options.cloned().map(|it| it.hide_env(true)))
+            .args(options.cloned().map(|option| option.hide_env(true)))
             .args(absent)
             .display_order(0)
     })
@@ -213,20 +215,20 @@ pub(in crate::cli) fn with_current_names(released: Command) -> Command {
         if name != old {
             command = command.visible_alias(None).name(&name).alias(old);
         }
-        if let Some((_, new)) = REPLACED.iter().find(|it| it.0 == name) {
+        if let Some((_, new)) = REPLACED.iter().find(|replacement| replacement.0 == name) {
             command = command.before_help(format!(
                 "This command keeps working for scripts. Its current name is: {new}"
             ));
         }
-        if let Some((_, examples)) = EXAMPLES.iter().find(|it| it.0 == name) {
+        if let Some((_, examples)) = EXAMPLES.iter().find(|examples| examples.0 == name) {
             command = command.after_help(format!("Examples:\n  {examples}\n"));
         }
         if name == "send" || name == "tail" {
-            command = command.mut_args(|it| {
-                if it.get_id() == "room" {
-                    it.long(None).env(None).help(ROOM_HELP)
+            command = command.mut_args(|option| {
+                if option.get_id() == "room" {
+                    option.long(None).env(None).help(ROOM_HELP)
                 } else {
-                    it
+                    option
                 }
             });
             command = command.arg(Arg::new("room_option").long("room").hide(true));
@@ -253,7 +255,7 @@ pub(super) fn with_grouped_commands(chat: Command) -> Command {
 pub(super) fn has_verb(noun: &str, verb: &str) -> bool {
     Noun::augment_subcommands(Command::new("chat"))
         .find_subcommand(noun)
-        .is_some_and(|it| it.find_subcommand(verb).is_some())
+        .is_some_and(|command| command.find_subcommand(verb).is_some())
 }
 
 pub(super) fn is_import_format(word: &str) -> bool {
@@ -290,6 +292,6 @@ pub(in crate::cli) fn advice_for(noun: &str, verb: &str) -> Option<&'static str>
         ("signout", _) => "chat logout",
         ("version", _) => "chat --version",
         ("bot" | "bots" | "token", _) => "chat app",
-        _ => REPLACED.iter().find(|it| it.0 == noun)?.1,
+        _ => REPLACED.iter().find(|replacement| replacement.0 == noun)?.1,
     })
 }

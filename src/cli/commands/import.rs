@@ -57,12 +57,12 @@ enum Verb {
     },
 }
 
-pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
-    let shell = it.operator()?;
+pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), ExitError> {
+    let shell = context.operator()?;
     match arguments.verb.unwrap_or(Verb::List) {
-        Verb::List => list_imports(it).await,
+        Verb::List => list_imports(context).await,
         Verb::Undo { id, dry_run } => {
-            let ControlAnswer::Undone(counts) = it
+            let ControlAnswer::Undone(counts) = context
                 .control(&ControlRequest::UndoImport {
                     run: id.clone(),
                     dry_run: true,
@@ -78,12 +78,13 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
             if dry_run {
                 return output::done(format!("This would remove {what}."), shell.json);
             }
-            it.confirm(
-                &[format!("All nodes will remove {what}.")],
-                "Undo the import",
-                true,
-            )
-            .await?;
+            context
+                .confirm(
+                    &[format!("All nodes will remove {what}.")],
+                    "Undo the import",
+                    true,
+                )
+                .await?;
             let mut node = ControlClient::connect(shell.data.as_ref()).await?;
             chat_import::undo::undo(&mut node, &id, false)
                 .await
@@ -98,17 +99,18 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
 (Some(name), _) if options.undo => format!("Whoever has claimed {name} will lose that person's messages and rooms."),
 (Some(name), Some(by)) => format!("{by} will get the messages of {name}, and can read their private rooms and direct messages."),
 (None, _) if options.joined => "Each member will get the private rooms and direct messages of the imported person with the same name.".to_owned(),
-(None, _) if !options.links && !options.mail => return list_people(it).await,
+(None, _) if !options.links && !options.mail => return list_people(context).await,
 _ => "Whoever opens a person's link can read that person's private rooms and direct messages.".to_owned(),
 };
-            it.confirm(&[effect], "Continue", false).await?;
+            context.confirm(&[effect], "Continue", false).await?;
             claim::run(&ClaimArgs { name, by, shell }, &options).await
         }
     }
 }
 
-async fn list_imports(it: &Context) -> Result<(), ExitError> {
-    let ControlAnswer::ImportRuns { runs } = it.control(&ControlRequest::ImportRuns).await? else {
+async fn list_imports(context: &Context) -> Result<(), ExitError> {
+    let ControlAnswer::ImportRuns { runs } = context.control(&ControlRequest::ImportRuns).await?
+    else {
         return Err(failure(OLDER_NODE));
     };
     let columns = [
@@ -129,12 +131,12 @@ async fn list_imports(it: &Context) -> Result<(), ExitError> {
             Cell::Names(run.open_rooms.iter().map(ToString::to_string).collect()),
         ]
     });
-    output::table(&output::local_table(columns, rows), it.options.json)
+    output::table(&output::local_table(columns, rows), context.options.json)
 }
 
-async fn list_people(it: &Context) -> Result<(), ExitError> {
+async fn list_people(context: &Context) -> Result<(), ExitError> {
     let ControlAnswer::ImportedPeople { people } =
-        it.control(&ControlRequest::ImportedPeople).await?
+        context.control(&ControlRequest::ImportedPeople).await?
     else {
         return Err(failure(OLDER_NODE));
     };
@@ -161,8 +163,8 @@ async fn list_people(it: &Context) -> Result<(), ExitError> {
         status.extend(
             flags
                 .into_iter()
-                .filter(|it| it.0)
-                .map(|it| it.1.to_owned()),
+                .filter(|flag| flag.0)
+                .map(|flag| flag.1.to_owned()),
         );
         status.extend(
             person
@@ -178,5 +180,5 @@ async fn list_people(it: &Context) -> Result<(), ExitError> {
             Cell::Names(status),
         ]
     });
-    output::table(&output::local_table(columns, rows), it.options.json)
+    output::table(&output::local_table(columns, rows), context.options.json)
 }

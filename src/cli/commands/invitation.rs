@@ -82,44 +82,47 @@ struct Create {
     owner: bool,
 }
 
-pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
+pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), ExitError> {
     match arguments.verb.unwrap_or(Verb::List(Filter::default())) {
-        Verb::List(filter) => it.list(ListName::Invitations, filter.with([])).await,
-        Verb::Show { id } => it.show(ListName::Invitations, id).await,
-        Verb::Revoke { id } => it.change(Action::RevokeInvitation { id }).await,
-        Verb::Create(Create { owner: true, .. }) => owner_link(it).await,
+        Verb::List(filter) => context.list(ListName::Invitations, filter.with([])).await,
+        Verb::Show { id } => context.show(ListName::Invitations, id).await,
+        Verb::Revoke { id } => context.change(Action::RevokeInvitation { id }).await,
+        Verb::Create(Create { owner: true, .. }) => owner_link(context).await,
         Verb::Create(Create {
             team: true,
             replace,
             ..
-        }) => it.change(Action::InviteTeam { replace }).await,
+        }) => context.change(Action::InviteTeam { replace }).await,
         Verb::Create(asked) => {
             let rooms = [asked.rooms, asked.more_rooms].concat();
             let [until, days, uses] =
                 [asked.until, asked.days, asked.uses].map(Option::unwrap_or_default);
-            it.change(match asked.external {
-                true => Action::InviteExternal {
-                    rooms,
-                    until,
-                    days,
-                    uses,
-                },
-                false => Action::Invite { rooms, days, uses },
-            })
-            .await
+            context
+                .change(match asked.external {
+                    true => Action::InviteExternal {
+                        rooms,
+                        until,
+                        days,
+                        uses,
+                    },
+                    false => Action::Invite { rooms, days, uses },
+                })
+                .await
         }
     }
 }
 
-async fn owner_link(it: &Context) -> Result<(), ExitError> {
-    it.operator()?;
-    it.confirm(
-        &["The first person who opens the link becomes the owner of this chat.".to_owned()],
-        "Create the link",
-        false,
-    )
-    .await?;
-    let ControlAnswer::Ticket { ticket } = it.control(&ControlRequest::OwnerLink).await? else {
+async fn owner_link(context: &Context) -> Result<(), ExitError> {
+    context.operator()?;
+    context
+        .confirm(
+            &["The first person who opens the link becomes the owner of this chat.".to_owned()],
+            "Create the link",
+            false,
+        )
+        .await?;
+    let ControlAnswer::Ticket { ticket } = context.control(&ControlRequest::OwnerLink).await?
+    else {
         return Err(failure(OLDER_NODE));
     };
     let value = ticket.ticket.unwrap_or_default();
@@ -139,6 +142,6 @@ async fn owner_link(it: &Context) -> Result<(), ExitError> {
             credentials: vec![link],
             ..ChangeReport::default()
         },
-        it.options.json,
+        context.options.json,
     )
 }

@@ -51,9 +51,9 @@ pub(in crate::cli) struct Arguments {
     reset_trust: bool,
 }
 
-pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitError> {
+pub(super) async fn sign_in(context: &Context, asked: Arguments) -> Result<(), ExitError> {
     let Some(url) = asked.url else {
-        return list_chats(it);
+        return list_chats(context);
     };
     let search =
         node_choice::choose_nodes(&[node_or_bridge_address(&url).map_err(usage_error)?]).await;
@@ -62,7 +62,7 @@ pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitEr
         SavedIdentity::find(None, &search.cluster_nodes()),
     );
     if asked.reset_trust {
-        return reset_trust(it, &nodes[0]);
+        return reset_trust(context, &nodes[0]);
     }
     let mut keep_name = names::keeper(&identity, &nodes, asked.save_as)?;
 
@@ -75,7 +75,7 @@ pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitEr
     identity.token = identity
         .first_server()
         .and_then(|server| identity.saved_token(&server));
-    confirm_replacement(it, &identity, &session).await?;
+    confirm_replacement(context, &identity, &session).await?;
     identity
         .store_token(&session.token)
         .map_err(|error| failure(format!("cannot save the sign-in: {error}")))?;
@@ -103,43 +103,43 @@ pub(super) async fn sign_in(it: &Context, asked: Arguments) -> Result<(), ExitEr
         .ask(request::Team {})
         .await?
         .ok()
-        .and_then(|it| it.name);
+        .and_then(|team| team.name);
     keep_name(Some(team.as_deref().unwrap_or("chat"))).map_err(failure)?;
     // A chat that has a name already must lose its previous address, which may be gone, or without encryption.
     let name = names::name_for(&identity)
         .ok_or_else(|| failure("give this sign-in a name with --save-as"))?;
     names::keeper(&identity, &nodes, Some(name.clone()))?(None).map_err(failure)?;
-    if let Some(file) = &it.options.ca {
+    if let Some(file) = &context.options.ca {
         trust::save_authority(&nodes[0], file)?;
     }
-    let advice = make_default(it, &address, &name)?;
+    let advice = make_default(context, &address, &name)?;
     output::done(
         format!("Signed in to {address} as {}.\n{advice}", session.user),
-        it.options.json,
+        context.options.json,
     )
 }
 
-fn reset_trust(it: &Context, address: &str) -> Result<(), ExitError> {
+fn reset_trust(context: &Context, address: &str) -> Result<(), ExitError> {
     trust::reset(address)?;
-    if let Some(file) = &it.options.ca {
+    if let Some(file) = &context.options.ca {
         trust::save_authority(address, file)?;
     }
     output::done(
         format!(
             "Your token goes to {address} without a proof now, until that address gives one again."
         ),
-        it.options.json,
+        context.options.json,
     )
 }
 
 async fn confirm_replacement(
-    it: &Context,
+    context: &Context,
     saved: &SavedIdentity,
     session: &Session,
 ) -> Result<(), ExitError> {
     let before = saved.token.as_deref().and_then(decode_payload);
     let Some((before, name)) = before
-        .filter(|it| it.uid != session.uid)
+        .filter(|payload| payload.uid != session.uid)
         .zip(saved.name_in_token())
     else {
         return Ok(());
@@ -148,7 +148,8 @@ async fn confirm_replacement(
         "The terminal client and `chat send` are {name} in this chat, and will be {}. A user without a password cannot sign in again.",
         session.user
     );
-    it.confirm(&[effect], "Replace the saved sign-in", true)
+    context
+        .confirm(&[effect], "Replace the saved sign-in", true)
         .await?;
     // The drafts stay that member's.
     for files in sign_out::files_of(&before.uid)?
@@ -161,22 +162,24 @@ async fn confirm_replacement(
 }
 
 /// Makes later commands use this chat, unless a node runs here. Returns a sentence that says which it is.
-fn make_default(it: &Context, address: &str, name: &str) -> Result<String, ExitError> {
-    Ok(match local_nodes::node_data(it.settings.data.as_ref()) {
-        Ok(_) => {
-            names::save_login_beside_node(name)?;
-            format!(
-                "A node runs on this machine, so commands still go to it. Add --chat {name} to use this account."
-            )
-        }
-        Err(_) => {
-            known_nodes::save_default(address, None);
-            names::save_login(Some(name))?;
-            format!(
-                "Commands and the terminal client use this chat from now on, unless the setting `node` names another. Its name for --chat is {name}."
-            )
-        }
-    })
+fn make_default(context: &Context, address: &str, name: &str) -> Result<String, ExitError> {
+    Ok(
+        match local_nodes::node_data(context.settings.data.as_ref()) {
+            Ok(_) => {
+                names::save_login_beside_node(name)?;
+                format!(
+                    "A node runs on this machine, so commands still go to it. Add --chat {name} to use this account."
+                )
+            }
+            Err(_) => {
+                known_nodes::save_default(address, None);
+                names::save_login(Some(name))?;
+                format!(
+                    "Commands and the terminal client use this chat from now on, unless the setting `node` names another. Its name for --chat is {name}."
+                )
+            }
+        },
+    )
 }
 
 async fn credentials(
@@ -273,7 +276,7 @@ async fn open_session(
     Err(failure("the connection was closed"))
 }
 
-fn list_chats(it: &Context) -> Result<(), ExitError> {
+fn list_chats(context: &Context) -> Result<(), ExitError> {
     let rows = names::all().into_iter().map(|chat| {
         let identity = SavedIdentity::find(Some(chat.name.user), &chat.name.addresses);
         let user = identity
@@ -282,7 +285,7 @@ fn list_chats(it: &Context) -> Result<(), ExitError> {
         [
             Cell::Text(chat.name.name),
             Cell::Names(chat.name.addresses),
-            user.map_or(Cell::Empty, |it| Cell::text(it.as_str())),
+            user.map_or(Cell::Empty, |name| Cell::text(name.as_str())),
         ]
     });
     let mut table = output::local_table(
@@ -296,5 +299,5 @@ fn list_chats(it: &Context) -> Result<(), ExitError> {
     table
         .notes
         .push("To sign in, run `chat login URL`.".to_owned());
-    output::table(&table, it.options.json)
+    output::table(&table, context.options.json)
 }

@@ -19,8 +19,8 @@ use crate::cli::scripts::script_client::{ScriptClient, SignIn};
 /// A server that hangs must not keep the user signed in.
 const SERVER_TIMEOUT: Duration = Duration::from_secs(10);
 
-pub(super) async fn run(it: &Context) -> Result<(), ExitError> {
-    let (person, interrupted) = (choose_account(it)?, stop_signal()?);
+pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
+    let (person, interrupted) = (choose_account(context)?, stop_signal()?);
     let nodes = node_choice::choose_nodes(&person.node)
         .await
         .cluster_nodes();
@@ -48,14 +48,15 @@ pub(super) async fn run(it: &Context) -> Result<(), ExitError> {
     };
     let is_guest = client.is_err() && !saved.is_member_at(&nodes);
     if is_guest {
-        it.confirm(
-            &[format!("{name} has no password, and cannot sign in again.")],
-            "Sign out",
-            true,
-        )
-        .await?;
+        context
+            .confirm(
+                &[format!("{name} has no password, and cannot sign in again.")],
+                "Sign out",
+                true,
+            )
+            .await?;
     }
-    let keeps_unsent = keeps_unsent(it, &user).await?;
+    let keeps_unsent = keeps_unsent(context, &user).await?;
     let revoked = in_time(async {
         let this_device = request::SignOut {
             device: None,
@@ -68,11 +69,14 @@ pub(super) async fn run(it: &Context) -> Result<(), ExitError> {
     if revoked.is_err() && !is_guest {
         output::advise(sign_out::HOW_TO_REVOKE);
     }
-    output::done(format!("Signed {name} out of {address}."), it.options.json)
+    output::done(
+        format!("Signed {name} out of {address}."),
+        context.options.json,
+    )
 }
 
-fn choose_account(it: &Context) -> Result<Person, ExitError> {
-    let usual = &it.settings.person;
+fn choose_account(context: &Context) -> Result<Person, ExitError> {
+    let usual = &context.settings.person;
     let (node, name) = match &names::all()[..] {
         [only] if usual.node.is_empty() => {
             (only.name.addresses.clone(), Some(only.name.user.clone()))
@@ -92,17 +96,17 @@ fn choose_account(it: &Context) -> Result<Person, ExitError> {
 }
 
 /// Asks before unsent messages are dropped. Without a terminal nobody can answer, so they stay.
-async fn keeps_unsent(it: &Context, user: &Uid) -> Result<bool, ExitError> {
+async fn keeps_unsent(context: &Context, user: &Uid) -> Result<bool, ExitError> {
     let count: usize = sign_out::files_of(user)?
         .iter()
         .map(|files| files.unsent_count(user))
         .sum();
-    if count == 0 || it.options.yes {
+    if count == 0 || context.options.yes {
         return Ok(false);
     }
     let unsent = format!("Unsent messages of the terminal client: {count}.");
     if stdin().is_terminal() {
-        return it
+        return context
             .confirm(
                 &[
                     unsent,

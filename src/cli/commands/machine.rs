@@ -58,22 +58,22 @@ enum Verb {
     },
 }
 
-pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
+pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), ExitError> {
     match arguments.verb.unwrap_or(Verb::List(Filter::default())) {
-        Verb::List(filter) => it.list(ListName::Status, filter.with([])).await,
-        Verb::Setup(_) if it.options.chat.is_some() || it.options.data.is_some() => {
+        Verb::List(filter) => context.list(ListName::Status, filter.with([])).await,
+        Verb::Setup(_) if context.options.chat.is_some() || context.options.data.is_some() => {
             Err(usage_error(
                 "this command is about the package on this machine, so it takes neither --chat nor --data",
             ))
         }
         Verb::Setup(command) => machine::run(&MachineArgs { command }).await,
         Verb::Forget { name } => {
-            let shell = it.operator()?;
+            let shell = context.operator()?;
             let (whom, have) = match name.as_str() {
                 "all" => ("all machines that are down", "they have"),
                 name => (name, "it has"),
             };
-            it.confirm(&[format!("The chat will stop waiting for {whom}, and continue without the messages and bans that only {have}.")], &format!("Forget {name}"), false).await?;
+            context.confirm(&[format!("The chat will stop waiting for {whom}, and continue without the messages and bans that only {have}.")], &format!("Forget {name}"), false).await?;
             let mut node = ControlClient::connect(shell.data.as_ref()).await?;
             let before = node.checkup().await?;
             node.ask(request::Forget { node: name.clone() })
@@ -83,7 +83,7 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
             output::done(format!("Forgot {name}.\n{advice}"), shell.json)
         }
         Verb::Stop { name } => {
-            let shell = it.operator()?;
+            let shell = context.operator()?;
             let stop = request::Trial {
                 step: TrialStep::Stop,
                 node: Some(name.clone()),
@@ -95,29 +95,33 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
                 .map_err(refused)?;
             output::done(format!("Stopping {name} for 30 seconds."), shell.json)
         }
-        Verb::ConfirmTime => confirm_time(it).await,
-        Verb::Files { all } => list_files(it, if all { usize::MAX } else { files::LISTED_MAX }),
+        Verb::ConfirmTime => confirm_time(context).await,
+        Verb::Files { all } => {
+            list_files(context, if all { usize::MAX } else { files::LISTED_MAX })
+        }
     }
 }
 
-async fn confirm_time(it: &Context) -> Result<(), ExitError> {
-    let shell = it.operator()?;
+async fn confirm_time(context: &Context) -> Result<(), ExitError> {
+    let shell = context.operator()?;
     let connect = || ControlClient::connect(shell.data.as_ref());
     let health = connect().await?.checkup().await?.health;
-    let time = health.map(|it| it.time).unwrap_or_default();
+    let time = health.map(|health| health.time).unwrap_or_default();
     let date = time.format(&TimeZone::UTC, "%Y-%m-%d %H:%M UTC");
     let effect = format!(
         "The node's time is {date}. Messages and sign-ins that have expired by then will be deleted for good."
     );
-    it.confirm(&[effect], "Confirm the time", false).await?;
+    context
+        .confirm(&[effect], "Confirm the time", false)
+        .await?;
     // The node closes a connection that was idle during a long prompt.
     let request = ControlRequest::ConfirmTime { time };
     connect().await?.control(&request).await?;
     output::done(format!("Confirmed the time {date}."), shell.json)
 }
 
-fn list_files(it: &Context, limit: usize) -> Result<(), ExitError> {
-    let (stored, missing, free) = files::read(it.operator()?.data.as_ref())?;
+fn list_files(context: &Context, limit: usize) -> Result<(), ExitError> {
+    let (stored, missing, free) = files::read(context.operator()?.data.as_ref())?;
     let rows = [("stored", &stored), ("missing", &missing)]
         .into_iter()
         .flat_map(|(status, files)| {
@@ -142,5 +146,5 @@ fn list_files(it: &Context, limit: usize) -> Result<(), ExitError> {
         (stored.len().max(missing.len()) > limit)
             .then(|| "These are the largest files; --all lists all.".to_owned()),
     );
-    output::table(&table, it.options.json)
+    output::table(&table, context.options.json)
 }

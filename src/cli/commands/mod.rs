@@ -125,24 +125,24 @@ impl Filter {
 }
 
 pub(super) fn run(noun: Noun, options: Options) -> Result<(), ExitError> {
-    let it = &Context::new(options)?;
-    super::trust_authority(&it.settings.person.ca);
-    super::run_async(&it.settings.common, "warn", async {
+    let context = &Context::new(options)?;
+    super::trust_authority(&context.settings.person.ca);
+    super::run_async(&context.settings.common, "warn", async {
         match noun {
-            Noun::User(arguments) => user::run(it, arguments).await,
-            Noun::Room(arguments) => room::run(it, arguments).await,
-            Noun::Group(arguments) => group::run(it, arguments).await,
-            Noun::Invitation(arguments) => invitation::run(it, arguments).await,
-            Noun::App(arguments) => app::run(it, arguments).await,
-            Noun::Team(arguments) => team::run(it, arguments).await,
-            Noun::AuditLog(arguments) => audit_log::run(it, arguments).await,
-            Noun::Signon(arguments) => signon::run(it, arguments).await,
-            Noun::Import(arguments) => import::run(it, arguments).await,
-            Noun::Machine(arguments) => machine::run(it, arguments).await,
-            Noun::Search(arguments) => search::run(it, arguments).await,
-            Noun::Login(arguments) => login::sign_in(it, arguments).await,
-            Noun::Logout => logout::run(it).await,
-            Noun::Whoami => whoami::run(it).await,
+            Noun::User(arguments) => user::run(context, arguments).await,
+            Noun::Room(arguments) => room::run(context, arguments).await,
+            Noun::Group(arguments) => group::run(context, arguments).await,
+            Noun::Invitation(arguments) => invitation::run(context, arguments).await,
+            Noun::App(arguments) => app::run(context, arguments).await,
+            Noun::Team(arguments) => team::run(context, arguments).await,
+            Noun::AuditLog(arguments) => audit_log::run(context, arguments).await,
+            Noun::Signon(arguments) => signon::run(context, arguments).await,
+            Noun::Import(arguments) => import::run(context, arguments).await,
+            Noun::Machine(arguments) => machine::run(context, arguments).await,
+            Noun::Search(arguments) => search::run(context, arguments).await,
+            Noun::Login(arguments) => login::sign_in(context, arguments).await,
+            Noun::Logout => logout::run(context).await,
+            Noun::Whoami => whoami::run(context).await,
         }
     })
 }

@@ -45,7 +45,7 @@ pub(super) fn table(table: &Table, as_json: bool) -> Result<(), ExitError> {
         let heading = table
             .columns
             .iter()
-            .map(|it| clean(&it.title, false).to_uppercase())
+            .map(|column| clean(&column.title, false).to_uppercase())
             .collect();
         let rows = table
             .rows
@@ -61,12 +61,21 @@ pub(super) fn table(table: &Table, as_json: bool) -> Result<(), ExitError> {
 
 pub(super) fn details(item: &RowDetails, as_json: bool) -> Result<(), ExitError> {
     if as_json {
-        return print_json(&object(item.details.iter().map(|it| (&it.column, &it.value))).into());
+        return print_json(
+            &object(
+                item.details
+                    .iter()
+                    .map(|detail| (&detail.column, &detail.value)),
+            )
+            .into(),
+        );
     }
-    let rows = item
-        .details
-        .iter()
-        .map(|it| vec![clean(&it.column.title, false) + ":", text(&it.value)]);
+    let rows = item.details.iter().map(|detail| {
+        vec![
+            clean(&detail.column.title, false) + ":",
+            text(&detail.value),
+        ]
+    });
     print_output(&aligned(&Vec::from_iter(rows))).map(drop)
 }
 
@@ -74,45 +83,51 @@ pub(super) fn details(item: &RowDetails, as_json: bool) -> Result<(), ExitError>
 pub(super) fn report(report: &ChangeReport, as_json: bool) -> Result<(), ExitError> {
     if as_json {
         let first = report.credentials.first();
-        let url = report.credentials.iter().find_map(|it| it.url.as_ref());
+        let url = report
+            .credentials
+            .iter()
+            .find_map(|credential| credential.url.as_ref());
         return print_json(
-            &json!({ "message": report.lines.join("\n"), "secret": first.map(|it| &it.value), "url": url }),
+            &json!({ "message": report.lines.join("\n"), "secret": first.map(|credential| &credential.value), "url": url }),
         );
     }
     let mut lines = report
         .credentials
         .iter()
         .take(1)
-        .map(|it| it.text())
+        .map(|credential| credential.text())
         .chain(report.lines.iter().map(String::as_str));
     print_output(&(clean(lines.next().unwrap_or_default(), false) + "\n"))?;
     lines.for_each(advise);
     // A script's standard error often goes to a log, so only a terminal gets the other credentials.
-    for (at, it) in report
+    for (at, credential) in report
         .credentials
         .iter()
         .enumerate()
         .filter(|_| std::io::stdout().is_terminal())
     {
-        match (&it.path, &it.url) {
+        match (&credential.path, &credential.url) {
             (Some(path), None) => advise(&format!(
                 "{}: the web app's address, followed by /{path}",
-                it.label
+                credential.label
             )),
-            _ if at > 0 => advise(&format!("{}: {}", it.label, it.text())),
+            _ if at > 0 => advise(&format!("{}: {}", credential.label, credential.text())),
             _ => {}
         }
     }
     if !std::io::stdout().is_terminal()
-        && let Some(it) = report.credentials.first().filter(|it| it.url.is_none())
-        && let Some(start) = it
+        && let Some(credential) = report
+            .credentials
+            .first()
+            .filter(|credential| credential.url.is_none())
+        && let Some(start) = credential
             .path
             .as_ref()
-            .and_then(|path| path.strip_suffix(&it.value))
+            .and_then(|path| path.strip_suffix(&credential.value))
     {
         advise(&format!(
             "{}: the web app's address, followed by /{start} and what was printed.",
-            it.label
+            credential.label
         ));
     }
     for form in &report.actions {
@@ -145,7 +160,7 @@ pub(super) fn advise(line: &str) {
 
 fn text(cell: &Cell) -> String {
     Some(clean(&cell.display(local_time), false))
-        .filter(|it| !it.is_empty())
+        .filter(|text| !text.is_empty())
         .unwrap_or_else(|| "-".to_owned())
 }
 
@@ -153,8 +168,8 @@ fn aligned(rows: &[Vec<String>]) -> String {
     let width_of = |column: usize| {
         rows.iter()
             .filter_map(|row| row.get(column))
-            .map(|it| it.width())
-            .filter(|it| *it <= COLUMN_WIDTH_MAX)
+            .map(|cell| cell.width())
+            .filter(|width| *width <= COLUMN_WIDTH_MAX)
             .max()
             .unwrap_or(0)
     };

@@ -84,13 +84,13 @@ enum Verb {
     },
 }
 
-pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
+pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), ExitError> {
     let Some(verb) = arguments.verb else {
-        return it.list(ListName::Rooms, String::new()).await;
+        return context.list(ListName::Rooms, String::new()).await;
     };
     let action = match verb {
         Verb::List { filter, archived } => {
-            return it
+            return context
                 .list(
                     ListName::Rooms,
                     filter.with([("status", archived.then(|| "archived".to_owned()))]),
@@ -100,9 +100,9 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
         Verb::Show { room }
         | Verb::Retention {
             room, days: None, ..
-        } => return it.show(ListName::Rooms, room).await,
+        } => return context.show(ListName::Rooms, room).await,
         Verb::Members { room, add, remove } if add.is_empty() && remove.is_empty() => {
-            return it.list(ListName::People, format!("room:{room}")).await;
+            return context.list(ListName::People, format!("room:{room}")).await;
         }
         Verb::Members { room, add, remove } => Action::ChangeMembers { room, add, remove },
         Verb::Create { room } => Action::CreateRoom { room },
@@ -118,5 +118,5 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
             now,
         } => Action::SetRoomRetention { room, days, now },
     };
-    it.change(action).await
+    context.change(action).await
 }

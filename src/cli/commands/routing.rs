@@ -56,7 +56,9 @@ pub(in crate::cli) fn route(arguments: Vec<OsString>) -> Result<Route, ExitError
         }
         Some(_) => {
             let chat = read_released(&line, Program::Chat.layers())?;
-            if let Some((_, current)) = help::REPLACED.iter().find(|it| it.0 == name)
+            if let Some((_, current)) = help::REPLACED
+                .iter()
+                .find(|replacement| replacement.0 == name)
                 && !has_option(&line, "--data")
                 && target::account_stands_in(None)
             {
@@ -73,7 +75,7 @@ pub(in crate::cli) fn route(arguments: Vec<OsString>) -> Result<Route, ExitError
 fn normalized(mut line: Vec<OsString>) -> Vec<OsString> {
     let moved = match word(&line, 1) {
         "help" => {
-            line.retain(|it| it != "help");
+            line.retain(|word| word != "help");
             line.push("--help".into());
             0
         }
@@ -103,7 +105,7 @@ fn shared_noun(line: &[OsString], command: &Command) -> Result<Route, ExitError>
         // It would fail for want of a node, but `chat login` has provided another way.
         Ok(chat)
             if shell_of(&chat.command)
-                .is_some_and(|it| target::account_stands_in(it.data.as_ref())) =>
+                .is_some_and(|shell| target::account_stands_in(shell.data.as_ref())) =>
         {
             tree(line).or(Ok(Route::Released(chat)))
         }
@@ -118,17 +120,17 @@ fn shared_noun(line: &[OsString], command: &Command) -> Result<Route, ExitError>
         Err(error) if word(line, 1) == "import" && help::is_import_format(verb) => Err(error),
         Err(error) => tree(line).map_err(|own| {
             let is_known = |option: &str| {
-                command.get_arguments().any(|it| {
-                    it.get_long()
+                command.get_arguments().any(|argument| {
+                    argument.get_long()
                         == option
                             .split('=')
                             .next()
-                            .and_then(|it| it.strip_prefix("--"))
+                            .and_then(|flag| flag.strip_prefix("--"))
                 })
             };
             let looks_released = (verb.is_empty() || !is_verb)
                 && options(line).next().is_some()
-                && options(line).all(|it| is_known(it.1));
+                && options(line).all(|option| is_known(option.1));
             if looks_released { error } else { own }
         }),
     }
@@ -137,12 +139,12 @@ fn shared_noun(line: &[OsString], command: &Command) -> Result<Route, ExitError>
 /// The released parser takes some lines that were errors later on, or that only a variable completes.
 fn had_meaning(command: &AnyChatCommand, line: &[OsString], is_verb: bool) -> bool {
     match command {
-        AnyChatCommand::Team(it) => {
-            team_request("", &Vec::from_iter(it.words.iter().map(String::as_str))).is_ok()
+        AnyChatCommand::Team(args) => {
+            team_request("", &Vec::from_iter(args.words.iter().map(String::as_str))).is_ok()
         }
-        AnyChatCommand::Group(it) => match it.action {
-            GroupAction::List => it.name.is_none(),
-            GroupAction::Remove => it.people.is_empty(),
+        AnyChatCommand::Group(args) => match args.action {
+            GroupAction::List => args.name.is_none(),
+            GroupAction::Remove => args.people.is_empty(),
             GroupAction::Set => true,
         },
         _ if word(line, 1) == "app" => {
@@ -154,11 +156,11 @@ fn had_meaning(command: &AnyChatCommand, line: &[OsString], is_verb: bool) -> bo
 
 fn shell_of(command: &AnyChatCommand) -> Option<&Shell> {
     match command {
-        AnyChatCommand::Team(it) => Some(&it.shell),
-        AnyChatCommand::Group(it) => Some(&it.shell),
-        AnyChatCommand::Room(it) => Some(&it.shell),
-        AnyChatCommand::Released(it)
-            if let ChatCommand::People(PeopleCommand::Audit { shell, .. }) = &**it =>
+        AnyChatCommand::Team(args) => Some(&args.shell),
+        AnyChatCommand::Group(args) => Some(&args.shell),
+        AnyChatCommand::Room(args) => Some(&args.shell),
+        AnyChatCommand::Released(released)
+            if let ChatCommand::People(PeopleCommand::Audit { shell, .. }) = &**released =>
         {
             Some(shell)
         }
@@ -198,9 +200,9 @@ fn with_room_first(
 
 /// Replaces `--chat NAME` by the addresses and the user that the name stands for.
 fn resolve_chat_option(line: &mut Vec<OsString>) -> Result<(), ExitError> {
-    let Some((at, option)) = options(line)
-        .find(|(at, it)| it.starts_with("--chat=") || (*it == "--chat" && at + 1 < line.len()))
-    else {
+    let Some((at, option)) = options(line).find(|(at, option)| {
+        option.starts_with("--chat=") || (*option == "--chat" && at + 1 < line.len())
+    }) else {
         return Ok(());
     };
     if has_option(line, "--node") {
@@ -234,7 +236,9 @@ fn tree(line: &[OsString]) -> Result<Route, ExitError> {
     let parsed = help::with_grouped_commands(help::definition())
         .try_get_matches_from(line)
         .and_then(|matches| {
-            let of_noun = matches.subcommand().map_or(&matches, |it| it.1);
+            let of_noun = matches
+                .subcommand()
+                .map_or(&matches, |subcommand| subcommand.1);
             // The tree has the formats only for its help.
             if of_noun
                 .subcommand_name()
@@ -264,19 +268,21 @@ fn tree(line: &[OsString]) -> Result<Route, ExitError> {
 }
 
 fn word(line: &[OsString], at: usize) -> &str {
-    line.get(at).and_then(|it| it.to_str()).unwrap_or_default()
+    line.get(at)
+        .and_then(|word| word.to_str())
+        .unwrap_or_default()
 }
 
 /// Returns the options before `--`, with their positions.
 fn options(line: &[OsString]) -> impl Iterator<Item = (usize, &str)> {
     (1..line.len())
         .map(|at| (at, word(line, at)))
-        .take_while(|it| it.1 != "--")
-        .filter(|it| it.1.starts_with('-'))
+        .take_while(|option| option.1 != "--")
+        .filter(|option| option.1.starts_with('-'))
 }
 
 fn has_option(line: &[OsString], name: &str) -> bool {
-    options(line).any(|it| it.1.split('=').next() == Some(name))
+    options(line).any(|option| option.1.split('=').next() == Some(name))
 }
 
 fn asks_for_help(line: &[OsString]) -> bool {
@@ -293,12 +299,14 @@ fn first_positional(line: &[OsString], command: &Command) -> Option<usize> {
             Some("") => return Some(at + 1).filter(|next| *next < line.len()),
             Some(long) if long.contains('=') => false,
             Some(long) => known
-                .find(|it| it.get_long() == Some(long))?
+                .find(|argument| argument.get_long() == Some(long))?
                 .get_action()
                 .takes_values(),
-            None => known.any(|it| {
-                it.get_short().is_some_and(|short| option.ends_with(short))
-                    && it.get_action().takes_values()
+            None => known.any(|argument| {
+                argument
+                    .get_short()
+                    .is_some_and(|short| option.ends_with(short))
+                    && argument.get_action().takes_values()
             }),
         };
         at += 1 + usize::from(takes_value);

@@ -39,16 +39,16 @@ pub(in crate::cli) struct Arguments {
     name: Option<UserName>,
 }
 
-pub(super) async fn run(it: &Context, asked: Arguments) -> Result<(), ExitError> {
-    if it.options.data.is_some() {
+pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitError> {
+    if context.options.data.is_some() {
         return Err(usage_error(
             "a search uses your account, so choose the chat by --chat or --node",
         ));
     }
-    let usual = &it.settings.person;
+    let usual = &context.settings.person;
     // Here, `--node` has always replaced only the address of `chat login`.
-    let login =
-        names::logged_in().filter(|_| it.options.chat.is_none() && !it.options.server.is_empty());
+    let login = names::logged_in()
+        .filter(|_| context.options.chat.is_none() && !context.options.server.is_empty());
     let person = Person {
         node: usual.node.clone(),
         name: asked
@@ -83,12 +83,12 @@ pub(super) async fn run(it: &Context, asked: Arguments) -> Result<(), ExitError>
         ));
     }
     let messages = found.messages.iter().take(asked.lines);
-    let rows = messages.clone().map(|it| {
+    let rows = messages.clone().map(|message| {
         [
-            Cell::time(it.ts),
-            Cell::text(&it.room),
-            Cell::text(&it.from),
-            Cell::text(it.text.clone().unwrap_or_default()),
+            Cell::time(message.ts),
+            Cell::text(&message.room),
+            Cell::text(&message.from),
+            Cell::text(message.text.clone().unwrap_or_default()),
         ]
     });
     let mut table = output::local_table(
@@ -113,16 +113,16 @@ pub(super) async fn run(it: &Context, asked: Arguments) -> Result<(), ExitError>
         "The node is still building its search index, so results may be missing.".to_owned()
     }));
     table.notes.extend(found.notes.into_iter().flatten());
-    output::table(&table, it.options.json)
+    output::table(&table, context.options.json)
 }
 
 fn query(words: &[String], without: &[String]) -> String {
-    let excluded = without.iter().map(|it| {
-        let needs_quotes = it.starts_with('-') || (it.contains(' ') && !it.contains('"'));
-        match it.strip_prefix("from:") {
-            _ if !needs_quotes => format!("-{it}"),
+    let excluded = without.iter().map(|term| {
+        let needs_quotes = term.starts_with('-') || (term.contains(' ') && !term.contains('"'));
+        match term.strip_prefix("from:") {
+            _ if !needs_quotes => format!("-{term}"),
             Some(name) => format!("-from:\"{name}\""),
-            None => format!("-\"{it}\""),
+            None => format!("-\"{term}\""),
         }
     });
     Vec::from_iter(words.iter().cloned().chain(excluded)).join(" ")

@@ -41,10 +41,10 @@ enum Verb {
     },
 }
 
-pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
-    it.operator()?;
+pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), ExitError> {
+    context.operator()?;
     let (button, effect, request) = match arguments.verb.unwrap_or(Verb::List) {
-        Verb::List => return list(it).await,
+        Verb::List => return list(context).await,
         Verb::Unlink { user } => (
             "Unlink",
             format!(
@@ -60,9 +60,9 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
             ControlRequest::MoveIssuer { from, to },
         ),
     };
-    it.confirm(&[effect], button, false).await?;
+    context.confirm(&[effect], button, false).await?;
     output::done(
-        match it.control(&request).await? {
+        match context.control(&request).await? {
             ControlAnswer::Unlinked { user } => format!(
                 "Unlinked {user}.\nTo give them a password, run `chat user reset-password {user}`."
             ),
@@ -75,12 +75,12 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
             ),
             _ => return Err(failure(OLDER_NODE)),
         },
-        it.options.json,
+        context.options.json,
     )
 }
 
-async fn list(it: &Context) -> Result<(), ExitError> {
-    let ControlAnswer::SignOns { links } = it.control(&ControlRequest::SignOns).await? else {
+async fn list(context: &Context) -> Result<(), ExitError> {
+    let ControlAnswer::SignOns { links } = context.control(&ControlRequest::SignOns).await? else {
         return Err(failure(OLDER_NODE));
     };
     let columns = [
@@ -107,5 +107,5 @@ async fn list(it: &Context) -> Result<(), ExitError> {
             Cell::text(link.issuer),
         ]
     });
-    output::table(&output::local_table(columns, rows), it.options.json)
+    output::table(&output::local_table(columns, rows), context.options.json)
 }

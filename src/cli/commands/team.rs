@@ -73,36 +73,38 @@ struct Set {
     offline_copies: Option<String>,
 }
 
-pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
+pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), ExitError> {
     match arguments.verb.unwrap_or(Verb::Show) {
-        Verb::Show => it.list(ListName::Settings, String::new()).await,
-        Verb::Set(asked) => set(it, asked).await,
+        Verb::Show => context.list(ListName::Settings, String::new()).await,
+        Verb::Set(asked) => set(context, asked).await,
         Verb::SignOutAll => {
-            let ControlAnswer::AccessEnded(ended) = it
+            let ControlAnswer::AccessEnded(ended) = context
                 .control(&ControlRequest::EndAccess { dry_run: true })
                 .await?
             else {
                 return Err(failure(OLDER_NODE));
             };
-            it.confirm(
-                &ended_access_lines(&ended, "This will revoke:", NEW_TEAM_LINK),
-                "Sign everybody out",
-                true,
-            )
-            .await?;
-            it.control(&ControlRequest::EndAccess { dry_run: false })
+            context
+                .confirm(
+                    &ended_access_lines(&ended, "This will revoke:", NEW_TEAM_LINK),
+                    "Sign everybody out",
+                    true,
+                )
+                .await?;
+            context
+                .control(&ControlRequest::EndAccess { dry_run: false })
                 .await?;
             output::done(
                 ended_access_lines(&ended, "Signed everybody out, and revoked:", NEW_TEAM_LINK)
                     .join("\n"),
-                it.options.json,
+                context.options.json,
             )
         }
     }
 }
 
 /// Reports each change by itself, and stops at the first that fails. Those that may ask come first.
-async fn set(it: &Context, asked: Set) -> Result<(), ExitError> {
+async fn set(context: &Context, asked: Set) -> Result<(), ExitError> {
     let access = match asked.access.as_deref() {
         Some("open") if !asked.keep.is_empty() => {
             return Err(usage_error("--keep needs --access invite-only"));
@@ -123,12 +125,12 @@ async fn set(it: &Context, asked: Set) -> Result<(), ExitError> {
             .offline_copies
             .map(|rule| Action::AllowOfflineCopies { on: rule == "on" }),
         asked.rooms.map(|rooms| Action::SetTeamRooms {
-            rooms: rooms.into_iter().filter(|it| !it.is_empty()).collect(),
+            rooms: rooms.into_iter().filter(|room| !room.is_empty()).collect(),
         }),
         asked.name.map(|name| Action::SetTeamName { name }),
     ];
     for action in actions.into_iter().flatten() {
-        it.change(action).await?;
+        context.change(action).await?;
     }
     Ok(())
 }
@@ -139,7 +141,7 @@ pub(super) fn ended_access_lines(
     link_command: &str,
 ) -> Vec<String> {
     let list = |names: &[chat_protocol::UserName]| {
-        Vec::from_iter(names.iter().map(|it| it.as_str())).join(", ")
+        Vec::from_iter(names.iter().map(|name| name.as_str())).join(", ")
     };
 
     let mut lines = vec![
@@ -170,7 +172,7 @@ pub(super) fn ended_access_lines(
         ended
             .outgoing_webhooks
             .iter()
-            .map(|it| format!("- the outgoing webhook {it}")),
+            .map(|webhook| format!("- the outgoing webhook {webhook}")),
     );
     lines.push(format!(
         "passwords and ranks stay; check these owners and administrators: {}",

@@ -144,9 +144,9 @@ enum Verb {
     },
 }
 
-pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitError> {
+pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), ExitError> {
     let Some(verb) = arguments.verb else {
-        return it.list(ListName::People, String::new()).await;
+        return context.list(ListName::People, String::new()).await;
     };
     let action = match verb {
         Verb::List {
@@ -157,14 +157,14 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
             no_2fa,
         } => {
             let two_factor = two_factor.or(no_2fa.then(|| "off".to_owned()));
-            return it
+            return context
                 .list(
                     ListName::People,
                     filter.with([("role", role), ("status", status), ("2fa", two_factor)]),
                 )
                 .await;
         }
-        Verb::Show { user } => return it.show(ListName::People, user).await,
+        Verb::Show { user } => return context.show(ListName::People, user).await,
         Verb::Role { user, role } => Action::SetRole { user, role },
         Verb::Ban { user, reason } => Action::Ban {
             user,
@@ -205,7 +205,7 @@ pub(super) async fn run(it: &Context, arguments: Arguments) -> Result<(), ExitEr
             until: until.unwrap_or_default(),
         },
     };
-    it.change(action).await
+    context.change(action).await
 }
 
 fn role(text: &str) -> Result<Rank, &'static str> {

@@ -9,10 +9,10 @@ use crate::cli::discovery::identity::SavedIdentity;
 use crate::cli::discovery::node_choice;
 use crate::cli::discovery::target::{self, CommandKind, Named, Target};
 
-pub(super) async fn run(it: &Context) -> Result<(), ExitError> {
-    let (named, login) = (it.named(), it.settings.person.name.clone());
+pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
+    let (named, login) = (context.named(), context.settings.person.name.clone());
     // `chat login` reaches these commands as the last used address, which can change later.
-    let of_clients = if it.is_by_login {
+    let of_clients = if context.is_by_login {
         Named::default()
     } else {
         named
@@ -44,7 +44,7 @@ pub(super) async fn run(it: &Context) -> Result<(), ExitError> {
         };
         rows.push([Cell::text(commands), chat, account]);
     }
-    if !it.options.json && rows.iter().all(|row| row[1..] == rows[0][1..]) {
+    if !context.options.json && rows.iter().all(|row| row[1..] == rows[0][1..]) {
         rows.truncate(1);
         rows[0][0] = Cell::text("all");
     }
@@ -55,7 +55,7 @@ pub(super) async fn run(it: &Context) -> Result<(), ExitError> {
     ];
     output::table(
         &output::local_table(columns, rows.into_iter()),
-        it.options.json,
+        context.options.json,
     )
 }
 
@@ -73,9 +73,12 @@ async fn describe_account(addresses: &[String], login: Option<UserName>) -> [Cel
 
 /// The terminal client may have signed in with `--name`. Only `--chat` picks up such an account.
 fn other_account(nodes: &[String]) -> Option<String> {
-    let chat = names::all().into_iter().map(|it| it.name).find(|it| {
-        it.addresses.iter().any(|address| nodes.contains(address))
-            && SavedIdentity::find(Some(it.user.clone()), nodes).is_member_at(nodes)
-    })?;
+    let chat = names::all()
+        .into_iter()
+        .map(|chat| chat.name)
+        .find(|chat| {
+            chat.addresses.iter().any(|address| nodes.contains(address))
+                && SavedIdentity::find(Some(chat.user.clone()), nodes).is_member_at(nodes)
+        })?;
     Some(format!("; {} with --chat {}", chat.user, chat.name))
 }

@@ -235,7 +235,7 @@ pub(crate) fn last_start_or_stop() -> Option<std::time::SystemTime> {
         .into_iter()
         .chain([Path::new(dirs::SERVICE_DIR).join(REGISTRY)]);
     folders
-        .filter_map(|it| it.metadata().ok()?.modified().ok())
+        .filter_map(|folder| folder.metadata().ok()?.modified().ok())
         .max()
 }
 

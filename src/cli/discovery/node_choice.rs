@@ -179,7 +179,7 @@ impl NodeSearch {
         let here = address.trim_start_matches("http://");
         let is_local = ["localhost:", "127.", "[::1]:"]
             .iter()
-            .any(|it| here.starts_with(it));
+            .any(|prefix| here.starts_with(prefix));
         match (is_known, is_local) {
             (true, false) => None,
             (true, true) => query::identify(address, GREETING_TIMEOUT).await,
@@ -240,7 +240,7 @@ impl NodeSearch {
             .flat_map(|chat| chat.signed_in_at.clone());
         add_new(
             &mut nodes,
-            of_chat.filter(|it| !is_plain(it) || self.start_nodes.iter().any(is_plain)),
+            of_chat.filter(|address| !is_plain(address) || self.start_nodes.iter().any(is_plain)),
         );
         if self.is_explicit {
             return nodes;

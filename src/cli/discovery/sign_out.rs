@@ -22,8 +22,9 @@ pub(crate) fn files_of(user: &Uid) -> Result<Vec<AccountFiles>, ExitError> {
         let login = UserName::parse(token.name.split('@').next().unwrap_or_default());
         if let (Ok(login), Some(chat)) = (login, chats.issuer_of(&token.entry())) {
             let folders = chat.folders.iter();
-            files
-                .extend(folders.map(|it| AccountFiles::new(&state.join(it), login.key().as_str())));
+            files.extend(
+                folders.map(|folder| AccountFiles::new(&state.join(folder), login.key().as_str())),
+            );
         }
     }
     Ok(files)
@@ -39,7 +40,7 @@ pub(crate) fn forget(user: &Uid, keeps_unsent: bool) -> Result<(), ExitError> {
     let mut results = Vec::from_iter(
         files_of(user)?
             .iter()
-            .map(|it| it.delete(user, keeps_unsent)),
+            .map(|files| files.delete(user, keeps_unsent)),
     );
     for token in tokens_of(&state, user) {
         results.push(std::fs::remove_file(state.join("tokens").join(token.name)));
@@ -74,6 +75,6 @@ pub(crate) fn report(ending: &Ending) -> Result<(), ExitError> {
 
 fn tokens_of(state: &Path, user: &Uid) -> Vec<TokenFile> {
     let mut tokens = token_files::all(state, |_| true);
-    tokens.retain(|it| token_user(&it.token) == user.as_str());
+    tokens.retain(|file| token_user(&file.token) == user.as_str());
     tokens
 }

@@ -140,7 +140,7 @@ fn bridges(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<Finding> 
         .iter()
         .filter_map(|bridge| bridge.certificate_expires);
     let is_reported =
-        |alarm: &Alarm| finding(alarm).is_some_and(|it| it.topic == Topic::Certificate);
+        |alarm: &Alarm| finding(alarm).is_some_and(|finding| finding.topic == Topic::Certificate);
     let certificate = ends
         .min()
         .filter(|_| !super::alarms(checkup).iter().any(is_reported))

@@ -112,10 +112,10 @@ async fn check_node(
     ]
     .concat();
     let is_empty_here =
-        |it: &Alarm| it.kind == AlarmKind::DataMissing && it.node == checkup.stats.node;
+        |alarm: &Alarm| alarm.kind == AlarmKind::DataMissing && alarm.node == checkup.stats.node;
     if alarms(checkup).iter().any(is_empty_here) {
         // These would describe the empty folder, and not the chat.
-        findings.retain(|it| !matches!(it.topic, Topic::Access | Topic::Backup));
+        findings.retain(|finding| !matches!(finding.topic, Topic::Access | Topic::Backup));
     }
     findings
 }

@@ -236,7 +236,7 @@ fn identify<'a>(answered: &[Answered], bridges: &[Bridge<'a>]) -> Vec<(IpAddr, &
             let is_taken = |bridge: &BridgeStatus| {
                 reached
                     .iter()
-                    .any(|(at, it)| it.name == bridge.name && at.is_ipv4() == ip.is_ipv4())
+                    .any(|(at, other)| other.name == bridge.name && at.is_ipv4() == ip.is_ipv4())
             };
             let linked = bridges.iter().filter(|(bridge, _)| bridge.node == *node);
             let likeliest =
@@ -272,7 +272,7 @@ fn unreached(
     reached: &[(IpAddr, &BridgeStatus)],
 ) -> Option<Finding> {
     let is_missed =
-        |(bridge, _): &&Bridge<'_>| reached.iter().all(|(_, it)| it.name != bridge.name);
+        |(bridge, _): &&Bridge<'_>| reached.iter().all(|(_, other)| other.name != bridge.name);
     let (host, missed) = (url.host(), bridges.iter().filter(is_missed));
     let names = Vec::from_iter(missed.clone().map(|(bridge, _)| bridge.name.as_str())).join(", ");
     let records = missed.map(|(bridge, own)| {

@@ -71,7 +71,7 @@ pub(super) async fn of_team(node: &Shared, wanted: &str, public_url: Option<&Pub
             }
             text += "\n";
             text += &link_text(&ticket, name.as_deref(), "invitation create --owner");
-            if !ticket.url.is_some_and(|it| it.starts_with("https:")) {
+            if !ticket.url.is_some_and(|url| url.starts_with("https:")) {
                 text += "Over plain http, the link works only on this machine and in an --encrypted-network.\n\
                          For https, use --https HOST, tailscale serve, --tls-cert, or a proxy with --public-url.\n";
             }
@@ -92,7 +92,7 @@ pub(super) async fn of_trial(node: &Shared, public_url: Option<&PublicUrl>) -> S
     }
     match dispatch::owner_link(node)
         .await
-        .and_then(|it| TicketCode::parse(&it.ticket.unwrap_or_default()))
+        .and_then(|link| TicketCode::parse(&link.ticket.unwrap_or_default()))
     {
         Ok(code) => {
             let link = public_url
@@ -131,7 +131,7 @@ pub(super) async fn at_bridge(is_public: bool, nodes: Vec<String>) {
     }
     for node in nodes.iter().cycle() {
         let state = query::ask(node, request::NodeState {}, QUERY_TIMEOUT).await;
-        let waits = state.is_some_and(|it| !it.serves);
+        let waits = state.is_some_and(|state| !state.serves);
         if !waits && let Ok(connect) = query::greeting(node).await {
             if connect.access.is_open() {
                 tracing::warn!("{}", open_warning().replace('\n', " "));
@@ -148,7 +148,7 @@ pub(crate) fn owner_link_text(ticket: &TicketInfo, team: Option<&str>) -> String
     if !ticket
         .url
         .as_ref()
-        .is_some_and(|it| it.starts_with("https:"))
+        .is_some_and(|url| url.starts_with("https:"))
     {
         text += "Browsers on other machines cannot use it, because passwords need https there.\n\
                  For them, start the bridge with --https HOST, or behind a proxy with --public-url.\n";

@@ -18,7 +18,9 @@ const MARKER_VARIABLE: &str = "CHAT_DATA_MARKER";
 /// The nodes of one process have the same data, so the first stands for all.
 pub(super) fn find(args: &HealthArgs, configs: &[Config]) -> Option<EarlierChat> {
     // A node that has its data must start even if the disk of the backups hangs.
-    let node = configs.first().filter(|it| provenance::is_new(&it.data))?;
+    let node = configs
+        .first()
+        .filter(|config| provenance::is_new(&config.data))?;
     let marked = marker().and_then(|file| fs::read_to_string(file).ok());
     marked
         .map(|folder| EarlierChat::Marker(folder.trim_end_matches('\n').into()))
@@ -39,7 +41,7 @@ pub(super) async fn leave_marker(nodes: &[Node]) {
         node.accounts.changed_since(revision).await;
     }
     let text = format!("{}\n", node.config.data.display());
-    let is_there = fs::read_to_string(&file).is_ok_and(|it| it == text);
+    let is_there = fs::read_to_string(&file).is_ok_and(|content| content == text);
     if !is_there && let Err(error) = private_file::replace(&file, &text) {
         let file = file.display();
         tracing::warn!(%error, "cannot write {file}, so a start without the data volume would begin a new chat");
@@ -48,7 +50,7 @@ pub(super) async fn leave_marker(nodes: &[Node]) {
 
 fn marker() -> Option<PathBuf> {
     std::env::var_os(MARKER_VARIABLE)
-        .filter(|it| !it.is_empty())
+        .filter(|marker| !marker.is_empty())
         .map(PathBuf::from)
 }
 

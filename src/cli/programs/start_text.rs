@@ -77,7 +77,9 @@ impl Started<'_> {
     pub async fn access(&self, team: Option<&str>) -> String {
         let node = self.nodes.first().map(Node::shared);
         let Some(node) = node.filter(|_| {
-            self.is_public || team.is_some() || node.is_some_and(|it| TrialControl::is_running(it))
+            self.is_public
+                || team.is_some()
+                || node.is_some_and(|node| TrialControl::is_running(node))
         }) else {
             return String::new();
         };

@@ -31,7 +31,7 @@ impl Trial<'_> {
     ) -> Result<(), ExitError> {
         let at = nodes
             .iter()
-            .position(|it| it.name == name)
+            .position(|node| node.name == name)
             .expect("the control knows only these nodes");
         sleep(ANSWER_TIME).await;
         let stopped = nodes.remove(at);
@@ -43,7 +43,7 @@ impl Trial<'_> {
             }),
             join: nodes
                 .iter()
-                .filter_map(|it| Some(it.peer?.to_string()))
+                .filter_map(|node| Some(node.peer?.to_string()))
                 .collect(),
             ..stopped.shared().config.clone()
         };

@@ -34,7 +34,11 @@ fn port_requests(configs: &[Config], bridge: Option<&BridgeSetup>) -> Vec<PortRe
         .iter()
         .map(|config| node::client_port_request(config, "--ports"));
     of_nodes
-        .chain(bridge.into_iter().flat_map(|it| it.port_requests("--web")))
+        .chain(
+            bridge
+                .into_iter()
+                .flat_map(|bridge| bridge.port_requests("--web")),
+        )
         .collect()
 }
 
@@ -69,7 +73,7 @@ pub(crate) async fn run(
     let mut nodes = node::start_nodes(configs, &[], features.clone(), &newer.source).await?;
     let control = TrialControl::new(
         chat_command(),
-        nodes.iter().map(|it| it.name.clone()).collect(),
+        nodes.iter().map(|node| node.name.clone()).collect(),
     );
     let addresses = nodes.iter().map(|node| node.listen.to_string()).collect();
     let is_public = has_bridge && setup.is_public();

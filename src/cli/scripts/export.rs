@@ -188,8 +188,8 @@ async fn label_of(script: &mut ScriptClient, room: &RoomRef) -> Result<Option<St
         .ask(unread)
         .await?
         .ok()
-        .and_then(|mut it| it.rooms.pop());
-    Ok(Some(counted.map_or(label, |it| it.room)))
+        .and_then(|mut counts| counts.rooms.pop());
+    Ok(Some(counted.map_or(label, |counts| counts.room)))
 }
 
 /// Returns all rooms and conversations that the user can read, the archived ones too.
@@ -207,7 +207,7 @@ async fn all_rooms(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError
     all.rooms.extend(
         unless_too_old(archived)?
             .into_iter()
-            .flat_map(|it| it.rooms),
+            .flat_map(|page| page.rooms),
     );
     Ok(all.rooms)
 }

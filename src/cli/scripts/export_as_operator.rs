@@ -16,12 +16,13 @@ const OTHER_ANSWER: &str = "the node's answer was unexpected";
 /// Returns the data folder of the node at an address, if this user runs that node on this machine.
 pub(super) fn data_of_node_at(address: &str) -> Option<PathBuf> {
     let (_, port) = address.rsplit_once(':')?;
-    let is_it = |known: &str| {
+    let is_wanted_address = |known: &str| {
         known == address
             || (is_loopback(address) && is_loopback(known) && known.ends_with(&format!(":{port}")))
     };
     let mut nodes = local_nodes::registered_nodes().into_iter();
-    let node = nodes.find(|node| is_it(&node.address) && local_nodes::is_running(&node.data))?;
+    let node = nodes
+        .find(|node| is_wanted_address(&node.address) && local_nodes::is_running(&node.data))?;
     Some(node.data)
 }
 

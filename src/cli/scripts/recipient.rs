@@ -43,8 +43,8 @@ pub(super) async fn other_meanings(
         let members = found
             .people
             .iter()
-            .filter(|it| !it.guest && it.name.to_lowercase() == name);
-        meanings.extend(members.map(|it| format!("@{} for the person", it.name)));
+            .filter(|person| !person.guest && person.name.to_lowercase() == name);
+        meanings.extend(members.map(|person| format!("@{} for the person", person.name)));
     }
     if let Ok(private) = RoomRef::parse(&format!("&{name}"))
         && script
@@ -76,5 +76,9 @@ pub(super) async fn unknown_user(script: &mut ScriptClient, room: &RoomRef) -> E
 
 async fn is_group(script: &mut ScriptClient, name: &str) -> Result<bool, ExitError> {
     let all = script.ask(request::Groups {}).await?;
-    Ok(all.is_ok_and(|all| all.groups.iter().any(|it| it.name.to_lowercase() == name)))
+    Ok(all.is_ok_and(|all| {
+        all.groups
+            .iter()
+            .any(|group| group.name.to_lowercase() == name)
+    }))
 }

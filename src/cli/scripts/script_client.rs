@@ -226,7 +226,7 @@ impl ScriptClient {
         let known = self
             .unreachable
             .iter()
-            .find(|it| self.has_tried_all && self.identity.has_worked_at(&it.0));
+            .find(|failure| self.has_tried_all && self.identity.has_worked_at(&failure.0));
         let Some((address, reason)) = known.filter(|_| !self.is_distrusted) else {
             return Err(error);
         };

@@ -50,7 +50,7 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
     if (!is_markdown(args) || texts.len() > 1)
         && texts
             .iter()
-            .any(|it| !signed_mentions(it.as_str()).is_empty())
+            .any(|text| !signed_mentions(text.as_str()).is_empty())
     {
         guard_bots(&mut script, &mut texts).await?;
     }
@@ -77,8 +77,10 @@ pub(crate) async fn check_bare_name(
 
 /// If a setting names the room, `echo TEXT | chat send @bo` has always sent "@bo".
 fn warn_of_unread_input(args: &Send) {
-    let is_piped =
-        || std::fs::metadata("/dev/stdin").is_ok_and(|it| it.is_file() || it.file_type().is_fifo());
+    let is_piped = || {
+        std::fs::metadata("/dev/stdin")
+            .is_ok_and(|metadata| metadata.is_file() || metadata.file_type().is_fifo())
+    };
     let is_place = |text: &&String| text.starts_with(['@', '&', '#']) && !text.contains(' ');
     if let Some(text) = args.text.as_ref().filter(is_place)
         && is_piped()
@@ -98,7 +100,7 @@ async fn guard_bots(script: &mut ScriptClient, texts: &mut [Text]) -> Result<(),
     let asked = timeout(SEND_TIMEOUT, script.ask(request::Bots {})).await;
     let answer = asked.map_err(|_| failure("no node answers any more; nothing was sent"))??;
     let bots = unless_too_old(answer)?
-        .map(|it| it.names)
+        .map(|bots| bots.names)
         .unwrap_or_default();
     let notice = match texts.len() {
         1 => "plain or piped text mentions no bot; to give a bot a command, use --markdown",

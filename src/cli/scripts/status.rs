@@ -134,7 +134,7 @@ impl Progress {
                         && stats
                             .nodes
                             .iter()
-                            .all(|it| it.name != *name && it.address != *address)
+                            .all(|other| other.name != *name && other.address != *address)
                 });
                 progress.stopped.extend(stopped);
                 progress.alarms = progress.alarms.or((node == stats.node).then_some(alarms));
@@ -176,8 +176,9 @@ impl Progress {
             .alarms
             .iter()
             .flatten()
-            .filter(|it| it.level == AlarmLevel::Alarm);
-        let kinds = Vec::from_iter(alarms.map(|it| format!("{} ({})", it.kind.title(), it.count)));
+            .filter(|alarm| alarm.level == AlarmLevel::Alarm);
+        let kinds =
+            Vec::from_iter(alarms.map(|alarm| format!("{} ({})", alarm.kind.title(), alarm.count)));
         let advice = "on a node's machine, `chat doctor` says what to do";
         (!kinds.is_empty()).then(|| format!("alarms: {}; {advice}", kinds.join(", ")))
     }
@@ -191,7 +192,7 @@ async fn troubles_behind(address: &str) -> Vec<(String, Vec<AlarmKind>)> {
     let asking =
         several.map(|at| query::ask_at(address, Some(at), request::AlarmCounts {}, STATE_TIMEOUT));
     let answers = join_all(asking).await.into_iter().flatten();
-    answers.map(|it| (it.node, it.own)).collect()
+    answers.map(|answer| (answer.node, answer.own)).collect()
 }
 
 /// A node that listens on all addresses names itself by one that nobody can dial. Shows the one that has worked instead.
@@ -255,7 +256,7 @@ fn format_table(stats: &Stats, progress: &Progress) -> String {
     let stopped = progress
         .stopped
         .iter()
-        .map(|(name, address)| [name.as_str(), address, "stopped"].map(|it| clean(it, false)));
+        .map(|(name, address)| [name.as_str(), address, "stopped"].map(|cell| clean(cell, false)));
     let heading = ["NODE", "ADDRESS", "STATE"].map(str::to_owned);
     let rows: Vec<[String; 3]> = std::iter::once(heading)
         .chain(rows)

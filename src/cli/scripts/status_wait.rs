@@ -69,7 +69,7 @@ pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
                     recent.record(&stats);
                     let asked_at = Instant::now();
                     let health = script.health().await?;
-                    let nodes = health.as_ref().map_or(&[][..], |it| &it.nodes);
+                    let nodes = health.as_ref().map_or(&[][..], |health| &health.nodes);
                     data = catching_up.check(nodes, asked_at, Instant::now());
                     what_is_missing(&stats, health, &recent)
                 }
@@ -201,7 +201,7 @@ fn what_is_missing(stats: &Stats, health: Option<Health>, recent: &EventCounts) 
     if let Some(alarm) = health
         .alarms
         .iter()
-        .find(|it| it.kind == AlarmKind::NatsRefuses)
+        .find(|alarm| alarm.kind == AlarmKind::NatsRefuses)
     {
         return Some(clean(&alarm.line(), false));
     }

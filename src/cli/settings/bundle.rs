@@ -119,8 +119,12 @@ impl SettingsSource {
         let mut bundle = SettingsBundle::default();
         for (_, _, written) in settings.named_files() {
             let path = super::path_expansion::expand(written.as_ref());
-            let text = path
-                .and_then(|it| read_for(self.author.as_ref(), &self.working_folder.join(it.path)));
+            let text = path.and_then(|expanded| {
+                read_for(
+                    self.author.as_ref(),
+                    &self.working_folder.join(expanded.path),
+                )
+            });
             match text {
                 _ if !with_secrets => bundle.lacks_secrets = true,
                 Ok(text) => drop(bundle.files.insert(written, text)),
@@ -150,7 +154,8 @@ fn read_for(user: Option<&User>, path: &Path) -> Result<String, String> {
     let (about, mut file) = read.map_err(|error| error.to_string())?;
     let is_in_group = |user: &User| {
         let group = Group::from_gid(about.gid().into()).ok().flatten();
-        user.gid.as_raw() == about.gid() || group.is_some_and(|it| it.mem.contains(&user.name))
+        user.gid.as_raw() == about.gid()
+            || group.is_some_and(|group| group.mem.contains(&user.name))
     };
     let may_read = |user: &User| {
         let allows = |bit: u32| about.mode() & bit != 0;
@@ -193,16 +198,20 @@ impl SettingsBundle {
         for (table, key, written) in settings.named_files() {
             let path = Path::new(&written);
             let has_content = |path: &Path, content: &str| {
-                stays(path) && text_file::read(path).is_ok_and(|it| it == content)
+                stays(path) && text_file::read(path).is_ok_and(|existing| existing == content)
             };
-            let Some(content) = self.files.get(&written).filter(|it| !has_content(path, it)) else {
+            let Some(content) = self
+                .files
+                .get(&written)
+                .filter(|content| !has_content(path, content))
+            else {
                 continue;
             };
             let is_usable = |path: &PathBuf| !stays(path) || has_content(path, content);
             let as_before = path
                 .file_name()
                 .map(|name| folder.join(name))
-                .filter(|it| it == path);
+                .filter(|candidate| candidate == path);
             let numbered = (1..).map(|number| folder.join(format!("{table}-{key}-{number}")));
             let path = as_before
                 .into_iter()

@@ -83,10 +83,13 @@ pub(super) fn read_settings(path: &Path, program: Program) -> Result<Vec<Setting
 pub(super) fn all_keys(path: &Path) -> Vec<(Program, String)> {
     let text = text_file::read(path).unwrap_or_default();
     let mut all = Vec::new();
-    for (name, value) in DeTable::parse(&text).iter().flat_map(|it| it.get_ref()) {
+    for (name, value) in DeTable::parse(&text)
+        .iter()
+        .flat_map(|document| document.get_ref())
+    {
         let program = Program::ALL
             .into_iter()
-            .find(|it| it.table() == name.get_ref());
+            .find(|program| program.table() == name.get_ref());
         if let (Some(program), DeValue::Table(keys)) = (program, value.get_ref()) {
             all.extend(keys.keys().map(|key| (program, key.get_ref().to_string())));
         }
@@ -121,7 +124,7 @@ fn tables_with(name: &str) -> Option<String> {
         let options = program.options();
         find_option(name, &subcommands(&options)).is_some()
     });
-    Some(Vec::from_iter(homes.map(header)).join(" or ")).filter(|it| !it.is_empty())
+    Some(Vec::from_iter(homes.map(header)).join(" or ")).filter(|tables| !tables.is_empty())
 }
 
 fn header(program: Program) -> String {
@@ -146,7 +149,7 @@ impl Source<'_> {
                     None => format!("keys are {}", keys.join(", ")),
                 };
                 let wanted =
-                    tables_with(name).map_or(wanted, |it| format!("it belongs under {it}"));
+                    tables_with(name).map_or(wanted, |tables| format!("it belongs under {tables}"));
                 let wrong = format!("there is no key \"{name}\" in [{table}]; {wanted}");
                 return Err(self.error_at(at, &wrong));
             };

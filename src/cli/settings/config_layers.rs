@@ -159,14 +159,16 @@ impl ConfigLayers {
         let server = Server {
             program: self.program,
             command,
-            given: given.iter().filter_map(|it| it.arg.get_long()).collect(),
+            given: given
+                .iter()
+                .filter_map(|option| option.arg.get_long())
+                .collect(),
             is_checking: !values_of(given, "check_config").is_empty(),
         };
         let mut lines = server.ignored_keys(&file.map_or(Vec::new(), config_file::all_keys));
-        lines.extend(
-            server
-                .ignored_variables(|name| std::env::var_os(name).is_some_and(|it| !it.is_empty())),
-        );
+        lines.extend(server.ignored_variables(|name| {
+            std::env::var_os(name).is_some_and(|value| !value.is_empty())
+        }));
         lines.iter().for_each(|line| print_notice("warning", line));
     }
 

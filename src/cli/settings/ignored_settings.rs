@@ -77,8 +77,10 @@ impl Server<'_> {
                 let all = Program::Chat.options();
                 let readers = all
                     .get_subcommands()
-                    .filter(|it| find_option(key, &[it]).is_some());
-                let names = Vec::from_iter(readers.map(|it| format!("chat {}", it.get_name())));
+                    .filter(|subcommand| find_option(key, &[subcommand]).is_some());
+                let names = Vec::from_iter(
+                    readers.map(|subcommand| format!("chat {}", subcommand.get_name())),
+                );
                 Some(format!("it is for {}", names.join(", ")))
             }
             (Program::Node | Program::Web, Program::Chat)

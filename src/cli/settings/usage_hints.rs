@@ -55,7 +55,7 @@ impl CommandLine<'_> {
             self.arguments
                 .get(at)
                 .filter(|_| self.program == Program::Chat)
-                .and_then(|it| it.to_str())
+                .and_then(|argument| argument.to_str())
                 .unwrap_or_default()
         };
         let tip = match error.kind() {
@@ -65,7 +65,7 @@ impl CommandLine<'_> {
             ErrorKind::UnknownArgument if arg == "--chat" && self.program == Program::Chat => Some("this command works only on a node's own machine".to_owned()),
             ErrorKind::InvalidSubcommand => {
                 let similar = said(ContextKind::SuggestedSubcommand);
-                let is_typo = |it: &str| it.starts_with(word(1)) || nearest(word(1), [it]).is_some();
+                let is_typo = |candidate: &str| candidate.starts_with(word(1)) || nearest(word(1), [candidate]).is_some();
                 if similar.split_whitespace().any(is_typo) {
                     return;
                 }

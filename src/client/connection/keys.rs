@@ -77,7 +77,7 @@ impl ClientTask {
             .scout
             .route
             .as_ref()
-            .is_some_and(|it| it.peer.ip().to_canonical().is_loopback())
+            .is_some_and(|route| route.peer.ip().to_canonical().is_loopback())
         {
             return;
         }

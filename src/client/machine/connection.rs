@@ -198,7 +198,9 @@ impl Machine {
             self.options.token = Some(token);
         }
         // A former guest of another chat cannot sign in here, so the present user stays.
-        if self.token().is_some_and(|it| !keyring.may_send(it, server))
+        if self
+            .token()
+            .is_some_and(|token| !keyring.may_send(token, server))
             && let Some(present) = self.fallback.take()
         {
             (self.options.name, self.options.token) = present;

@@ -99,7 +99,9 @@ impl WriteOutbox {
     }
 
     pub(super) fn rooms(&self) -> impl Iterator<Item = &RoomRef> {
-        self.pending.iter().filter_map(|it| write_room(&it.frame))
+        self.pending
+            .iter()
+            .filter_map(|write| write_room(&write.frame))
     }
 
     pub(super) fn room(&self, nonce: &Nonce) -> Option<RoomRef> {

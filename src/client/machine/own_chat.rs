@@ -34,7 +34,10 @@ impl Machine {
         let Some(token) = self.options.token.clone() else {
             return false;
         };
-        let Some(uid) = TokenOwner::of(&token).map(|it| it.uid).or(self.uid.clone()) else {
+        let Some(uid) = TokenOwner::of(&token)
+            .map(|owner| owner.uid)
+            .or(self.uid.clone())
+        else {
             return false;
         };
         if verdict == TokenVerdict::Revoked {
@@ -42,7 +45,12 @@ impl Machine {
             self.effects.push(AnyEffect::TellVerdict(uid, verdict));
             return false;
         }
-        if self.own_chat.user.as_ref().is_none_or(|it| it.uid != uid) {
+        if self
+            .own_chat
+            .user
+            .as_ref()
+            .is_none_or(|user| user.uid != uid)
+        {
             return false;
         }
         self.own_chat.kept = Some((self.options.name.clone(), token));
@@ -55,7 +63,7 @@ impl Machine {
     /// account, lets a member in as a guest.
     pub(super) fn accept_session(&mut self, session: &Session) -> bool {
         let own = self.own_chat.user.as_ref();
-        let was_member = own.is_some_and(|it| it.uid == session.uid && it.is_member);
+        let was_member = own.is_some_and(|user| user.uid == session.uid && user.is_member);
         if was_member && session.guest && self.follow_verdict(TokenVerdict::UnknownAccount) {
             return false;
         }

@@ -94,15 +94,15 @@ impl PendingLeaves {
         let untried = self
             .rooms
             .get_mut(room)
-            .filter(|it| it.join == ExtraJoin::NotSent);
+            .filter(|leave| leave.join == ExtraJoin::NotSent);
         untried
-            .map(|it| (it.join, it.due_ms) = (ExtraJoin::Sent, Some(0)))
+            .map(|leave| (leave.join, leave.due_ms) = (ExtraJoin::Sent, Some(0)))
             .is_some()
     }
 
     pub(super) fn note_join(&mut self, room: &RoomRef, answer: &ServerFrame) {
         if let Some(leave) = self.rooms.get_mut(room)
-            && matches!(answer, ServerFrame::Error(it) if it.code.is_passing())
+            && matches!(answer, ServerFrame::Error(error) if error.code.is_passing())
         {
             leave.join = ExtraJoin::Failed;
         }
@@ -112,8 +112,10 @@ impl PendingLeaves {
         let failed = self
             .rooms
             .get_mut(room)
-            .filter(|it| it.join == ExtraJoin::Failed);
-        failed.map(|it| it.join = ExtraJoin::NotSent).is_some()
+            .filter(|leave| leave.join == ExtraJoin::Failed);
+        failed
+            .map(|leave| leave.join = ExtraJoin::NotSent)
+            .is_some()
     }
 
     /// Removes the room after the node's response. Returns the id of the user's request to leave, if the user expects a

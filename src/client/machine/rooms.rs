@@ -102,7 +102,7 @@ impl Rooms {
         let is_room = !room.is_direct();
         let state = RoomState {
             limit,
-            has_sent_join: known.as_ref().is_some_and(|it| it.has_sent_join),
+            has_sent_join: known.as_ref().is_some_and(|state| state.has_sent_join),
             cursor: known.filter(|_| !is_room).and_then(|state| state.cursor),
             requested_by_user: true,
             needs_newest: true,
@@ -144,7 +144,7 @@ impl Rooms {
         if self.rooms.contains_key(&key) {
             return Some(key);
         }
-        let is_it = |key: &str, state: &RoomState| match room {
+        let is_wanted_room = |key: &str, state: &RoomState| match room {
             RoomRef::Room(_) | RoomRef::Private(_) => false,
             RoomRef::DirectUid(uid) => state.partner.as_ref() == Some(uid),
             RoomRef::Direct(name) => match RoomRef::parse(key) {
@@ -153,7 +153,7 @@ impl Rooms {
             },
         };
         let mut rooms = self.rooms.iter();
-        let found = rooms.find(|(key, state)| is_it(key, state));
+        let found = rooms.find(|(key, state)| is_wanted_room(key, state));
         found.map(|(key, _)| key.clone())
     }
 
@@ -197,12 +197,12 @@ impl Rooms {
     /// Returns whether the room's `join` has left, and is unanswered.
     pub(super) fn is_joining(&self, room: &RoomRef) -> bool {
         self.get(room)
-            .is_some_and(|it| !it.joined && it.sync_state == SyncState::Requested)
+            .is_some_and(|state| !state.joined && state.sync_state == SyncState::Requested)
     }
 
     /// Returns whether the room may take one of the session's places at the node.
     pub(super) fn may_be_in(&self, room: &RoomRef) -> bool {
-        self.get(room).is_some_and(|it| it.has_sent_join)
+        self.get(room).is_some_and(|state| state.has_sent_join)
     }
 
     /// Returns the next request that is due: to join a room, or to read the events that the client has missed there.

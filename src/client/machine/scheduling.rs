@@ -40,16 +40,18 @@ impl Background {
 
     /// Empties the queue, and returns the ids of the caller's requests.
     pub(super) fn connection_lost(&mut self) -> Vec<i64> {
-        let is_callers = |it: &Waiting| matches!(it.purpose, RequestPurpose::UserRequest);
+        let is_callers = |waiting: &Waiting| matches!(waiting.purpose, RequestPurpose::UserRequest);
         self.waiting
             .drain(..)
             .filter(is_callers)
-            .map(|it| it.re)
+            .map(|waiting| waiting.re)
             .collect()
     }
 
     fn push(&mut self, re: i64, purpose: RequestPurpose, request: AnyRequest, priority: Priority) {
-        let at = self.waiting.partition_point(|it| it.priority <= priority);
+        let at = self
+            .waiting
+            .partition_point(|waiting| waiting.priority <= priority);
         self.waiting.insert(
             at,
             Waiting {
@@ -107,7 +109,7 @@ impl Machine {
         let asked = self
             .queued_requests
             .iter()
-            .filter_map(|(_, it)| request_room(it));
+            .filter_map(|(_, request)| request_room(request));
         let shown = self.background.shown.iter();
         let mut rooms = Vec::from_iter(shown.chain(self.outbox.rooms()).chain(asked));
         rooms.dedup();
@@ -146,9 +148,9 @@ impl Machine {
 
     /// Sends the first waiting request that has at least this priority and needs no join. Returns false if there is none.
     fn write_waiting(&mut self, lowest: Priority) -> bool {
-        let is_due = |it: &Waiting| {
-            it.priority <= lowest
-                && request_room(&it.request).is_none_or(|room| self.rooms.can_write(room))
+        let is_due = |waiting: &Waiting| {
+            waiting.priority <= lowest
+                && request_room(&waiting.request).is_none_or(|room| self.rooms.can_write(room))
         };
         let Some(at) = self.background.waiting.iter().position(is_due) else {
             return false;

@@ -308,7 +308,9 @@ impl Machine {
         match error.code {
             ErrorCode::BadToken if self.is_app() => self.report_name_refused(error),
             ErrorCode::BadToken if self.options.token.is_some() => {
-                if self.leave_foreign_node() || verdict.is_some_and(|it| self.follow_verdict(it)) {
+                if self.leave_foreign_node()
+                    || verdict.is_some_and(|verdict| self.follow_verdict(verdict))
+                {
                     return;
                 }
                 self.options.token = None;
@@ -321,7 +323,7 @@ impl Machine {
             }
             // The token of a removed user works again after a sign-on or the end of a ban, so the same name keeps it.
             ErrorCode::Forbidden if self.options.token.is_some() => {
-                if verdict.is_some_and(|it| self.follow_verdict(it)) {
+                if verdict.is_some_and(|verdict| self.follow_verdict(verdict)) {
                     return;
                 }
                 let present = (self.options.name.clone(), self.options.token.clone());
@@ -455,12 +457,12 @@ impl Machine {
                 .pending_leaves
                 .postpone(room, self.now.ms + pause_ms);
         }
-        if matches!(&answer, ServerFrame::Error(it) if it.code == ErrorCode::UnknownType) {
+        if matches!(&answer, ServerFrame::Error(error) if error.code == ErrorCode::UnknownType) {
             // At a node without `unsubscribe`, only a new session frees the place.
             return self.connection_lost("the session is in too many rooms".to_owned(), 0);
         }
         // Only a session in the room can end the membership, and this room's join may have been queued or left out.
-        if matches!(&answer, ServerFrame::Error(it) if it.code == ErrorCode::NotInRoom)
+        if matches!(&answer, ServerFrame::Error(error) if error.code == ErrorCode::NotInRoom)
             && self.background.is_on
             && self.rooms.pending_leaves.repeat_after_join(room)
         {

@@ -510,7 +510,11 @@ impl Core {
 
     /// Restores the session's state on the node, and repeats its unanswered requests.
     pub(super) fn resend_requests(&mut self, id: SessionId) {
-        let Some(session) = self.sessions.get(&id).filter(|it| !it.holds_requests()) else {
+        let Some(session) = self
+            .sessions
+            .get(&id)
+            .filter(|session| !session.holds_requests())
+        else {
             return;
         };
         let mut say = |json: &str| ToNode::Frame { id, json }.write(&mut self.output);

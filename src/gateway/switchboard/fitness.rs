@@ -15,7 +15,11 @@ impl Core {
     pub fn set_fitness(&mut self, fitness: Fitness) {
         if std::mem::replace(&mut self.fitness, fitness) != fitness {
             let notice = fitness_frame(None, fitness);
-            for session in self.sessions.values().filter(|it| it.wants_fitness) {
+            for session in self
+                .sessions
+                .values()
+                .filter(|session| session.wants_fitness)
+            {
                 self.counts.frames += 1;
                 session.outbox.push_required(notice.clone());
             }

@@ -61,7 +61,7 @@ impl Archive {
         let profile = ImportedProfile {
             uid: uid.clone(),
             name,
-            full_name: Some(full_name).filter(|it| !it.is_empty()),
+            full_name: Some(full_name).filter(|text| !text.is_empty()),
             email: is_address.then(|| email.to_owned()),
             guest: profile.guest,
             inactive: profile.inactive,
@@ -123,7 +123,7 @@ impl Archive {
             let can_moderate = |uid: &Uid| {
                 self.profiles
                     .get(uid)
-                    .is_none_or(|it| !it.guest && !it.inactive)
+                    .is_none_or(|profile| !profile.guest && !profile.inactive)
             };
             listing.moderators.retain(can_moderate);
             if listing.access == ImportedAccess::Open {

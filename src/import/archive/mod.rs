@@ -211,7 +211,7 @@ impl Archive {
             self.skipped.add(Skipped::UndatedMessages, 1);
             return Ok(false);
         }
-        let is_invalid = |it: &mut ImportedReaction| parse_emoji(&it.emoji).is_err();
+        let is_invalid = |reaction: &mut ImportedReaction| parse_emoji(&reaction.emoji).is_err();
         let invalid = post.reactions.extract_if(.., is_invalid).count();
         self.skipped.add(Skipped::Reactions, invalid);
         let room = self.use_room(&post);

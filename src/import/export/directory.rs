@@ -38,7 +38,7 @@ pub(super) struct Directory {
 impl Directory {
     pub(super) fn new(mut people: Vec<ExportedPerson>, rooms: &[ExportedRoom]) -> Directory {
         let mut directory = Directory::default();
-        people.sort_by_key(|it| std::cmp::Reverse((it.is_active, it.rank)));
+        people.sort_by_key(|person| std::cmp::Reverse((person.is_active, person.rank)));
         directory.add_people(people);
         // Readers find a channel's folder by its name, but two private rooms can have the same.
         let reserved = LISTINGS.map(|(name, _)| name).into_iter().chain([
@@ -61,8 +61,8 @@ impl Directory {
                 .chain((2..).map(|number| format!("{wanted}-{number}")));
             directory.folders.extend(
                 names
-                    .find(|it| !it.is_empty() && taken.insert(trimmed(it)))
-                    .map(|it| (room.key.clone(), it)),
+                    .find(|name| !name.is_empty() && taken.insert(trimmed(name)))
+                    .map(|name| (room.key.clone(), name)),
             );
             if room.kind == ExportedKind::Public {
                 directory.channels.insert(room.name.clone(), room_id(room));
@@ -91,8 +91,10 @@ impl Directory {
     /// People with an account come first, so that they keep a name that a guest has used too.
     pub(super) fn users(&self, time: Ts) -> impl Iterator<Item = Value> {
         let mut people = Vec::from_iter(self.people.values());
-        people.sort_by_key(|it| std::cmp::Reverse(it.rank));
-        let handles = ascii_handles(&Vec::from_iter(people.iter().map(|it| it.name.as_str())));
+        people.sort_by_key(|person| std::cmp::Reverse(person.rank));
+        let handles = ascii_handles(&Vec::from_iter(
+            people.iter().map(|person| person.name.as_str()),
+        ));
         people
             .into_iter()
             .zip(handles)
@@ -127,7 +129,8 @@ impl Directory {
     pub(super) fn listing(&self, room: &ExportedRoom) -> Value {
         let ids = |users: &BTreeSet<Uid>| Vec::from_iter(users.iter().map(user_id));
         if room.kind == ExportedKind::Direct {
-            let members = [room.members.first(), room.members.last()].map(|it| it.map(user_id));
+            let members =
+                [room.members.first(), room.members.last()].map(|member| member.map(user_id));
             return json!({"id": room_id(room), "created": 0, "members": members, "chat_hidden_from": ids(&room.hidden_from)});
         }
         // mmetl makes a channel of a conversation with over eight people, and finds its folder by the purpose.
@@ -197,7 +200,7 @@ fn ascii_handles(names: &[&str]) -> Vec<String> {
         let mut free = std::iter::once(stem.clone())
             .chain((at + 1..).map(|number| format!("{stem}-{number}")));
         handles[at] = free
-            .find(|it| taken.insert(it.clone()))
+            .find(|handle| taken.insert(handle.clone()))
             .expect("the numbers do not end");
     }
     handles

@@ -45,13 +45,16 @@ pub(super) fn convert(
         json!({"name": emoji_name(emoji), "count": users.len(), "users": Vec::from_iter(users.iter().map(user_id)), "chat_emoji": emoji})
     });
     let files = FileMessage::parse(own.id.as_str())
-        .map(|it| it.attachments(text))
+        .map(|file_message| file_message.attachments(text))
         .unwrap_or_default();
     for (field, list) in [
         ("reactions", Vec::from_iter(reactions)),
         (
             "files",
-            files.iter().map(|it| file(it, &user, own.ts)).collect(),
+            files
+                .iter()
+                .map(|attachment| file(attachment, &user, own.ts))
+                .collect(),
         ),
     ] {
         if !list.is_empty() {
@@ -88,12 +91,12 @@ fn add_thread(message: &ExportedMessage, json: &mut Value) {
         json["latest_reply"] = slack_ts(last.ts).into();
         json["reply_count"] = message.replies.len().into();
         json["reply_users"] = json!(BTreeSet::from_iter(
-            message.replies.iter().map(|it| user_id(&it.author))
+            message.replies.iter().map(|reply| user_id(&reply.author))
         ));
         json["replies"] = message
             .replies
             .iter()
-            .map(|it| json!({"user": user_id(&it.author), "ts": slack_ts(it.ts)}))
+            .map(|reply| json!({"user": user_id(&reply.author), "ts": slack_ts(reply.ts)}))
             .collect();
     }
 }

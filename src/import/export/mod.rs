@@ -104,7 +104,7 @@ pub async fn run(path: &Path, data: &Path, host: &impl Host) -> Result<(), Impor
     let missing = std::mem::take(&mut export.missing_files);
     export.finish(&team.rooms).map_err(unwritable)?;
     file.persist_noclobber(path)
-        .map_err(|it| unwritable(it.error))?;
+        .map_err(|failure| unwritable(failure.error))?;
     host.print(&summary)?;
     for name in &missing {
         host.notice(&format!("this node has no intact copy of {name}"));
@@ -143,7 +143,7 @@ impl Export<'_> {
             };
             self.directory.add_people(page.people);
             for mut message in page.messages {
-                message.replies.retain(|it| it.ts <= self.began);
+                message.replies.retain(|reply| reply.ts <= self.began);
                 if message.own.ts > self.began {
                     self.later_messages += 1;
                     continue;

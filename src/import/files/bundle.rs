@@ -367,6 +367,7 @@ fn is_ignored(name: &str) -> bool {
 
 fn is_in_mattermost_data(name: &str) -> bool {
     let parts: Vec<&str> = name.split('/').collect();
-    let is_it = |it: &[&str]| matches!(it, ["data", _, "teams", _, "channels", _, "users"]);
-    parts.windows(7).any(is_it)
+    let is_users_folder =
+        |parts: &[&str]| matches!(parts, ["data", _, "teams", _, "channels", _, "users"]);
+    parts.windows(7).any(is_users_folder)
 }

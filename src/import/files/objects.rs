@@ -48,7 +48,9 @@ impl JsonFormat {
     /// The parser sees a single object, so its position would mislead.
     fn damage(self, error: &serde_json::Error) -> String {
         let detail = error.to_string();
-        let detail = detail.rsplit_once(" at line ").map_or(&*detail, |it| it.0);
+        let detail = detail
+            .rsplit_once(" at line ")
+            .map_or(&*detail, |parts| parts.0);
         format!("is damaged, or not from {} ({detail})", self.name)
     }
 

@@ -139,7 +139,7 @@ impl Posts {
             .sort_unstable_by_key(|entry| (entry.key, entry.offset));
         for copies in self.entries.chunk_by_mut(|one, other| one.key == other.key) {
             let has_copy = copies.len() > 1;
-            copies.iter_mut().for_each(|it| it.has_copy = has_copy);
+            copies.iter_mut().for_each(|copy| copy.has_copy = has_copy);
         }
         for at in 0..self.entries.len() {
             if self.entries[at].thread == Thread::Outside

@@ -29,7 +29,10 @@ static MONTHS: LazyLock<HashMap<String, Vec<(i8, &str)>>> = LazyLock::new(|| {
 /// Parses `Tue Jan 05 2021`, with or without a time before the year. The names can have several words.
 pub(super) fn full_date(text: &str) -> Option<Date> {
     let is_time = |word: &str| word.contains(':') && word.starts_with(|c: char| c.is_ascii_digit());
-    let words: Vec<&str> = text.split_whitespace().filter(|it| !is_time(it)).collect();
+    let words: Vec<&str> = text
+        .split_whitespace()
+        .filter(|word| !is_time(word))
+        .collect();
     let [names @ .., day, year] = words.as_slice() else {
         return None;
     };

@@ -42,7 +42,7 @@ impl LogName {
     pub(super) fn of(path: &Path) -> LogName {
         let parts: Vec<String> = path
             .iter()
-            .map(|it| it.to_string_lossy().to_lowercase())
+            .map(|part| part.to_string_lossy().to_lowercase())
             .collect();
         let (mut target, mut digits) = (None, String::new());
         for part in parts.iter().rev() {
@@ -56,7 +56,9 @@ impl LogName {
             }
         }
         let target = target.unwrap_or_default();
-        let is_of_weechat = parts.last().is_some_and(|it| it.contains(".weechatlog"));
+        let is_of_weechat = parts
+            .last()
+            .is_some_and(|part| part.contains(".weechatlog"));
         let kind = match channel_in(&target) {
             Some(channel) => LogKind::Channel(channel.to_owned()),
             None if is_of_weechat => LogKind::OtherBuffer,

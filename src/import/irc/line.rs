@@ -155,7 +155,10 @@ fn entry(entry: &str) -> IrcEntry<'_> {
     if NOTICE_MARKS.contains(&first) {
         return topic(rest).map_or(IrcEntry::Notice, IrcEntry::Topic);
     }
-    if let Some((sender, text)) = entry.strip_prefix('<').and_then(|it| it.split_once('>')) {
+    if let Some((sender, text)) = entry
+        .strip_prefix('<')
+        .and_then(|rest| rest.split_once('>'))
+    {
         return message(sender, text.strip_prefix([' ', '\t']).unwrap_or(text));
     }
     if entry.starts_with("*\t") {

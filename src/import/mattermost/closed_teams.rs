@@ -25,7 +25,12 @@ impl ClosedTeams {
     /// Call it for active people who are no guests. A guest reads only their own channels in any team.
     pub(super) fn add_member(&mut self, uid: &Uid, user: &MattermostUser) {
         for (name, team) in &mut self.0 {
-            match user.teams.iter().flatten().any(|it| it.name == *name) {
+            match user
+                .teams
+                .iter()
+                .flatten()
+                .any(|joined| joined.name == *name)
+            {
                 true => drop(team.members.insert(uid.clone())),
                 false => team.has_outsiders = true,
             }
@@ -36,7 +41,7 @@ impl ClosedTeams {
     pub(super) fn readers(&self, team: &str) -> Option<&BTreeSet<Uid>> {
         self.0
             .get(team)
-            .filter(|it| it.has_outsiders)
-            .map(|it| &it.members)
+            .filter(|team| team.has_outsiders)
+            .map(|team| &team.members)
     }
 }

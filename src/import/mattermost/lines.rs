@@ -116,7 +116,10 @@ impl MattermostPost<'_> {
 }
 
 pub(super) fn has_role(roles: Option<&str>, role: &str) -> bool {
-    roles.unwrap_or_default().split(' ').any(|it| it == role)
+    roles
+        .unwrap_or_default()
+        .split(' ')
+        .any(|known| known == role)
 }
 
 /// Returns the name that people saw above a webhook's post. `user` of such a post is whoever created the webhook.

@@ -120,7 +120,7 @@ fn read_bundle(
         bundle.is_single_file()
             || FILE_ENDINGS
                 .iter()
-                .any(|it| file.name.to_lowercase().ends_with(it))
+                .any(|ending| file.name.to_lowercase().ends_with(ending))
     };
     let (exports, mut others): (Vec<_>, Vec<_>) = bundle.files().into_iter().partition(is_export);
     others.retain(|file| {
@@ -290,7 +290,8 @@ impl<'a> MattermostReader<'a> {
 
     fn add_user(&mut self, user: &lines::MattermostUser) {
         let uid = self.add_person(&user.username);
-        let parts = [&user.first_name, &user.last_name].map(|it| it.as_deref().unwrap_or_default());
+        let parts =
+            [&user.first_name, &user.last_name].map(|part| part.as_deref().unwrap_or_default());
         let profile = Profile {
             full_name: &parts.join(" "),
             email: user.email.as_deref().unwrap_or_default(),
@@ -455,7 +456,7 @@ impl<'a> MattermostReader<'a> {
             let places = [format!("{folder}data/{inner}"), format!("{folder}{inner}")];
             let place = places
                 .into_iter()
-                .find(|it| self.attachments.has(it))
+                .find(|place| self.attachments.has(place))
                 .unwrap_or_default();
             let file = self.attachments.find(&place, file_name(&inner));
             self.attached.insert(place);

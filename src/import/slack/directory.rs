@@ -47,7 +47,7 @@ impl Directory {
         let profile = Profile {
             full_name: other["chat_full_name"]
                 .as_str()
-                .or_else(|| full_names.find(|it| !it.trim().is_empty()))
+                .or_else(|| full_names.find(|name| !name.trim().is_empty()))
                 .unwrap_or_default(),
             email: own["email"].as_str().unwrap_or_default(),
             guest: has(&["is_restricted", "is_ultra_restricted", "is_stranger"]),
@@ -63,9 +63,10 @@ impl Directory {
         let shown = own["display_name"]
             .as_str()
             .map(str::trim)
-            .filter(|it| it.contains(char::is_alphanumeric));
-        let shown = shown.map(|it| {
-            UserName::parse(it).map_or_else(|_| names::from_title(it), |name| name.to_string())
+            .filter(|name| name.contains(char::is_alphanumeric));
+        let shown = shown.map(|shown| {
+            UserName::parse(shown)
+                .map_or_else(|_| names::from_title(shown), |name| name.to_string())
         });
         let uid = self.add_named(&id, shown.or(name).as_deref().unwrap_or(&id), archive)?;
         archive.add_profile(&uid, &profile);

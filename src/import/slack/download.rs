@@ -84,7 +84,8 @@ impl Downloader {
 
     /// Returns where the complete file is, or will be.
     pub(super) fn path_of(&self, file: &SharedFile) -> PathBuf {
-        let is_safe = file.id.len() <= 64 && file.id.bytes().all(|it| it.is_ascii_alphanumeric());
+        let is_safe =
+            file.id.len() <= 64 && file.id.bytes().all(|byte| byte.is_ascii_alphanumeric());
         match is_safe {
             true => self.folder.join(&file.id),
             false => self.folder.join(ids::nonce(&[&file.id]).as_str()),
@@ -135,7 +136,7 @@ impl Downloader {
                 printed = Instant::now();
             }
         }
-        for file in files.iter().filter(|it| !self.path_of(it).exists()) {
+        for file in files.iter().filter(|file| !self.path_of(file).exists()) {
             let untried = || Failure::Passing("not tried, after many failures".to_owned(), None);
             failures.entry(file.id.clone()).or_insert_with(untried);
         }
@@ -169,7 +170,7 @@ impl Downloader {
         part: &Path,
         bytes_max: u64,
     ) -> Result<u64, Failure> {
-        let held = fs::metadata(part).map_or(0, |it| it.len());
+        let held = fs::metadata(part).map_or(0, |metadata| metadata.len());
         let (head, mut body) = self
             .request(file.download.as_deref().unwrap_or_default(), held)
             .await?
@@ -177,7 +178,7 @@ impl Downloader {
         let header = |name| {
             head.headers
                 .get(name)
-                .and_then(|it| it.to_str().ok())
+                .and_then(|header| header.to_str().ok())
                 .unwrap_or_default()
         };
         let mut size = match head.status {
@@ -239,8 +240,9 @@ impl Downloader {
                 Failure::Refused("the address is not an http or https URL".to_owned())
             })?;
             if from > 0 {
-                headers
-                    .extend(HeaderValue::try_from(format!("bytes={from}-")).map(|it| (RANGE, it)));
+                headers.extend(
+                    HeaderValue::try_from(format!("bytes={from}-")).map(|range| (RANGE, range)),
+                );
             }
             let response = timeout(WAIT_MAX, outbound::download(&destination, headers)).await;
             let response =
@@ -255,7 +257,7 @@ impl Downloader {
             let location = response
                 .headers()
                 .get(LOCATION)
-                .and_then(|it| it.to_str().ok());
+                .and_then(|header| header.to_str().ok());
             match location.filter(|_| response.status().is_redirection()) {
                 Some(location) => url = url.join(location).map_err(invalid)?,
                 None => return Ok(response),
@@ -271,12 +273,12 @@ impl Downloader {
         let host = url.domain().unwrap_or_default();
         let is_in = |domain: &&str| {
             host.strip_suffix(domain)
-                .is_some_and(|it| it.is_empty() || it.ends_with('.'))
+                .is_some_and(|prefix| prefix.is_empty() || prefix.ends_with('.'))
         };
         match url.scheme() == "https" && url.port().is_none() && SLACK_DOMAINS.iter().any(is_in) {
             true => (
                 url.to_string(),
-                HeaderMap::from_iter(self.token.clone().map(|it| (AUTHORIZATION, it))),
+                HeaderMap::from_iter(self.token.clone().map(|token| (AUTHORIZATION, token))),
             ),
             false => (without_tokens(url.as_str()), HeaderMap::new()),
         }

@@ -127,12 +127,16 @@ impl Workspace {
             room,
             pins: items(&entry.pins).iter().filter_map(pin).collect(),
         });
-        let identity =
-            |it: &Option<ChannelRoom>| it.as_ref().map(|it| (it.id.clone(), it.room.clone()));
+        let identity = |listed: &Option<ChannelRoom>| {
+            listed
+                .as_ref()
+                .map(|channel| (channel.id.clone(), channel.room.clone()))
+        };
         // Some tools name each folder by its channel's id.
         for folder in [entry.folder().nfc().collect(), entry.id.clone()] {
             let earlier = self.folders.get(&folder);
-            let is_contradicted = earlier.is_some_and(|it| identity(it) != identity(&channel));
+            let is_contradicted =
+                earlier.is_some_and(|earlier| identity(earlier) != identity(&channel));
             self.folders
                 .insert(folder, channel.clone().filter(|_| !is_contradicted));
         }
@@ -163,7 +167,7 @@ impl SlackChannel {
         // A member of an open channel whom the list of users lacks is nobody who could be claimed.
         let members = match access {
             SlackAccess::Open => {
-                let all = self.members.iter().flatten().map(|it| user_uid(it));
+                let all = self.members.iter().flatten().map(|id| user_uid(id));
                 all.filter(|uid| archive.has_person(uid)).collect()
             }
             SlackAccess::Private | SlackAccess::Conversation => self.add_members(archive),
@@ -202,13 +206,13 @@ impl SlackChannel {
             }
             // As a conversation, both people could read it.
             SlackAccess::Conversation if !self.chat_hidden_from.is_empty() => {
-                let label =
-                    Vec::from_iter(members.iter().map(|it| archive.name_of(it).as_str())).join("-");
+                let label = Vec::from_iter(members.iter().map(|uid| archive.name_of(uid).as_str()))
+                    .join("-");
                 let room = archive.add_private_room(id, &label);
                 listing
                     .members
                     .get_or_insert_default()
-                    .retain(|it| self.chat_hidden_from.iter().all(|id| user_uid(id) != *it));
+                    .retain(|uid| self.chat_hidden_from.iter().all(|id| user_uid(id) != *uid));
                 archive.list_private_room(&room, ImportedAccess::Private, listing);
                 Some(room.key())
             }

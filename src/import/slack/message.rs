@@ -68,7 +68,10 @@ impl MessageReader<'_> {
             match subtype {
                 "tombstone" | "message_deleted" => skipped.add(Skipped::DeletedMessages, 1),
                 "message_changed" => skipped.add(Skipped::FormerTexts, 1),
-                _ if NOTICE_SUBTYPES.iter().any(|it| subtype.starts_with(it)) => {
+                _ if NOTICE_SUBTYPES
+                    .iter()
+                    .any(|prefix| subtype.starts_with(prefix)) =>
+                {
                     skipped.add(Skipped::Notices, 1);
                 }
                 _ => skipped.add_at(Skipped::UnknownMessages, 1, || subtype.to_owned()),
@@ -142,9 +145,12 @@ impl MessageReader<'_> {
             let name = message["file"]["name"].as_str();
             return self.archive.with_file_names(text, name.into_iter());
         }
-        let has_text = message["text"].as_str().is_some_and(|it| !it.is_empty());
+        let has_text = message["text"]
+            .as_str()
+            .is_some_and(|text| !text.is_empty());
         if let Some(Value::Array(attachments)) = message.get_mut("attachments") {
-            let previews = attachments.extract_if(.., |it| is_link_preview(it, has_text));
+            let previews =
+                attachments.extract_if(.., |attachment| is_link_preview(attachment, has_text));
             self.archive
                 .skipped
                 .add(Skipped::LinkPreviews, previews.count());
@@ -162,7 +168,9 @@ impl MessageReader<'_> {
         // Until 2018 a message had one `file`, which its text names.
         if files.is_empty() && message["file"].is_object() && !is_comment(message) {
             files = std::slice::from_ref(&message["file"]);
-            is_named = message["text"].as_str().is_some_and(|it| !it.is_empty());
+            is_named = message["text"]
+                .as_str()
+                .is_some_and(|text| !text.is_empty());
         }
         for file in files.iter().map(SharedFile::new) {
             if let Some(address) = &file.external {

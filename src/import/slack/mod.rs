@@ -91,7 +91,10 @@ impl Exports {
                 exports.push(Export::sort_files(bundle, archive));
                 Ok(())
             })?;
-            if exports[earlier..].iter().all(|it| it.users.is_empty()) {
+            if exports[earlier..]
+                .iter()
+                .all(|export| export.users.is_empty())
+            {
                 let problem = "has no users.json: name the ZIP file of Slack's export, or its unpacked folder";
                 return Err(ReadError::new(path, problem));
             }
@@ -106,7 +109,7 @@ impl Exports {
             for file in exports[at].bundle.attached() {
                 let mut own_first = std::iter::once(&exports[at]).chain(&exports);
                 match files::slack_file_id(&file.name)
-                    .and_then(|id| own_first.find_map(|it| it.survey.files.get(id)))
+                    .and_then(|id| own_first.find_map(|export| export.survey.files.get(id)))
                 {
                     Some(entry) if attachments.has(&entry.id) => {}
                     Some(entry) => {
@@ -136,32 +139,35 @@ impl Exports {
         host: &impl Host,
     ) -> Result<(), ImportError> {
         // An entry of a newer export replaces that of an older one, whose token may have ended.
-        let all = self.exports.iter().rev().flat_map(|it| &it.survey.files);
+        let all = self
+            .exports
+            .iter()
+            .rev()
+            .flat_map(|export| &export.survey.files);
         let mut wanted: BTreeMap<&String, &SharedFile> =
-            all.filter(|(_, it)| it.download.is_some()).collect();
+            all.filter(|(_, file)| file.download.is_some()).collect();
         wanted.retain(|id, _| !attachments.has(id));
-        let missing = wanted
-            .values()
-            .copied()
-            .filter(|it| !File::open(downloader.path_of(it)).is_ok_and(|copy| it.matches(&copy)));
+        let missing = wanted.values().copied().filter(|file| {
+            !File::open(downloader.path_of(file)).is_ok_and(|copy| file.matches(&copy))
+        });
         let fits = |file: &&SharedFile| file.size.unwrap_or(0).max(1) <= attachments.bytes_max;
         let (missing, large): (Vec<&SharedFile>, Vec<_>) = missing.partition(fits);
         self.failures.extend(
             large
                 .iter()
-                .map(|it| (it.id.clone(), Some(Failure::TooLarge))),
+                .map(|file| (file.id.clone(), Some(Failure::TooLarge))),
         );
         if dry_run {
             let bytes = missing
                 .iter()
-                .filter_map(|it| it.size)
+                .filter_map(|file| file.size)
                 .fold(0, u64::saturating_add);
             host.print(&format!(
                 "Will be downloaded: {}\n",
                 count(missing.len(), bytes)
             ))?;
             self.failures
-                .extend(missing.iter().map(|it| (it.id.clone(), None)));
+                .extend(missing.iter().map(|file| (file.id.clone(), None)));
         } else {
             let failures = downloader
                 .fetch_all(&missing, attachments.bytes_max, host)
@@ -213,7 +219,7 @@ impl Exports {
         archive.mark_unlisted_people();
         self.exports
             .into_iter()
-            .for_each(|it| attachments.keep(it.bundle));
+            .for_each(|export| attachments.keep(export.bundle));
         Ok(())
     }
 }
@@ -305,7 +311,8 @@ impl Export {
         for workspace in workspaces.values() {
             workspace.set_topics(directory, archive);
         }
-        let folders: BTreeSet<(&str, &str)> = self.days.keys().map(|it| split_path(it)).collect();
+        let folders: BTreeSet<(&str, &str)> =
+            self.days.keys().map(|path| split_path(path)).collect();
         for (folder, days) in &self.days {
             let (root, name) = split_path(folder);
             let has_folder = |name: &str| folders.contains(&(root, name));

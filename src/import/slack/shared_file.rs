@@ -28,7 +28,7 @@ impl SharedFile {
     /// that export a workspace save that page under the file's name.
     pub(super) fn matches(&self, copy: &File) -> bool {
         if let Some(size) = self.size.filter(|size| *size > 0) {
-            return copy.metadata().is_ok_and(|it| it.len() == size);
+            return copy.metadata().is_ok_and(|metadata| metadata.len() == size);
         }
         let mut start = [0; 64];
         let length = copy.read_at(&mut start, 0).unwrap_or(0);
@@ -41,14 +41,14 @@ impl SharedFile {
         self.size.is_some_and(|size| size > 0)
             || [".html", ".htm"]
                 .iter()
-                .any(|it| self.name.to_lowercase().ends_with(it))
+                .any(|ending| self.name.to_lowercase().ends_with(ending))
     }
 
     pub(super) fn new(file: &Value) -> SharedFile {
-        let text = |field: &str| file[field].as_str().filter(|it| !it.is_empty());
+        let text = |field: &str| file[field].as_str().filter(|text| !text.is_empty());
         let address = |fields: [&str; 2]| {
             let mut all = fields.into_iter().filter_map(text);
-            all.find(|it| it.starts_with("https://") || it.starts_with("http://"))
+            all.find(|url| url.starts_with("https://") || url.starts_with("http://"))
         };
         let mode = text("mode").unwrap_or_default();
         let is_external = file["is_external"] == true || mode == "external";

@@ -47,8 +47,9 @@ impl Survey {
         let message: Entry = MESSAGES.parse(json).unwrap_or_default();
         self.as_of = newest(self.as_of, time(&message.ts).unwrap_or_default());
         let profiles = [&message.user_profile, &message.bot_profile].into_iter();
-        let names = profiles
-            .flat_map(|it| ["display_name", "name", "real_name"].map(|name| it[name].as_str()));
+        let names = profiles.flat_map(|profile| {
+            ["display_name", "name", "real_name"].map(|name| profile[name].as_str())
+        });
         if let Some(id) = message.user.as_str()
             && let Some(name) = names.flatten().find(|name| !name.is_empty())
             && self.seen_authors.insert(id.to_owned())

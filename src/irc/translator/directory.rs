@@ -127,7 +127,7 @@ impl Translator {
             },
             move |this, answer| {
                 let mut people = answer.iter().flat_map(|page| &page.people);
-                then(this, people.find(|it| it.uid == uid));
+                then(this, people.find(|person| person.uid == uid));
             },
         );
     }
@@ -169,7 +169,7 @@ impl Translator {
     /// The node leaves out an open room's guests, so those who are online come from the roster.
     fn members_text(&self, channel: &str, mut members: Vec<MemberInfo>) -> String {
         let roster = self.find_channel(channel).map(|at| &self.rooms[at].roster);
-        members.retain(|it| roster.is_none_or(|roster| roster.get(&it.uid).is_none()));
+        members.retain(|member| roster.is_none_or(|roster| roster.get(&member.uid).is_none()));
         let list = |mut names: Vec<String>| {
             names.sort_by_cached_key(|name| name.to_lowercase());
             match names.is_empty() {
@@ -196,7 +196,8 @@ impl Translator {
                     person.full_name.as_ref(),
                     person.status.as_ref(),
                 ];
-                let parts = Vec::from_iter(parts.into_iter().flatten().map(|it| it.to_lowercase()));
+                let parts =
+                    Vec::from_iter(parts.into_iter().flatten().map(|part| part.to_lowercase()));
                 let mut words = words.split_whitespace();
                 words.all(|word| parts.iter().any(|part| part.contains(word)))
             };

@@ -160,8 +160,12 @@ impl Translator {
             return self.list_targets(&target, command.param(2), limit);
         }
         let references = command.params[2..count - 1].iter().rev();
-        let references = references.filter(|it| !(subcommand == "LATEST" && *it == "*"));
-        let Some(references) = references.map(|it| Reference::parse(it)).collect() else {
+        let references =
+            references.filter(|reference| !(subcommand == "LATEST" && *reference == "*"));
+        let Some(references) = references
+            .map(|reference| Reference::parse(reference))
+            .collect()
+        else {
             let text = "A reference is msgid= or timestamp= with a valid value";
             return self.refuse_history(&["INVALID_PARAMS", &subcommand], text);
         };
@@ -247,7 +251,9 @@ impl Translator {
                     Ok(page) => page,
                     Err(refusal) => return this.fail_query(&query, &refusal),
                 };
-                let is_shown = |it: &Message| !it.deleted && !this.ignores(&it.uid, &it.from);
+                let is_shown = |message: &Message| {
+                    !message.deleted && !this.ignores(&message.uid, &message.from)
+                };
                 let has_more =
                     walk.add(&page.messages, is_shown) && page.more && walk.pages < PAGES_MAX;
                 match walk.page_length(wanted) {
@@ -298,7 +304,8 @@ impl Translator {
                 }
             };
             let (after, before) = (millisecond_end(from.min(to)), from.max(to));
-            let is_target = |it: &&RoomInfo| it.joined && after < it.last && it.last < before;
+            let is_target =
+                |room: &&RoomInfo| room.joined && after < room.last && room.last < before;
             let mut rooms = Vec::from_iter(rooms.iter().filter(is_target));
             rooms.sort_by_key(|room| room.last);
             let skipped = if from > to {

@@ -206,9 +206,9 @@ impl Translator {
         for id in shown
             .iter()
             .rev()
-            .filter_map(|it| self.unknown_answered(at, it))
+            .filter_map(|message| self.unknown_answered(at, message))
         {
-            if !wanted.contains(id) && page.iter().all(|it| it.id != *id) {
+            if !wanted.contains(id) && page.iter().all(|message| message.id != *id) {
                 wanted.push(id.clone());
             }
         }
@@ -304,7 +304,7 @@ impl Translator {
         let (from, quote) = match self.rooms[at].known(id) {
             Some(known) => (&*known.from, known.quote.to_string()),
             None => {
-                let message = page.iter().find(|it| it.id == *id)?;
+                let message = page.iter().find(|message| message.id == *id)?;
                 (message.from.as_str(), quote(id, message.text.as_ref()?))
             }
         };
@@ -337,7 +337,7 @@ impl Translator {
             .or_else(|| {
                 Some(
                     page.iter()
-                        .find(|it| it.id == *id || it.uid == uid)?
+                        .find(|message| message.id == *id || message.uid == uid)?
                         .from
                         .clone(),
                 )

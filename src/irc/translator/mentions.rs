@@ -57,10 +57,14 @@ impl Translator {
     /// Asks for the keywords, the ignored people and the groups. The node then tells each change.
     pub(super) fn request_settings(&mut self) {
         self.ask(request::Notify::default(), |this, answer| {
-            answer.iter().for_each(|it| this.take_settings(it))
+            answer
+                .iter()
+                .for_each(|settings| this.take_settings(settings))
         });
         self.ask(request::Groups {}, |this, answer| {
-            answer.iter().for_each(|it| this.take_groups(&it.groups))
+            answer
+                .iter()
+                .for_each(|answer| this.take_groups(&answer.groups))
         });
     }
 
@@ -70,26 +74,34 @@ impl Translator {
     }
 
     pub(super) fn take_groups(&mut self, groups: &[Group]) {
-        let is_own = |group: &&Group| group.members.iter().any(|it| self.is_me(&it.uid));
+        let is_own = |group: &&Group| group.members.iter().any(|member| self.is_me(&member.uid));
         let names = groups.iter().filter(is_own).map(|group| group.name.clone());
         self.attention.groups = names.collect();
     }
 
     pub(super) fn ignores(&self, uid: &Uid, name: &str) -> bool {
         let mut ignored = self.attention.ignored.iter();
-        ignored.any(|it| it.uid == *uid || (it.by_name && fold_name(&it.name) == fold_name(name)))
+        ignored.any(|person| {
+            person.uid == *uid || (person.by_name && fold_name(&person.name) == fold_name(name))
+        })
     }
 
     /// Like [`Translator::ignores`], for a reaction, which has only a name.
     pub(super) fn ignores_name(&self, name: &str) -> bool {
-        self.attention.ignored.iter().any(|it| it.name == name)
+        self.attention
+            .ignored
+            .iter()
+            .any(|person| person.name == name)
     }
 
     /// Returns whether a message in a channel notifies the user, perhaps without naming them.
     pub(super) fn is_notified_by(&self, message: &Message, age: Age) -> bool {
         let (attention, text) = (&self.attention, message.text.as_deref().unwrap_or_default());
-        let mut unread = attention.waiting.iter().flat_map(|it| &it.messages);
-        if unread.any(|it| it.id == message.id) {
+        let mut unread = attention
+            .waiting
+            .iter()
+            .flat_map(|waiting| &waiting.messages);
+        if unread.any(|other| other.id == message.id) {
             return true;
         }
         let may_mention = text.contains('@') || !attention.keywords.is_empty();
@@ -147,9 +159,9 @@ impl Translator {
                 return;
             }
             this.ask_unread(room.clone(), move |this, entry| {
-                let opens = |it: &&RoomUnread| {
-                    it.membership == Membership::Member
-                        && (held.room == FIRST_ROOM || it.people.is_some())
+                let opens = |unread: &&RoomUnread| {
+                    unread.membership == Membership::Member
+                        && (held.room == FIRST_ROOM || unread.people.is_some())
                 };
                 match entry.filter(opens).filter(|_| this.is_member()) {
                     Some(entry) => this.enter_with(room, Unread::of(entry)),
@@ -198,7 +210,8 @@ impl Translator {
     pub(super) fn fetch_mentions(&mut self) {
         self.ask_all_pages(request::Unread::default(), |this, answer| match answer {
             Ok(all) => {
-                let has_mentions = |it: &RoomUnread| it.mentions > 0 && it.people.is_none();
+                let has_mentions =
+                    |unread: &RoomUnread| unread.mentions > 0 && unread.people.is_none();
                 let waiting = this.attention.waiting.get_or_insert_default();
                 waiting
                     .rooms
@@ -227,10 +240,11 @@ impl Translator {
             let messages = page
                 .messages
                 .iter()
-                .filter(|it| page.unread.contains(&it.id));
+                .filter(|message| page.unread.contains(&message.id));
             waiting.messages.extend(messages.cloned());
             let lacks_older = |room: &RoomUnread| {
-                waiting.missing_in(room) > 0 && room.first.as_ref().map(|it| it.ts) < page.next
+                waiting.missing_in(room) > 0
+                    && room.first.as_ref().map(|first| first.ts) < page.next
             };
             if pages_left > 1 && waiting.rooms.iter().any(lacks_older) {
                 this.fetch_mention_page(page.next, pages_left - 1);
@@ -276,7 +290,10 @@ impl Translator {
 impl UnreadMentions {
     /// Returns how many of a room's unread mentions were counted, but not fetched.
     fn missing_in(&self, room: &RoomUnread) -> usize {
-        let fetched = self.messages.iter().filter(|it| it.room == room.room);
+        let fetched = self
+            .messages
+            .iter()
+            .filter(|message| message.room == room.room);
         (room.mentions as usize).saturating_sub(fetched.count())
     }
 }

@@ -108,7 +108,8 @@ impl Translator {
             }
             _ => done,
         };
-        let kicked = online.filter(|it| membership == Membership::Expelled && !self.is_me(&it.uid));
+        let kicked =
+            online.filter(|person| membership == Membership::Expelled && !self.is_me(&person.uid));
         let then = move |this: &mut Translator, answer: Result<(), Refusal>| match answer {
             Ok(()) => match (kicked, this.find_channel(&channel)) {
                 (Some(person), Some(at)) => this.show_kick(at, &this.own_mask(), &person.uid),
@@ -152,10 +153,10 @@ impl Translator {
                 let Ok(list) = answer else {
                     return this.person_left(at, &person, "leave");
                 };
-                let is_back = list.users.iter().flatten().any(|it| it.uid == person);
+                let is_back = list.users.iter().flatten().any(|user| user.uid == person);
                 match &list.members {
                     _ if is_back => {}
-                    Some(members) if members.iter().all(|it| it.uid != person) => {
+                    Some(members) if members.iter().all(|member| member.uid != person) => {
                         this.show_kick(at, &this.shared.server.clone(), &person);
                     }
                     _ => this.person_left(at, &person, "leave"),

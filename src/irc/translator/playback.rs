@@ -72,7 +72,7 @@ impl Translator {
                 this.queue_step(|this| this.fetch_mentions());
                 match answer {
                     Ok([]) => this.queue_step(Translator::explain_no_rooms),
-                    Ok(rooms) => rooms.iter().for_each(|it| this.resume(it)),
+                    Ok(rooms) => rooms.iter().for_each(|room| this.resume(room)),
                     // The client reconnects by itself, and would otherwise stay without its rooms.
                     Err(refusal) => return this.close(&refusal.message),
                 }
@@ -197,18 +197,19 @@ impl Translator {
         unread: Unread,
     ) {
         let confirmed = self.confirmed(&self.rooms[at].label);
-        let is_new = |it: &Message| {
-            let is_seen = match self.is_me(&it.uid) {
-                true => Kind::is_of_irc(&it.id),
-                false => read.covers(&it.origin, it.seq),
+        let is_new = |message: &Message| {
+            let is_seen = match self.is_me(&message.uid) {
+                true => Kind::is_of_irc(&message.id),
+                false => read.covers(&message.origin, message.seq),
             };
-            !is_seen && !covers(&confirmed, it)
+            !is_seen && !covers(&confirmed, message)
         };
         let (start, older) = self.find_unread(page, unread);
         let (before, since) = page.split_at(start);
-        let mut missed = Vec::from_iter(since.iter().filter(|it| is_new(it)).cloned());
-        missed.retain(|it| self.is_playable(it));
-        let may_be_unread = |it: &Message| is_new(it) && (older > 0 || it.ts > unread.last);
+        let mut missed = Vec::from_iter(since.iter().filter(|message| is_new(message)).cloned());
+        missed.retain(|message| self.is_playable(message));
+        let may_be_unread =
+            |message: &Message| is_new(message) && (older > 0 || message.ts > unread.last);
         if has_older && page.first().is_some_and(may_be_unread) {
             let (target, count) = (self.rooms[at].target(), missed.len());
             let text = format!(
@@ -223,13 +224,18 @@ impl Translator {
             let context = self.own_context(before, &confirmed, !missed.is_empty());
             missed.splice(
                 ..0,
-                context.iter().filter(|it| self.is_playable(it)).cloned(),
+                context
+                    .iter()
+                    .filter(|message| self.is_playable(message))
+                    .cloned(),
             );
             self.rooms[at].read_back_to = missed.first().map(|first| first.ts);
         }
         let shown = missed.clone();
         self.with_answered(at, &shown, page, move |this, at, page| {
-            missed.iter().for_each(|it| this.play(at, it, page));
+            missed
+                .iter()
+                .for_each(|message| this.play(at, message, page));
         });
     }
 
@@ -265,13 +271,15 @@ impl Translator {
         confirmed: &VersionVector,
         has_unread: bool,
     ) -> &'a [Message] {
-        let is_had = |it: &Message| {
-            covers(confirmed, it) || (self.is_me(&it.uid) && Kind::is_of_irc(&it.id))
+        let is_had = |message: &Message| {
+            covers(confirmed, message) || (self.is_me(&message.uid) && Kind::is_of_irc(&message.id))
         };
         let last = read.iter().rev().take(CONTEXT_MAX);
-        let context = &read[read.len() - last.take_while(|it| !is_had(it)).count()..];
-        let is_own = |it: &Message| {
-            self.is_me(&it.uid) && self.is_playable(it) && (has_unread || self.is_recent(it.ts))
+        let context = &read[read.len() - last.take_while(|message| !is_had(message)).count()..];
+        let is_own = |message: &Message| {
+            self.is_me(&message.uid)
+                && self.is_playable(message)
+                && (has_unread || self.is_recent(message.ts))
         };
         if context.iter().any(is_own) {
             context

@@ -129,7 +129,7 @@ impl Translator {
         let has_quit = self
             .quits
             .as_ref()
-            .is_some_and(|it| it.people.contains(uid));
+            .is_some_and(|quits| quits.people.contains(uid));
         if has_quit || self.is_me(uid) || !self.rooms[at].is_shown {
             return;
         }
@@ -140,7 +140,11 @@ impl Translator {
         }
         self.out.send(&Line::new(&source, "QUIT").text(reason));
         if self.rooms.iter().any(|room| room.roster.get(uid).is_some()) {
-            let mut people = self.quits.take().map(|it| it.people).unwrap_or_default();
+            let mut people = self
+                .quits
+                .take()
+                .map(|quits| quits.people)
+                .unwrap_or_default();
             people.retain(|uid| self.rooms.iter().any(|room| room.roster.get(uid).is_some()));
             people.push(uid.clone());
             let settle_at = self.now.instant + QUIT_GRACE;

@@ -108,7 +108,8 @@ impl Translator {
         } else {
             let neighbours = self.rooms.iter().flat_map(|room| room.roster.all());
             let people = neighbours.chain(self.own_info());
-            let people = BTreeMap::from_iter(people.rev().map(|it| (it.uid.clone(), it)));
+            let people =
+                BTreeMap::from_iter(people.rev().map(|person| (person.uid.clone(), person)));
             for person in people.values() {
                 if matches_pattern(pattern, &person.name) {
                     self.who_reply("*", person, "");
@@ -235,7 +236,10 @@ fn is_listed(room: &RoomInfo, conditions: &str) -> bool {
     }
     let channel = target_of(&room.room);
     let mut is_named = None;
-    for condition in conditions.split(',').filter(|it| !it.is_empty()) {
+    for condition in conditions
+        .split(',')
+        .filter(|condition| !condition.is_empty())
+    {
         let number = |rest: &str| rest.parse::<u32>().ok();
         let holds = match condition.split_at_checked(1) {
             Some(("<", rest)) => number(rest).is_some_and(|number| room.total < number),

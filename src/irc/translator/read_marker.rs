@@ -63,7 +63,10 @@ impl Translator {
             HISTORY_MAX,
             move |this, page| match page {
                 Ok(page) => {
-                    let places = page.messages.iter().map(|it| (it.origin.clone(), it.seq));
+                    let places = page
+                        .messages
+                        .iter()
+                        .map(|message| (message.origin.clone(), message.seq));
                     this.store_marker(room, places.collect(), ts);
                 }
                 Err(refusal) => this.refuse_marker(&room, &refusal.message),

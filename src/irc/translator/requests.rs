@@ -85,7 +85,7 @@ impl Requests {
 
     /// Returns the number of requests that wait, if all were made at this instant and none was refused.
     pub(super) fn count_made_at(&self, now: Instant) -> Option<usize> {
-        let is_new = |it: &Pending| it.asked_at == now && it.retry_at.is_none();
+        let is_new = |pending: &Pending| pending.asked_at == now && pending.retry_at.is_none();
         self.pending
             .iter()
             .all(is_new)
@@ -152,7 +152,10 @@ impl Translator {
         then: impl FnOnce(&mut Translator, Option<&RoomUnread>) + Send + 'static,
     ) {
         self.ask(unread_request(room), |this, answer| {
-            then(this, answer.as_ref().ok().and_then(|it| it.rooms.first()))
+            then(
+                this,
+                answer.as_ref().ok().and_then(|counts| counts.rooms.first()),
+            )
         });
     }
 
@@ -245,7 +248,10 @@ impl Translator {
 
     /// Handles the answers that are next in order. `new` is the one that has just come.
     fn take_answers(&mut self, new: Option<&Arc<ParsedFrame>>) {
-        while let Some(mut pending) = self.requests.pending.pop_front_if(|it| it.answer.is_some())
+        while let Some(mut pending) = self
+            .requests
+            .pending
+            .pop_front_if(|pending| pending.answer.is_some())
             && let Some(answer) = pending.answer.take()
         {
             let is_new = new.is_some_and(|new| Arc::ptr_eq(new, &answer));

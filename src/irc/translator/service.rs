@@ -147,7 +147,7 @@ impl Translator {
                     .notes
                     .iter()
                     .flatten()
-                    .for_each(|it| this.service_reply(it));
+                    .for_each(|note| this.service_reply(note));
                 let results = found.into_released();
                 this.service_reply(&this.results_text(&results));
             }
@@ -211,8 +211,8 @@ impl Translator {
             why: Some(why.clone()),
         };
         let released = request::Remove { user, on, why };
-        let describe = |this: &Translator, it: answer::Removed| {
-            account_text::lines(&it.into_released(), |ts| this.time_text(ts)).join("\n")
+        let describe = |this: &Translator, removed: answer::Removed| {
+            account_text::lines(&removed.into_released(), |ts| this.time_text(ts)).join("\n")
         };
         if !on {
             self.ask_for_service(released, describe);
@@ -239,7 +239,9 @@ impl Translator {
         describe: impl FnOnce(&Translator, R::Answer) -> String + Send + 'static,
     ) {
         self.ask(request, |this, answer| {
-            this.service_reply(&answer.map_or_else(|it| it.message, |it| describe(this, it)))
+            this.service_reply(
+                &answer.map_or_else(|error| error.message, |answer| describe(this, answer)),
+            )
         });
     }
 
@@ -248,14 +250,14 @@ impl Translator {
         if results.indexed == Some(false) {
             lines.push("The search does not cover all messages yet; try again later".to_owned());
         }
-        let is_shown = |it: &&Message| !self.ignores(&it.uid, &it.from);
+        let is_shown = |message: &&Message| !self.ignores(&message.uid, &message.from);
         let messages = Vec::from_iter(results.messages.iter().rev().filter(is_shown));
         if results.more {
             lines.push("There are older matches too; before:DATE finds them".to_owned());
         } else if messages.is_empty() {
             lines.push("No message matches".to_owned());
         }
-        lines.extend(messages.iter().map(|it| self.quoted(it, " ")));
+        lines.extend(messages.iter().map(|message| self.quoted(message, " ")));
         lines.join("\n")
     }
 
@@ -268,9 +270,9 @@ impl Translator {
             .messages
             .iter()
             .rev()
-            .filter(|it| !self.ignores(&it.uid, &it.from));
+            .filter(|message| !self.ignores(&message.uid, &message.from));
         // The indentation tells a message's further lines from the service's own.
-        lines.extend(shown.map(|it| self.quoted(it, "\n  ")));
+        lines.extend(shown.map(|message| self.quoted(message, "\n  ")));
         if lines.is_empty() {
             lines.push(format!("No pinned messages in {}", target_of(&pins.room)));
         }

@@ -242,7 +242,8 @@ fn is_app_token(secret: &str) -> bool {
 /// A device's token is a JSON object and its signature, both in Base64.
 fn is_device_token(secret: &str) -> bool {
     let signature = secret.split_once('.').map(|(_, signature)| signature);
-    secret.starts_with("eyJ") && signature.is_some_and(|it| it.len() == SIGNATURE_CHARS)
+    secret.starts_with("eyJ")
+        && signature.is_some_and(|signature| signature.len() == SIGNATURE_CHARS)
 }
 
 fn insecure() -> Refusal {

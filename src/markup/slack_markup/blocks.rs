@@ -96,7 +96,7 @@ fn button(control: &Value) -> Styled {
     let options = Vec::from_iter(
         elements(&control["options"])
             .iter()
-            .map(|it| words(&it["text"])),
+            .map(|option| words(&option["text"])),
     );
     let labels = [
         words(&control["text"]),
@@ -105,7 +105,7 @@ fn button(control: &Value) -> Styled {
         words(&control["name"]),
         words(&control["type"]),
     ];
-    let label = labels.iter().find(|it| !it.trim().is_empty());
+    let label = labels.iter().find(|label| !label.trim().is_empty());
     label
         .map(|label| plain_text(&format!("[{label}]")))
         .unwrap_or_default()

@@ -38,7 +38,7 @@ pub fn as_typed(text: &str, ids: &dyn Ids) -> String {
             SpanKind::Mention { .. }
                 if after
                     .strip_prefix('/')
-                    .is_some_and(|it| it.starts_with(char::is_alphanumeric)) =>
+                    .is_some_and(|rest| rest.starts_with(char::is_alphanumeric)) =>
             {
                 escaped(piece)
             }
@@ -134,7 +134,10 @@ impl Converter<'_> {
             }
             Inline::Code(code) if code.contains('`') => format!("```{}```", escaped(code)),
             Inline::Code(code) => format!("`{}`", escaped(code)),
-            Inline::Link(it) => link(&it.address, &self.inlines(&it.label).replace('\n', " ")),
+            Inline::Link(target) => link(
+                &target.address,
+                &self.inlines(&target.label).replace('\n', " "),
+            ),
             Inline::Mention(text) => self.mention(text),
             Inline::Room(text) => room(text, self.ids),
         });

@@ -307,7 +307,11 @@ impl AccountStore {
     /// Returns the version vector of this node's facts: the highest sequence number that it has from each event log.
     /// Damaged facts count, so that a new node does not take this one for an empty chat.
     pub fn held(&self) -> VersionVector {
-        let needed = self.repair.borrow().as_ref().map(|it| it.needed.clone());
+        let needed = self
+            .repair
+            .borrow()
+            .as_ref()
+            .map(|repair| repair.needed.clone());
         needed.unwrap_or_else(|| lock(&self.facts).held().clone())
     }
 
@@ -414,7 +418,9 @@ impl AccountStore {
     /// should continue; `None` if nothing in the part is new.
     pub(crate) fn collect(&self, facts: &[Arc<Fact>]) -> Option<VersionVector> {
         let held = self.held();
-        let new = facts.iter().filter(|it| !held.covers(&it.origin, it.seq));
+        let new = facts
+            .iter()
+            .filter(|fact| !held.covers(&fact.origin, fact.seq));
         let mut unstored = lock(&self.unstored);
         let has_new = !self.is_damaged() && unstored.add(new.cloned());
         has_new.then(|| unstored.continuing(held))
@@ -494,7 +500,11 @@ impl AccountStore {
         if self.has_old_rows.load(Ordering::Relaxed) {
             let rows = {
                 let facts = lock(&self.facts);
-                facts.all().iter().map(|it| facts.short_form(it)).collect()
+                facts
+                    .all()
+                    .iter()
+                    .map(|fact| facts.short_form(fact))
+                    .collect()
             };
             store.store_facts(rows).await?;
             self.has_old_rows.store(false, Ordering::Relaxed);

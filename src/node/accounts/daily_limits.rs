@@ -134,9 +134,9 @@ fn limit_of(changes: &[Change]) -> Option<Limit> {
         [others @ .., last] if names_secret(last) => others,
         all => all,
     };
-    let adds_app_room = |it: &Change| {
+    let adds_app_room = |change: &Change| {
         matches!(
-            it.extension(),
+            change.extension(),
             Some(ExtensionChange::AppRoom { on: true, .. })
         )
     };

@@ -49,12 +49,14 @@ impl AppFeeds {
         let feed = self.of(&news.app, now);
         feed.progress.merge(&news.done, news.deliveries);
         news.connection
-            .is_some_and(|it| feed.connections.hear(it, now))
+            .is_some_and(|connection| feed.connections.hear(connection, now))
     }
 
     /// The saved connection may be long gone. Until it asks again, it belongs to no node, and only makes others wait.
     pub(crate) fn restore(&mut self, mut news: AppNews, now: Ts) {
-        news.connection.iter_mut().for_each(|it| it.node.clear());
+        news.connection
+            .iter_mut()
+            .for_each(|connection| connection.node.clear());
         self.hear(news, now);
     }
 

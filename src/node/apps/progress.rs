@@ -42,7 +42,7 @@ impl Progress {
         }
         // A lost count only allows further retries, but a lost confirmation repeats a command.
         if self.deliveries.len() > DELIVERIES_MAX {
-            self.deliveries.retain(|_, it| it.confirmed);
+            self.deliveries.retain(|_, delivery| delivery.confirmed);
         }
         while self.deliveries.len() > DELIVERIES_MAX {
             self.deliveries.pop_first();
@@ -53,9 +53,9 @@ impl Progress {
         let from_here = self
             .deliveries
             .range((position.clone(), String::new())..)
-            .map(|(_, it)| it);
+            .map(|(_, delivery)| delivery);
         from_here
-            .take_while(|it| it.position == *position)
+            .take_while(|delivery| delivery.position == *position)
             .cloned()
             .collect()
     }
@@ -65,6 +65,7 @@ impl Progress {
     }
 
     pub(super) fn take_unsaved(&mut self) -> bool {
-        std::mem::take(&mut self.has_new_confirmation) && self.all().any(|it| it.confirmed)
+        std::mem::take(&mut self.has_new_confirmation)
+            && self.all().any(|delivery| delivery.confirmed)
     }
 }

@@ -64,7 +64,11 @@ impl RateLimits {
 
     /// Returns whether the session has just written to this message, so that a further write to it is free.
     pub(crate) fn is_counted(&self, app: &Uid, write: &(SessionId, MessageId), now: Ts) -> bool {
-        let mut recent = self.apps.get(app).into_iter().flat_map(|it| &it.recent);
+        let mut recent = self
+            .apps
+            .get(app)
+            .into_iter()
+            .flat_map(|allowance| &allowance.recent);
         recent.any(|(earlier, at)| earlier == write && now < after(*at, SAME_WRITE_WITHIN))
     }
 
@@ -90,18 +94,25 @@ impl RateLimits {
 
     /// Returns the writes since the last call, and forgets idle apps.
     pub(crate) fn take_untold(&mut self, now: Ts) -> Vec<(Uid, u32)> {
-        self.apps
-            .retain(|_, it| it.untold > 0 || now < it.full_at.max(it.reported_until));
-        let busy = self.apps.iter_mut().filter(|(_, it)| it.untold > 0);
-        busy.map(|(app, it)| (app.clone(), std::mem::take(&mut it.untold)))
+        self.apps.retain(|_, allowance| {
+            allowance.untold > 0 || now < allowance.full_at.max(allowance.reported_until)
+        });
+        let busy = self
+            .apps
+            .iter_mut()
+            .filter(|(_, allowance)| allowance.untold > 0);
+        busy.map(|(app, allowance)| (app.clone(), std::mem::take(&mut allowance.untold)))
             .collect()
     }
 
     /// Returns the apps that have recently hit the limit, each with the number of its rejected writes.
     pub(crate) fn limited(&self, now: Ts) -> Vec<(Uid, u64)> {
-        let limited = self.apps.iter().filter(|(_, it)| now < it.reported_until);
+        let limited = self
+            .apps
+            .iter()
+            .filter(|(_, allowance)| now < allowance.reported_until);
         limited
-            .map(|(app, it)| (app.clone(), it.rejected))
+            .map(|(app, allowance)| (app.clone(), allowance.rejected))
             .collect()
     }
 }

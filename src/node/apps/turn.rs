@@ -41,12 +41,12 @@ impl Connections {
         nodes: Option<&Candidates>,
         now: Ts,
     ) -> TurnState {
-        self.0.retain(|it| it.is_alive(now));
-        let is_known = self.0.iter().any(|it| it.connection.id == asking.id);
+        self.0.retain(|known| known.is_alive(now));
+        let is_known = self.0.iter().any(|known| known.connection.id == asking.id);
         let rival = self
             .with_state(TurnState::Active)
-            .filter(|it| !it.node.is_empty())
-            .map(|it| it.id.as_str())
+            .filter(|connection| !connection.node.is_empty())
+            .map(|connection| connection.id.as_str())
             .filter(|id| *id != asking.id.as_str())
             .min();
         let is_free = self.active(now).is_none();
@@ -58,7 +58,11 @@ impl Connections {
         }
         self.hear(asking.clone(), now);
         let is_next = is_free && self.is_next(app, &asking, nodes, now);
-        let Some(known) = self.0.iter_mut().find(|it| it.connection.id == asking.id) else {
+        let Some(known) = self
+            .0
+            .iter_mut()
+            .find(|known| known.connection.id == asking.id)
+        else {
             return asking.state;
         };
         if is_next && (nodes.is_none() || after(known.arrived_at, SETTLE) <= now) {
@@ -69,11 +73,11 @@ impl Connections {
 
     /// Returns whether the connection is new at its node.
     pub(super) fn hear(&mut self, connection: AppConnection, now: Ts) -> bool {
-        self.0.retain(|it| it.is_alive(now));
+        self.0.retain(|known| known.is_alive(now));
         let Some(known) = self
             .0
             .iter_mut()
-            .find(|it| it.connection.id == connection.id)
+            .find(|known| known.connection.id == connection.id)
         else {
             let fits = self.0.len() < CONNECTIONS_MAX;
             self.0.extend(fits.then_some(Known {
@@ -96,9 +100,9 @@ impl Connections {
         let mut alive = self
             .0
             .iter()
-            .filter(|it| it.is_alive(now))
-            .map(|it| &it.connection);
-        alive.rfind(|it| it.state == TurnState::Active)
+            .filter(|known| known.is_alive(now))
+            .map(|known| &known.connection);
+        alive.rfind(|connection| connection.state == TurnState::Active)
     }
 
     fn is_next(
@@ -110,7 +114,7 @@ impl Connections {
     ) -> bool {
         let waiting = || self.with_state(TurnState::Waiting);
         if waiting()
-            .find(|it| it.node == asking.node)
+            .find(|connection| connection.node == asking.node)
             .is_none_or(|first| first.id != asking.id)
         {
             return false;
@@ -123,7 +127,7 @@ impl Connections {
         let mut job_order = JobOrder::new(&asking.node, Duration::ZERO, now);
         job_order.observe(
             waiting()
-                .map(|it| (it.node.clone(), candidate(&it.node)))
+                .map(|connection| (connection.node.clone(), candidate(&connection.node)))
                 .collect(),
             now,
         );
@@ -133,8 +137,8 @@ impl Connections {
     fn with_state(&self, state: TurnState) -> impl Iterator<Item = &AppConnection> {
         self.0
             .iter()
-            .map(|it| &it.connection)
-            .filter(move |it| it.state == state)
+            .map(|known| &known.connection)
+            .filter(move |connection| connection.state == state)
     }
 }
 

@@ -148,7 +148,8 @@ impl Discipline {
             .retain(|_, peer| now < peer.heard + PEER_OFFSET_KEPT);
         let votes = self.votes();
         let median = votes[votes.len() / 2];
-        let has_majority = 2 * votes.iter().filter(|it| agree(**it, median)).count() > votes.len();
+        let has_majority =
+            2 * votes.iter().filter(|vote| agree(**vote, median)).count() > votes.len();
         let is_outvoted = has_majority && !agree(0, median);
         self.correction = if is_outvoted { median } else { 0 };
         self.note_step(now);
@@ -214,7 +215,7 @@ impl Discipline {
     pub(crate) fn is_trusted(&self) -> bool {
         let is_disputed = matches!(self.vote, Vote::Disputed { .. });
         // Until the nodes of a majority have said where they run, they may share one wrong clock.
-        let machines = self.agreeing().filter_map(|it| it.machine.as_ref());
+        let machines = self.agreeing().filter_map(|peer| peer.machine.as_ref());
         let may_be_misled = self.correction > 0 && BTreeSet::from_iter(machines).len() < 2;
         !is_disputed && !may_be_misled && self.pending_step.is_none() && self.steps.sum_us <= 0
     }

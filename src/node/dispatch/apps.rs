@@ -57,8 +57,9 @@ pub(super) async fn make(
     }
     let is_new = known.is_none();
     let maker_of = |uid| {
-        shared.accounts.look(|it| {
-            it.get(uid)?
+        shared.accounts.look(|accounts| {
+            accounts
+                .get(uid)?
                 .app
                 .as_ref()
                 .filter(|app| app.has_token())?
@@ -116,10 +117,10 @@ pub(super) fn check_keeps_hidden_rooms(
     app: &Uid,
     new_rooms: &[RoomName],
 ) -> Result<(), Refusal> {
-    let (name, rooms) = shared.accounts.look(|it| {
-        let working = it.app_account(app).filter(|app| app.has_token());
+    let (name, rooms) = shared.accounts.look(|accounts| {
+        let working = accounts.app_account(app).filter(|app| app.has_token());
         (
-            it.name_of(app),
+            accounts.name_of(app),
             working.map_or(Vec::new(), |app| app.rooms.clone()),
         )
     });
@@ -151,7 +152,11 @@ pub(super) async fn check_may_take_over(
     app: &Uid,
     name: &UserName,
 ) -> Result<(), Refusal> {
-    let is_maker = |own: &Uid| shared.accounts.look(|it| it.maker_or_self(app) == own);
+    let is_maker = |own: &Uid| {
+        shared
+            .accounts
+            .look(|accounts| accounts.maker_or_self(app) == own)
+    };
     let asked = app.clone();
     if actor.uid().is_none_or(is_maker)
         || shared

@@ -62,7 +62,7 @@ async fn run_handler(
     is_secure: bool,
     request: ExtensionRequest,
 ) -> Result<ExtensionBody, RequestError> {
-    let context = || session.map(|it| it.0).ok_or_else(needs_session);
+    let context = || session.map(|session| session.0).ok_or_else(needs_session);
     let filter = |words, ignore| MessageFilter::of(context()?).with(words, ignore);
     let admin = |zone: &Option<ClientZone>| Admin {
         shared,
@@ -76,104 +76,104 @@ async fn run_handler(
     }
     handlers! {
         match request {
-            ListRooms(it) => room_list::list(context()?, it.after).await?,
-            BrowseRooms(it) => room_list::browse(context()?, it).await?,
-            ArchivedRooms(it) => room_list::archived(shared, actor.uid(), it.after).await.map_err(Refusal::from)?,
-            RenameRoom(it) => room_states::rename(shared, actor, &it.room, &it.name).await?,
-            ArchiveRoom(it) => room_states::archive(shared, actor, &it.room, it.on != Some(false), it.confirm == Some(true)).await?,
-            RoomMembers(it) => room_members::page(context()?, it).await?,
-            AddMember(it) => room_members::add(context()?, &it.room, it.user).await?,
-            Conversation(it) => conversations::open(context()?, &it.users).await?,
+            ListRooms(request) => room_list::list(context()?, request.after).await?,
+            BrowseRooms(request) => room_list::browse(context()?, request).await?,
+            ArchivedRooms(request) => room_list::archived(shared, actor.uid(), request.after).await.map_err(Refusal::from)?,
+            RenameRoom(request) => room_states::rename(shared, actor, &request.room, &request.name).await?,
+            ArchiveRoom(request) => room_states::archive(shared, actor, &request.room, request.on != Some(false), request.confirm == Some(true)).await?,
+            RoomMembers(request) => room_members::page(context()?, request).await?,
+            AddMember(request) => room_members::add(context()?, &request.room, request.user).await?,
+            Conversation(request) => conversations::open(context()?, &request.users).await?,
 
-            Unread(it) => unread::counts(context()?, it.room, it.after, it.folded, filter(it.words, it.ignore)?).await?,
-            Mentions(it) => unread::mentions(context()?, it.before, filter(it.words, it.ignore)?).await?,
-            MarkUnread(it) => unread::mark_unread(context()?, &it.room, it.id).await?,
-            MarkRead(it) => unread::mark_read(context()?, it.room).await?,
-            ReadUpTo(it) => unread::read_up_to(context()?, &it.room, it.id, it.folded == Some(true)).await?,
-            ReadMessage(it) => unread::read_message(context()?, it.id).await?,
-            Receipts(it) => receipts::save_or_show(context()?, it.client, it.rooms)?,
+            Unread(request) => unread::counts(context()?, request.room, request.after, request.folded, filter(request.words, request.ignore)?).await?,
+            Mentions(request) => unread::mentions(context()?, request.before, filter(request.words, request.ignore)?).await?,
+            MarkUnread(request) => unread::mark_unread(context()?, &request.room, request.id).await?,
+            MarkRead(request) => unread::mark_read(context()?, request.room).await?,
+            ReadUpTo(request) => unread::read_up_to(context()?, &request.room, request.id, request.folded == Some(true)).await?,
+            ReadMessage(request) => unread::read_message(context()?, request.id).await?,
+            Receipts(request) => receipts::save_or_show(context()?, request.client, request.rooms)?,
 
-            Threads(it) => threads::summaries(context()?, &it.room, it.ids).await?,
-            Thread(it) => threads::page(context()?, &it.room, it.id, it.after).await?,
-            BroadcastReply(it) => threads::broadcast(context()?, it.id).await?,
-            ThreadState(it) => unread::change_thread(context()?, it.id, ThreadAction::Look).await?,
-            FollowThread(it) => unread::change_thread(context()?, it.id, ThreadAction::Follow(it.on)).await?,
-            ReadThread(it) => unread::change_thread(context()?, it.id, ThreadAction::Read).await?,
-            FollowedThreads(it) => unread::followed_threads(context()?, it.before, it.unread == Some(true)).await?,
+            Threads(request) => threads::summaries(context()?, &request.room, request.ids).await?,
+            Thread(request) => threads::page(context()?, &request.room, request.id, request.after).await?,
+            BroadcastReply(request) => threads::broadcast(context()?, request.id).await?,
+            ThreadState(request) => unread::change_thread(context()?, request.id, ThreadAction::Look).await?,
+            FollowThread(request) => unread::change_thread(context()?, request.id, ThreadAction::Follow(request.on)).await?,
+            ReadThread(request) => unread::change_thread(context()?, request.id, ThreadAction::Read).await?,
+            FollowedThreads(request) => unread::followed_threads(context()?, request.before, request.unread == Some(true)).await?,
 
-            Pins(it) => pins::page(context()?, &it.room, it.before).await?,
-            Unpin(it) => pins::unpin(context()?, &it.room, it.id).await?,
-            Save(it) => saved::save(context()?, it.id, it.on != Some(false), it.remind_at).await?,
-            Saved(it) => saved::page(context()?, it.before).await?,
-            OfflineCopy(it) => offline_copy::page(context()?, it).await?,
-            LinkedMessage(it) => message_links::read(context()?, it.id).await?,
-            Locate(it) => message_links::locate(context()?, it.id).await?,
-            MessageAt(it) => message_links::message_at(context()?, &it.room, it.ts, it.deleted == Some(true)).await?,
-            Find(it) => search::wide(context()?, it).await?,
-            RoomFiles(it) => search::files(context()?, &it.room, it.before).await?,
+            Pins(request) => pins::page(context()?, &request.room, request.before).await?,
+            Unpin(request) => pins::unpin(context()?, &request.room, request.id).await?,
+            Save(request) => saved::save(context()?, request.id, request.on != Some(false), request.remind_at).await?,
+            Saved(request) => saved::page(context()?, request.before).await?,
+            OfflineCopy(request) => offline_copy::page(context()?, request).await?,
+            LinkedMessage(request) => message_links::read(context()?, request.id).await?,
+            Locate(request) => message_links::locate(context()?, request.id).await?,
+            MessageAt(request) => message_links::message_at(context()?, &request.room, request.ts, request.deleted == Some(true)).await?,
+            Find(request) => search::wide(context()?, request).await?,
+            RoomFiles(request) => search::files(context()?, &request.room, request.before).await?,
 
-            Notify(it) => settings::notify(context()?, it, is_secure).await?,
-            NotifyTarget(it) => targets::change(context()?, it, is_secure).await?,
-            Seen(it) => settings::seen(context()?, it.room, it.since).await?,
-            Preferences(it) => preferences::change(context()?, it).await?,
+            Notify(request) => settings::notify(context()?, request, is_secure).await?,
+            NotifyTarget(request) => targets::change(context()?, request, is_secure).await?,
+            Seen(request) => settings::seen(context()?, request.room, request.since).await?,
+            Preferences(request) => preferences::change(context()?, request).await?,
             Groups(_) => shared.groups(),
-            SetGroup(it) => groups::set(shared, actor, &it.name, &it.users).await?,
-            Uncalled(it) => uncalled::words(context()?, it.id).await?,
-            Urgent(it) => urgent::messages::change(context()?, it).await?,
+            SetGroup(request) => groups::set(shared, actor, &request.name, &request.users).await?,
+            Uncalled(request) => uncalled::words(context()?, request.id).await?,
+            Urgent(request) => urgent::messages::change(context()?, request).await?,
             UrgentMessages(_) => urgent::messages::list(context()?).await?,
-            Acknowledge(it) => acknowledging::acknowledge(context()?, it.id).await?,
-            Unpageable(it) => monitoring::unpageable(context()?, it)?,
-            OpenAlerts(it) => monitoring::open_alerts(context()?, it).await?,
-            RecordAlerts(it) => monitoring::record_alerts(context()?, it).await?,
-            EndAlerts(it) => monitoring::end_alerts(context()?, it).await?,
+            Acknowledge(request) => acknowledging::acknowledge(context()?, request.id).await?,
+            Unpageable(request) => monitoring::unpageable(context()?, request)?,
+            OpenAlerts(request) => monitoring::open_alerts(context()?, request).await?,
+            RecordAlerts(request) => monitoring::record_alerts(context()?, request).await?,
+            EndAlerts(request) => monitoring::end_alerts(context()?, request).await?,
             Alive(_) => monitoring::alive(context()?).await?,
 
-            Directory(it) => directory::page(context()?, it).await?,
-            FindUsers(it) => directory::find(context()?, &it.users, it.watch == Some(true))?,
-            Profile(it) => settings::profile(context()?, it).await?,
-            SetPicture(it) => preferences::set_picture(context()?, it.data).await?,
-            Picture(it) => preferences::picture(context()?, &it.user)?,
-            ListDevices(it) => accounts::devices_page(context()?, it.after).await?,
-            WaysIn(it) => credentials::page(context()?, it.after)?,
-            EndAccess(it) => credentials::end(context()?, it.id).await?,
-            SecondFactor(it) => second_factor::change(context()?, it, session.ok_or_else(needs_session)?.1).await?,
-            SecondFactorPolicy(it) => second_factor::policy(shared, actor, it.required, it.reset).await?,
+            Directory(request) => directory::page(context()?, request).await?,
+            FindUsers(request) => directory::find(context()?, &request.users, request.watch == Some(true))?,
+            Profile(request) => settings::profile(context()?, request).await?,
+            SetPicture(request) => preferences::set_picture(context()?, request.data).await?,
+            Picture(request) => preferences::picture(context()?, &request.user)?,
+            ListDevices(request) => accounts::devices_page(context()?, request.after).await?,
+            WaysIn(request) => credentials::page(context()?, request.after)?,
+            EndAccess(request) => credentials::end(context()?, request.id).await?,
+            SecondFactor(request) => second_factor::change(context()?, request, session.ok_or_else(needs_session)?.1).await?,
+            SecondFactorPolicy(request) => second_factor::policy(shared, actor, request.required, request.reset).await?,
 
             Team(_) => team::show(shared, actor),
-            SetTeam(it) => team::set(shared, actor, it.name, it.rooms, it.welcomed).await?,
-            TeamInvitation(it) => team::invitation(shared, actor, it.action).await?,
-            BecomeOwner(it) => accounts::first_owner::become_owner(context()?, &it.ticket.0).await?,
-            Trial(it) => trial::run_step(shared, actor, it).await?,
-            ListPeople(it) => accounts::people_page(shared, actor, it.after, it.guests == Some(true))?,
-            InviteExternal(it) => external_members::invite(shared, actor, &it.rooms, it.days, it.uses, it.until).await?,
-            ExternalMembers(it) => external_members::page(shared, actor, it.after)?,
-            SetExternal(it) => external_members::set(shared, actor, it).await?,
-            Ban(it) => accounts::remove(shared, actor, &it.user, true, &parse_reason(&it.why.unwrap_or_default())?).await?,
-            Erase(it) => accounts::erase(shared, actor, &it.user, it.confirm == Some(true)).await?,
-            Rename(it) => {
-                accounts::rename(shared, actor, UserName::parse(&it.name)?, Some(&it.user), it.keep_former).await?;
+            SetTeam(request) => team::set(shared, actor, request.name, request.rooms, request.welcomed).await?,
+            TeamInvitation(request) => team::invitation(shared, actor, request.action).await?,
+            BecomeOwner(request) => accounts::first_owner::become_owner(context()?, &request.ticket.0).await?,
+            Trial(request) => trial::run_step(shared, actor, request).await?,
+            ListPeople(request) => accounts::people_page(shared, actor, request.after, request.guests == Some(true))?,
+            InviteExternal(request) => external_members::invite(shared, actor, &request.rooms, request.days, request.uses, request.until).await?,
+            ExternalMembers(request) => external_members::page(shared, actor, request.after)?,
+            SetExternal(request) => external_members::set(shared, actor, request).await?,
+            Ban(request) => accounts::remove(shared, actor, &request.user, true, &parse_reason(&request.why.unwrap_or_default())?).await?,
+            Erase(request) => accounts::erase(shared, actor, &request.user, request.confirm == Some(true)).await?,
+            Rename(request) => {
+                accounts::rename(shared, actor, UserName::parse(&request.name)?, Some(&request.user), request.keep_former).await?;
                 answer::Done {}
             },
-            AuditLog(it) => {
-                let (entries, more) = audit::page(shared, actor, it.before, it.limit.map(|n| n as usize), it.room.as_ref(), |_| true)?;
+            AuditLog(request) => {
+                let (entries, more) = audit::page(shared, actor, request.before, request.limit.map(|n| n as usize), request.room.as_ref(), |_| true)?;
                 answer::AuditLog { entries, more }
             },
 
-            AdminList(it) => admin(&it.zone).list(it).await?,
-            AdminItem(it) => admin(&it.zone).item(it.list, &it.id).await?,
-            AdminChange(it) => admin(&it.zone).change(it).await?,
+            AdminList(request) => admin(&request.zone).list(request).await?,
+            AdminItem(request) => admin(&request.zone).item(request.list, &request.id).await?,
+            AdminChange(request) => admin(&request.zone).change(request).await?,
 
-            AppTurn(it) => bots::turn(context()?, it)?,
-            AppConversations(it) => bots::conversations(context()?, it.after).await?,
-            FindRoles(it) => bots::roles(context()?, &it.users)?,
+            AppTurn(request) => bots::turn(context()?, request)?,
+            AppConversations(request) => bots::conversations(context()?, request.after).await?,
+            FindRoles(request) => bots::roles(context()?, &request.users)?,
             Bots(_) => bots::names(context()?),
             AppRooms(_) => bots::rooms(context()?).await?,
-            AppEvents(it) => bots::events(context()?, it.after, it.since.unwrap_or_default(), it.done).await?,
+            AppEvents(request) => bots::events(context()?, request.after, request.since.unwrap_or_default(), request.done).await?,
             NodeState(_) => shared.node_state(),
             AlarmCounts(_) => health::alarm_counts(shared),
             ExtraFigures(_) => health::extra_figures(context()?).await?,
             Health(_) => health::health(context()?).await?,
-            LoadHistory(it) => health::load_history(context()?, it.node).await?,
+            LoadHistory(request) => health::load_history(context()?, request.node).await?,
         }
         // These change the session itself, so `handle` has answered them.
         KeepAlive | Fitness | OneTimeCode | Unsubscribe => Err(needs_session().into())
@@ -185,7 +185,7 @@ fn carries_secret(request: &ExtensionRequest) -> bool {
         ExtensionRequest::TeamInvitation(_)
         | ExtensionRequest::InviteExternal(_)
         | ExtensionRequest::BecomeOwner(_) => true,
-        ExtensionRequest::SecondFactor(it) => it.action.is_some(),
+        ExtensionRequest::SecondFactor(request) => request.action.is_some(),
         _ => false,
     }
 }
@@ -224,8 +224,8 @@ pub(super) fn handle(
             return PendingReply::Released(node_status::pong(&shared, re));
         }
         ExtensionRequest::Fitness(_) => return node_status::fitness(session, re),
-        ExtensionRequest::OneTimeCode(it) => {
-            let exchange = CodeExchange::with(it.code.0.clone(), it.setup.clone());
+        ExtensionRequest::OneTimeCode(request) => {
+            let exchange = CodeExchange::with(request.code.0.clone(), request.setup.clone());
             session.code_exchange = Some(Arc::new(exchange));
             Some(ExtensionBody::Done {})
         }
@@ -242,8 +242,8 @@ pub(super) fn handle(
         return PendingReply::Released(Handling::refused(re, Refusal::not_joined()));
     };
     let context = RequestContext { shared, user, re };
-    if let ExtensionRequest::Unsubscribe(it) = &request {
-        return PendingReply::Released(rooms::unsubscribe(context, &it.room));
+    if let ExtensionRequest::Unsubscribe(unsubscribe) = &request {
+        return PendingReply::Released(rooms::unsubscribe(context, &unsubscribe.room));
     }
     let (is_secure, from) = (session.is_secure(), session.address());
     PendingReply::Extension(Box::pin(async move {

@@ -34,10 +34,10 @@ pub(super) async fn set(
     members.sort_unstable();
     members.dedup();
     let now = chat_protocol::Ts(i64::MAX);
-    let (present, groups) = shared.accounts.look(|it| {
+    let (present, groups) = shared.accounts.look(|accounts| {
         (
-            it.groups.members_at(&name, now).to_vec(),
-            it.groups.all().count(),
+            accounts.groups.members_at(&name, now).to_vec(),
+            accounts.groups.all().count(),
         )
     });
     if present.is_empty() {
@@ -46,7 +46,10 @@ pub(super) async fn set(
     let mut warnings = Vec::from_iter(
         (!banned.is_empty()).then(|| format!("left out, because banned: {}", banned.join(", "))),
     );
-    if shared.accounts.look(|it| it.groups.was_paged(&name)) {
+    if shared
+        .accounts
+        .look(|accounts| accounts.groups.was_paged(&name))
+    {
         warnings.extend(device_warnings(shared, &members));
     }
     // A job of cron may set the same members every minute.
@@ -95,7 +98,7 @@ fn find_members(shared: &Shared, users: &[UserRef]) -> Result<(Vec<Uid>, Vec<Str
         let (uid, name) = find_person(shared, user)?;
         // A list of only banned people is an error, and does not remove the group.
         let is_last_one = banned.len() + 1 == users.len();
-        match shared.accounts.look(|it| it.is_banned(&uid)) && !is_last_one {
+        match shared.accounts.look(|accounts| accounts.is_banned(&uid)) && !is_last_one {
             true => banned.push(name.to_string()),
             false => members.push(find_recipient(shared, user)?),
         }

@@ -54,7 +54,7 @@ pub(super) fn alarm_counts(shared: &Shared) -> answer::AlarmCounts {
     own.extend(
         alarms
             .iter()
-            .map(|it| it.kind)
+            .map(|alarm| alarm.kind)
             .find(|kind| *kind == AlarmKind::Isolated),
     );
     answer::AlarmCounts {

@@ -230,7 +230,7 @@ fn check_rights(session: &NodeSession, rule: &Rule<'_>) -> Result<(), Refusal> {
         Rights::App { .. } => session
             .shared()
             .accounts
-            .look(|it| super::login::rights_of(it, &user.uid))
+            .look(|accounts| super::login::rights_of(accounts, &user.uid))
             .check_rule(rule, find),
         rights => rights.check_rule(rule, find),
     }

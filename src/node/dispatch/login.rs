@@ -310,7 +310,7 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
     };
     let identified = identify(&shared, session, identity, is_refused, stay, now);
     let (record, sign_in) = identified.map_err(|refusal| match &claims {
-        Some(claims) => unless_revoked(&shared, claims.as_ref().map(|it| &it.0), refusal),
+        Some(claims) => unless_revoked(&shared, claims.as_ref().map(|claims| &claims.0), refusal),
         None => refusal,
     })?;
     tracing::Span::current().record("uid", record.uid.as_str());
@@ -535,7 +535,7 @@ pub(super) fn check_session(
 ) -> Result<(), Refusal> {
     let checked = shared
         .accounts
-        .look(|it| it.check_session(uid, sign_in, known));
+        .look(|accounts| accounts.check_session(uid, sign_in, known));
     checked.map_err(|Denial { kind, message }| {
         let code = match kind {
             SignedOut::Removed => ErrorCode::Forbidden,

@@ -88,7 +88,8 @@ pub(super) fn visible_message(
     message: Option<Message>,
 ) -> Result<(RoomKey, Message), RequestError> {
     let shared = &context.shared;
-    let found = message.and_then(|it| Some((RoomKey::try_from(it.room.clone()).ok()?, it)));
+    let found =
+        message.and_then(|message| Some((RoomKey::try_from(message.room.clone()).ok()?, message)));
     let found = found.filter(|(room, _)| shared.access().may_see(room, &context.user.uid));
     Ok(found.ok_or_else(no_such_message)?)
 }

@@ -289,7 +289,7 @@ impl RequestContext {
     fn view(&self, room: &RoomKey) -> RoomView {
         let joined = self
             .joined_name(room)
-            .map(|it| self.shared.access().named_view(it));
+            .map(|name| self.shared.access().named_view(name));
         joined.unwrap_or_else(|| self.shared.access().view(room, &self.user.uid))
     }
 

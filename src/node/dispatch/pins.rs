@@ -61,7 +61,7 @@ pub(super) async fn unpin(
     if let Some(name) = name.filter(|name| !name.is_of_conversation()) {
         let own = shared
             .accounts
-            .look(|it| it.with_claimed(&context.user.uid));
+            .look(|accounts| accounts.with_claimed(&context.user.uid));
         let others = users.iter().map(|(uid, _)| uid);
         record_moderation(context, name, others.filter(|uid| !own.contains(uid))).await?;
     }

@@ -11,7 +11,10 @@ const FIRST_JOINS: usize = 3;
 
 /// Requests of apps do not wait, because most of them lead up to an alert.
 pub(super) fn can_wait(session: &NodeSession, request: &AnyRequest) -> bool {
-    let Some(user) = session.user().filter(|it| it.rights == Rights::Everything) else {
+    let Some(user) = session
+        .user()
+        .filter(|user| user.rights == Rights::Everything)
+    else {
         return false;
     };
     match request {

@@ -57,7 +57,7 @@ pub(super) async fn summaries(
         room: context.room_label(&room),
         threads,
         roots: replies.map(|(id, root)| (id.into(), root)).collect(),
-        broadcasts: Some(broadcasts).filter(|it| !it.is_empty()),
+        broadcasts: Some(broadcasts).filter(|broadcasts| !broadcasts.is_empty()),
     })
 }
 

@@ -14,13 +14,13 @@ pub(super) async fn words(
     let own_text = message.text.filter(|_| id.uid() == *uid);
     let mut words = shared.uncalled_words(&own_text.unwrap_or_default(), &room, message.ts, uid);
     // The reasons tell who is in the chat, which an app that only sends may not learn.
-    if shared.accounts.look(|it| it.is_app(uid)) {
-        for it in &mut words {
-            let problem = match it.word.contains(' ') {
+    if shared.accounts.look(|accounts| accounts.is_app(uid)) {
+        for word in &mut words {
+            let problem = match word.word.contains(' ') {
                 true => "is a full name, but a mention ends at the space: use the user name",
                 false => "notified nobody",
             };
-            (it.likely, it.text) = (None, format!("@{} {problem}", it.word));
+            (word.likely, word.text) = (None, format!("@{} {problem}", word.word));
         }
     }
     let room = context.room_label(&room);

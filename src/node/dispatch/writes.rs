@@ -150,7 +150,7 @@ fn claimed_people(context: &RequestContext, body: &Body) -> Vec<Uid> {
         _ => context
             .shared
             .accounts
-            .look(|it| it.with_claimed(&context.user.uid))
+            .look(|accounts| accounts.with_claimed(&context.user.uid))
             .split_off(1),
     }
 }
@@ -178,7 +178,7 @@ async fn remove_imported_reactions(
     let read = context.shared.store.read(move |reader| {
         let room = reader.message_log(&id)?.map(|(_, room)| room);
         Ok((
-            room.filter(|it| rooms.contains(it)),
+            room.filter(|room| rooms.contains(room)),
             reader.reacted_by(&id, &emoji)?,
         ))
     });

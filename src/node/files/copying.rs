@@ -102,15 +102,15 @@ impl Files {
         let peers = self.peers.linked();
         let mut request = self.peers.request(peers.clone(), key, ask(0, 0));
         // Over a slow link, a node that has the file may answer too late. So silence does not count as a no.
-        let mut may_have_it = peers.len();
+        let mut possible_holders = peers.len();
         while let Some((peer, answer)) = request.next(SILENCE_MAX).await {
             if !matches!(answer, FileFrame::Part { .. }) {
-                may_have_it -= 1;
+                possible_holders -= 1;
             } else if self.try_download(peer, key).await {
                 return true;
             }
         }
-        self.wanted.set_unavailable(key, may_have_it == 0);
+        self.wanted.set_unavailable(key, possible_holders == 0);
         false
     }
 

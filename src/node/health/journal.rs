@@ -44,7 +44,10 @@ impl Journal {
             let mut others = list.iter();
             others.any(|other| (other.kind, &other.subject) == (alarm.kind, &alarm.subject))
         };
-        for alarm in alarms.iter().filter(|it| it.level != AlarmLevel::Advice) {
+        for alarm in alarms
+            .iter()
+            .filter(|alarm| alarm.level != AlarmLevel::Advice)
+        {
             if !has(&present, alarm) {
                 present.push(alarm.clone());
             }

@@ -130,7 +130,7 @@ impl Notices {
     pub(crate) fn has_told(&self, key: &AlarmKey, since: Ts) -> bool {
         self.told
             .iter()
-            .any(|it| it.key == *key && (!it.is_over || it.told_at >= since))
+            .any(|alarm| alarm.key == *key && (!alarm.is_over || alarm.told_at >= since))
     }
 
     pub(super) fn take_changed(&mut self) -> bool {
@@ -148,8 +148,9 @@ impl Notices {
         };
         for key in alarms.keys() {
             let episode = self.episodes.entry(key.clone());
-            let more =
-                |it: &mut Episode| (it.lasted_us, it.seen_at) = (it.lasted_us + passed_us, now);
+            let more = |episode: &mut Episode| {
+                (episode.lasted_us, episode.seen_at) = (episode.lasted_us + passed_us, now)
+            };
             episode.and_modify(more).or_insert(fresh);
         }
         for told in self.told.iter().filter(|told| !told.is_over) {
@@ -161,7 +162,7 @@ impl Notices {
         }
         let mut episodes = std::mem::take(&mut self.episodes);
         let pause_us = PAUSE_MINUTES * self.minute_us;
-        episodes.retain(|key, it| self.is_open(key) || now.0 - it.seen_at.0 < pause_us);
+        episodes.retain(|key, episode| self.is_open(key) || now.0 - episode.seen_at.0 < pause_us);
         for (key, episode) in &mut episodes {
             // A return has to last as long as the first time.
             episode.lasted_us *= i64::from(!self.is_open(key));
@@ -178,13 +179,15 @@ impl Notices {
             told_at: before.map_or(now, |before| next_time(before, now)),
             is_over: false,
             returns: before
-                .filter(|it| !self.is_long_ago(it.told_at))
+                .filter(|before| !self.is_long_ago(before.told_at))
                 .map_or(0, |before| before.returns.saturating_add(1)),
         }
     }
 
     fn is_open(&self, key: &AlarmKey) -> bool {
-        self.told.iter().any(|it| !it.is_over && it.key == *key)
+        self.told
+            .iter()
+            .any(|alarm| !alarm.is_over && alarm.key == *key)
     }
 
     fn is_long_ago(&self, at: Ts) -> bool {

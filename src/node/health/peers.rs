@@ -142,7 +142,7 @@ impl PeerReports {
     pub(crate) async fn fresh(&self) -> Vec<NodeReport> {
         let id = self.next_id();
         self.send_to_all(&NodeFrame::AskReport { id });
-        let has_answered = |peer: &Peer| peer.report.as_ref().is_none_or(|it| it.0 >= id);
+        let has_answered = |peer: &Peer| peer.report.as_ref().is_none_or(|report| report.0 >= id);
         self.wait_for_all(has_answered).await;
         self.answers_to(id)
     }
@@ -151,7 +151,7 @@ impl PeerReports {
     pub(crate) async fn released_figures(&self) -> Vec<ExtraFigures> {
         let id = self.next_id();
         self.send_where(&NodeFrame::AskFigures {}, |_, peer| peer.report.is_none());
-        let figures = |peer: &Peer| Some(peer.figures.clone().filter(|it| it.0 >= id)?.1);
+        let figures = |peer: &Peer| Some(peer.figures.clone().filter(|figures| figures.0 >= id)?.1);
         self.wait_for_all(|peer| peer.report.is_some() || figures(peer).is_some())
             .await;
         let state = self.state.borrow();
@@ -162,17 +162,17 @@ impl PeerReports {
     /// Returns no samples if the node does not answer in time.
     pub(crate) async fn load_of(&self, node: &str) -> Vec<LoadSample> {
         let id = self.next_id();
-        let is_it = |peer: &Peer| {
+        let is_asked = |peer: &Peer| {
             peer.report
                 .as_ref()
-                .is_some_and(|it| it.1.node.name == node)
+                .is_some_and(|report| report.1.node.name == node)
         };
-        self.send_where(&NodeFrame::AskLoad { id }, |_, peer| is_it(peer));
-        self.wait_for_all(|peer| !is_it(peer) || peer.load.0 >= id)
+        self.send_where(&NodeFrame::AskLoad { id }, |_, peer| is_asked(peer));
+        self.wait_for_all(|peer| !is_asked(peer) || peer.load.0 >= id)
             .await;
         let state = self.state.borrow();
         let mut peers = state.peers.values();
-        let answered = peers.find(|peer| is_it(peer) && peer.load.0 >= id);
+        let answered = peers.find(|peer| is_asked(peer) && peer.load.0 >= id);
         answered.map(|peer| peer.load.1.clone()).unwrap_or_default()
     }
 
@@ -181,7 +181,11 @@ impl PeerReports {
         let answer = |peer: &Peer| {
             let (_, mut report) = peer.report.clone().filter(|(answers, _)| *answers >= id)?;
             // The lag counts back from the time of the report.
-            if let Some(lag_ms) = report.backlog.as_mut().and_then(|it| it.lag_ms.as_mut()) {
+            if let Some(lag_ms) = report
+                .backlog
+                .as_mut()
+                .and_then(|backlog| backlog.lag_ms.as_mut())
+            {
                 *lag_ms += peer.reported_at?.elapsed().as_millis() as u64;
             }
             Some(report)

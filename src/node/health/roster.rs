@@ -108,7 +108,7 @@ impl Roster {
         self.own_host.clone_from(&sighting.own.host);
         // This node may have had another name, or taken that of another.
         self.entries
-            .retain(|it| !is_same(&it.member, &sighting.own));
+            .retain(|entry| !is_same(&entry.member, &sighting.own));
         for forgotten in &sighting.forgotten {
             self.remember_forgotten(forgotten.clone());
         }
@@ -148,13 +148,13 @@ impl Roster {
         let is_on_named_machine = |bridge: &Member| {
             let mut nodes = absent
                 .iter()
-                .filter(|it| it.role == Role::Node && is_named(it));
+                .filter(|member| member.role == Role::Node && is_named(member));
             bridge.role == Role::Bridge && nodes.any(|node| node.host == bridge.host)
         };
         let mut has_forgotten = false;
         for member in absent
             .iter()
-            .filter(|it| is_named(it) || is_on_named_machine(it))
+            .filter(|member| is_named(member) || is_on_named_machine(member))
         {
             self.remember_forgotten(forgotten(member, now));
             has_forgotten = true;
@@ -173,14 +173,17 @@ impl Roster {
         let nodes = self
             .entries
             .iter()
-            .filter(|it| it.member.role == Role::Node);
+            .filter(|entry| entry.member.role == Role::Node);
         let down = nodes.filter(|entry| self.presence(entry, now) == Presence::Down);
         down.map(|entry| entry.member.clone()).collect()
     }
 
     fn absent(&self) -> Vec<Member> {
         let members = self.entries.iter().map(|entry| &entry.member);
-        members.filter(|it| it.absence.is_some()).cloned().collect()
+        members
+            .filter(|member| member.absence.is_some())
+            .cloned()
+            .collect()
     }
 
     /// Returns what other nodes are told: not those whom this one has had no time to see.
@@ -189,7 +192,10 @@ impl Roster {
             |entry: &&Entry| !entry.is_awaited || self.presence(entry, now) == Presence::Down;
         let entries = self.entries.iter().filter(is_missed);
         let members = entries.map(|entry| &entry.member);
-        members.filter(|it| it.absence.is_some()).cloned().collect()
+        members
+            .filter(|member| member.absence.is_some())
+            .cloned()
+            .collect()
     }
 
     pub(crate) fn forgotten(&self) -> Vec<Forgotten> {
@@ -198,10 +204,13 @@ impl Roster {
 
     /// Returns their names, each with its host name unless that is this machine's.
     pub(crate) fn nodes_of_other_processes(&self) -> BTreeMap<String, Option<String>> {
-        let others = self.entries.iter().filter(|it| !it.shares_process);
-        let nodes = others.filter(|it| it.member.role == Role::Node);
-        let host = |it: &Entry| Some(it.member.host.clone()).filter(|host| *host != self.own_host);
-        nodes.map(|it| (it.member.name.clone(), host(it))).collect()
+        let others = self.entries.iter().filter(|entry| !entry.shares_process);
+        let nodes = others.filter(|entry| entry.member.role == Role::Node);
+        let host =
+            |entry: &Entry| Some(entry.member.host.clone()).filter(|host| *host != self.own_host);
+        nodes
+            .map(|entry| (entry.member.name.clone(), host(entry)))
+            .collect()
     }
 
     pub(crate) fn has_node(&self, name: &str) -> bool {
@@ -243,8 +252,11 @@ impl Roster {
         let absences = self
             .entries
             .iter_mut()
-            .filter_map(|it| it.member.absence.as_mut());
-        for time in absences.map(|it| &mut it.since).chain([&mut self.started]) {
+            .filter_map(|entry| entry.member.absence.as_mut());
+        for time in absences
+            .map(|absence| &mut absence.since)
+            .chain([&mut self.started])
+        {
             if is_future(*time, now) {
                 *time = now;
             }
@@ -327,21 +339,22 @@ impl Roster {
         let bridges = || {
             self.entries
                 .iter()
-                .filter(|it| it.member.role == Role::Bridge)
+                .filter(|entry| entry.member.role == Role::Bridge)
         };
         let was_trial = |entry: &&Entry| {
-            let stop = entry.member.absence.filter(|it| it.is_planned);
+            let stop = entry.member.absence.filter(|absence| absence.is_planned);
             let ran_us = stop
                 .zip(entry.appeared)
                 .map(|(stop, start)| stop.since.0 - start.0);
-            let is_older = |it: &Entry| it.member.absence.is_none() && it.appeared < entry.appeared;
+            let is_older =
+                |other: &Entry| other.member.absence.is_none() && other.appeared < entry.appeared;
             ran_us.is_some_and(|ran_us| ran_us < TRIAL_MINUTES * self.minute_us)
                 && entry.member.own_origin.is_none()
                 && bridges().any(is_older)
         };
         let trials = bridges()
             .filter(was_trial)
-            .map(|it| forgotten(&it.member, now));
+            .map(|entry| forgotten(&entry.member, now));
         for trial in Vec::from_iter(trials) {
             self.remember_forgotten(trial);
         }
@@ -372,7 +385,8 @@ impl Roster {
             && absence.since.0 <= new.started.0 + self.grace_us();
         let is_machine = |host: &str| {
             let mut members = self.entries.iter().map(|entry| &entry.member);
-            host == self.own_host || members.any(|it| it.role == Role::Node && it.host == host)
+            host == self.own_host
+                || members.any(|member| member.role == Role::Node && member.host == host)
         };
         old.own_origin.is_none() && !is_machine(&old.host) && (follows || overlaps)
     }
@@ -387,23 +401,32 @@ impl Roster {
         self.entries = kept;
         self.is_changed |= !gone.is_empty();
         let is_node = |entry: &Entry| entry.member.role == Role::Node && !entry.shares_process;
-        Vec::from_iter(gone.into_iter().filter(is_node).map(|it| it.member.name))
+        Vec::from_iter(
+            gone.into_iter()
+                .filter(is_node)
+                .map(|entry| entry.member.name),
+        )
     }
 
     fn is_forgotten(&self, member: &Member) -> bool {
         let mut all = self.forgotten.iter();
-        all.any(|it| (it.role, &it.name) == (member.role, &member.name) && it.at >= member.seen_at)
+        all.any(|known| {
+            (known.role, &known.name) == (member.role, &member.name) && known.at >= member.seen_at
+        })
     }
 
     fn remember_forgotten(&mut self, new: Forgotten) {
-        let is_it = |known: &Forgotten| (known.role, &known.name) == (new.role, &new.name);
+        let is_same_member = |known: &Forgotten| (known.role, &known.name) == (new.role, &new.name);
         let is_full = self.forgotten.len() >= FORGOTTEN_MAX;
-        if self.forgotten.iter().any(|it| is_it(it) && it.at >= new.at)
+        if self
+            .forgotten
+            .iter()
+            .any(|known| is_same_member(known) && known.at >= new.at)
             || is_full && self.forgotten[0].at >= new.at
         {
             return;
         }
-        self.forgotten.retain(|known| !is_it(known));
+        self.forgotten.retain(|known| !is_same_member(known));
         self.forgotten.push(new);
         self.forgotten.sort_by_key(|known| known.at);
         self.forgotten

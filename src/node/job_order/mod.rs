@@ -94,7 +94,7 @@ impl JobOrder {
             return false;
         }
         let has_returned = |name: &String| {
-            let stores = |all: &Candidates| all.get(name).map(|it| it.stores);
+            let stores = |all: &Candidates| all.get(name).map(|candidate| candidate.stores);
             stores(&nodes) > stores(&self.nodes)
         };
         if now > after(self.changed_at, CALM) {
@@ -134,12 +134,16 @@ impl JobOrder {
         let mut line = self.line(order);
         // A node of 0.4.0 gives a time slot even to nodes that cannot write. With such a node in the cluster, all must
         // count these slots; otherwise two nodes would act at the same time.
-        if !self.nodes.values().any(|it| it.ignores_fitness) {
-            line.retain(|(_, it)| self.is_able(*it));
+        if !self
+            .nodes
+            .values()
+            .any(|candidate| candidate.ignores_fitness)
+        {
+            line.retain(|(_, candidate)| self.is_able(*candidate));
         }
         let place = line
             .iter()
-            .position(|(name, it)| *name == self.own && self.is_able(*it))?;
+            .position(|(name, candidate)| *name == self.own && self.is_able(*candidate))?;
         Some(Turns {
             delay: length * place as u32,
             cycle: (line.len() > 1).then(|| length * line.len() as u32),
@@ -149,25 +153,29 @@ impl JobOrder {
     /// Returns whether this node's turn has come, in the order of the names.
     pub(crate) fn has_turn(&self, due: Ts, length: Duration, now: Ts) -> bool {
         let turns = self.turns(Order::ByName, length);
-        turns.is_some_and(|it| after(self.first_turn(due, length), it.delay) <= now)
+        turns.is_some_and(|turns| after(self.first_turn(due, length), turns.delay) <= now)
     }
 
     /// Returns whether this node is the first that can do the job. An older node does not stand in for an unfit one.
     pub(crate) fn leads(&self, order: Order<'_>) -> bool {
         let line = self.line(order);
-        let will_lead = |(place, (_, it)): (usize, &(&str, Candidate))| {
-            self.is_able(*it) && (place == 0 || !it.ignores_fitness)
+        let will_lead = |(place, (_, candidate)): (usize, &(&str, Candidate))| {
+            self.is_able(*candidate) && (place == 0 || !candidate.ignores_fitness)
         };
         let place = line.iter().enumerate().position(will_lead);
         line[place.unwrap_or(0)].0 == self.own
     }
 
     fn is_able(&self, node: Candidate) -> bool {
-        node.stores || !self.nodes.values().any(|it| it.stores)
+        node.stores || !self.nodes.values().any(|other| other.stores)
     }
 
     fn line(&self, order: Order<'_>) -> Vec<(&str, Candidate)> {
-        let mut line = Vec::from_iter(self.nodes.iter().map(|(name, it)| (name.as_str(), *it)));
+        let mut line = Vec::from_iter(
+            self.nodes
+                .iter()
+                .map(|(name, candidate)| (name.as_str(), *candidate)),
+        );
         match order {
             Order::ByName => {}
             Order::Preferring(first) => line.sort_by_key(|(name, _)| *name != first),
@@ -177,8 +185,11 @@ impl JobOrder {
                 });
             }
         }
-        if line.iter().all(|(_, it)| it.is_damaged.is_some()) {
-            line.sort_by_key(|(_, it)| it.is_damaged);
+        if line
+            .iter()
+            .all(|(_, candidate)| candidate.is_damaged.is_some())
+        {
+            line.sort_by_key(|(_, candidate)| candidate.is_damaged);
         }
         line
     }

@@ -18,7 +18,9 @@ pub async fn run(shared: Arc<Shared>) {
             *shared.store.soft_rev().borrow(),
             shared.accounts.revision(),
         ));
-        let has_externals = shared.accounts.look(|it| it.externals().next().is_some());
+        let has_externals = shared
+            .accounts
+            .look(|accounts| accounts.externals().next().is_some());
         if has_externals && read_at != state && shared.read_shared_rooms(None).await.is_ok() {
             introduce_people(&shared, &mut known);
             read_at = state;
@@ -32,18 +34,18 @@ pub async fn run(shared: Arc<Shared>) {
 fn introduce_people(shared: &Shared, known: &mut HashMap<Uid, BTreeSet<Uid>>) {
     let members = shared
         .accounts
-        .look(|it| Vec::from_iter(it.members().cloned()));
+        .look(|accounts| Vec::from_iter(accounts.members().cloned()));
     let mut before = std::mem::take(known);
     for uid in shared
         .watchers
         .all()
         .into_iter()
-        .filter(|it| shared.access().is_external(it))
+        .filter(|uid| shared.access().is_external(uid))
     {
         let now = BTreeSet::from_iter(
             members
                 .iter()
-                .filter(|it| shared.access().may_know(&uid, it))
+                .filter(|member| shared.access().may_know(&uid, member))
                 .cloned(),
         );
         let new = &now - &before.remove(&uid).unwrap_or_default();

@@ -126,9 +126,9 @@ fn keep_time(shared: &Shared, own_clock: &str) {
     for (node, clock) in shared
         .health
         .peers
-        .pick(|it| (it.node.name.clone(), it.clock_id.clone()))
+        .pick(|report| (report.node.name.clone(), report.clock_id.clone()))
     {
-        if let Some(clock) = clock.filter(|it| it != own_clock) {
+        if let Some(clock) = clock.filter(|clock| clock != own_clock) {
             shared.clock.record_machine(&node, &clock);
         }
     }

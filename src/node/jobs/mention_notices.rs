@@ -139,8 +139,10 @@ fn notify_added_people(shared: &Shared, candidate: &Candidate, recent: &mut Rece
 }
 
 fn ignores(shared: &Shared, uid: &Uid, author: &Uid) -> bool {
-    let ignored = shared.accounts.look(|it| it.settings(uid).ignore);
-    ignored.iter().flatten().any(|it| it.uid == *author)
+    let ignored = shared
+        .accounts
+        .look(|accounts| accounts.settings(uid).ignore);
+    ignored.iter().flatten().any(|user| user.uid == *author)
 }
 
 fn tell_of_uncalled(shared: &Shared, room: &RoomKey, message: &Message) {

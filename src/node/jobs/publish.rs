@@ -54,7 +54,7 @@ pub(crate) fn publish_waiting(
     }
     publish(shared, &batch);
     count_events(shared, &batch);
-    if let Some(newest) = batch.iter().rfind(|it| !it.local) {
+    if let Some(newest) = batch.iter().rfind(|committed| !committed.local) {
         shared
             .clock
             .record_peer_event(newest.event.ts, shared.store.last_written());

@@ -49,7 +49,7 @@ async fn sweep_regularly(shared: &Shared) {
 fn check_pause(shared: &Shared) -> bool {
     let has_limits = shared
         .accounts
-        .look(|it| it.retention.all().next().is_some());
+        .look(|accounts| accounts.retention.all().next().is_some());
     let (is_paused, now) = (
         has_limits && !shared.is_up_to_date(Need::MajorityFacts),
         shared.now(),

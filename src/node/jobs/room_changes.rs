@@ -44,9 +44,9 @@ pub async fn run(shared: Arc<Shared>) {
                     pause *= 1 + (rooms.len() / ROOMS_PER_PAUSE) as u32;
                     if let Some(known) = known.filter(|known| *known != rooms) {
                         let in_use = |rooms: Vec<RoomName>| {
-                            let is_listed = |it: &&RoomName| {
-                                !shared.access().is_archived(it)
-                                    && shared.access().open_name(it) == **it
+                            let is_listed = |room: &&RoomName| {
+                                !shared.access().is_archived(room)
+                                    && shared.access().open_name(room) == **room
                             };
                             rooms.iter().filter(is_listed).count()
                         };

@@ -24,7 +24,9 @@ pub async fn run(shared: Arc<Shared>) {
 async fn follow_clock(shared: &Shared) {
     loop {
         shared.apply_end_dates();
-        let has_externals = shared.accounts.look(|it| it.externals().next().is_some());
+        let has_externals = shared
+            .accounts
+            .look(|accounts| accounts.externals().next().is_some());
         ticks::pause(if has_externals {
             CLOCK_INTERVAL
         } else {

@@ -58,9 +58,10 @@ pub async fn run(shared: Arc<Shared>) {
         let of_team = shared.landing_rooms();
         empty.retain(|room| !of_team.contains(room) && !shared.access().is_archived(room));
         let now = shared.now();
-        shared.accounts.look(|it| {
+        shared.accounts.look(|accounts| {
             empty.retain(|room| {
-                !it.is_shared_with_externals(room, now) && !it.team.created_rooms.contains(room)
+                !accounts.is_shared_with_externals(room, now)
+                    && !accounts.team.created_rooms.contains(room)
             })
         });
         for room in unused.update(empty, kept, Instant::now()) {

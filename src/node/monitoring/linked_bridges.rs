@@ -100,7 +100,7 @@ impl LinkedBridges {
         let old = list
             .bridges
             .values()
-            .filter(|it| it.version == Version::default());
+            .filter(|bridge| bridge.version == Version::default());
         old.map(|bridge| bridge.figures.address.clone()).collect()
     }
 

@@ -121,7 +121,7 @@ impl MailServer {
             let refuses_login = || {
                 transport
                     .test_connection()
-                    .is_err_and(|it| it.is_permanent())
+                    .is_err_and(|error| error.is_permanent())
             };
             let refuses_chat = error.is_permanent() && (is_login_code || refuses_login());
             (error, refuses_chat)
@@ -201,20 +201,21 @@ pub async fn check_server(options: &MailOptions, limit: Duration) -> Result<(), 
 /// Sends a mail for which the operator waits. The error has the server's own words.
 pub async fn send_now(options: &MailOptions, to: &str, content: &Content) -> Result<(), String> {
     let mail = compose(&options.from, to, content, (TargetText::None, None))
-        .map_err(|it| it.to_string())?;
+        .map_err(|error| error.to_string())?;
     let sent = in_thread(options, move |server, domain| {
         server.send(&mail, domain, TEST_STEP_LIMIT)
     })
     .await;
     let server = &options.server;
-    sent.map_err(|it| it.to_string())?.map_err(|(error, _)| {
-        format!(
-            "{}:{} has not taken the mail: {}",
-            server.host,
-            server.port,
-            server.explain(&error)
-        )
-    })
+    sent.map_err(|error| error.to_string())?
+        .map_err(|(error, _)| {
+            format!(
+                "{}:{} has not taken the mail: {}",
+                server.host,
+                server.port,
+                server.explain(&error)
+            )
+        })
 }
 
 /// Runs a conversation with the server. It may take minutes, and a stopping node would wait for a thread of tokio.
@@ -274,10 +275,16 @@ fn compose(
     let (subject, text) = subject_and_text(content, shown);
     // Each attempt of each node has the same id for the same messages, so mail programs show one of them.
     let about = match content {
-        Content::Messages(all) => String::from_iter(all.iter().map(|it| format!("{} ", it.id))),
-        Content::Urgent(all) => String::from_iter(all.iter().map(|it| format!("urgent {}", it.id))),
+        Content::Messages(all) => {
+            String::from_iter(all.iter().map(|excerpt| format!("{} ", excerpt.id)))
+        }
+        Content::Urgent(all) => {
+            String::from_iter(all.iter().map(|excerpt| format!("urgent {}", excerpt.id)))
+        }
         Content::Resolved(_) | Content::Code(_) | Content::Claim { .. } | Content::Test => {
-            getrandom::u64().map_err(|it| it.to_string())?.to_string()
+            getrandom::u64()
+                .map_err(|error| error.to_string())?
+                .to_string()
         }
     };
     let hash = blake3::hash(format!("{to} {about}").as_bytes());
@@ -324,9 +331,9 @@ fn subject_and_text(content: &Content, (allowed, web_url): Shown<'_>) -> (String
             link,
             until,
         } => {
-            let chat = team
-                .as_ref()
-                .map_or("the new chat".to_owned(), |it| format!("the chat of {it}"));
+            let chat = team.as_ref().map_or("the new chat".to_owned(), |team| {
+                format!("the chat of {team}")
+            });
             let text = format!(
                 "Your channels and messages have moved to {chat}.\n\
                  Choose a password for your account {name} here:\n\n{link}\n\n\

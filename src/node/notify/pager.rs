@@ -123,9 +123,10 @@ impl Pager {
     }
 
     pub(crate) fn forget_before(&mut self, time: Ts) {
-        self.messages.retain(|_, it| it.known_since >= time);
-        self.devices
-            .retain(|_, it| it.is_sending || it.reached_at.max(it.tried_at) >= time);
+        self.messages.retain(|_, paged| paged.known_since >= time);
+        self.devices.retain(|_, device| {
+            device.is_sending || device.reached_at.max(device.tried_at) >= time
+        });
     }
 
     /// Returns the pages that this node has to send now. The caller then reports by [`Pager::finish`].
@@ -141,33 +142,33 @@ impl Pager {
         let progress = |page: &Page| {
             messages
                 .get(&page.id)
-                .and_then(|it| it.targets.get(target).copied())
+                .and_then(|paged| paged.targets.get(target).copied())
                 .unwrap_or_default()
         };
         bundle.pages.retain(|page| {
             let is_over = messages
                 .get(&page.id)
-                .is_some_and(|it| it.acknowledged_by.is_some() || it.is_resolved);
+                .is_some_and(|paged| paged.acknowledged_by.is_some() || paged.is_resolved);
             !is_over && round_at(page.since, waits, now).is_some()
         });
         // The first page goes out at once. The more pages the person has left open, the longer new ones are collected.
         let open = bundle
             .pages
             .iter()
-            .filter(|it| progress(it).rounds > 0)
+            .filter(|page| progress(page).rounds > 0)
             .count();
         let collecting = (waits.idle * open as u32)
             .min(waits.room)
             .min(waits.urgent / 2);
         bundle
             .pages
-            .retain(|it| !bundle.is_mail || progress(it).rounds == 0);
+            .retain(|page| !bundle.is_mail || progress(page).rounds == 0);
 
         let (device, turns) = (
             self.devices.entry(target.clone()).or_default(),
             job_order.turns(Order::ByName, waits.turn)?,
         );
-        device.retry.take_if(|it| it.round_ends <= now);
+        device.retry.take_if(|retry| retry.round_ends <= now);
         let is_new = |page: &Page| progress(page).rounds == 0 && !page.is_continued;
         let is_due = |page: &Page| {
             let (round, done) = (
@@ -187,7 +188,7 @@ impl Pager {
                 true => due,
                 false => job_order.first_turn(due, waits.turn),
             };
-            let mut retry_at = device.retry.map_or(Ts(0), |it| it.at);
+            let mut retry_at = device.retry.map_or(Ts(0), |retry| retry.at);
             if is_new(page) && page.from > device.tried_at {
                 retry_at = retry_at.min(after(device.tried_at, waits.retry));
             }
@@ -215,8 +216,9 @@ impl Pager {
             &sent.pages[0],
         );
         let tried_at = device.tried_at;
-        let rounds =
-            |page: &Page| round_at(page.since, waits, tried_at).map_or(URGENT_ROUNDS, |it| it + 1);
+        let rounds = |page: &Page| {
+            round_at(page.since, waits, tried_at).map_or(URGENT_ROUNDS, |round| round + 1)
+        };
         let round_ends = after(oldest.since, waits.urgent * rounds(oldest));
         device.is_sending = false;
         let mut retry = device.retry.take().unwrap_or(Retry {
@@ -252,7 +254,7 @@ impl Pager {
                 ..PagingNews::about(&page.id)
             }
         }));
-        news.iter().for_each(|it| self.hear(it.clone(), now));
+        news.iter().for_each(|news| self.hear(news.clone(), now));
         news
     }
 
@@ -260,7 +262,7 @@ impl Pager {
     pub(crate) fn reaches(&self, target: &TargetId, since: Ts) -> bool {
         self.devices
             .get(target)
-            .is_some_and(|it| it.reached_at >= since && it.retry.is_none())
+            .is_some_and(|device| device.reached_at >= since && device.retry.is_none())
     }
 
     pub(crate) fn note_resolved(&mut self, id: &MessageId, now: Ts) {
@@ -268,7 +270,7 @@ impl Pager {
             .news(id)
             .paged
             .into_iter()
-            .filter(|(_, it)| it.rounds > 0)
+            .filter(|(_, paged)| paged.rounds > 0)
         {
             let device = self.devices.entry(target).or_default();
             device.resolved.push(id.clone());
@@ -283,10 +285,10 @@ impl Pager {
         waits: Waits,
         now: Ts,
     ) -> Vec<(TargetId, Vec<MessageId>)> {
-        let due = self.devices.iter_mut().filter(|(target, it)| {
-            !it.resolved.is_empty()
+        let due = self.devices.iter_mut().filter(|(target, device)| {
+            !device.resolved.is_empty()
                 && !has_pages(target)
-                && after(it.tell_resolved_at, waits.idle) <= now
+                && after(device.tell_resolved_at, waits.idle) <= now
         });
         let taken = due.map(|(target, device)| {
             device.tell_resolved_at = after(now, waits.urgent);
@@ -300,7 +302,7 @@ impl Pager {
         let latest = self
             .devices
             .values()
-            .map(|it| it.reached_at)
+            .map(|device| device.reached_at)
             .fold(self.looked_at, Ts::max);
         self.looked_at = now;
         if latest.0 - now.0 > AGREEMENT_US {
@@ -308,7 +310,7 @@ impl Pager {
             for paged in self
                 .messages
                 .values_mut()
-                .flat_map(|it| it.targets.values_mut())
+                .flat_map(|paged| paged.targets.values_mut())
             {
                 paged.not_before = Ts(0);
             }

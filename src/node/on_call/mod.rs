@@ -68,10 +68,10 @@ impl Schedule {
         let mut schedule = Schedule::default();
         changes
             .iter()
-            .for_each(|it| schedule.apply(it.at, it.edit.clone()));
+            .for_each(|change| schedule.apply(change.at, change.edit.clone()));
         let people = schedule
             .people_since(Ts(0))
-            .chain(schedule.covers.iter().map(|it| &it.uid));
+            .chain(schedule.covers.iter().map(|cover| &cover.uid));
         schedule.banned_since = people
             .filter_map(|uid| Some((uid.clone(), banned_since(uid)?)))
             .collect();
@@ -103,7 +103,7 @@ impl Schedule {
                 });
             }
             ScheduleEdit::Uncover { created, .. } => {
-                self.end_covers(at, |it| it.created == created)
+                self.end_covers(at, |cover| cover.created == created)
             }
         }
     }
@@ -138,20 +138,30 @@ impl Schedule {
     pub(crate) fn covers_after(&self, time: Ts) -> impl Iterator<Item = (usize, &Cover)> {
         (1..)
             .zip(&self.covers)
-            .filter(move |(_, it)| it.until > time.max(it.from))
+            .filter(move |(_, cover)| cover.until > time.max(cover.from))
     }
 
     pub(crate) fn on_call(&self, time: Ts) -> Shift {
         let holder = self.holder(time);
-        let start_of = |time| self.boundaries(time).filter(|it| *it <= time).max();
-        let end_of = |time| self.boundaries(time).filter(|it| *it > time).min();
-        let mut starts = std::iter::successors(start_of(time), |it| start_of(Ts(it.0 - 1)));
-        let mut ends = std::iter::successors(end_of(time), |it| end_of(*it));
+        let start_of = |time| {
+            self.boundaries(time)
+                .filter(|boundary| *boundary <= time)
+                .max()
+        };
+        let end_of = |time| {
+            self.boundaries(time)
+                .filter(|boundary| *boundary > time)
+                .min()
+        };
+        let mut starts = std::iter::successors(start_of(time), |start| start_of(Ts(start.0 - 1)));
+        let mut ends = std::iter::successors(end_of(time), |end| end_of(*end));
         Shift {
             from: starts
-                .find(|it| self.holder(Ts(it.0 - 1)) != holder)
+                .find(|start| self.holder(Ts(start.0 - 1)) != holder)
                 .unwrap_or_default(),
-            until: ends.find(|it| self.holder(*it) != holder).unwrap_or(NEVER),
+            until: ends
+                .find(|end| self.holder(*end) != holder)
+                .unwrap_or(NEVER),
             person: holder.0.cloned(),
             cover: holder.1,
         }
@@ -162,10 +172,10 @@ impl Schedule {
         let planned = self
             .rotations
             .iter()
-            .map(|it| it.0)
+            .map(|scheduled| scheduled.0)
             .filter(|since| *since > time);
         planned
-            .chain(self.period_at(time).map(|it| it.until))
+            .chain(self.period_at(time).map(|period| period.until))
             .min()
             .unwrap_or(NEVER)
     }
@@ -188,7 +198,7 @@ impl Schedule {
         };
         let (count, number) = (
             rotation.people.len(),
-            period(rotation, time).map_or(0, |it| it.number),
+            period(rotation, time).map_or(0, |period| period.number),
         );
         let order =
             (0..count).map(|place| &rotation.people[(rotation.first + number + place) % count]);
@@ -200,8 +210,8 @@ impl Schedule {
         let first = self.rotations.iter().rposition(|(since, _)| *since <= time);
         let rotations = self.rotations[first.unwrap_or(0)..]
             .iter()
-            .filter_map(|it| it.1.as_ref());
-        rotations.flat_map(|it| &it.people)
+            .filter_map(|scheduled| scheduled.1.as_ref());
+        rotations.flat_map(|rotation| &rotation.people)
     }
 
     /// Returns the people whom a page from `since` has to reach by `now`, each with the time from which it does.
@@ -211,9 +221,9 @@ impl Schedule {
         now: Ts,
         is_reachable: impl Fn(&Uid) -> bool,
     ) -> Vec<(Uid, Ts)> {
-        let shifts = self.shifts(since).take_while(|it| it.from <= now);
+        let shifts = self.shifts(since).take_while(|shift| shift.from <= now);
         let mut paged =
-            Vec::from_iter(shifts.filter_map(|it| Some((it.person?, it.from.max(since)))));
+            Vec::from_iter(shifts.filter_map(|shift| Some((shift.person?, shift.from.max(since)))));
         let wait = self
             .rotation_at(now)
             .and_then(|rotation| match period(rotation, now) {
@@ -226,7 +236,7 @@ impl Schedule {
         // A handover or a ban brings a new successor. The nodes' turns for that person count from then.
         let changed = self
             .boundaries(now)
-            .filter(|it| *it <= now)
+            .filter(|boundary| *boundary <= now)
             .max()
             .unwrap_or(since);
         let (mut time, mut last_step) = (since, 0);
@@ -257,7 +267,7 @@ impl Schedule {
             None => self
                 .rotation()
                 .filter(|_| self.rotation_at(time).is_none())
-                .map(|it| it.members_before.clone()),
+                .map(|rotation| rotation.members_before.clone()),
         };
         let wanted = members_at(now).filter(|wanted| wanted != members)?;
         let shift = self.on_call(now);
@@ -271,7 +281,7 @@ impl Schedule {
     fn holder(&self, time: Ts) -> (Option<&Uid>, Option<usize>, Option<Ts>) {
         let covers = self
             .covers_after(time)
-            .filter(|(_, it)| it.from <= time && !self.is_banned(&it.uid, time));
+            .filter(|(_, cover)| cover.from <= time && !self.is_banned(&cover.uid, time));
         match (covers.last(), self.period_at(time)) {
             (Some((number, cover)), _) => (Some(&cover.uid), Some(number), None),
             (None, Some(period)) => (
@@ -289,11 +299,14 @@ impl Schedule {
 
     /// Returns the times at which the person may change. Of the regular handovers, it has the two around `time`.
     fn boundaries(&self, time: Ts) -> impl Iterator<Item = Ts> {
-        let covers = self.covers.iter().map(|it| [it.from, it.until]);
-        let pairs = covers.chain(self.period_at(time).map(|it| [it.from, it.until]));
+        let covers = self.covers.iter().map(|cover| [cover.from, cover.until]);
+        let pairs = covers.chain(
+            self.period_at(time)
+                .map(|period| [period.from, period.until]),
+        );
         pairs
             .flatten()
-            .chain(self.rotations.iter().map(|it| it.0))
+            .chain(self.rotations.iter().map(|scheduled| scheduled.0))
             .chain(self.banned_since.values().copied())
     }
 
@@ -304,7 +317,7 @@ impl Schedule {
     }
 
     fn end_covers(&mut self, at: Ts, is_meant: impl Fn(&Cover) -> bool) {
-        for cover in self.covers.iter_mut().filter(|it| is_meant(it)) {
+        for cover in self.covers.iter_mut().filter(|cover| is_meant(cover)) {
             cover.until = cover.until.min(at);
         }
     }
@@ -327,7 +340,7 @@ pub(crate) fn period(rotation: &Rotation, time: Ts) -> Option<Period> {
     // Where clocks go back over midnight, the date alone can be a period short.
     let latest = i64::from((time.in_zone(&zone)?.date() - first.date()).get_days()) / days + 1;
     let number = (1..=latest)
-        .rfind(|it| start(*it) <= Some(time))
+        .rfind(|number| start(*number) <= Some(time))
         .unwrap_or(0);
     Some(Period {
         number: number as usize,
@@ -353,7 +366,10 @@ pub(crate) fn continue_from(schedule: &Schedule, new: &mut Rotation, now: Ts) {
     let place = place_in_new(&without_bans)
         .or(place_in_new(schedule))
         .unwrap_or(0);
-    let (count, number) = (new.people.len(), period(new, now).map_or(0, |it| it.number));
+    let (count, number) = (
+        new.people.len(),
+        period(new, now).map_or(0, |period| period.number),
+    );
     new.first = (place + count - number % count) % count;
 }
 

@@ -27,15 +27,17 @@ impl Receipts {
         let found = self
             .0
             .iter()
-            .find(|it| it.uid == *uid && it.client == client);
-        found.map(|it| it.rooms.clone()).unwrap_or_default()
+            .find(|receipt| receipt.uid == *uid && receipt.client == client);
+        found
+            .map(|receipt| receipt.rooms.clone())
+            .unwrap_or_default()
     }
 
     pub(crate) fn replace(&mut self, uid: Uid, client: String, rooms: RoomReceipts) {
         let mut others = 0;
-        self.0.retain(|it| {
-            others += usize::from(it.uid == uid && it.client != client);
-            it.uid != uid || (it.client != client && others < CLIENTS_MAX)
+        self.0.retain(|receipt| {
+            others += usize::from(receipt.uid == uid && receipt.client != client);
+            receipt.uid != uid || (receipt.client != client && others < CLIENTS_MAX)
         });
         self.0.push_front(ClientReceipts { uid, client, rooms });
         self.0.truncate(ALL_CLIENTS_MAX);

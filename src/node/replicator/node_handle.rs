@@ -399,12 +399,12 @@ impl NodeHandle {
 
     /// Returns the former origins of a peer, once its report has arrived.
     pub(crate) fn former_origins(&self, peer: &Origin) -> Option<Vec<(Origin, u64)>> {
-        let of_peer = |it: &&OriginHistory| it.origin == *peer;
+        let of_peer = |history: &&OriginHistory| history.origin == *peer;
         let found = self
             .shared
             .health
             .peers
-            .pick(|it| Some(it.origins.as_ref().filter(of_peer)?.former.clone()));
+            .pick(|report| Some(report.origins.as_ref().filter(of_peer)?.former.clone()));
         found.into_iter().flatten().next()
     }
 

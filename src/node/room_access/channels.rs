@@ -73,7 +73,10 @@ impl RoomAccess<'_> {
     /// Returns the view of a room that is not a direct conversation.
     pub(crate) fn named_view(&self, label: String) -> RoomView {
         // Each published message comes by here, and should not wait for the people's lock in a chat without imports.
-        match self.accounts.look(|it| it.imported.iter().next().is_some()) {
+        match self
+            .accounts
+            .look(|accounts| accounts.imported.iter().next().is_some())
+        {
             true => RoomView::named(label).with_owners(self.people().names.owners()),
             false => RoomView::named(label),
         }
@@ -126,7 +129,7 @@ impl RoomAccess<'_> {
     pub(crate) fn channel_keys(&self, name: &RoomName) -> Vec<ChannelKey> {
         let name = &self
             .accounts
-            .look(|it| it.imported.shown_room(name).clone());
+            .look(|accounts| accounts.imported.shown_room(name).clone());
         self.accounts
             .look(|accounts| match accounts.rooms.get(name) {
                 None if accounts.rooms.is_private(name) => Vec::new(),

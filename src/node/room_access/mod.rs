@@ -61,7 +61,7 @@ impl RoomAccess<'_> {
     pub(crate) fn may_know(&self, uid: &Uid, other: &Uid) -> bool {
         let is_restricted = self
             .accounts
-            .look(|it| it.is_external(it.maker_or_self(uid)));
+            .look(|accounts| accounts.is_external(accounts.maker_or_self(uid)));
         !is_restricted || self.may_know_with(&self.people(), uid, other)
     }
 
@@ -99,17 +99,21 @@ impl RoomAccess<'_> {
         match body {
             _ if !self
                 .accounts
-                .look(|it| it.is_external(it.maker_or_self(uid))) => {}
+                .look(|accounts| accounts.is_external(accounts.maker_or_self(uid))) => {}
             ExtensionBody::Directory { people, .. } => {
-                people.retain(|it| self.may_know(uid, &it.uid))
+                people.retain(|person| self.may_know(uid, &person.uid))
             }
             ExtensionBody::Groups { groups, .. } => groups.retain_mut(|group| {
-                group.members.retain(|it| self.may_know(uid, &it.uid));
+                group
+                    .members
+                    .retain(|member| self.may_know(uid, &member.uid));
                 !group.members.is_empty()
             }),
             ExtensionBody::UrgentMessages { messages } => {
                 for message in messages {
-                    message.people.retain(|it| self.may_know(uid, &it.uid));
+                    message
+                        .people
+                        .retain(|person| self.may_know(uid, &person.uid));
                 }
             }
             ExtensionBody::Team(team) => team.rooms.clear(),
@@ -120,22 +124,24 @@ impl RoomAccess<'_> {
     /// Returns the name in the log of the open room to which `name` leads.
     pub(crate) fn log_name(&self, name: &RoomName) -> RoomName {
         self.accounts
-            .look(|it| it.room_names.log_name(name).clone())
+            .look(|accounts| accounts.room_names.log_name(name).clone())
     }
 
     /// Returns the present name of an open room.
     pub(crate) fn open_name(&self, room: &RoomName) -> RoomName {
-        self.accounts.look(|it| it.room_names.name_of(room).clone())
+        self.accounts
+            .look(|accounts| accounts.room_names.name_of(room).clone())
     }
 
     pub(crate) fn is_archived(&self, room: &RoomName) -> bool {
-        self.accounts.look(|it| it.room_names.is_archived(room))
+        self.accounts
+            .look(|accounts| accounts.room_names.is_archived(room))
     }
 
     /// Returns whether the room only holds messages of a conversation, which stands for it in all lists.
     pub(crate) fn is_shown_elsewhere(&self, room: &RoomName) -> bool {
         self.accounts
-            .look(|it| it.imported.is_shown_elsewhere(room))
+            .look(|accounts| accounts.imported.is_shown_elsewhere(room))
     }
 
     pub(crate) fn is_private(&self, room: &RoomName) -> bool {
@@ -173,7 +179,7 @@ impl RoomAccess<'_> {
             }
             RoomRef::DirectUid(other) => self.people().name(other).map(|_| other.clone()),
         };
-        let partner = partner.map(|it| self.people().names.holder(&it).clone());
+        let partner = partner.map(|partner| self.people().names.holder(&partner).clone());
         let partner =
             partner.filter(|partner| self.may_read_conversation(&self.people(), uid, partner));
         let partner = partner.ok_or_else(|| {
@@ -233,11 +239,13 @@ impl RoomAccess<'_> {
     /// Like [`Self::members_of`], with the bots that read the room.
     pub(crate) fn readers_of(&self, room: &RoomKey) -> Option<Vec<MemberInfo>> {
         let mut readers = self.members_of(room)?;
-        let mut bots = self.accounts.look(|it| {
-            let apps = it.apps().map(|(uid, _)| uid);
-            Vec::from_iter(apps.filter(|uid| it.is_bot(uid)).cloned())
+        let mut bots = self.accounts.look(|accounts| {
+            let apps = accounts.apps().map(|(uid, _)| uid);
+            Vec::from_iter(apps.filter(|uid| accounts.is_bot(uid)).cloned())
         });
-        bots.retain(|bot| self.may_see(room, bot) && readers.iter().all(|it| it.uid != *bot));
+        bots.retain(|bot| {
+            self.may_see(room, bot) && readers.iter().all(|reader| reader.uid != *bot)
+        });
         bots.sort();
         readers.extend(bots.into_iter().map(|uid| MemberInfo {
             name: self.people().named_user(&uid).name,
@@ -282,7 +290,7 @@ impl RoomAccess<'_> {
     pub(crate) fn check_may_talk(&self, people: &[Uid]) -> Result<(), Refusal> {
         let present = self
             .accounts
-            .look(|it| Vec::from_iter(people.iter().filter(|uid| !it.is_removed(uid))));
+            .look(|accounts| Vec::from_iter(people.iter().filter(|uid| !accounts.is_removed(uid))));
         let Some(uid) = present
             .iter()
             .find(|uid| !present.iter().all(|other| self.may_know(uid, other)))

@@ -18,12 +18,12 @@ impl SharedRooms {
     pub(super) fn has_talked(&self, uid: &Uid, partner: &Uid) -> bool {
         lock(&self.partners)
             .get(uid)
-            .is_some_and(|it| it.contains(partner))
+            .is_some_and(|partners| partners.contains(partner))
     }
 
     pub(super) fn has_member(&self, room: &RoomName, uid: &Uid) -> bool {
         lock(&self.members)
             .get(room)
-            .is_some_and(|it| it.contains(uid))
+            .is_some_and(|members| members.contains(uid))
     }
 }

@@ -51,7 +51,7 @@ impl ChannelKey {
     }
 
     pub(crate) fn is_of_private_room(&self) -> bool {
-        matches!(self, ChannelKey::Private(it) if it.label.open_label().is_none())
+        matches!(self, ChannelKey::Private(channel) if channel.label.open_label().is_none())
     }
 
     /// Returns the room of the channel; `None` for a user's own channel.

@@ -305,7 +305,7 @@ impl NodeSession {
         }
         self.shared
             .accounts
-            .look(|it| user.check(it))
+            .look(|accounts| user.check(accounts))
             .map_err(|denial| denial.kind)?;
         let lost = user.rooms_where(|channel, room| {
             let is_lost = !self.shared.access().may_read_channel(channel, &user.uid);
@@ -357,7 +357,7 @@ impl NodeSession {
         let mut refused = Answer::refused(re, Refusal::new(ErrorCode::NoSuchRoom, message));
         let effects = answer.effects.into_iter();
         refused.effects = effects
-            .filter(|it| matches!(it, Effect::Leave(_)))
+            .filter(|effect| matches!(effect, Effect::Leave(_)))
             .collect();
         refused
     }

@@ -373,9 +373,12 @@ impl Shared {
     /// `name_taken`, which suggests a free name.
     pub fn check_name_free(&self, uid: &Uid, name: &UserName) -> Result<(), Refusal> {
         let (people, now) = (self.people(), self.now());
-        let is_group = self
-            .accounts
-            .look(|it| !it.groups.members_at(name.as_str(), Ts(i64::MAX)).is_empty());
+        let is_group = self.accounts.look(|accounts| {
+            !accounts
+                .groups
+                .members_at(name.as_str(), Ts(i64::MAX))
+                .is_empty()
+        });
         if is_group && people.name(uid).is_none_or(|own| own.key() != name.key()) {
             return Err(Refusal::new(
                 ErrorCode::NameTaken,

@@ -26,7 +26,7 @@ impl Shared {
         let was_active = feed
             .connections
             .active(now)
-            .is_some_and(|it| it.id == connection.id);
+            .is_some_and(|active| active.id == connection.id);
         let state = feed
             .connections
             .ask(app, connection.clone(), nodes.as_ref(), now);
@@ -79,7 +79,7 @@ impl Shared {
         let own = feed
             .connections
             .active(now)
-            .filter(|it| it.node == self.config.name);
+            .filter(|active| active.node == self.config.name);
         let answers = feed.whole_news(&app, own);
         drop(feeds);
         for answer in answers {

@@ -17,17 +17,17 @@ impl Shared {
 
     /// Includes the nodes that only other nodes reach, so that one broken connection does not give two nodes one turn.
     pub(crate) fn candidates(&self) -> Candidates {
-        let linked = self.replicator().nodes().into_iter().filter(|it| it.up);
-        let mut nodes = Candidates::from_iter(linked.map(|it| (it.name, candidate(None, None))));
+        let linked = self.replicator().nodes().into_iter().filter(|node| node.up);
+        let mut nodes =
+            Candidates::from_iter(linked.map(|node| (node.name, candidate(None, None))));
         let mut all = Candidates::new();
         self.health.peers.pick(|report| {
             if let Some(node) = nodes.get_mut(&report.node.name) {
                 *node = reporting_candidate(report);
                 all.extend(
-                    report
-                        .peers
-                        .iter()
-                        .map(|(name, it)| (name.clone(), candidate(it.fitness, it.is_damaged))),
+                    report.peers.iter().map(|(name, peer)| {
+                        (name.clone(), candidate(peer.fitness, peer.is_damaged))
+                    }),
                 );
             }
         });
@@ -54,6 +54,6 @@ fn reporting_candidate(report: &NodeReport) -> Candidate {
     node.stores &= report
         .alarms
         .iter()
-        .all(|it| it.kind != AlarmKind::CannotStore);
+        .all(|alarm| alarm.kind != AlarmKind::CannotStore);
     node
 }

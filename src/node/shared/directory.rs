@@ -103,7 +103,7 @@ impl Shared {
             entry.retain(|person| self.watchers.is_news(person));
             for watcher in watching
                 .into_iter()
-                .filter(|it| self.access().may_know(it, uid))
+                .filter(|watcher| self.access().may_know(watcher, uid))
             {
                 notices
                     .entry(watcher)
@@ -145,7 +145,10 @@ impl Shared {
                         ..
                     },
                     _,
-                ) if self.accounts.look(|it| it.imported.get(uid).is_some()) => {
+                ) if self
+                    .accounts
+                    .look(|accounts| accounts.imported.get(uid).is_some()) =>
+                {
                     changed.insert(owner.clone());
                 }
                 (_, Some(ExtensionChange::ClaimUndone { owner, .. })) => {
@@ -208,8 +211,9 @@ impl Shared {
     }
 
     fn is_any_in_a_group(&self, people: &BTreeSet<Uid>) -> bool {
-        let has_one = |it: &Accounts| {
-            it.groups
+        let has_one = |accounts: &Accounts| {
+            accounts
+                .groups
                 .all()
                 .any(|(_, members)| members.iter().any(|uid| people.contains(uid)))
         };
@@ -221,7 +225,7 @@ impl Shared {
         let mut changes = facts.iter().flat_map(|fact| &fact.changes);
         let is_claim = |change: &Change| {
             matches!(change, Change::Name { uid, .. } | Change::Successor { uid, .. }
-                if self.accounts.look(|it| it.imported.get(uid).is_some()))
+                if self.accounts.look(|accounts| accounts.imported.get(uid).is_some()))
         };
         if changes.any(is_claim) {
             for uid in self.watchers.all() {

@@ -68,10 +68,10 @@ impl Shared {
         let rooms: BTreeSet<RoomName> = self.accounts.look(|accounts| {
             let all = accounts
                 .externals()
-                .filter(|(it, _)| uid.is_none_or(|uid| uid == *it));
-            let present = all.filter(|(it, _)| uid.is_some() || !accounts.is_removed(it));
+                .filter(|(member, _)| uid.is_none_or(|uid| uid == *member));
+            let present = all.filter(|(member, _)| uid.is_some() || !accounts.is_removed(member));
             present
-                .flat_map(|(_, it)| it.rooms.iter().cloned())
+                .flat_map(|(_, external)| external.rooms.iter().cloned())
                 .collect()
         });
         self.read_partners(uid).await?;
@@ -90,30 +90,38 @@ impl Shared {
             let all = accounts
                 .externals()
                 .filter(|(uid, _)| only.map_or(!accounts.is_removed(uid), |only| only == *uid));
-            Vec::from_iter(all.map(|(uid, it)| (uid.clone(), it.since)))
+            Vec::from_iter(all.map(|(uid, external)| (uid.clone(), external.since)))
         });
         for (uid, since) in externals {
-            let was_guest = self
-                .accounts
-                .look(|it| it.imported.profile(&uid).is_some_and(|it| it.guest));
+            let was_guest = self.accounts.look(|accounts| {
+                accounts
+                    .imported
+                    .profile(&uid)
+                    .is_some_and(|profile| profile.guest)
+            });
             let asked = uid.clone();
             let read = move |reader: &Reader| {
                 let mut others = Vec::new();
-                for it in reader.directs(&asked)? {
+                for direct in reader.directs(&asked)? {
                     // The guest of another chat has had its conversations as a guest.
-                    if it.last >= since
-                        || (was_guest && reader.writers(&it.room)? == Writers::Imports)
+                    if direct.last >= since
+                        || (was_guest && reader.writers(&direct.room)? == Writers::Imports)
                     {
-                        others.extend(it.room.other_side(&asked).cloned());
+                        others.extend(direct.room.other_side(&asked).cloned());
                     }
                 }
                 Ok(others)
             };
             let others = self.store.read(read).await?;
-            let partners = self.accounts.look(|it| {
+            let partners = self.accounts.look(|accounts| {
                 others
                     .iter()
-                    .flat_map(|other| [other, it.imported.holder(other, it.former_users())])
+                    .flat_map(|other| {
+                        [
+                            other,
+                            accounts.imported.holder(other, accounts.former_users()),
+                        ]
+                    })
                     .cloned()
                     .collect()
             });

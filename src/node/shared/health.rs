@@ -92,7 +92,10 @@ impl Shared {
     pub(super) fn engine_alarms(&self) -> Vec<Alarm> {
         self.health.engine_alarms().unwrap_or_else(|| {
             let sentences = self.replicator().alarms();
-            sentences.iter().map(|it| released::alarm(it)).collect()
+            sentences
+                .iter()
+                .map(|sentence| released::alarm(sentence))
+                .collect()
         })
     }
 
@@ -104,13 +107,14 @@ impl Shared {
             &self.metrics.bridges.unreported(),
             now,
         ));
-        let mut alarms = Vec::from_iter(alarms.into_iter().map(|it| it.at(&self.config.name)));
+        let mut alarms =
+            Vec::from_iter(alarms.into_iter().map(|alarm| alarm.at(&self.config.name)));
         lock(&self.health.own_onsets).stamp(&mut alarms, now);
         let linked = self.replicator().nodes().into_iter().filter(|node| node.up);
         let summaries = self
             .health
             .peers
-            .pick(|it| (it.node.name.clone(), it.summary()));
+            .pick(|report| (report.node.name.clone(), report.summary()));
         let disk = self.health.disk_usage();
         let mut report = NodeReport {
             origins: Some(self.store.origin_history()),
@@ -124,7 +128,7 @@ impl Shared {
                 peer_address: self
                     .replicator()
                     .address()
-                    .map(|it| it.to_string())
+                    .map(|address| address.to_string())
                     .unwrap_or_default(),
                 ..Member::default()
             },
@@ -176,7 +180,10 @@ impl Shared {
     pub(crate) async fn fresh_reports(&self) -> Vec<NodeReport> {
         let (mut reports, released) = tokio::join!(self.health.peers.fresh(), self.ask_released());
         for report in released {
-            if reports.iter().all(|it| it.node.name != report.node.name) {
+            if reports
+                .iter()
+                .all(|known| known.node.name != report.node.name)
+            {
                 reports.push(report);
             }
         }
@@ -211,21 +218,25 @@ impl Shared {
         let mut reports = vec![self.own_report()];
         reports.extend(self.health.peers.last());
         for report in released.reports {
-            if reports.iter().all(|it| it.node.name != report.node.name) {
+            if reports
+                .iter()
+                .all(|known| known.node.name != report.node.name)
+            {
                 reports.push(report);
             }
         }
         let is_linked = |name: &str| nodes.iter().any(|node| node.up && node.name == name);
-        reports.retain(|it| it.node.name == self.config.name || is_linked(&it.node.name));
+        reports
+            .retain(|report| report.node.name == self.config.name || is_linked(&report.node.name));
         let mut sighting = self.sighting(&nodes, &reports, now);
         sighting.hides_bridges |= released.has_bridge;
         let mut record = lock(&self.health.record);
         let gone = record.roster.observe(&sighting, now);
         // Nodes of two versions would not agree whether an alarm of an unknown kind is over.
-        let told = reports.iter().flat_map(|it| &it.told);
+        let told = reports.iter().flat_map(|report| &report.told);
         record
             .notices
-            .merge(told.filter(|it| it.key.0 != AlarmKind::Other));
+            .merge(told.filter(|alarm| alarm.key.0 != AlarmKind::Other));
         let mut members = record.roster.members(now);
         members.push((sighting.own, Presence::Up));
         members.sort_by(|(one, _), (other, _)| one.name.cmp(&other.name));
@@ -255,7 +266,7 @@ impl Shared {
         let info = |node: Member| NodeInfo {
             down_s: node
                 .absence
-                .map(|it| (now.0 - it.since.0).max(0) as u64 / 1_000_000),
+                .map(|absence| (now.0 - absence.since.0).max(0) as u64 / 1_000_000),
             name: node.name,
             address: node.address,
             up: false,
@@ -268,12 +279,12 @@ impl Shared {
     pub(crate) fn nodes_stopped(&self) -> Vec<(String, String)> {
         let now = self.now();
         let mut members = lock(&self.health.record).roster.members(now);
-        members.retain(|(it, presence)| {
-            it.role == Role::Node && matches!(presence, Presence::Stopped | Presence::Awaited)
+        members.retain(|(member, presence)| {
+            member.role == Role::Node && matches!(presence, Presence::Stopped | Presence::Awaited)
         });
         members
             .into_iter()
-            .map(|(it, _)| (it.name, it.address))
+            .map(|(member, _)| (member.name, member.address))
             .collect()
     }
 
@@ -285,7 +296,7 @@ impl Shared {
         };
         let peers = self.replicator().peers();
         for node in nodes.iter().filter(|node| node.up) {
-            let report = reports.iter().find(|it| it.node.name == node.name);
+            let report = reports.iter().find(|report| report.node.name == node.name);
             let peer = peers.iter().find(|peer| peer.up && peer.name == node.name);
             // The addresses in a report may be those on which the node listens, such as 0.0.0.0.
             sighting.up.push(Member {
@@ -293,8 +304,8 @@ impl Shared {
                 address: node.address.clone(),
                 peer_address: peer.map(|peer| peer.address.clone()).unwrap_or_default(),
                 server: peer
-                    .map(|it| it.server.clone())
-                    .or(report.map(|it| it.server.clone()))
+                    .map(|peer| peer.server.clone())
+                    .or(report.map(|report| report.server.clone()))
                     .unwrap_or_default(),
                 ..report.map(|report| report.node.clone()).unwrap_or_default()
             });
@@ -338,7 +349,11 @@ fn add_hearsay(sighting: &mut Sighting, reports: &[NodeReport]) {
         ..Member::default()
     };
     for report in reports {
-        for name in report.linked.iter().filter(|it| **it != sighting.own.name) {
+        for name in report
+            .linked
+            .iter()
+            .filter(|name| **name != sighting.own.name)
+        {
             if sighting
                 .up
                 .iter()
@@ -348,9 +363,11 @@ fn add_hearsay(sighting: &mut Sighting, reports: &[NodeReport]) {
             }
             sighting.up.push(member(Role::Node, name));
             match report.peers.get(name) {
-                Some(peer) => sighting
-                    .up
-                    .extend(peer.bridges.iter().map(|it| member(Role::Bridge, it))),
+                Some(peer) => sighting.up.extend(
+                    peer.bridges
+                        .iter()
+                        .map(|bridge| member(Role::Bridge, bridge)),
+                ),
                 None => sighting.hides_bridges = true,
             }
         }

@@ -40,8 +40,8 @@ impl Shared {
         message: &Message,
         recent: &mut RecentMentions,
     ) -> BTreeSet<Uid> {
-        let is_by_person =
-            !message.origin.is_of_import() && !self.accounts.look(|it| it.is_app(&message.uid));
+        let is_by_person = !message.origin.is_of_import()
+            && !self.accounts.look(|accounts| accounts.is_app(&message.uid));
         let (Some(text), Some(edited), true) = (&message.text, message.edited, is_by_person) else {
             return BTreeSet::new();
         };
@@ -52,13 +52,16 @@ impl Shared {
 
     /// A group wins against somebody who has taken its name, who could otherwise acknowledge its urgent messages.
     pub(crate) fn people_named(&self, word: &str, ts: Ts) -> Vec<Uid> {
-        let mut named = self.accounts.look(|it| {
+        let mut named = self.accounts.look(|accounts| {
             // A change that a wrong clock has dated in the future has been made already.
-            let misdated = it
+            let misdated = accounts
                 .groups
                 .changed_at(word)
                 .filter(|at| is_future(*at, self.now()));
-            it.groups.members_at(word, misdated.unwrap_or(ts)).to_vec()
+            accounts
+                .groups
+                .members_at(word, misdated.unwrap_or(ts))
+                .to_vec()
         });
         if named.is_empty() {
             named.extend(self.user_named(word));
@@ -86,7 +89,7 @@ impl Shared {
     /// Returns whether a mention in the room reaches the user.
     pub(crate) fn can_be_notified(&self, uid: &Uid, room: &RoomKey) -> bool {
         self.accounts
-            .look(|it| !it.is_app(uid) && !it.is_removed(uid))
+            .look(|accounts| !accounts.is_app(uid) && !accounts.is_removed(uid))
             && self.access().may_see(room, uid)
     }
 
@@ -97,8 +100,9 @@ impl Shared {
         ts: Ts,
         author: &Uid,
     ) -> Vec<UncalledWord> {
-        let is_bot_here =
-            |uid: &Uid| self.accounts.look(|it| it.is_bot(uid)) && self.access().may_see(room, uid);
+        let is_bot_here = |uid: &Uid| {
+            self.accounts.look(|accounts| accounts.is_bot(uid)) && self.access().may_see(room, uid)
+        };
         let notifies = |word: &String| {
             group_words().any(|all| all == fold_name(word))
                 || self
@@ -108,12 +112,12 @@ impl Shared {
         };
         let mut full_names =
             full_name_mentions(text, |start| self.full_names_from(start, room, author));
-        full_names.retain(|it| it.owners.len() > 1 || !it.begins_with_owner());
+        full_names.retain(|mention| mention.owners.len() > 1 || !mention.begins_with_owner());
         let mut mentions = signed_mentions(text);
         mentions.retain(|readings| {
             !full_names
                 .iter()
-                .any(|it| readings.iter().any(|word| word == it.first_word()))
+                .any(|mention| readings.iter().any(|word| word == mention.first_word()))
         });
         mentions.sort();
         mentions.dedup();
@@ -127,9 +131,12 @@ impl Shared {
             let word = known.or(readings.last())?;
             Some(self.explain_uncalled(word.trim_end_matches(['.', '-', '_']), room, ts, author))
         });
-        let misread = full_names.iter().map(|it| {
-            let named = self.people_named(it.first_word(), ts);
-            explain_full_name(it, named.iter().any(|uid| self.can_be_notified(uid, room)))
+        let misread = full_names.iter().map(|mention| {
+            let named = self.people_named(mention.first_word(), ts);
+            explain_full_name(
+                mention,
+                named.iter().any(|uid| self.can_be_notified(uid, room)),
+            )
         });
         misread.chain(explained).take(UNCALLED_MAX).collect()
     }
@@ -155,10 +162,10 @@ impl Shared {
         let (user, mut likely) = (self.user_named(word).filter(is_known), None);
         let not_notified = |why| format!("@{word} was not notified: {why}");
         let text = match user {
-            Some(uid) if self.accounts.look(|it| it.is_app(&uid)) => {
+            Some(uid) if self.accounts.look(|accounts| accounts.is_app(&uid)) => {
                 not_notified("that app cannot read this room")
             }
-            Some(uid) if self.accounts.look(|it| it.is_removed(&uid)) => {
+            Some(uid) if self.accounts.look(|accounts| accounts.is_removed(&uid)) => {
                 not_notified("they are no longer in this chat")
             }
             Some(_) => not_notified("they cannot read this room"),

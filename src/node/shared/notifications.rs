@@ -80,7 +80,7 @@ impl Shared {
     pub(crate) fn pause_of(&self, uid: &Uid) -> Stamped {
         let pause = Some(self.notifier.preferences.pause(uid));
         pause
-            .filter(|it| !is_future(it.changed_at(), self.now()))
+            .filter(|pause| !is_future(pause.changed_at(), self.now()))
             .unwrap_or_default()
     }
 
@@ -102,13 +102,16 @@ impl Shared {
 
     /// Returns whether the message is an alarm, and the user wants those also in quiet hours and pauses.
     pub(crate) fn passes_quiet_hours(&self, id: &MessageId, uid: &Uid) -> bool {
-        is_alarm_message(id) && self.accounts.look(|it| it.settings(uid).alarms_when_quiet)
+        is_alarm_message(id)
+            && self
+                .accounts
+                .look(|accounts| accounts.settings(uid).alarms_when_quiet)
     }
 
     /// Leaves out the mail addresses that wait for their code.
     pub(crate) fn confirmed_targets(&self, uid: &Uid) -> Vec<(TargetId, Arc<Target>)> {
-        let mut targets = self.accounts.look(|it| it.targets(uid));
-        targets.retain(|(_, it)| it.address.awaited_code().is_none());
+        let mut targets = self.accounts.look(|accounts| accounts.targets(uid));
+        targets.retain(|(_, target)| target.address.awaited_code().is_none());
         targets
     }
 

@@ -56,7 +56,7 @@ impl Shared {
     ) -> Result<Vec<Uid>, StoreError> {
         let is_full_member = |uid: &Uid| {
             self.accounts
-                .look(|it| it.is_member(uid) && !it.is_external(uid))
+                .look(|accounts| accounts.is_member(uid) && !accounts.is_external(uid))
         };
         let mut members = Vec::new();
         reader.visit_visitors(room, after, |uid, own| {
@@ -82,10 +82,10 @@ impl Shared {
             Vec::new(),
         );
         loop {
-            let next = self.accounts.look(|it| {
-                let full = it
+            let next = self.accounts.look(|accounts| {
+                let full = accounts
                     .members_from(start)
-                    .filter(|uid| uid.as_str() > after && !it.is_external(uid));
+                    .filter(|uid| uid.as_str() > after && !accounts.is_external(uid));
                 Vec::from_iter(full.take(limit - members.len()).cloned())
             });
             let Some(last) = next.last() else {

@@ -60,7 +60,7 @@ impl Shared {
             .store
             .read(move |reader| reader.message(&id))
             .await?
-            .map(|it| it.ts))
+            .map(|message| message.ts))
     }
 
     /// Returns a link to a message, for the text of another.

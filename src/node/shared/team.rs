@@ -140,7 +140,10 @@ impl Shared {
 
     /// After a restore, devices may have messages of an erased person for which no deletion will come.
     fn changes_offline_copies(&self, change: &Change) -> bool {
-        let was_restored = || self.accounts.look(|it| !it.team.restores.is_empty());
+        let was_restored = || {
+            self.accounts
+                .look(|accounts| !accounts.team.restores.is_empty())
+        };
         matches!(
             change.extension(),
             Some(ExtensionChange::OfflineCopies { .. } | ExtensionChange::Restored(_))
@@ -171,7 +174,9 @@ impl Shared {
                         Some(
                             ExtensionChange::RoomRenamed { room, .. }
                             | ExtensionChange::RoomArchived { room, .. },
-                        ) => self.accounts.look(|it| it.team.rooms.contains(&room)),
+                        ) => self
+                            .accounts
+                            .look(|accounts| accounts.team.rooms.contains(&room)),
                         _ => false,
                     };
                 }

@@ -24,7 +24,10 @@ impl Shared {
 
     /// Returns whether the user's access has ended by a clock that may be wrong. Their devices must then keep their data.
     pub(crate) fn has_expired_by_doubtful_time(&self, uid: &Uid) -> bool {
-        self.expiry_time().is_none() && self.accounts.look(|it| it.has_only_expired(uid))
+        self.expiry_time().is_none()
+            && self
+                .accounts
+                .look(|accounts| accounts.has_only_expired(uid))
     }
 
     /// Ends the pause after a step of the clock, on all nodes in reach whose time is about `time`.

@@ -50,7 +50,7 @@ impl TrialControl {
     pub async fn wanted_stop(&self) -> String {
         let mut changes = self.stopped.subscribe();
         let name = changes.wait_for(Option::is_some).await;
-        name.ok().and_then(|it| it.clone()).unwrap_or_default()
+        name.ok().and_then(|name| name.clone()).unwrap_or_default()
     }
 
     /// Lets a node that still runs tell the lobby.
@@ -83,7 +83,7 @@ impl TrialControl {
             "this trial has only one node: start it with two --ports".to_owned()
         } else if self
             .stopped
-            .send_if_modified(|it| it.is_none() && it.replace(name).is_none())
+            .send_if_modified(|stopped| stopped.is_none() && stopped.replace(name).is_none())
         {
             return Ok(());
         } else {
@@ -105,8 +105,9 @@ impl Shared {
             .team
             .trial
             .get()
-            .filter(|it| !it.is_reachable.load(Ordering::Relaxed))?;
-        (self.accounts.look(|it| it.access().is_open()) && !self.is_reachable()).then_some(control)
+            .filter(|control| !control.is_reachable.load(Ordering::Relaxed))?;
+        (self.accounts.look(|accounts| accounts.access().is_open()) && !self.is_reachable())
+            .then_some(control)
     }
 
     pub(super) fn trial(&self) -> Option<Trial> {

@@ -15,9 +15,9 @@ impl Shared {
     pub(crate) fn knows_node_before(&self, version: Version) -> bool {
         let now = self.now();
         let members = lock(&self.health.record).roster.members(now);
-        members
-            .iter()
-            .any(|(it, _)| it.role == Role::Node && Version::of_server(&it.server) < version)
+        members.iter().any(|(member, _)| {
+            member.role == Role::Node && Version::of_server(&member.server) < version
+        })
     }
 
     /// Checks that no known node or bridge is too old for `feature`, whether it is up or not.
@@ -38,8 +38,8 @@ impl Shared {
         self.judge_health();
         let members = lock(&self.health.record).roster.members(self.now());
         let members = members.into_iter().map(|(member, _)| member);
-        let old = members.filter(|it| Version::of_server(&it.server) < needs.version);
-        let unnamed = reports.iter().flat_map(|it| &it.old_bridges);
+        let old = members.filter(|member| Version::of_server(&member.server) < needs.version);
+        let unnamed = reports.iter().flat_map(|report| &report.old_bridges);
         let unnamed = unnamed.map(|address| format!("the bridge at {address}"));
         let old = Vec::from_iter(old.map(describe).chain(unnamed));
         if old.is_empty() {

@@ -120,7 +120,7 @@ impl Watchers {
         let Some(Watcher { watched, .. }) = state.users.get_mut(uid) else {
             return;
         };
-        watched.retain(|it| !people.contains(it));
+        watched.retain(|person| !people.contains(person));
         watched.extend(people.iter().cloned());
         for person in Vec::from_iter(watched.drain(..watched.len().saturating_sub(WATCHED_MAX))) {
             state.unwatch(uid, &person);
@@ -141,11 +141,14 @@ impl Watchers {
             described,
             ..
         } = &mut *lock(&self.0);
-        for person in people.iter().filter(|it| watched_by.contains_key(&it.uid)) {
+        for person in people
+            .iter()
+            .filter(|person| watched_by.contains_key(&person.uid))
+        {
             let entry = described
                 .entry(person.uid.clone())
                 .or_insert_with(|| Some(person.clone()));
-            entry.take_if(|it| it != person);
+            entry.take_if(|known| known != person);
         }
     }
 
@@ -175,9 +178,11 @@ impl Watchers {
             Notice::Left { uid, .. } | Notice::Away { uid, .. } | Notice::Renamed { uid, .. } => {
                 note(uid)
             }
-            Notice::Batch { joined, left, .. } => {
-                joined.iter().map(|it| &it.uid).chain(left).for_each(note)
-            }
+            Notice::Batch { joined, left, .. } => joined
+                .iter()
+                .map(|user| &user.uid)
+                .chain(left)
+                .for_each(note),
         }
     }
 
@@ -201,7 +206,7 @@ impl Watchers {
         let all = state
             .users
             .iter()
-            .filter(|(_, it)| it.people != Interest::Watched);
+            .filter(|(_, watcher)| watcher.people != Interest::Watched);
         all.map(|(uid, _)| uid.clone()).collect()
     }
 
@@ -238,7 +243,7 @@ impl Watchers {
         let all = state
             .users
             .iter()
-            .filter(|(_, it)| it.has_all_rooms || !is_large);
+            .filter(|(_, watcher)| watcher.has_all_rooms || !is_large);
         all.map(|(uid, _)| uid.clone()).collect()
     }
 
@@ -336,7 +341,7 @@ impl Shared {
             let searched = room.clone();
             if let Ok(Some(id)) = self
                 .store
-                .read(move |it| it.message_with_key(&searched, at, &key))
+                .read(move |reader| reader.message_with_key(&searched, at, &key))
                 .await
             {
                 self.show_broadcast(&room, &id);

@@ -84,7 +84,7 @@ impl Reader {
 
     /// Returns the event that has created the message. Its text is erased once the message is edited or deleted.
     pub(crate) fn message_event(&self, id: &MessageId) -> Result<Option<Event>, StoreError> {
-        match self.message_position(id)?.map(|it| it.position) {
+        match self.message_position(id)?.map(|place| place.position) {
             Some(at) => event_at(self.conn(), self.interner(), at.oid, at.seq),
             None => Ok(None),
         }
@@ -115,7 +115,7 @@ impl Reader {
         id: &MessageId,
     ) -> Result<bool, StoreError> {
         let thread = self.thread(std::slice::from_ref(room), id)?;
-        Ok(thread.is_some_and(|it| it.is_native))
+        Ok(thread.is_some_and(|thread| thread.is_native))
     }
 
     /// Includes the direct conversations.
@@ -145,7 +145,7 @@ impl Reader {
             if logs.contains(&self.origin(row.get(0)?)?)
                 && is_wanted(&id)
                 && !message_changes(self.conn(), id.uid().as_str(), id.nonce().as_str())?
-                    .is_some_and(|it| it.deleted)
+                    .is_some_and(|changes| changes.deleted)
             {
                 found.push((Ts(row.get(1)?), id.uid()));
             }
@@ -175,11 +175,13 @@ impl Reader {
     /// Returns whether somebody has edited or deleted the message in this chat.
     pub(crate) fn is_changed_here(&self, id: &MessageId) -> Result<bool, StoreError> {
         let changes = message_changes(self.conn(), id.uid().as_str(), id.nonce().as_str())?;
-        Ok(match changes.map(|it| (it.deleted, it.edit)) {
-            Some((true, _)) => true,
-            Some((_, Some(edit))) => !self.origin(edit.oid)?.is_of_import(),
-            _ => false,
-        })
+        Ok(
+            match changes.map(|changes| (changes.deleted, changes.edit)) {
+                Some((true, _)) => true,
+                Some((_, Some(edit))) => !self.origin(edit.oid)?.is_of_import(),
+                _ => false,
+            },
+        )
     }
 
     pub(crate) fn pin_states(&self, id: &MessageId) -> Result<Vec<PinState>, StoreError> {

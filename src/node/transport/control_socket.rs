@@ -242,8 +242,11 @@ impl ControlConnection {
                     .check_external_possible()
                     .await
                     .err()
-                    .map(|it| it.message),
-                mail: shared.check_claims_mailable().err().map(|it| it.message),
+                    .map(|refusal| refusal.message),
+                mail: shared
+                    .check_claims_mailable()
+                    .err()
+                    .map(|refusal| refusal.message),
             }),
             ControlRequest::MailClaim { to, ticket } => {
                 shared.mail_claim(&to, ticket).await?;

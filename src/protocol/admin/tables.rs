@@ -136,7 +136,7 @@ impl RowDetails {
 impl Cell {
     pub fn text(text: impl Into<String>) -> Cell {
         Some(text.into())
-            .filter(|it| !it.is_empty())
+            .filter(|text| !text.is_empty())
             .map_or(Cell::Empty, Cell::Text)
     }
 
@@ -149,7 +149,7 @@ impl Cell {
     /// The time 0 means never.
     pub fn time(time: impl Into<Option<Ts>>) -> Cell {
         time.into()
-            .filter(|it| it.0 > 0)
+            .filter(|time| time.0 > 0)
             .map_or(Cell::Empty, |time| Cell::Time { time })
     }
 

@@ -19,7 +19,9 @@ impl ClientZone {
     pub fn new(zone: &TimeZone, now: Ts) -> ClientZone {
         ClientZone {
             name: zone.iana_name().map(str::to_owned),
-            offset: now.in_zone(zone).map_or(0, |it| it.offset().seconds()),
+            offset: now
+                .in_zone(zone)
+                .map_or(0, |zoned| zoned.offset().seconds()),
         }
     }
 

@@ -176,7 +176,7 @@ impl Ask {
     /// Returns the name under which `bridge_ready` lists the question.
     pub fn name(&self) -> &'static str {
         match self {
-            Ask::SignOn(it) if it.external == Some(true) => SIGN_ON_EXTERNAL,
+            Ask::SignOn(sign_on) if sign_on.external == Some(true) => SIGN_ON_EXTERNAL,
             Ask::SignOn(_) => SIGN_ON,
             Ask::SshKey(_) => SSH_KEY,
             Ask::Proof { .. } => PROOF,

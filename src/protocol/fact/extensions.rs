@@ -390,9 +390,13 @@ impl ExtensionChange {
                 alarms_when_quiet,
                 ..
             } => (*bare_names, *urgent_when_quiet, *alarms_when_quiet) = (None, None, None),
-            ExtensionChange::SignOn(it) => (it.subject, it.person_hash) = (String::new(), None),
+            ExtensionChange::SignOn(sign_on) => {
+                (sign_on.subject, sign_on.person_hash) = (String::new(), None)
+            }
             ExtensionChange::SshKey { key, .. } => *key = None,
-            ExtensionChange::ImportedProfile(it) => (it.full_name, it.email) = (None, None),
+            ExtensionChange::ImportedProfile(profile) => {
+                (profile.full_name, profile.email) = (None, None)
+            }
             _ => return None,
         }
         Some(blank)
@@ -456,9 +460,9 @@ pub trait FactExt {
 impl FactExt for Fact {
     fn is_of_sign_on(&self) -> bool {
         let mut changes = self.changes.iter().filter_map(Change::extension);
-        changes.any(|it| {
+        changes.any(|change| {
             matches!(
-                it,
+                change,
                 ExtensionChange::SignOn(_) | ExtensionChange::Lapsed { .. }
             )
         })

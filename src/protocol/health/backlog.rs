@@ -65,15 +65,22 @@ fn list(counts: &[(u64, &str)]) -> Option<String> {
 impl Health {
     /// Returns why a copy of this node's data may lack something. The text is not sanitized.
     pub fn why_incomplete(&self, node: &str) -> Option<String> {
-        let absent = self.nodes.iter().filter(|it| it.state != Presence::Up);
-        let absent = Vec::from_iter(absent.map(|it| it.name.as_str()));
-        let own = self.nodes.iter().find(|it| it.name == node)?;
-        let has_lost_source = own.backlog.is_some_and(|it| it.unavailable_events > 0);
+        let absent = self
+            .nodes
+            .iter()
+            .filter(|status| status.state != Presence::Up);
+        let absent = Vec::from_iter(absent.map(|status| status.name.as_str()));
+        let own = self.nodes.iter().find(|status| status.name == node)?;
+        let has_lost_source = own
+            .backlog
+            .is_some_and(|backlog| backlog.unavailable_events > 0);
         if 2 * absent.len() >= self.nodes.len() || (has_lost_source && !absent.is_empty()) {
             return Some(format!("{node} does not reach {}", absent.join(", ")));
         }
-        let mut alarms = self.alarms.iter().filter(|it| it.node == node);
-        if alarms.any(|it| it.kind.is_waiting() || it.kind == super::AlarmKind::ServesBackup) {
+        let mut alarms = self.alarms.iter().filter(|alarm| alarm.node == node);
+        if alarms
+            .any(|alarm| alarm.kind.is_waiting() || alarm.kind == super::AlarmKind::ServesBackup)
+        {
             return Some(format!("{node} has not heard from the other nodes yet"));
         }
         Some(format!("{node} still lacks {}", own.backlog?.overdue()?))

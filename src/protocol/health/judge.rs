@@ -23,29 +23,41 @@ pub fn judge(members: &[(Member, Presence)], reports: &[NodeReport], now: Ts) ->
         .collect();
     let is_up =
         |(member, state): &&(Member, Presence)| member.role == Role::Node && *state == Presence::Up;
-    let nodes_up: Vec<&Member> = members.iter().filter(is_up).map(|it| &it.0).collect();
+    let nodes_up: Vec<&Member> = members
+        .iter()
+        .filter(is_up)
+        .map(|member| &member.0)
+        .collect();
     for report in reports {
         // A node that is down has its own alarm, and a released node may miss one that is forgotten.
         let is_news = |alarm: &&Alarm| {
-            alarm.kind != AlarmKind::NoLink || nodes_up.iter().any(|it| it.name == alarm.subject)
+            alarm.kind != AlarmKind::NoLink
+                || nodes_up.iter().any(|node| node.name == alarm.subject)
         };
         alarms.extend(report.alarms.iter().filter(is_news).cloned());
         alarms.extend(links_never_made(report, &nodes_up, now));
-        alarms.extend(report.bridges.iter().flat_map(|it| it.alarms.clone()));
+        alarms.extend(
+            report
+                .bridges
+                .iter()
+                .flat_map(|bridge| bridge.alarms.clone()),
+        );
     }
     alarms.extend(isolation(members, &nodes_up));
     alarms.extend(single_bridge(members));
     alarms.sort_by_key(|alarm| (alarm.level, alarm.kind));
     // Each node reports a trouble of the whole chat, but a link has two ends.
     let mut listed = BTreeSet::new();
-    alarms.retain(|it| it.kind == AlarmKind::NoLink || listed.insert((it.key(), it.text.clone())));
+    alarms.retain(|alarm| {
+        alarm.kind == AlarmKind::NoLink || listed.insert((alarm.key(), alarm.text.clone()))
+    });
     alarms.truncate(ALARMS_MAX);
-    let of_role = |role| members.iter().filter(move |it| it.0.role == role);
+    let of_role = |role| members.iter().filter(move |member| member.0.role == role);
     Health {
         time: now,
         alarms,
-        nodes: Vec::from_iter(of_role(Role::Node).map(|it| node_status(it, reports))),
-        bridges: Vec::from_iter(of_role(Role::Bridge).map(|it| bridge_status(it, reports))),
+        nodes: Vec::from_iter(of_role(Role::Node).map(|member| node_status(member, reports))),
+        bridges: Vec::from_iter(of_role(Role::Bridge).map(|member| bridge_status(member, reports))),
         events: Vec::new(),
     }
 }
@@ -93,7 +105,7 @@ fn down_alarm(member: &Member, all: &[(Member, Presence)], now: Ts) -> Alarm {
 fn isolation(members: &[(Member, Presence)], nodes_up: &[&Member]) -> Option<Alarm> {
     let lost = members
         .iter()
-        .filter(|(it, state)| it.role == Role::Node && *state == Presence::Down);
+        .filter(|(member, state)| member.role == Role::Node && *state == Presence::Down);
     let lost = Vec::from_iter(lost.map(|(node, _)| node.name.as_str()));
     let (first, reached) = nodes_up.split_first()?;
     if lost.len() < 2 || Fitness::of_reach(reached.len(), lost.len()) == Fitness::Fit {

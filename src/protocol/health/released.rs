@@ -111,7 +111,7 @@ pub fn certificate_alarms(bridges: &[BridgeFigures], now: Ts) -> Vec<Alarm> {
 /// Judges the health from `stats`, for a client whose node does not answer `health`. `load` is asked for each node.
 pub fn health(stats: &Stats, load: impl Fn(&str) -> RecentLoad, now: Ts) -> Health {
     let figures = stats.figures.iter();
-    let reports = Vec::from_iter(figures.map(|it| report(it, load(&it.node), now)));
+    let reports = Vec::from_iter(figures.map(|figures| report(figures, load(&figures.node), now)));
     let member = |info: &NodeInfo| {
         let report = reports.iter().find(|report| report.node.name == info.name);
         let mut peers = stats.figures.iter().flat_map(|figures| &figures.peers);

@@ -180,11 +180,11 @@ pub struct LoadSample {
 
 impl NodeReport {
     pub fn summary(&self) -> PeerSummary {
-        let running = self.bridges.iter().filter(|it| !it.is_stopping);
+        let running = self.bridges.iter().filter(|report| !report.is_stopping);
         PeerSummary {
             fitness: self.fitness,
             is_damaged: self.is_damaged,
-            bridges: running.map(|it| it.bridge.name.clone()).collect(),
+            bridges: running.map(|report| report.bridge.name.clone()).collect(),
         }
     }
 }

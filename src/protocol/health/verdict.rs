@@ -100,7 +100,10 @@ impl Presence {
 impl Health {
     /// Returns the health as lines for people to read. They are not sanitized.
     pub fn lines(&self, time: impl Fn(Ts) -> String) -> Vec<String> {
-        let is_well = self.alarms.iter().all(|it| it.level == AlarmLevel::Advice);
+        let is_well = self
+            .alarms
+            .iter()
+            .all(|alarm| alarm.level == AlarmLevel::Advice);
         let mut lines = Vec::from_iter(is_well.then(|| "all is well".to_owned()));
         for alarm in &self.alarms {
             let (level, since) = (alarm.level.name(), time(alarm.since));
@@ -109,8 +112,8 @@ impl Health {
         }
         for node in &self.nodes {
             let mut parts = vec![format!("node {} is {}", node.name, node.state.name())];
-            let missing = node.backlog.and_then(|it| it.overdue());
-            parts.extend(missing.map(|it| format!("still lacks {it}")));
+            let missing = node.backlog.and_then(|backlog| backlog.overdue());
+            parts.extend(missing.map(|missing| format!("still lacks {missing}")));
             parts.extend(
                 node.free_bytes
                     .map(|free| format!("{} free", ByteSize(free))),

@@ -230,7 +230,7 @@ impl Decision {
         let (is_own, user) = (user.is_some() && by == user, user.unwrap_or("somebody"));
         let place = |room: &Option<String>| {
             room.as_ref()
-                .map_or(String::new(), |it| format!(" in {it}"))
+                .map_or(String::new(), |room| format!(" in {room}"))
         };
         match self {
             Decision::Banned => format!("removed {user}"),
@@ -314,7 +314,7 @@ impl Decision {
     fn released_phrase(&self, user: &str) -> String {
         let place = |room: &Option<String>| {
             room.as_ref()
-                .map_or(String::new(), |it| format!(" in {it}"))
+                .map_or(String::new(), |room| format!(" in {room}"))
         };
         match self {
             Decision::Banned => "remove".to_owned(),
@@ -438,7 +438,7 @@ impl Decision {
             Decision::ExternalSet { until, .. } => {
                 let until = until
                     .as_ref()
-                    .map_or(String::new(), |it| format!(" until {it}"));
+                    .map_or(String::new(), |time| format!(" until {time}"));
                 format!("set {user} to be an external member{until}")
             }
             Decision::ExternalRoomSet { room, on } => {
@@ -520,7 +520,7 @@ fn group_phrase(name: &str, members: &[String]) -> String {
 
 fn team_phrase(name: Option<&str>, rooms: Option<&[String]>) -> String {
     let name = name.map(|name| format!("the team's name to \"{name}\""));
-    let rooms = rooms.map(|it| format!("the rooms of new members to {}", it.join(", ")));
+    let rooms = rooms.map(|rooms| format!("the rooms of new members to {}", rooms.join(", ")));
     format!(
         "set {}",
         Vec::from_iter(name.into_iter().chain(rooms)).join(", and ")

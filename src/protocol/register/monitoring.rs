@@ -85,7 +85,7 @@ impl AlertGroup {
 impl Value for RecordedAlert {
     fn from_rows(register: &Register<RecordedAlert>, rows: VersionVector) -> RecordedAlert {
         let read = || {
-            let firing = Some(rows.get(&FIRING)).filter(|it| (1..CLOSED).contains(it))?;
+            let firing = Some(rows.get(&FIRING)).filter(|count| (1..CLOSED).contains(count))?;
             let tail = rows.get(&NONCE_TAIL).checked_sub(CLOSED)?;
             let own = register
                 .uid

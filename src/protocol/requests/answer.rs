@@ -45,9 +45,9 @@ account_frames! {
 }
 
 pub type Ticket = TicketInfo;
-answer!(Ticket, AnyFrame::Released(ServerFrame::Account(AccountAnswer::Ticket(it))) => it);
-answer!(ServerFrame, AnyFrame::Released(it) => it);
-answer!(ExtensionBody, AnyFrame::Extension(it) => it.body);
+answer!(Ticket, AnyFrame::Released(ServerFrame::Account(AccountAnswer::Ticket(ticket))) => ticket);
+answer!(ServerFrame, AnyFrame::Released(frame) => frame);
+answer!(ExtensionBody, AnyFrame::Extension(frame) => frame.body);
 
 extension_frames! {
     /// Answers `list_rooms`, `browse_rooms` and `archived_rooms`, in the order of the names.

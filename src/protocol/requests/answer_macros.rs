@@ -14,7 +14,7 @@ macro_rules! answer {
 macro_rules! released_frames {
     ($($name:ident($type:ty),)*) => {$(
         pub type $name = $type;
-        answer!($name, AnyFrame::Released(ServerFrame::$name(it)) => it);
+        answer!($name, AnyFrame::Released(ServerFrame::$name(answer)) => answer);
     )*};
 }
 
@@ -38,7 +38,7 @@ macro_rules! account_frames {
 macro_rules! extension_frames {
     (@type $name:ident ($type:ty)) => {
         pub type $name = $type;
-        extension_frames!(@convert $name, (it), it);
+        extension_frames!(@convert $name, (answer), answer);
     };
     (@type $name:ident { $($(#[$meta:meta])* $field:ident: $type:ty),* $(,)? }) => {
         #[derive(Clone, Debug)]

@@ -154,9 +154,9 @@ impl PrintedUrgent {
         };
         Ok(self.0[first..]
             .iter()
-            .map(|it| {
+            .map(|message| {
                 request::Acknowledge {
-                    id: Some(it.id.clone()),
+                    id: Some(message.id.clone()),
                 }
                 .into()
             })
@@ -190,15 +190,14 @@ impl ExtensionRequest {
     /// # Errors
     /// If a person is no name.
     pub fn of_group_command(arguments: &str) -> Result<ExtensionRequest, Refusal> {
-        let (name, people) = match Vec::from_iter(
-            arguments.split([' ', ',']).filter(|it| !it.is_empty()),
-        )
-        .as_slice()
-        {
-            [] | [_] => return Ok(request::Groups {}.into()),
-            [name, "off"] => ((*name).to_owned(), Vec::new()),
-            [name, people @ ..] => ((*name).to_owned(), people.to_vec()),
-        };
+        let (name, people) =
+            match Vec::from_iter(arguments.split([' ', ',']).filter(|word| !word.is_empty()))
+                .as_slice()
+            {
+                [] | [_] => return Ok(request::Groups {}.into()),
+                [name, "off"] => ((*name).to_owned(), Vec::new()),
+                [name, people @ ..] => ((*name).to_owned(), people.to_vec()),
+            };
         let users = people
             .iter()
             .map(|person| UserRef::parse(person.trim_start_matches('@')));

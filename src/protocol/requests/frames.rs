@@ -44,7 +44,11 @@ impl Erased {
             let former = self.former.join(", ");
             lines.push(format!("that includes the former accounts {former}"));
         }
-        lines.extend(self.invitations.iter().flat_map(|it| it.lines(&self.user)));
+        lines.extend(
+            self.invitations
+                .iter()
+                .flat_map(|invitations| invitations.lines(&self.user)),
+        );
         let later = |node: &UnconfirmedNode| {
             format!(
                 "{} has not confirmed; it erases its copy when it is reached",
@@ -68,7 +72,7 @@ impl ExtensionBody {
             ExtensionBody::ExternalInvitation(invitation) => invitation.lines(time),
             ExtensionBody::ExternalSet(set) => set.lines(time),
             ExtensionBody::ExternalMembers { people, .. } => {
-                people.iter().map(|it| it.line(&time)).collect()
+                people.iter().map(|person| person.line(&time)).collect()
             }
             ExtensionBody::NodeState { note, .. } => Vec::from_iter(note.clone()),
             ExtensionBody::PeoplePage { people, access, .. } => {
@@ -80,7 +84,7 @@ impl ExtensionBody {
                 ..
             } => account_text::lines(&devices_answer(devices.clone(), *undo_until), time),
             ExtensionBody::AuditLog { entries, more } => account_text::audit_lines(
-                entries.iter().map(|it| (it.ts, it.text.clone())),
+                entries.iter().map(|entry| (entry.ts, entry.text.clone())),
                 *more,
                 &time,
             ),
@@ -97,7 +101,7 @@ impl ExtensionBody {
                 .chain(warning.clone())
                 .collect(),
             ExtensionBody::Uncalled { words, .. } => {
-                words.iter().map(|it| it.text.clone()).collect()
+                words.iter().map(|word| word.text.clone()).collect()
             }
             ExtensionBody::UrgentMessages { messages } => {
                 messages.iter().map(UrgentMessage::line).collect()

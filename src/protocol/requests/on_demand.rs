@@ -19,8 +19,8 @@ pub fn is_presence_of_crowd(line: &[u8]) -> bool {
         return false;
     };
     let mut fields = fields.split(|byte| *byte == b',').skip(1);
-    let total = fields.next().and_then(|it| {
-        str::from_utf8(it.strip_prefix(br#""total":"#)?)
+    let total = fields.next().and_then(|field| {
+        str::from_utf8(field.strip_prefix(br#""total":"#)?)
             .ok()?
             .parse()
             .ok()

@@ -115,7 +115,7 @@ impl ExternalInvitation {
     pub(super) fn lines(&self, time: impl Fn(Ts) -> String) -> Vec<String> {
         let until = self
             .until
-            .map_or(String::new(), |it| format!(", until {}", time(it)));
+            .map_or(String::new(), |until| format!(", until {}", time(until)));
         let mut lines = account_text::lines(&AccountAnswer::Ticket(self.ticket.clone()), time);
         let rooms = self.rooms.join(", ");
         lines.insert(
@@ -134,7 +134,7 @@ impl ExternalMember {
         };
         let until = self
             .until
-            .map_or(String::new(), |it| format!("; until {}", time(it)));
+            .map_or(String::new(), |until| format!("; until {}", time(until)));
         let removed = if self.removed { "; has no access" } else { "" };
         format!("{} is external: {rooms}{until}{removed}", self.name)
     }
@@ -146,7 +146,11 @@ impl ExternalSet {
             Some(member) => member.line(time),
             None => format!("{} is a full member", self.user),
         }];
-        if self.external.as_ref().is_some_and(|it| it.removed) {
+        if self
+            .external
+            .as_ref()
+            .is_some_and(|external| external.removed)
+        {
             let user = &self.user;
             lines.push(format!(
                 "to let {user} in, set a later end date, or lift the ban: chat ban {user} --undo"

@@ -46,8 +46,8 @@ impl<A: Answer, B: Answer> Answer for Either<A, B> {
 impl<A: Into<ExtensionBody>, B: Into<ExtensionBody>> From<Either<A, B>> for ExtensionBody {
     fn from(answer: Either<A, B>) -> ExtensionBody {
         match answer {
-            Either::First(it) => it.into(),
-            Either::Second(it) => it.into(),
+            Either::First(first) => first.into(),
+            Either::Second(second) => second.into(),
         }
     }
 }

@@ -82,11 +82,11 @@ fn cycled(at: Option<usize>, step: isize, count: usize) -> usize {
 }
 
 fn next_list(state: &mut State, step: isize) {
-    let (tabs, list) = (tabs(state), shown(state).and_then(|it| it.list));
+    let (tabs, list) = (tabs(state), shown(state).and_then(|panel| panel.list));
     show_list(
         state,
         tabs[cycled(
-            tabs.iter().position(|it| Some(it.0) == list),
+            tabs.iter().position(|tab| Some(tab.0) == list),
             step,
             tabs.len(),
         )]
@@ -109,7 +109,7 @@ fn next_choice(panel: &mut AdminPanel, step: isize) -> bool {
     };
     input.set_text(
         all[cycled(
-            all.iter().position(|it| *it == input.text()),
+            all.iter().position(|choice| *choice == input.text()),
             step,
             all.len(),
         )],
@@ -157,7 +157,7 @@ fn scroll(state: &mut State, by: isize) {
         return;
     };
     let hidden = layout::screen(state, panel).hidden_rows;
-    match shown(state).and_then(|it| it.screens.last_mut()) {
+    match shown(state).and_then(|panel| panel.screens.last_mut()) {
         Some(screen) => {
             screen.scroll = screen
                 .scroll
@@ -178,7 +178,7 @@ fn go_back(state: &mut State) {
 
 /// Handles Enter on the selected entry.
 pub(super) fn activate(state: &mut State) -> Vec<Effect> {
-    let Some(panel) = shown(state).filter(|it| it.awaited.is_none()) else {
+    let Some(panel) = shown(state).filter(|panel| panel.awaited.is_none()) else {
         return Vec::new();
     };
     if let (Loading::FirstPage { opens }, []) = (&mut panel.loading, &panel.screens[..]) {
@@ -203,7 +203,7 @@ pub(super) fn activate(state: &mut State) -> Vec<Effect> {
             };
             let inputs = fields
                 .iter()
-                .map(|it| input_with(value(&it.key).as_ref()))
+                .map(|field| input_with(value(&field.key).as_ref()))
                 .collect();
             panel.push(Content::Filters(fields, inputs));
         }
@@ -215,7 +215,7 @@ pub(super) fn activate(state: &mut State) -> Vec<Effect> {
             form.clone(),
             form.fields
                 .iter()
-                .map(|it| input_with(form.change.0.get(&it.key)))
+                .map(|field| input_with(form.change.0.get(&field.key)))
                 .collect(),
         )),
         Some(Entry::Field(..)) => move_by(state, 1),
@@ -233,7 +233,7 @@ pub(super) fn activate(state: &mut State) -> Vec<Effect> {
 
 fn submit(state: &mut State) {
     let Some(panel) = shown(state) else { return };
-    match panel.screens.last().map(|it| &it.content) {
+    match panel.screens.last().map(|screen| &screen.content) {
         Some(Content::Form(form, inputs)) => {
             let change = filled_in(form, inputs);
             send_change(state, change, false);
@@ -242,7 +242,7 @@ fn submit(state: &mut State) {
             let words = fields
                 .iter()
                 .zip(inputs)
-                .filter(|it| !it.1.is_empty())
+                .filter(|filter| !filter.1.is_empty())
                 .map(|(field, input)| format!("{}:{} ", field.key, input.text().trim()));
             panel.filter.set_text(&String::from_iter(words));
             panel.screens.clear();

@@ -35,7 +35,7 @@ pub(crate) struct Layout<'a> {
 }
 
 pub(crate) fn screen<'a>(state: &'a State, panel: &'a AdminPanel) -> Layout<'a> {
-    let mut it = Layout {
+    let mut layout = Layout {
         state,
         panel,
         lines: Vec::new(),
@@ -46,7 +46,7 @@ pub(crate) fn screen<'a>(state: &'a State, panel: &'a AdminPanel) -> Layout<'a> 
     let mut footer = panel
         .problem
         .as_ref()
-        .map_or(Vec::new(), |why| it.wrapped(why, state.theme.wrong()));
+        .map_or(Vec::new(), |why| layout.wrapped(why, state.theme.wrong()));
     let keys = match panel.screens.last() {
         _ if panel.awaited.is_some() => "waiting for the node…",
         None => "↑↓ select · Enter opens · Tab next list · type to filter · Esc closes",
@@ -62,12 +62,12 @@ pub(crate) fn screen<'a>(state: &'a State, panel: &'a AdminPanel) -> Layout<'a> 
     footer.push(Line::styled(keys, state.theme.quiet()));
     let rows = usize::from(state.size.1).saturating_sub(footer.len());
     match panel.screens.last() {
-        None => it.table(rows),
-        Some(screen) => it.opened(screen, rows),
+        None => layout.table(rows),
+        Some(screen) => layout.opened(screen, rows),
     }
-    it.lines.resize(rows, Line::default());
-    it.lines.extend(footer);
-    it
+    layout.lines.resize(rows, Line::default());
+    layout.lines.extend(footer);
+    layout
 }
 
 pub(super) fn credential_text(credential: &Credential) -> String {
@@ -82,7 +82,7 @@ impl Layout<'_> {
         self.targets
             .iter()
             .find(|(row, columns, _)| *row == usize::from(at.y) && columns.contains(&at.x.into()))
-            .map(|it| it.2)
+            .map(|target| target.2)
     }
 
     fn cells(&self) -> usize {
@@ -96,7 +96,7 @@ impl Layout<'_> {
     fn cell(&self, cell: &Cell, time_format: &str) -> (String, Style) {
         let theme = self.state.theme;
         let text = sanitize_text(
-            &cell.display(|it| self.state.format_time(it, time_format)),
+            &cell.display(|time| self.state.format_time(time, time_format)),
             false,
         );
         (
@@ -154,7 +154,7 @@ impl Layout<'_> {
             table
                 .notes
                 .iter()
-                .flat_map(|it| self.wrapped(it, theme.quiet())),
+                .flat_map(|note| self.wrapped(note, theme.quiet())),
         );
         if notes.len() > height / 2 {
             notes.truncate(height / 2);
@@ -180,41 +180,50 @@ impl Layout<'_> {
         } else {
             "%Y-%m-%d %H:%M"
         };
-        let rows = Vec::from_iter(
-            rows.iter()
-                .map(|row| Vec::from_iter(row.cells.iter().map(|it| self.cell(it, time_format)))),
-        );
-        let heading = Vec::from_iter(
-            columns
-                .iter()
-                .map(|it| (sanitize_text(&it.title, false), self.state.theme.strong())),
-        );
+        let rows =
+            Vec::from_iter(rows.iter().map(|row| {
+                Vec::from_iter(row.cells.iter().map(|cell| self.cell(cell, time_format)))
+            }));
+        let heading = Vec::from_iter(columns.iter().map(|column| {
+            (
+                sanitize_text(&column.title, false),
+                self.state.theme.strong(),
+            )
+        }));
         // A column without any value takes no space.
         let widest = |at: usize| {
             rows.iter()
                 .filter_map(|row| row.get(at))
-                .map(|it| width(&it.0))
+                .map(|cell| width(&cell.0))
                 .max()
-                .filter(|it| *it > 0)
+                .filter(|cells| *cells > 0)
         };
-        let mut widths =
-            Vec::from_iter((0..columns.len()).map(|at| {
-                widest(at).map_or(0, |it| it.max(width(&heading[at].0)).min(self.cells()))
-            }));
+        let mut widths = Vec::from_iter((0..columns.len()).map(|at| {
+            widest(at).map_or(0, |cells| {
+                cells.max(width(&heading[at].0)).min(self.cells())
+            })
+        }));
         while widths
             .iter()
-            .filter(|it| **it > 0)
-            .map(|it| it + 2)
+            .filter(|column_width| **column_width > 0)
+            .map(|column_width| column_width + 2)
             .sum::<usize>()
             > self.cells()
         {
-            match widths.iter_mut().max().filter(|it| **it > COLUMN_CELLS_MIN) {
+            match widths
+                .iter_mut()
+                .max()
+                .filter(|column_width| **column_width > COLUMN_CELLS_MIN)
+            {
                 Some(widest) => *widest -= 1,
                 None => _ = widths.pop(),
             }
         }
         let spans = |cells: Vec<(String, Style)>| {
-            let shown = cells.into_iter().zip(&widths).filter(|it| *it.1 > 0);
+            let shown = cells
+                .into_iter()
+                .zip(&widths)
+                .filter(|column| *column.1 > 0);
             Vec::from_iter(shown.map(|((text, style), cells)| {
                 Span::styled(pad(&truncate(&text, *cells), cells + 2), style)
             }))
@@ -234,7 +243,7 @@ impl Layout<'_> {
             .iter()
             .rev()
             .skip(1)
-            .find_map(|it| match &it.content {
+            .find_map(|screen| match &screen.content {
                 Content::Details(item) => Some(format!("{} › ", item.title)),
                 _ => None,
             });
@@ -274,7 +283,7 @@ impl Layout<'_> {
             self.lines.push(Line::default());
             for hint in [field.hint.clone(), how_to_fill(field)]
                 .iter()
-                .filter(|it| !it.is_empty())
+                .filter(|hint| !hint.is_empty())
             {
                 self.lines.extend(self.wrapped(hint, theme.quiet()));
             }
@@ -306,7 +315,7 @@ impl Layout<'_> {
                     report
                         .lines
                         .iter()
-                        .flat_map(|it| self.wrapped(it, theme.plain())),
+                        .flat_map(|line| self.wrapped(line, theme.plain())),
                 );
                 for credential in &report.credentials {
                     lines.extend([
@@ -324,7 +333,9 @@ impl Layout<'_> {
                 report
                     .question
                     .as_ref()
-                    .map_or("Result".to_owned(), |it| format!("{}?", it.button))
+                    .map_or("Result".to_owned(), |question| {
+                        format!("{}?", question.button)
+                    })
             }
         };
         (title, lines)
@@ -366,7 +377,7 @@ impl Layout<'_> {
                         .table
                         .filters
                         .iter()
-                        .map(|it| it.label.to_lowercase())
+                        .map(|filter| filter.label.to_lowercase())
                 )
                 .join(", ")
             ),
@@ -409,7 +420,7 @@ impl Layout<'_> {
         if is_selected {
             spans
                 .iter_mut()
-                .for_each(|it| it.style = self.state.theme.chosen());
+                .for_each(|span| span.style = self.state.theme.chosen());
         }
         self.targets
             .push((self.lines.len(), 0..self.cells(), Target::Entry(at)));

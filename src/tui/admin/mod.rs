@@ -31,7 +31,7 @@ pub(crate) fn open(state: &mut State, arguments: &str) -> Outcome {
             .to_lowercase()
             .split(' ')
             .next()
-            .is_some_and(|it| it.trim_end_matches('s') == word)
+            .is_some_and(|first_word| first_word.trim_end_matches('s') == word)
     });
     let (list, filter) = named.map_or((tabs(state)[0].0, arguments), |tab| {
         (
@@ -126,7 +126,7 @@ fn load(state: &mut State) {
     let asking = state
         .ask_node(request.clone())
         .about(Topic::AdminList)
-        .on_failure(move |state, it| page_arrived(state, &failed, Err(it.why)));
+        .on_failure(move |state, failure| page_arrived(state, &failed, Err(failure.why)));
     if let Err(why) = asking.then(move |state, page| page_arrived(state, &answered, Ok(page))) {
         page_arrived(state, &request, Err(why));
     }
@@ -163,7 +163,7 @@ fn page_arrived(state: &mut State, asked: &request::AdminList, page: Result<Tabl
 /// Returns the panel if it still waits for the answer to this request.
 fn waiting(state: &mut State, id: i64) -> Option<&mut AdminPanel> {
     let panel = shown(state)?;
-    panel.awaited.take_if(|it| *it == id)?;
+    panel.awaited.take_if(|awaited| *awaited == id)?;
     Some(panel)
 }
 
@@ -191,7 +191,7 @@ fn open_row(state: &mut State, list: ListName, row: String) {
     );
     let sent = state
         .ask_node(request)
-        .on_failure(move |state, it| failed(state, id, it.why))
+        .on_failure(move |state, failure| failed(state, id, failure.why))
         .then(move |state, item| {
             if let Some(panel) = waiting(state, id) {
                 panel.push(Content::Details(item));
@@ -211,7 +211,7 @@ fn send_change(state: &mut State, change: FormValues, confirm: bool) {
     );
     let sent = state
         .ask_node(request)
-        .on_failure(move |state, it| failed(state, id, it.why))
+        .on_failure(move |state, failure| failed(state, id, failure.why))
         .then(move |state, mut report| {
             let Some(panel) = waiting(state, id) else {
                 return show_in_room(state, report);
@@ -220,9 +220,12 @@ fn send_change(state: &mut State, change: FormValues, confirm: bool) {
                 // The other suggestions of an earlier result are still to be done.
                 for screen in panel.screens.drain(..) {
                     if let Content::Report(earlier) = screen.content {
-                        report
-                            .actions
-                            .extend(earlier.actions.into_iter().filter(|it| it.change != change));
+                        report.actions.extend(
+                            earlier
+                                .actions
+                                .into_iter()
+                                .filter(|action| action.change != change),
+                        );
                     }
                 }
                 panel.loading = Loading::FirstPage { opens: false };
@@ -235,12 +238,15 @@ fn send_change(state: &mut State, change: FormValues, confirm: bool) {
 
 /// A new token must not be lost because the user has left the panel meanwhile.
 fn show_in_room(state: &mut State, mut report: ChangeReport) {
-    report.lines.extend(
-        report
-            .credentials
-            .iter()
-            .map(|it| format!("{}: {}", it.label, layout::credential_text(it))),
-    );
+    report
+        .lines
+        .extend(report.credentials.iter().map(|credential| {
+            format!(
+                "{}: {}",
+                credential.label,
+                layout::credential_text(credential)
+            )
+        }));
     report.lines.extend(
         report
             .question

@@ -57,7 +57,7 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(crate) fn code_found(state: &mut State, ticket: TicketCode, frame: ServerFrame) -> Vec<Effect> {
-    if matches!(&frame, ServerFrame::Account(AccountAnswer::Ticket(it)) if it.r#for == "owner")
+    if matches!(&frame, ServerFrame::Account(AccountAnswer::Ticket(info)) if info.r#for == "owner")
         && state.requests.are_sent
     {
         let outcome = password_prompt::use_owner_code(state, ticket);
@@ -101,12 +101,12 @@ pub(super) fn nick(state: &mut State, arguments: &str) -> Outcome {
     };
     state
         .ask_node(request)
-        .on_failure(move |state, it| nick_failed(state, &name, it))
+        .on_failure(move |state, failure| nick_failed(state, &name, failure))
         .then(answered)
 }
 
 pub(crate) fn nick_failed(state: &mut State, name: &UserName, failure: Failure) {
-    let Some(error) = failure.error.filter(|it| it.member) else {
+    let Some(error) = failure.error.filter(|error| error.member) else {
         return state.flash_news(failure.why);
     };
     // The user wants this member's account, not that of a code which was looked up earlier.
@@ -378,9 +378,9 @@ pub(super) fn erase(state: &mut State, arguments: &str) -> Outcome {
         _ => return reject("/erase NAME says what would be erased"),
     };
     let asking = state.ask_node(request::Erase { user, confirm });
-    asking.then(|state, it| {
-        let hint = (!it.done).then(|| format!("to do it, type /erase ={} confirm", it.uid));
-        answers::show_with(state, it, hint);
+    asking.then(|state, erased| {
+        let hint = (!erased.done).then(|| format!("to do it, type /erase ={} confirm", erased.uid));
+        answers::show_with(state, erased, hint);
     })
 }
 
@@ -451,8 +451,10 @@ pub(super) fn ask(state: &mut State, request: AccountRequest) -> Outcome {
 
 pub(crate) fn answered(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
     match frame {
-        ServerFrame::Room(it) => return private_rooms::created(state, &it.room, Vec::new()),
-        ServerFrame::Account(it) => answers::account_answer(state, &it),
+        ServerFrame::Room(created) => {
+            return private_rooms::created(state, &created.room, Vec::new());
+        }
+        ServerFrame::Account(answer) => answers::account_answer(state, &answer),
         _ => state.show_flash("done"),
     }
     Vec::new()

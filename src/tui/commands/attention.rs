@@ -42,7 +42,7 @@ pub(super) fn urgent(state: &mut State, arguments: &str) -> Outcome {
 
 /// A page that arrives while the user types the command keeps paging.
 pub(super) fn acknowledge(state: &mut State, arguments: &str) -> Outcome {
-    let mut pages = Vec::from_iter(state.awaiting_me().map(|it| it.id.clone()));
+    let mut pages = Vec::from_iter(state.awaiting_me().map(|urgent| urgent.id.clone()));
     if let Some(seen) = state.intent.command.as_ref().filter(|_| !pages.is_empty()) {
         pages = Vec::from_iter(seen.pages.iter().filter(|id| pages.contains(id)).cloned());
         if pages.is_empty() {

@@ -93,8 +93,10 @@ fn broadcast_own_reply(state: &mut State) -> Outcome {
     let reply = room
         .timeline
         .messages_newest_first()
-        .filter(|it| it.reply_to.is_some() && !it.deleted && state.is_me(&it.uid))
-        .find(|it| picked.as_ref().is_none_or(|id| it.id == *id))
+        .filter(|message| {
+            message.reply_to.is_some() && !message.deleted && state.is_me(&message.uid)
+        })
+        .find(|message| picked.as_ref().is_none_or(|id| message.id == *id))
         .ok_or(missing)?;
     let wish = FollowUp {
         kind: FollowUpKind::Broadcast,
@@ -138,7 +140,7 @@ fn last_own_unless_marked(state: &State) -> Result<MessageId, String> {
     if let Some(timeline) = state.room().map(|room| &room.timeline)
         && let Some(last) = timeline
             .messages_newest_first()
-            .find(|it| state.can_edit(it) && !it.deleted)
+            .find(|message| state.can_edit(message) && !message.deleted)
         && timeline.is_folded(&last.id)
     {
         return Err("your last message is in a thread: open the thread first".to_owned());
@@ -163,7 +165,7 @@ fn delete_all_of(state: &mut State, name: &str) -> Outcome {
         messages.extend(
             timeline
                 .messages_newest_first()
-                .filter(|it| timeline.is_folded(&it.id)),
+                .filter(|message| timeline.is_folded(&message.id)),
         );
         messages.sort_by_key(|message| std::cmp::Reverse(message.ts));
     }

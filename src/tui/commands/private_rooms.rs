@@ -27,8 +27,8 @@ pub(super) fn create(state: &mut State, arguments: &str) -> Outcome {
     state
         .ask_node(request::Create { room })
         .about(Topic::Destination)
-        .on_failure(|state, it| departure::interrupt_typing(state, it.why))
-        .then(|state, it| private_rooms::created(state, &it.room, people))
+        .on_failure(|state, failure| departure::interrupt_typing(state, failure.why))
+        .then(|state, answer| private_rooms::created(state, &answer.room, people))
 }
 
 pub(super) fn add(state: &mut State, arguments: &str) -> Outcome {

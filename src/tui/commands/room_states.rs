@@ -34,10 +34,10 @@ pub(super) fn room(state: &mut State, arguments: &str) -> Outcome {
                 on: Some(action == "archive"),
                 confirm,
             };
-            state.ask_node(request).then(|state, it| {
-                let hint = format!("to do it, type /room archive {} confirm", it.room);
-                let hint = it.needs_confirmation().then_some(hint);
-                answers::show_with(state, it, hint);
+            state.ask_node(request).then(|state, answer| {
+                let hint = format!("to do it, type /room archive {} confirm", answer.room);
+                let hint = answer.needs_confirmation().then_some(hint);
+                answers::show_with(state, answer, hint);
             })
         }
         _ => reject(ROOM_USAGE),
@@ -65,7 +65,7 @@ fn list_archived(state: &mut State) -> Outcome {
             false => "archived rooms; /join ROOM reads one:".to_owned(),
         }];
         let rooms = all.rooms.iter();
-        lines.extend(rooms.map(|it| format!("{}  {}", room_title(&it.room), it.topic)));
+        lines.extend(rooms.map(|room| format!("{}  {}", room_title(&room.room), room.topic)));
         answers::show_lines(state, &lines);
     })
 }
@@ -73,7 +73,8 @@ fn list_archived(state: &mut State) -> Outcome {
 fn list_externals(state: &mut State) -> Outcome {
     let asking = state.ask_node(request::ExternalMembers { after: None });
     asking.then_all_pages(|state, mut all| {
-        all.people.sort_by_cached_key(|it| it.name.to_lowercase());
+        all.people
+            .sort_by_cached_key(|person| person.name.to_lowercase());
         let hint = match all.people.is_empty() {
             true => "nobody is external; /invite ROOM… external invites somebody",
             false => "/external NAME add ROOM…, remove ROOM…, until DATE|never, or off",

@@ -43,7 +43,7 @@ fn is_duration(time: &str) -> bool {
 fn has_falling_units(duration: &str) -> bool {
     let units = duration
         .chars()
-        .filter_map(|it| "wdhm".find(it.to_ascii_lowercase()));
+        .filter_map(|unit| "wdhm".find(unit.to_ascii_lowercase()));
     units.is_sorted_by(|one, next| one < next)
 }
 

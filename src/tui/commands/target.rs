@@ -19,7 +19,7 @@ pub(super) fn hold(state: &mut State, name: Option<&str>, arguments: &str) {
     let mark = state.room().and_then(|room| room.found.clone());
     let place = state.composer_place();
     let held = state.intent.command.take();
-    let held = held.filter(|it| it.place == place && it.mark == mark);
+    let held = held.filter(|held| held.place == place && held.mark == mark);
     let Some(mut targets) = held.or_else(|| capture(state)) else {
         return;
     };
@@ -48,7 +48,10 @@ fn capture(state: &State) -> Option<CommandTargets> {
             .filter_map(|kind| Some((kind, newest_now(state, kind).ok()??)))
             .collect(),
         shown: None,
-        pages: state.awaiting_me().map(|it| it.id.clone()).collect(),
+        pages: state
+            .awaiting_me()
+            .map(|urgent| urgent.id.clone())
+            .collect(),
     })
 }
 
@@ -139,8 +142,9 @@ fn newest_now(state: &State, kind: TargetKind) -> Result<Option<MessageId>, Stri
         TargetKind::Pinned => pins::is_pinned(message),
         TargetKind::WithLink => link_in(message).is_some(),
     };
-    let found = sending::newest_first(state)?
-        .find(|it| !it.deleted && fits(it) && !unsent::is_being_deleted(state, &it.id));
+    let found = sending::newest_first(state)?.find(|message| {
+        !message.deleted && fits(message) && !unsent::is_being_deleted(state, &message.id)
+    });
     Ok(found.map(|message| message.id.clone()))
 }
 

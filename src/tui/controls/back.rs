@@ -13,7 +13,7 @@ pub(crate) fn go(state: &mut State) -> Outcome {
     // The way back must add no steps of its own.
     let mut visits = std::mem::take(&mut state.personal.visits);
     let (at, visit) = std::iter::from_fn(|| visits.pop())
-        .find_map(|it| Some((state.index_of(&it.room)?, it)))
+        .find_map(|visit| Some((state.index_of(&visit.room)?, visit)))
         .ok_or("there is no place to go back to")?;
     (state.overlay, state.monitor.open) = (Overlay::None, false);
     let mut effects = selection::leave(state);

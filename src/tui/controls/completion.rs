@@ -100,7 +100,10 @@ fn complete_full_name<'a>(state: &State, before: &'a str) -> Option<(Vec<Candida
             let typed = full_names::begun_in(before)?;
             let people = full_names::beginning_with(state, &typed[1..]);
             (
-                people.iter().map(|it| format!("@{}", it.user)).collect(),
+                people
+                    .iter()
+                    .map(|person| format!("@{}", person.user))
+                    .collect(),
                 typed,
             )
         }
@@ -110,9 +113,9 @@ fn complete_full_name<'a>(state: &State, before: &'a str) -> Option<(Vec<Candida
     } else {
         ""
     };
-    let words = mentions.iter().take(WORDS_MAX).map(|it| Candidate {
-        label: clean(&full_names::describe(state, it), false),
-        ..candidate(it, after)
+    let words = mentions.iter().take(WORDS_MAX).map(|mention| Candidate {
+        label: clean(&full_names::describe(state, mention), false),
+        ..candidate(mention, after)
     });
     (!mentions.is_empty()).then(|| (words.collect(), typed))
 }
@@ -322,11 +325,15 @@ fn name_candidates(state: &State, begun: &str, sign: &str, after: &str) -> Vec<C
     let fitting = writers
         .chain(listed)
         .filter(|name| starts_with(name, begun))
-        .chain(by_full_name.iter().map(|it| it.user.as_str()))
+        .chain(by_full_name.iter().map(|person| person.user.as_str()))
         .filter(|name| Some(*name) != me);
     let words = distinct(fitting);
-    let externals = state.directory.people.values().filter(|it| it.external);
-    let externals: HashSet<&str> = externals.map(|it| it.name.as_str()).collect();
+    let externals = state
+        .directory
+        .people
+        .values()
+        .filter(|person| person.external);
+    let externals: HashSet<&str> = externals.map(|person| person.name.as_str()).collect();
     let marked = |name: &str| {
         let mut word = candidate(&format!("{sign}{name}"), after);
         if externals.contains(name) {

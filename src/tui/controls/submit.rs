@@ -112,8 +112,9 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
 /// two slashes.
 fn send_or_run(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outcome {
     let has_stayed = state.intent.stayed_in.take() == state.composer_place();
-    let is_one_of =
-        |names: &[&str]| commands::named_in(text).is_some_and(|it| names.contains(&it.names[0]));
+    let is_one_of = |names: &[&str]| {
+        commands::named_in(text).is_some_and(|command| names.contains(&command.names[0]))
+    };
     let typed = TypedLine::parse(text);
     if matches!(typed, TypedLine::Message(_)) || is_one_of(&ROOM_COMMANDS) {
         departure::check_arrived(state)?;
@@ -152,8 +153,8 @@ fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
 
 /// In a large chat, loads the people whom `/msg Anna Berg` or `@Anna Berg` may mean, and then submits again.
 fn looks_up_full_name(state: &mut State, text: &str) -> bool {
-    let names_person =
-        commands::named_in(text).is_some_and(|it| ["msg", "urgent"].contains(&it.names[0]));
+    let names_person = commands::named_in(text)
+        .is_some_and(|command| ["msg", "urgent"].contains(&command.names[0]));
     let done = std::mem::take(&mut state.intent.names_looked_up);
     if !state.directory.on_demand.lacks_people {
         return false;
@@ -164,15 +165,15 @@ fn looks_up_full_name(state: &mut State, text: &str) -> bool {
         .skip(1)
         .map(|rest| Vec::from_iter(rest.split(' ').take(2)).join(" "));
     // An ordinary message waits only for words that look like a full name, and never for a lost connection.
-    let is_wanted = |it: &String| {
+    let is_wanted = |name: &String| {
         names_person
             || (state.has_node()
-                && it
+                && name
                     .split(' ')
                     .all(|word| word.starts_with(char::is_uppercase)))
     };
     let Some(name) = names
-        .filter(|it| it.contains(' ') && is_wanted(it))
+        .filter(|name| name.contains(' ') && is_wanted(name))
         .nth(done)
     else {
         return false;
@@ -210,12 +211,15 @@ fn with_user_names(state: &mut State, text: &str) -> Option<String> {
 /// Also adds the `@` in `/msg Anna Berg hello`, which would otherwise send "Berg hello" to another Anna.
 pub(super) fn with_signs(state: &State, text: &str) -> String {
     let text = with_ascii_mentions(state, text);
-    let is_direct = commands::named_in(&text).is_some_and(|it| it.names[0] == "msg");
+    let is_direct = commands::named_in(&text).is_some_and(|command| command.names[0] == "msg");
     match text.trim_start().split_once(' ') {
         Some((command, rest))
             if is_direct
                 && rest.starts_with(char::is_alphabetic)
-                && !rest.split(' ').next().is_some_and(|it| it.contains(',')) =>
+                && !rest
+                    .split(' ')
+                    .next()
+                    .is_some_and(|word| word.contains(',')) =>
         {
             format!("{command} @{rest}")
         }

@@ -158,10 +158,10 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
         EntryTarget::Command(name) => {
             let arguments = arguments(line, name).unwrap_or_default();
             let line = with_signs(state, &format!("/{name} {arguments}"));
-            let line = full_names::resolve(state, &line).map_err(|it| {
+            let line = full_names::resolve(state, &line).map_err(|ambiguous| {
                 format!(
                     "that name is ambiguous: write {}",
-                    full_names::choices(state, &it)
+                    full_names::choices(state, &ambiguous)
                 )
             })?;
             commands::run(state, &line[1..])
@@ -173,8 +173,8 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
 /// aliases.
 fn arguments<'a>(line: &'a str, name: &str) -> Option<&'a str> {
     let (typed, arguments) = line.strip_prefix('/')?.split_once(char::is_whitespace)?;
-    let is_it = commands::find(typed)?.names[0] == name;
-    is_it.then(|| arguments.trim())
+    let is_same_command = commands::find(typed)?.names[0] == name;
+    is_same_command.then(|| arguments.trim())
 }
 
 fn wants_arguments(name: &str) -> bool {

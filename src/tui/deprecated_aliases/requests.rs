@@ -88,9 +88,9 @@ impl State {
     /// Returns the effect that sends a request, and remembers its purpose in `asked` until the response arrives.
     pub fn send_request(&mut self, about: PendingRequest, frame: ClientFrame) -> Effect {
         if self.asked.len() >= PENDING_REQUESTS_MAX {
-            self.asked.retain(|_, it| {
+            self.asked.retain(|_, pending| {
                 matches!(
-                    it,
+                    pending,
                     PendingRequest::In {
                         about: RoomRequest::Leaving,
                         ..
@@ -129,14 +129,14 @@ impl State {
     }
 
     pub(crate) fn asked_in_rooms(&self) -> impl Iterator<Item = (&String, &RoomRequest)> {
-        self.asked.values().filter_map(|it| match it {
+        self.asked.values().filter_map(|pending| match pending {
             PendingRequest::In { room, about } => Some((room, about)),
             _ => None,
         })
     }
 
     pub(crate) fn retain_asked(&mut self, keep: impl Fn(&mut String, &RoomRequest) -> bool) {
-        self.asked.retain(|_, it| match it {
+        self.asked.retain(|_, pending| match pending {
             PendingRequest::In { room, about } => keep(room, about),
             _ => true,
         });
@@ -157,20 +157,22 @@ fn answered(state: &mut State, asked: PendingRequest, frame: ServerFrame) -> Vec
                 is_paged: false,
             });
         }
-        (Asked::Search { serial }, ServerFrame::Results(it)) => {
-            return search::answered(state, serial, it);
+        (Asked::Search { serial }, ServerFrame::Results(results)) => {
+            return search::answered(state, serial, results);
         }
         (Asked::Away { on }, _) => settings::away_set(state, on),
         (Asked::Ping { sent }, _) => responses::pong(state, sent),
-        (Asked::Password, ServerFrame::Session(it)) => password_prompt::stored(state, &it),
-        (Asked::CreateRoom(people), ServerFrame::Room(it)) => {
-            return private_rooms::created(state, &it.room, people);
+        (Asked::Password, ServerFrame::Session(session)) => {
+            password_prompt::stored(state, &session)
+        }
+        (Asked::CreateRoom(people), ServerFrame::Room(created)) => {
+            return private_rooms::created(state, &created.room, people);
         }
         (Asked::LookUpCode(ticket), frame) => {
             return administration::code_found(state, ticket, frame);
         }
         (Asked::FormerUser, _) => former_user::accepted(state),
-        (_, ServerFrame::Stats(it)) => return monitor::update_stats(state, *it),
+        (_, ServerFrame::Stats(stats)) => return monitor::update_stats(state, *stats),
         (_, frame) => return administration::answered(state, frame),
     }
     Vec::new()

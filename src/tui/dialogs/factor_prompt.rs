@@ -151,8 +151,7 @@ fn cancel(state: &mut State) {
 }
 
 fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
-    let has_input =
-        |panel: &mut Panel| matches!(panel, Panel::SecondFactor(it) if !it.typed.is_empty());
+    let has_input = |panel: &mut Panel| matches!(panel, Panel::SecondFactor(prompt) if !prompt.typed.is_empty());
     let Some(Panel::SecondFactor(prompt)) = state.panel.take_if(has_input) else {
         return Vec::new();
     };
@@ -162,7 +161,7 @@ fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
         typed,
         ..
     } = *prompt;
-    let (code, id) = (Hidden(typed), setup.as_ref().map(|it| it.id.clone()));
+    let (code, id) = (Hidden(typed), setup.as_ref().map(|setup| setup.id.clone()));
     let sent = match (purpose, setup) {
         (FactorPurpose::Password, setup) => {
             open(
@@ -178,7 +177,9 @@ fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
                 action: Some(FactorAction::On),
                 setup: id,
                 code: Some(code),
-                password: password.as_ref().map(|it| Hidden(it.as_str().to_owned())),
+                password: password
+                    .as_ref()
+                    .map(|password| Hidden(password.as_str().to_owned())),
             };
             state
                 .ask_node(request)
@@ -195,9 +196,9 @@ fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
             // The prompt opens again, so that the next code does not go to the room.
             let asking = state
                 .ask_node(request)
-                .on_failure(|state, it| match it.code {
-                    None | Some(ErrorCode::UnknownType) => state.flash_news(it.why),
-                    Some(_) => ask_to_turn_off(state, Some(&it.why)),
+                .on_failure(|state, failure| match failure.code {
+                    None | Some(ErrorCode::UnknownType) => state.flash_news(failure.why),
+                    Some(_) => ask_to_turn_off(state, Some(&failure.why)),
                 });
             asking.then(answers::show)
         }

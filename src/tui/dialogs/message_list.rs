@@ -104,7 +104,7 @@ pub fn refresh_copied(state: &mut State) {
     let at = list.list.chosen().and_then(|chosen| {
         messages
             .iter()
-            .position(|it| it.id == chosen.id && it.text == chosen.text)
+            .position(|message| message.id == chosen.id && message.text == chosen.text)
     });
     list.list.set_items(messages);
     (list.list.at, list.is_copy) = (at.unwrap_or(0), !is_current);
@@ -126,26 +126,31 @@ fn request(state: &mut State, kind: ListKind, before: Option<Ts>) -> Outcome {
                 words,
                 ignore,
             };
-            load(state, page, request, |list, it| {
-                list.unread.extend(it.unread);
-                it.messages
+            load(state, page, request, |list, answer| {
+                list.unread.extend(answer.unread);
+                answer.messages
             })
         }
-        ListKind::Saved => load(state, page, request::Saved { before }, |list, it| {
-            let entries = it.entries.iter();
-            let reminders = entries.filter_map(|it| Some((it.message.id.clone(), it.remind_at?)));
+        ListKind::Saved => load(state, page, request::Saved { before }, |list, answer| {
+            let entries = answer.entries.iter();
+            let reminders =
+                entries.filter_map(|entry| Some((entry.message.id.clone(), entry.remind_at?)));
             list.reminders.extend(reminders);
-            it.entries.into_iter().map(|it| it.message).collect()
+            answer
+                .entries
+                .into_iter()
+                .map(|entry| entry.message)
+                .collect()
         }),
         ListKind::Files(room) => {
             let request = request::RoomFiles { room, before };
-            load(state, page, request, |list, it| {
-                list.is_incomplete |= !it.indexed;
-                it.messages
+            load(state, page, request, |list, answer| {
+                list.is_incomplete |= !answer.indexed;
+                answer.messages
             })
         }
-        ListKind::Pins(room) => load(state, page, request::Pins { room, before }, |_, it| {
-            it.messages
+        ListKind::Pins(room) => load(state, page, request::Pins { room, before }, |_, answer| {
+            answer.messages
         }),
         ListKind::Lost => Ok(Vec::new()),
     }
@@ -165,14 +170,14 @@ fn load<R: Paged<Answer: Page<Position = Ts> + 'static>>(
     messages_of: fn(&mut MessageList, R::Answer) -> Vec<Message>,
 ) -> Outcome {
     let same = kind.clone();
-    let asking = state.ask_node(request).on_failure(move |state, it| {
-        let copy = copied(state, &same).filter(|_| it.is_passing() && before.is_none());
+    let asking = state.ask_node(request).on_failure(move |state, failure| {
+        let copy = copied(state, &same).filter(|_| failure.is_passing() && before.is_none());
         match (copy, waiting(state, &same, before)) {
             (Some(messages), Some(list)) => {
                 list.list.set_items(messages);
                 (list.is_loading, list.is_copy) = (false, true);
             }
-            _ => failed(state, &same, before, it.why),
+            _ => failed(state, &same, before, failure.why),
         }
     });
     asking.then(move |state, page| {

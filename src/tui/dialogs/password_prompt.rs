@@ -353,7 +353,7 @@ pub(crate) fn send_new(state: &mut State, new: Password, old: Option<Password>) 
     let asking = state.ask_node(request::Password { new, old });
     let sent = asking
         .on_failure(failed)
-        .then(|state, it| stored(state, &it));
+        .then(|state, session| stored(state, &session));
     state.flash_if_failed(sent)
 }
 

@@ -160,7 +160,7 @@ fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
         };
         let asking = state
             .ask_node(request)
-            .on_failure(move |state, it| failed(state, serial, it));
+            .on_failure(move |state, failure| failed(state, serial, failure));
         let _ = asking.then(move |state, mut found| {
             if serial == state.search.request_id && before.is_none() {
                 let notes = found.notes.take();
@@ -180,8 +180,8 @@ fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
     };
     state
         .ask_node(request)
-        .on_failure(move |state, it| failed(state, serial, it))
-        .then(move |state, it| answered(state, serial, it))
+        .on_failure(move |state, failure| failed(state, serial, failure))
+        .then(move |state, results| answered(state, serial, results))
         .unwrap_or_default()
 }
 

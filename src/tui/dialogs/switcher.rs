@@ -58,10 +58,10 @@ pub fn find_places(state: &State, wanted: &str, others: &[RoomInfo]) -> Vec<Swit
     let mut all = open_rooms(state);
     all.extend(people);
     all.extend(other_rooms(state, others));
-    let nearest = unknown_room::nearest_place(state, wanted.trim()).map(|it| room_title(&it));
+    let nearest = unknown_room::nearest_place(state, wanted.trim()).map(|place| room_title(&place));
     let nearest = all
         .iter()
-        .find(|it| Some(&it.label) == nearest.as_ref())
+        .find(|candidate| Some(&candidate.label) == nearest.as_ref())
         .cloned();
     let mut found = rank_matches(all, &query);
     found.extend(by_full_name(state, wanted, &found));

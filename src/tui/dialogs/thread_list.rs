@@ -39,7 +39,9 @@ fn request(state: &mut State, before: Option<Ts>) -> Outcome {
 /// Keeps the open list current. The client calls this after each event.
 pub fn refresh(state: &mut State) {
     let can_ask = state.has_node() && !state.is_asking(Topic::ThreadList);
-    let Some(threads) = shown(state).filter(|it| can_ask && it.is_stale && !it.is_loading) else {
+    let Some(threads) =
+        shown(state).filter(|threads| can_ask && threads.is_stale && !threads.is_loading)
+    else {
         return;
     };
     threads.is_stale = false;
@@ -59,16 +61,16 @@ fn apply_newest(state: &mut State, mut page: Vec<ThreadState>, next: Option<Ts>)
         return;
     };
     let (list, unread) = (&mut threads.list, &state.attention.unread_threads);
-    let chosen = list.chosen().map(|it| it.id.clone());
+    let chosen = list.chosen().map(|thread| thread.id.clone());
     list.found.retain_mut(|known| {
-        if let Some(at) = page.iter().position(|it| it.id == known.id) {
+        if let Some(at) = page.iter().position(|thread| thread.id == known.id) {
             *known = page.remove(at);
             return true;
         }
         known.unread = unread
             .iter()
-            .find(|it| it.id == known.id)
-            .map_or(0, |it| it.unread);
+            .find(|thread| thread.id == known.id)
+            .map_or(0, |thread| thread.unread);
         // A thread that the user has unfollowed here stays, so that they can undo that.
         !known.following || Some(known.last) <= next
     });
@@ -76,7 +78,7 @@ fn apply_newest(state: &mut State, mut page: Vec<ThreadState>, next: Option<Ts>)
     list.at = list
         .found
         .iter()
-        .position(|it| Some(&it.id) == chosen.as_ref())
+        .position(|thread| Some(&thread.id) == chosen.as_ref())
         .unwrap_or(list.at);
     move_by(state, 0);
 }

@@ -237,13 +237,19 @@ pub(crate) fn resend(state: &mut State) -> Vec<Effect> {
 pub(crate) fn detach(state: &mut State) -> Outcome {
     let name = match state.attached_mut() {
         Some(message) => {
-            let failed = message.files.iter().rposition(|it| it.failure().is_some());
+            let failed = message
+                .files
+                .iter()
+                .rposition(|file| file.failure().is_some());
             let at = failed.or(message.files.len().checked_sub(1));
             at.map(|at| message.files.remove(at).name)
         }
         None => (state.composer_mut().files.pop()).map(|file| file.link.name.to_string()),
     };
-    state.files.unsent.retain(|it| !it.files.is_empty());
+    state
+        .files
+        .unsent
+        .retain(|message| !message.files.is_empty());
     match name {
         Some(name) => state.show_flash(format!("{name} is removed")),
         None => return cancel_transfer(state),

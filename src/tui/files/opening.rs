@@ -63,10 +63,12 @@ pub(crate) fn list_room(state: &mut State) -> Outcome {
     let messages = room.timeline.messages_newest_first();
     let messages = messages.filter(|message| !state.ignored.contains(&message.from));
     let mut seen = HashSet::new();
-    let all = messages.flat_map(openables).filter(|it| match it {
-        Openable::Address(address) => seen.insert(address.clone()),
-        Openable::File(_) => true,
-    });
+    let all = messages
+        .flat_map(openables)
+        .filter(|openable| match openable {
+            Openable::Address(address) => seen.insert(address.clone()),
+            Openable::File(_) => true,
+        });
     match Vec::from_iter(all) {
         all if all.is_empty() => Err("the loaded messages have no links and no files".to_owned()),
         all => list(state, all),

@@ -164,8 +164,8 @@ pub(crate) fn message_changed(state: &mut State, update: &MessageUpdate) {
         Some(Panel::Text(view, _)) if let Some(file) = &view.file => (&file.key, "file"),
         Some(_) | None => return,
     };
-    let lacks_it = |text: &String| !text.contains(&key.to_string());
-    if *key.message.id() == update.id && (update.deleted || update.text.iter().any(lacks_it)) {
+    let lacks_link = |text: &String| !text.contains(&key.to_string());
+    if *key.message.id() == update.id && (update.deleted || update.text.iter().any(lacks_link)) {
         state.panel = state.panel.take().and_then(Panel::below);
         state.flash_news(format!("the {what} was deleted"));
     }
@@ -195,9 +195,9 @@ pub(crate) fn request_previews(state: &mut State) {
         if cached.contains_key(&(link.key.clone(), shape)) {
             continue;
         }
-        let is_loading = |it: &&CachedPreview| matches!(it.preview, Preview::Loading);
+        let is_loading = |entry: &&CachedPreview| matches!(entry.preview, Preview::Loading);
         let has_turn = cached.values().filter(is_loading).count() < LOADING_MAX;
-        let slot = (0..PREVIEWS_MAX).find(|slot| cached.values().all(|it| it.slot != *slot));
+        let slot = (0..PREVIEWS_MAX).find(|slot| cached.values().all(|entry| entry.slot != *slot));
         let Some(slot) = slot.filter(|_| has_turn) else {
             return;
         };

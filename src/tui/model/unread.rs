@@ -113,7 +113,12 @@ impl RecentIds {
 
 impl UnreadCount {
     pub fn mentions_in_threads(&self) -> u32 {
-        self.in_threads + self.live.iter().filter(|it| it.is_in_thread).count() as u32
+        self.in_threads
+            + self
+                .live
+                .iter()
+                .filter(|message| message.is_in_thread)
+                .count() as u32
     }
 
     /// Returns the oldest unread message, if the client knows it.

@@ -54,7 +54,7 @@ pub fn set_only_urgent(state: &mut State, number: &str, on: bool) -> Outcome {
         let target = settings
             .targets
             .iter()
-            .find(|it| Some(&it.id) == settings.target.as_ref())?;
+            .find(|target| Some(&target.id) == settings.target.as_ref())?;
         Some(match (target.only_urgent, on) {
             (true, _) => format!("{} gets only urgent messages", title(target)),
             (false, false) => format!("{} gets all your notifications", title(target)),
@@ -69,7 +69,7 @@ pub fn set_text(state: &mut State, number: &str, text: TargetText) -> Outcome {
         ..change_of(numbered(state, number)?)
     };
     ask(state, change, |answer| {
-        changed(answer).map(|it| format!("{} {}", title(it), what_it_gets(it)))
+        changed(answer).map(|target| format!("{} {}", title(target), what_it_gets(target)))
     })
 }
 
@@ -116,11 +116,11 @@ pub fn test(state: &mut State) -> Outcome {
 
 fn added(answer: &NotifySettings) -> Option<String> {
     Some(match changed(answer)? {
-        it if it.unconfirmed => format!(
+        target if target.unconfirmed => format!(
             "a code is on its way to {}; type /notify code CODE",
-            it.name
+            target.name
         ),
-        it => format!("added {}; /notify test sends a test", title(it)),
+        target => format!("added {}; /notify test sends a test", title(target)),
     })
 }
 

@@ -19,8 +19,8 @@ pub(super) fn on_restore(state: &mut State, restore: &Restore) {
     let is_news = lost.restored_at != restore.restored_at;
     (lost.backup_at, lost.restored_at, lost.is_provisional) =
         (restore.backup_at, restore.restored_at, false);
-    lost.remove(|it| restore.kept.covers(&it.origin, it.seq));
-    collect(state, |it| restore.has_lost(it));
+    lost.remove(|message| restore.kept.covers(&message.origin, message.seq));
+    collect(state, |message| restore.has_lost(message));
     let rest = match state.offline.copy.lost.messages.is_empty() {
         false if is_news => "/lost shows the messages that it has lost",
         true if is_news && !restore.had_survivor => "later changes may be missing",
@@ -39,7 +39,7 @@ pub(super) fn on_backup(state: &mut State, coverage: &BackupCoverage) {
         return;
     }
     (copy.lost.restored_at, copy.lost.is_provisional) = (coverage.until, true);
-    collect(state, |it| coverage.lacks(it));
+    collect(state, |message| coverage.lacks(message));
     state.offline.copy.dropped.clear();
 }
 
@@ -59,7 +59,7 @@ fn collect(state: &mut State, is_lost: impl Fn(&Message) -> bool) {
         .values()
         .chain(&*dropped)
         .flat_map(|room| &room.messages);
-    lost.add(shown.chain(copied).filter(|it| is_lost(it)));
+    lost.add(shown.chain(copied).filter(|message| is_lost(message)));
     state.offline.copy.mark(Unsaved::Urgent);
 }
 
@@ -90,8 +90,11 @@ fn resend_own(state: &mut State) -> Outcome {
         .uid
         .clone();
     let lost = &state.offline.copy.lost.messages;
-    let own = Vec::from_iter(lost.iter().filter(|it| it.uid == me));
-    let stays_lost = |id: &_| lost.iter().any(|it| it.id == *id && it.uid != me);
+    let own = Vec::from_iter(lost.iter().filter(|message| message.uid == me));
+    let stays_lost = |id: &_| {
+        lost.iter()
+            .any(|message| message.id == *id && message.uid != me)
+    };
     let entries = own.iter().zip(0..).filter_map(|(message, nth)| {
         let room = &state.rooms[state.index_of(&message.room)?];
         (room.is_direct() || room.membership == Membership::Joined).then_some(OutboxEntry {
@@ -118,6 +121,8 @@ fn resend_own(state: &mut State) -> Outcome {
     };
     state.show_flash(text);
     let copy = &mut state.offline.copy;
-    copy.drop_lost(|it| it.uid == me && entries.iter().any(|own| own.nonce == it.nonce));
+    copy.drop_lost(|message| {
+        message.uid == me && entries.iter().any(|own| own.nonce == message.nonce)
+    });
     Ok(outbox::submit_in_their_rooms(state, entries))
 }

@@ -17,7 +17,7 @@ pub(crate) fn judged(state: &mut State, uid: &Uid, verdict: TokenVerdict) -> Vec
     if verdict == TokenVerdict::Revoked {
         state.offline.other_server = None;
         let stamp = state.offline.copy.stamp.as_ref();
-        if stamp.is_none_or(|it| it.uid == *uid) {
+        if stamp.is_none_or(|stamp| stamp.uid == *uid) {
             sync::forget(state);
         }
         return Vec::new();

@@ -45,9 +45,11 @@ pub(crate) fn observe(state: &mut State, event: &ClientEvent) {
             change(state, CopyChange::RoomLost(room.to_string()))
         }
         ClientEvent::Frame(frame) => match &**frame {
-            ServerFrame::NewMessage(it) => change(state, CopyChange::Message(Box::new(it.clone()))),
-            ServerFrame::MessageUpdate(it) => {
-                change(state, CopyChange::Update(Box::new(it.clone())))
+            ServerFrame::NewMessage(message) => {
+                change(state, CopyChange::Message(Box::new(message.clone())))
+            }
+            ServerFrame::MessageUpdate(update) => {
+                change(state, CopyChange::Update(Box::new(update.clone())))
             }
             ServerFrame::Account(AccountAnswer::Expelled { room, now }) => {
                 expelled(state, room, now.as_ref())
@@ -66,15 +68,15 @@ pub(crate) fn observe(state: &mut State, event: &ClientEvent) {
 fn expelled(state: &mut State, room: &str, new_name: Option<&String>) {
     if let Some(name) = new_name {
         let lost = state.offline.copy.lost.messages.iter_mut();
-        lost.filter(|it| it.room == room)
-            .for_each(|it| it.room.clone_from(name));
+        lost.filter(|message| message.room == room)
+            .for_each(|message| message.room.clone_from(name));
     }
     change(state, CopyChange::RoomLost(room.to_owned()));
     // Behind a bridge, a restored node expels people from the rooms that it lacks before it says why.
     let copy = &mut state.offline.copy;
     if copy.lost.is_provisional {
         copy.dropped
-            .retain(|it| it.messages.iter().all(|it| it.room != room));
+            .retain(|dropped| dropped.messages.iter().all(|message| message.room != room));
     }
 }
 
@@ -202,7 +204,7 @@ pub(crate) fn delete(state: &mut State) {
 pub(super) fn forget(state: &mut State) {
     let is_copied = |link: &FileLink| state.offline.copy.file(&link.key).is_some();
     state.panel.take_if(
-        |it| matches!(it, Panel::Text(view, _) if view.file.as_ref().is_some_and(is_copied)),
+        |panel| matches!(panel, Panel::Text(view, _) if view.file.as_ref().is_some_and(is_copied)),
     );
     state.offline.copy.clear();
     state.offline.sync = CopySync::default();
@@ -220,7 +222,7 @@ fn change(state: &mut State, change: CopyChange) {
                 schedule(state, POLL_US);
             }
         }
-        CopyChange::Message(message) => copy.drop_lost(|it| it.id == message.id),
+        CopyChange::Message(message) => copy.drop_lost(|lost| lost.id == message.id),
         CopyChange::Update(update) => {
             if !copy.update(update)
                 && update
@@ -281,10 +283,14 @@ fn ask(state: &mut State) {
         .filter(|(name, _)| stays(name))
         .map(|(name, room)| {
             let is_conversation = name.starts_with('@') || room.heading.group.is_some();
-            (name, is_conversation, room.messages.last().map(|it| it.ts))
+            (
+                name,
+                is_conversation,
+                room.messages.last().map(|message| message.ts),
+            )
         });
-    let live = state.rooms.iter().filter(|it| open.contains(&it.name));
-    let live = live.map(|it| (&it.name, it.is_conversation(), Some(it.active_at)));
+    let live = state.rooms.iter().filter(|room| open.contains(&room.name));
+    let live = live.map(|room| (&room.name, room.is_conversation(), Some(room.active_at)));
     let mut rooms = Vec::from_iter(live.chain(closed));
     rooms.sort_by_key(|&(name, is_conversation, last)| {
         (
@@ -293,12 +299,13 @@ fn ask(state: &mut State) {
             Reverse(last),
         )
     });
-    let rooms = Vec::from_iter(rooms.iter().take(ROOMS_MAX).map(|it| it.0.clone()));
+    let rooms = Vec::from_iter(rooms.iter().take(ROOMS_MAX).map(|room| room.0.clone()));
     // Without any key, a restored node would not know that the device has something to lose.
-    let dropped = copy.dropped.iter().filter(|it| {
-        it.messages
+    let dropped = copy.dropped.iter().filter(|dropped| {
+        dropped
+            .messages
             .first()
-            .is_some_and(|it| !is_joined(state, &it.room))
+            .is_some_and(|message| !is_joined(state, &message.room))
     });
     let have = Some(
         copy.rooms
@@ -347,7 +354,10 @@ fn apply(state: &mut State, answer: CopyPage) {
         lost_messages::on_restore(state, restore);
     }
     if let Some(erased) = &answer.erased {
-        state.offline.copy.drop_lost(|it| erased.contains(&it.uid));
+        state
+            .offline
+            .copy
+            .drop_lost(|message| erased.contains(&message.uid));
     }
     let (Some(overlapped), Some(me)) = (state.offline.sync.overlapped.take(), &state.me) else {
         return schedule(state, DELAY_US);
@@ -364,10 +374,12 @@ fn apply(state: &mut State, answer: CopyPage) {
         .attention
         .groups
         .iter()
-        .filter(|group| group.members.iter().any(|it| it.uid == me.uid));
+        .filter(|group| group.members.iter().any(|member| member.uid == me.uid));
     offline.copy.groups = groups.cloned().collect();
     offline.copy.apply(answer);
-    overlapped.into_iter().for_each(|it| change(state, it));
+    overlapped
+        .into_iter()
+        .for_each(|overlapping| change(state, overlapping));
     state.offline.copy.expire(state.now);
     copy_headings(state);
     message_list::refresh_copied(state);

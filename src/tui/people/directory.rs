@@ -35,7 +35,7 @@ pub fn request(state: &mut State) {
                     .directory
                     .people
                     .values()
-                    .filter(|it| !it.external)
+                    .filter(|person| !person.external)
                     .cloned(),
             );
         }
@@ -75,11 +75,11 @@ pub fn look_for(state: &mut State, people: Vec<Uid>) {
 fn replace(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
     let (removed, people): (Vec<_>, Vec<_>) = people
         .into_iter()
-        .partition(|it| it.presence == PersonPresence::Removed);
+        .partition(|person| person.presence == PersonPresence::Removed);
     state.directory.removed_externals = removed
         .into_iter()
-        .filter(|it| it.external)
-        .map(|it| it.uid)
+        .filter(|person| person.external)
+        .map(|person| person.uid)
         .collect();
     let former = std::mem::take(&mut state.directory.people);
     for person in people.iter().filter(|person| !person.guest) {

@@ -36,14 +36,20 @@ pub(crate) fn ask(state: &mut State, text: &str, name: &AmbiguousName) {
 }
 
 pub(crate) fn choices(state: &State, name: &AmbiguousName) -> String {
-    Vec::from_iter(name.replacements.iter().map(|it| describe(state, it))).join(" or ")
+    Vec::from_iter(
+        name.replacements
+            .iter()
+            .map(|replacement| describe(state, replacement)),
+    )
+    .join(" or ")
 }
 
 /// Returns whom a replacement mentions, such as `@anna (Anna Lind)`.
 pub(crate) fn describe(state: &State, replacement: &str) -> String {
     let mention = replacement.split([',', ' ']).next().unwrap_or_default();
     let person = state.directory.find(mention.trim_start_matches('@'));
-    let named = person.and_then(|it| Some(format!("@{} ({})", it.name, it.full_name.as_ref()?)));
+    let named = person
+        .and_then(|person| Some(format!("@{} ({})", person.name, person.full_name.as_ref()?)));
     named.unwrap_or_else(|| mention.to_owned())
 }
 

@@ -39,14 +39,14 @@ pub fn open(state: &mut State, names: &str, text: &str) -> Outcome {
     state
         .ask_node(request::Conversation { users })
         .about(Topic::Destination)
-        .on_failure(move |state, it| {
+        .on_failure(move |state, failure| {
             same.fail(
                 state,
                 &unsent,
-                format!("{}.{}", it.why, meant.unwrap_or_default()),
+                format!("{}.{}", failure.why, meant.unwrap_or_default()),
             )
         })
-        .then(move |state, it| opened(state, departure, it, &text))
+        .then(move |state, answer| opened(state, departure, answer, &text))
 }
 
 /// Begins a conversation with the people of the shown one and those in `names`, who must not read what was said.

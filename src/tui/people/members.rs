@@ -28,7 +28,7 @@ pub fn listed<'a>(state: &'a State, room: &'a TuiRoom) -> Vec<Listed<'a>> {
             .people
             .get(uid)
             .filter(|_| directory.on_demand.watched.contains(uid))
-            .map(|it| it.presence)
+            .map(|person| person.presence)
     };
     let online = room.people.sorted().into_iter().map(|user| Listed {
         uid: &user.uid,
@@ -98,7 +98,7 @@ pub fn request(state: &mut State) {
         .get(state.active)
         .filter(|_| state.is_external() && !state.directory.on_demand.lacks_people)
     {
-        let people = Vec::from_iter(listed(state, room).iter().map(|it| it.uid.clone()));
+        let people = Vec::from_iter(listed(state, room).iter().map(|member| member.uid.clone()));
         super::directory::look_for(state, people);
     }
     let wanted = state
@@ -145,10 +145,11 @@ fn request_members(state: &mut State, room: RoomRef) {
     });
     let asking = asking.about(Topic::Members).quietly();
     let _ = asking.then_all_pages(move |state, mut all| {
-        all.members.sort_by_cached_key(|it| it.name.to_lowercase());
-        let members = all.members.into_iter().map(|it| NamedUser {
-            name: it.name,
-            uid: it.uid,
+        all.members
+            .sort_by_cached_key(|member| member.name.to_lowercase());
+        let members = all.members.into_iter().map(|member| NamedUser {
+            name: member.name,
+            uid: member.uid,
         });
         if let Some(room) = state.find(&name) {
             room.details.members = members.collect();

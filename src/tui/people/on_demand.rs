@@ -84,13 +84,13 @@ fn shown_people(state: &State) -> BTreeSet<Uid> {
             room.timeline
                 .messages_newest_first()
                 .take(rows)
-                .map(|it| &it.uid),
+                .map(|message| &message.uid),
         );
         shown.extend(
             members::listed(state, room)
                 .iter()
                 .take(rows)
-                .map(|it| it.uid),
+                .map(|member| member.uid),
         );
     }
     shown.extend(state.rooms.iter().filter_map(|room| room.with.as_ref()));
@@ -171,17 +171,17 @@ fn typed_name(state: &State) -> String {
 }
 
 fn add_rooms(state: &mut State, mut rooms: Vec<RoomInfo>) {
-    rooms.retain(|it| !it.private);
+    rooms.retain(|info| !info.private);
     state
         .known_rooms
-        .retain(|known| rooms.iter().all(|it| it.room != *known));
+        .retain(|known| rooms.iter().all(|info| info.room != *known));
     state
         .known_rooms
-        .extend(rooms.iter().map(|it| it.room.clone()));
+        .extend(rooms.iter().map(|info| info.room.clone()));
     if let Overlay::Switcher(switcher) = &mut state.overlay {
         switcher
             .server_rooms
-            .retain(|known| rooms.iter().all(|it| it.room != known.room));
+            .retain(|known| rooms.iter().all(|info| info.room != known.room));
         switcher.server_rooms.extend(rooms);
         state.directory.on_demand.has_matches = true;
     }

@@ -77,8 +77,8 @@ pub fn show_invitation(state: &mut State, invitation: &TeamInvitation) {
 
 /// In an open chat, returns the user name for a typed full name, and remembers the full name.
 pub fn accept_full_name(state: &mut State, typed: &str) -> Option<String> {
-    let full_name = UserName::full_name_in(typed).filter(|it| {
-        state.shell.is_chat_open && !it.contains(|c: char| c == '/' || c.is_numeric())
+    let full_name = UserName::full_name_in(typed).filter(|name| {
+        state.shell.is_chat_open && !name.contains(|c: char| c == '/' || c.is_numeric())
     })?;
     let name = UserName::propose(typed)?;
     state.directory.typed_full_name = Some((name.clone(), full_name));

@@ -217,7 +217,9 @@ pub fn send_muting(state: &mut State) {
     };
     let (same, asking) = (room.clone(), state.ask_node(change).about(Topic::Muting));
     let _ = asking
-        .on_failure(move |state, it| muting_failed(state, &same, on, it.code, &it.why))
+        .on_failure(move |state, failure| {
+            muting_failed(state, &same, on, failure.code, &failure.why)
+        })
         .then(move |state, stored| {
             muting_answered(state, &room, on);
             apply(state, stored)

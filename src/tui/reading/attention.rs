@@ -81,7 +81,7 @@ pub(crate) fn announce(state: &mut State, message: Message) -> Vec<Effect> {
     counting.announced.push(message.id.clone());
     counting
         .pending_notifications
-        .retain(|it| it.room != message.room);
+        .retain(|other| other.room != message.room);
     counting
         .pending_notifications
         .truncate(RECENT_NOTIFICATIONS_MAX - 1);

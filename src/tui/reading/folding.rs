@@ -6,7 +6,11 @@ use crate::model::state::State;
 
 /// Shows the long blocks of the selected message in full, or folds them if they are shown in full.
 pub(crate) fn toggle(state: &mut State) {
-    let Some(target) = state.selection.as_ref().map(|it| it.target.clone()) else {
+    let Some(target) = state
+        .selection
+        .as_ref()
+        .map(|selection| selection.target.clone())
+    else {
         return;
     };
     let has_changed = unfold(state)
@@ -22,13 +26,17 @@ pub(crate) fn toggle(state: &mut State) {
 
 /// Shows the long blocks of the selected message in full. Returns whether any was folded.
 fn unfold(state: &mut State) -> bool {
-    let target = state.selection.as_ref().map(|it| it.target.clone());
+    let target = state
+        .selection
+        .as_ref()
+        .map(|selection| selection.target.clone());
     let Some(MessageTarget::Post(id)) = target else {
         return false;
     };
     let message = state.room().and_then(|room| room.timeline.message(&id));
     let text = message.and_then(|message| message.text.as_deref());
-    let is_long = text.is_some_and(|text| state.memo.blocks(text).iter().any(|it| it.is_long()));
+    let is_long =
+        text.is_some_and(|text| state.memo.blocks(text).iter().any(|block| block.is_long()));
     let Some(room) = state.room_mut().filter(|_| is_long) else {
         return false;
     };

@@ -93,7 +93,7 @@ pub fn remember_place(state: &mut State) {
         thread: state
             .thread
             .as_ref()
-            .map(|it| (it.root.clone(), it.room.position.clone())),
+            .map(|pane| (pane.root.clone(), pane.room.position.clone())),
         search: matches!(state.overlay, Overlay::Search).then(|| state.search.query.clone()),
     };
     let visits = &mut state.personal.visits;

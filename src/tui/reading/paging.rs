@@ -15,8 +15,8 @@ use crate::rows::viewport::AHEAD_ITEMS;
 /// newest page then replaces them. Call this only while connected: offline, the user would have nothing left to read.
 fn drop_window(state: &mut State) {
     let Some(room) = state.room_mut() else { return };
-    let reaches_it = room.timeline.newer == HistoryEdge::End;
-    if room.position != ScrollPosition::Newest || reaches_it || !room.is_entered() {
+    let has_newest = room.timeline.newer == HistoryEdge::End;
+    if room.position != ScrollPosition::Newest || has_newest || !room.is_entered() {
         return;
     }
     let name = room.name.clone();

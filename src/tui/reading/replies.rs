@@ -34,9 +34,11 @@ pub(crate) fn fold(state: &mut State) {
         .attention
         .unread_threads
         .iter()
-        .filter(|it| it.room == room.name);
+        .filter(|thread| thread.room == room.name);
     let inputs = FoldInputs {
-        unread_threads: unread.map(|it| (it.id.clone(), it.unread)).collect(),
+        unread_threads: unread
+            .map(|thread| (thread.id.clone(), thread.unread))
+            .collect(),
         open_thread: open_thread.cloned(),
         is_on: state.folds_replies_in(room),
         first_unread: room.first_unread.clone(),
@@ -73,10 +75,11 @@ pub(crate) fn fold(state: &mut State) {
     }
     let room = &mut state.rooms[state.active];
     room.timeline.folded = folded;
-    room.details
-        .threads
-        .summaries
-        .extend(summaries.into_iter().map(|it| (it.id.clone(), it)));
+    room.details.threads.summaries.extend(
+        summaries
+            .into_iter()
+            .map(|summary| (summary.id.clone(), summary)),
+    );
     if room.timeline.newer == HistoryEdge::End
         && room
             .top_item()
@@ -97,7 +100,7 @@ fn note_read_threads(state: &mut State) {
                 .attention
                 .unread_threads
                 .iter()
-                .all(|it| it.id != pointer.root)
+                .all(|thread| thread.id != pointer.root)
             && let Some(last) = room.timeline.position(last)
         {
             room.details
@@ -163,7 +166,8 @@ fn pointer(
             .is_some_and(|line| position_of(message) >= *line)
     };
     let (unread, threads) = (state.unread_thread(root), &room.details.threads);
-    let first_unread = unread.and_then(|it| room.timeline.position(it.first_unread.as_ref()?));
+    let first_unread =
+        unread.and_then(|thread| room.timeline.position(thread.first_unread.as_ref()?));
     let from = replies.iter().position(|reply| match first_unread {
         Some(first) => reply.ts >= first.ts,
         None => {
@@ -183,7 +187,7 @@ fn pointer(
     let is_apart = |first: &Message| {
         room.timeline
             .messages_newest_first()
-            .any(|it| it.reply_to.is_none() && first.ts < it.ts && it.ts < last)
+            .any(|message| message.reply_to.is_none() && first.ts < message.ts && message.ts < last)
     };
     // An older node counts all replies for the room, and a count has to lead to something visible.
     let is_counted = !state.counting.separates_replies && !new.is_empty();
@@ -194,7 +198,7 @@ fn pointer(
         });
     is_needed.then(|| ThreadPointer {
         root: root.clone(),
-        new_replies: unread.map_or(0, |it| it.unread),
+        new_replies: unread.map_or(0, |thread| thread.unread),
         first_new: new.first().map(|reply| reply.id.clone()),
         mentions,
     })

@@ -54,7 +54,11 @@ pub fn click(state: &mut State, row: usize) -> Vec<Effect> {
 
 /// Like [`leave`], but the message stays marked, so that commands and the next selection still take it.
 pub(crate) fn leave_marked(state: &mut State) -> Vec<Effect> {
-    match state.selection.as_ref().map(|it| it.target.clone()) {
+    match state
+        .selection
+        .as_ref()
+        .map(|selection| selection.target.clone())
+    {
         Some(target) => leave_marking(state, Some(target)),
         None => Vec::new(),
     }

@@ -77,7 +77,7 @@ pub fn apply_listed(state: &mut State, at: usize, info: &RoomInfo) {
 
 /// Makes a live reply in a followed thread count as a mention. Returns false if the room does not count it live.
 pub(crate) fn make_mention(room: &mut TuiRoom, id: &MessageId) -> bool {
-    let Some(live) = room.count.live.iter_mut().find(|it| it.id == *id) else {
+    let Some(live) = room.count.live.iter_mut().find(|live| live.id == *id) else {
         return false;
     };
     (live.is_mention, live.is_in_thread) = (true, true);

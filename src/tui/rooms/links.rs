@@ -15,7 +15,7 @@ use crate::text::sanitize::sanitize_text;
 /// Asks the node for the link to a message, to copy it.
 pub fn copy(state: &mut State, id: MessageId) -> Outcome {
     let asking = state.ask_node(request::Locate { id });
-    asking.then(|state, it| copy_located(state, &it.id, it.url))
+    asking.then(|state, located| copy_located(state, &located.id, located.url))
 }
 
 /// Copies the link with which the node has answered. `url` is absent if the chat has no web app.
@@ -30,16 +30,16 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
     let asking = state
         .ask_node(request::Locate { id })
         .about(Topic::Destination)
-        .on_failure(|state, it| {
-            let why = match it.code {
+        .on_failure(|state, failure| {
+            let why = match failure.code {
                 Some(ErrorCode::NoSuchMessage) => {
                     "that message does not exist, or you may not read it".to_owned()
                 }
-                _ => it.why,
+                _ => failure.why,
             };
             departure::interrupt_typing(state, why);
         });
-    asking.then(|state, it| go_to(state, &it.room, &it.id))
+    asking.then(|state, located| go_to(state, &located.room, &located.id))
 }
 
 /// Shows a message in its room, and joins the room first if necessary.

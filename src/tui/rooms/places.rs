@@ -51,13 +51,13 @@ pub fn give_up(state: &mut State, at: usize) {
 
 fn join_waiting(state: &mut State) -> Vec<Effect> {
     let placed = state.rooms.iter().filter(|room| has_place(room));
-    let mut conversations = placed.clone().filter(|it| it.is_conversation()).count();
+    let mut conversations = placed.clone().filter(|room| room.is_conversation()).count();
     let mut rooms = placed.count() - conversations;
     let mut waiting = Vec::from_iter(
         state
             .rooms
             .iter_mut()
-            .filter(|it| it.join_plan == JoinPlan::Soon),
+            .filter(|room| room.join_plan == JoinPlan::Soon),
     );
     waiting.sort_by_key(|room| rank(room));
     let mut effects = Vec::new();

@@ -105,7 +105,7 @@ fn close_viewer_of(state: &mut State, room: &str) {
         return;
     };
     let below = viewer.clone().below();
-    let is_listed = matches!(&below, Some(Panel::Messages(shown)) if shown.list.found.iter().any(|it| it.room == room));
+    let is_listed = matches!(&below, Some(Panel::Messages(shown)) if shown.list.found.iter().any(|message| message.room == room));
     if is_listed || state.index_of(room) == Some(state.active) {
         state.panel = below;
     }
@@ -119,7 +119,10 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
         return room_states::renamed(state, room, now);
     }
     state.threads_may_have_fallen(Some(room));
-    state.attention.unread_threads.retain(|it| it.room != room);
+    state
+        .attention
+        .unread_threads
+        .retain(|thread| thread.room != room);
     if now.is_none() {
         close_viewer_of(state, room);
     }

@@ -32,8 +32,8 @@ pub fn request(state: &mut State) {
     let asking = state
         .ask_in_background(request::LinkedMessage { id: id.clone() })
         .about(Topic::LinkedMessage)
-        .on_failure(move |state, it| {
-            forget(state, |message| message.id == same && !it.is_passing())
+        .on_failure(move |state, failure| {
+            forget(state, |message| message.id == same && !failure.is_passing())
         });
     let _ = asking.then(move |state, answer| {
         if let Some(waiting) = state.links.quoted.get_mut(&id) {

@@ -33,12 +33,12 @@ pub(crate) fn join(state: &mut State, room: RoomRef) -> Outcome {
             ..Default::default()
         })
         .about(Topic::Destination)
-        .on_failure(move |state, it| {
+        .on_failure(move |state, failure| {
             ask_user(
                 state,
                 same,
                 &same_name,
-                it.code == Some(ErrorCode::NoSuchRoom),
+                failure.code == Some(ErrorCode::NoSuchRoom),
             )
         })
         .then(move |state, found| {
@@ -52,7 +52,9 @@ pub(crate) fn join(state: &mut State, room: RoomRef) -> Outcome {
 
 fn ask_user(state: &mut State, departure: Departure, name: &str, is_missing: bool) {
     let command = format!("/join {name}");
-    let is_untouched = departure.typed_since(state).is_some_and(|it| it.is_empty());
+    let is_untouched = departure
+        .typed_since(state)
+        .is_some_and(|typed| typed.is_empty());
     let how = if is_untouched {
         "Enter"
     } else {
@@ -85,17 +87,17 @@ pub(crate) fn nearest_place(state: &State, typed: &str) -> Option<String> {
         .directory
         .people
         .values()
-        .filter(|it| !state.is_me(&it.uid));
-    let mut places = Vec::from_iter(rooms.chain(people.map(|it| format!("@{}", it.name))));
-    places.retain(|it| {
-        it != typed
+        .filter(|person| !state.is_me(&person.uid));
+    let mut places = Vec::from_iter(rooms.chain(people.map(|person| format!("@{}", person.name))));
+    places.retain(|place| {
+        place != typed
             && ['@', '&']
                 .iter()
-                .all(|&sign| !typed.starts_with(sign) || it.starts_with(sign))
+                .all(|&sign| !typed.starts_with(sign) || place.starts_with(sign))
     });
     places.sort();
     let bare = |name: &str| name.trim_start_matches(['#', '@', '&']).to_lowercase();
-    let names = Vec::from_iter(places.iter().map(|it| bare(it)));
+    let names = Vec::from_iter(places.iter().map(|place| bare(place)));
     let found = nearest(&bare(typed), names.iter().map(String::as_str))?;
-    places.into_iter().find(|it| bare(it) == found)
+    places.into_iter().find(|place| bare(place) == found)
 }

@@ -180,7 +180,9 @@ impl TextRenderer<'_> {
                 }
                 TextKind::Link => styled.push((text.into(), self.links.mark(text, style))),
                 TextKind::Address => {
-                    let address = text.strip_prefix(" (").and_then(|it| it.strip_suffix(')'));
+                    let address = text
+                        .strip_prefix(" (")
+                        .and_then(|rest| rest.strip_suffix(')'));
                     let address = address.unwrap_or(text);
                     styled.extend([
                         (" (".into(), style),

@@ -106,7 +106,7 @@ impl<'a> TimelineView<'a> {
                 let timeline = &self.room.timeline;
                 let is_whole = |item: &&Item| {
                     item.post()
-                        .is_none_or(|it| !timeline.is_folded(&it.message.id))
+                        .is_none_or(|post| !timeline.is_folded(&post.message.id))
                 };
                 let above = before.map(|(_, above)| above).filter(is_whole);
                 let continued = !topmost
@@ -494,7 +494,10 @@ impl<'a> TimelineView<'a> {
     /// Renders the line between a thread's first message and its replies.
     fn replies_rule(&self, root: &MessageId) -> Option<Line<'static>> {
         let messages = self.room.timeline.messages_newest_first();
-        let label = match messages.filter(|it| it.id != *root && !it.deleted).count() {
+        let label = match messages
+            .filter(|message| message.id != *root && !message.deleted)
+            .count()
+        {
             0 => return None,
             1 => "1 reply".to_owned(),
             count => format!("{count} replies"),

@@ -69,7 +69,7 @@ impl AccountFiles {
 
     /// Counts the user's unsent messages and changes.
     pub fn unsent_count(&self, user: &Uid) -> usize {
-        let lines = |path: &Path| fs::read_to_string(path).map_or(0, |it| it.lines().count());
+        let lines = |path: &Path| fs::read_to_string(path).map_or(0, |text| text.lines().count());
         let is_theirs = self.owner().is_none_or(|owner| owner == *user);
         lines(&sibling_path(&self.0.unsent, user.as_str()))
             + if is_theirs { lines(&self.0.unsent) } else { 0 }
@@ -108,13 +108,13 @@ impl AccountFiles {
         let mut urgent = serde_json::from_str::<DeviceSettings>(&settings)
             .unwrap_or_default()
             .follow_ups;
-        urgent.retain(|it| it.kind == FollowUpKind::Urgent);
+        urgent.retain(|follow_up| follow_up.kind == FollowUpKind::Urgent);
         if urgent.is_empty() {
             return Ok(());
         }
         let (mut file, mut unsent, _) = SavedItems::<OutboxEntry>::open(&self.0.unsent);
         for own in &mut unsent {
-            if urgent.iter().any(|it| it.nonce == own.nonce) {
+            if urgent.iter().any(|follow_up| follow_up.nonce == own.nonce) {
                 own.failed =
                     Some("you signed out: write it again with /urgent to page anybody".to_owned());
             }

@@ -62,13 +62,13 @@ pub fn prune_offline_copies(chat_folder: &Path, is_signed_in: impl Fn(&Uid) -> b
         let is_valid = !name.starts_with('.')
             && !name.contains(format::ROOM_INFIX)
             && read_stamp(&path)
-                .is_some_and(|(it, _)| !it.has_expired(now()) && is_signed_in(&it.uid));
+                .is_some_and(|(stamp, _)| !stamp.has_expired(now()) && is_signed_in(&stamp.uid));
         if is_valid || name.ends_with("~off") {
             kept.extend(format::room_files(&path));
             kept.insert(path);
         }
     }
-    for path in format::files_in(&folder).filter(|it| !kept.contains(it)) {
+    for path in format::files_in(&folder).filter(|path| !kept.contains(path)) {
         let _ = remove_file(&path);
     }
 }
@@ -154,7 +154,7 @@ impl OfflineFile {
             .copy
             .stamp
             .as_ref()
-            .is_some_and(|it| it.contact.is_within(CURRENT_US, now()));
+            .is_some_and(|stamp| stamp.contact.is_within(CURRENT_US, now()));
         let job = Job {
             path: self.path.clone(),
             copy: (offline.may_persist && !offline.is_turned_off).then(|| offline.copy.clone()),
@@ -202,7 +202,9 @@ impl Job {
         }
         let mut copy = copy.clone();
         if !self.unjoined_rooms.is_empty()
-            && stored.is_some_and(|it| it.uid == stamp.uid && Some(it.contact) > self.synced_at)
+            && stored.is_some_and(|stored| {
+                stored.uid == stamp.uid && Some(stored.contact) > self.synced_at
+            })
             && let Some(newer) = read(&self.path)
         {
             for name in &self.unjoined_rooms {

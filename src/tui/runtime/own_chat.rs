@@ -23,7 +23,7 @@ impl Runtime {
         if let Some(user) = &mut user {
             user.is_member |= has_copy;
         }
-        if let Some(member) = user.as_ref().filter(|it| it.is_member) {
+        if let Some(member) = user.as_ref().filter(|user| user.is_member) {
             self.change_account(Some(&member.uid));
         }
         // The operator has to see the statistics of an empty node too.
@@ -31,7 +31,7 @@ impl Runtime {
             self.monitor_user = user;
             return;
         }
-        self.state.offline.expected_user = user.as_ref().map(|it| it.uid.clone());
+        self.state.offline.expected_user = user.as_ref().map(|user| user.uid.clone());
         // The command queue of a client that has not started has room.
         let _ = self.client.command_any(AnyCommand::WaitForOwnChat(user));
     }

@@ -27,8 +27,12 @@ pub(crate) fn has_viewable_content(name: &str, start: &[u8]) -> bool {
 
 fn signature(name: &str) -> Option<&'static [u8]> {
     let (_, ending) = name.rsplit_once('.')?;
-    let has_it = |endings: &str| endings.split(' ').any(|it| it.eq_ignore_ascii_case(ending));
-    let kind = KINDS.iter().find(|(endings, _)| has_it(endings));
+    let has_ending = |endings: &str| {
+        endings
+            .split(' ')
+            .any(|known| known.eq_ignore_ascii_case(ending))
+    };
+    let kind = KINDS.iter().find(|(endings, _)| has_ending(endings));
     kind.map(|(_, signature)| *signature)
 }
 

@@ -22,7 +22,11 @@ pub fn follow(state: &mut State, id: MessageId, on: bool) -> Outcome {
         });
         state.apply_thread_state(&thread);
         if let Some(Panel::Threads(open)) = &mut state.panel
-            && let Some(listed) = open.list.found.iter_mut().find(|it| it.id == thread.id)
+            && let Some(listed) = open
+                .list
+                .found
+                .iter_mut()
+                .find(|listed| listed.id == thread.id)
         {
             *listed = thread;
         }
@@ -59,10 +63,13 @@ pub fn request_unread(state: &mut State) {
     };
     let asking = state.ask_in_background(request).about(Topic::UnreadThreads);
     let _ = asking
-        .on_failure(|state, it| {
-            state.attention.unread_threads.retain(|_| !it.is_too_old());
+        .on_failure(|state, failure| {
+            state
+                .attention
+                .unread_threads
+                .retain(|_| !failure.is_too_old());
             // The rooms' counts lack these replies, so the request has to be repeated.
-            if it.code.is_some() && it.is_passing() {
+            if failure.code.is_some() && failure.is_passing() {
                 state.attention.refused_at = Some(state.now);
             }
         })

@@ -34,7 +34,7 @@ pub fn show(state: &mut State) -> Vec<Effect> {
             && first.is_some_and(|id| state.attention.passed_replies.contains(id))
     };
     let mut threads = state.attention.unread_threads.iter();
-    let thread = threads.find(|it| Some(&it.id) != open && !is_passed(it));
+    let thread = threads.find(|thread| Some(&thread.id) != open && !is_passed(thread));
     match thread.filter(|_| !has_mention && state.has_node()).cloned() {
         Some(thread) => pane::open_in(state, &thread.room, thread.id),
         None if open.is_some()
@@ -57,7 +57,7 @@ pub fn show(state: &mut State) -> Vec<Effect> {
 fn continue_room(state: &mut State) -> bool {
     let Some(room) = state
         .room()
-        .filter(|it| it.attention_count() > 0 && !it.count.is_marked)
+        .filter(|room| room.attention_count() > 0 && !room.count.is_marked)
     else {
         return false;
     };
@@ -65,7 +65,7 @@ fn continue_room(state: &mut State) -> bool {
     if room.position == ScrollPosition::Newest && !has_jumped {
         return false;
     }
-    match !has_jumped && has_reached(state, room.count.oldest().map(|it| it.ts)) {
+    match !has_jumped && has_reached(state, room.count.oldest().map(|oldest| oldest.ts)) {
         true => page_down(state),
         false => navigation::reopen_at_unread(state),
     }
@@ -78,7 +78,7 @@ fn continue_thread(state: &mut State) -> bool {
     };
     let Some(first) = state
         .unread_thread(&pane.root)
-        .and_then(|it| it.first_unread.clone())
+        .and_then(|thread| thread.first_unread.clone())
     else {
         return false;
     };
@@ -108,7 +108,9 @@ fn has_reached(state: &State, first_unread: Option<Ts>) -> bool {
         .iter()
         .flatten()
         .any(|target| match target {
-            MessageTarget::Post(id) => view.room.timeline.position(id).map(|it| it.ts) >= goal,
+            MessageTarget::Post(id) => {
+                view.room.timeline.position(id).map(|position| position.ts) >= goal
+            }
             MessageTarget::Pending(_) => true,
         })
 }

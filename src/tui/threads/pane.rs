@@ -65,7 +65,7 @@ pub fn open_at(state: &mut State, id: MessageId, position: ScrollPosition) -> Ou
     state.close_thread();
     let effects = open(state, id)?;
     if let Some(pane) = state.thread.as_deref_mut() {
-        pane.resume_at = Some(position).filter(|it| *it != ScrollPosition::Newest);
+        pane.resume_at = Some(position).filter(|position| *position != ScrollPosition::Newest);
     }
     if !state.has_node() {
         show_start(state);
@@ -137,16 +137,19 @@ pub fn refresh_copied(state: &mut State) {
         known
             .into_iter()
             .filter(|message| message.id == pane.root)
-            .chain(copy.into_iter().flat_map(|it| it.replies_to(&pane.root)))
+            .chain(
+                copy.into_iter()
+                    .flat_map(|copy| copy.replies_to(&pane.root)),
+            )
             .chain(replies)
             .cloned(),
     );
     let (root, now) = (pane.root.clone(), state.now);
     let summary = room.details.threads.summaries.get(&root);
     let all = copy
-        .map_or(0, |it| it.reply_count(&root))
-        .max(summary.map_or(0, |it| it.replies));
-    let has_first = messages.iter().any(|it| it.id == root);
+        .map_or(0, |copy| copy.reply_count(&root))
+        .max(summary.map_or(0, |summary| summary.replies));
+    let has_first = messages.iter().any(|message| message.id == root);
     let Some(shown) = state.room_mut() else {
         return;
     };
@@ -157,7 +160,7 @@ pub fn refresh_copied(state: &mut State) {
     let replies = shown
         .timeline
         .messages_newest_first()
-        .filter(|it| it.id != root && !it.deleted);
+        .filter(|message| message.id != root && !message.deleted);
     let note = match all.saturating_sub(replies.count() as u32) {
         0 if has_first => return,
         0 => format!("the thread's earlier messages are {NOT_COPIED}"),

@@ -93,11 +93,11 @@ pub fn request(state: &mut State) {
             .ask_in_background(request::Threads { room, ids })
             .about(Topic::Threads)
             .quietly()
-            .then(move |state, it| {
-                for id in it.broadcasts.into_iter().flatten() {
+            .then(move |state, answer| {
+                for id in answer.broadcasts.into_iter().flatten() {
                     broadcast(state, &name, id);
                 }
-                apply(state, &name, &asked, it.threads, it.roots);
+                apply(state, &name, &asked, answer.threads, answer.roots);
             });
     }
 }

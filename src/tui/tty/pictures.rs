@@ -101,7 +101,9 @@ impl Encoder {
             false => nearest_of_256(colour),
         };
         rows(&render(&Protocol::Halfblocks(blocks)), |cell| {
-            let symbol = ["▀", "▄"].into_iter().find(|it| *it == cell.symbol());
+            let symbol = ["▀", "▄"]
+                .into_iter()
+                .find(|symbol| *symbol == cell.symbol());
             let style = Style::new().fg(colour(cell.fg)).bg(colour(cell.bg));
             Span::styled(symbol.unwrap_or(" "), style)
         })

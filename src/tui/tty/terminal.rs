@@ -68,7 +68,7 @@ pub fn is_here() -> bool {
 /// Returns whether the terminal says that it has more than the sixteen basic colours.
 pub(crate) fn has_256_colours() -> bool {
     let term = std::env::var("TERM").unwrap_or_default();
-    std::env::var("COLORTERM").is_ok_and(|it| it == "truecolor" || it == "24bit")
+    std::env::var("COLORTERM").is_ok_and(|value| value == "truecolor" || value == "24bit")
         || [
             "256color",
             "direct",

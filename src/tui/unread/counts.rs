@@ -174,11 +174,16 @@ fn ask(state: &mut State, room: Option<RoomRef>, after: Option<String>, mut so_f
             .queued(Some(Priority::High))
             .about(Topic::Unread),
     );
-    let asking = asking.on_failure(|state, it| failed(state, same, it.code, &it.why));
+    let asking =
+        asking.on_failure(|state, failure| failed(state, same, failure.code, &failure.why));
     let _ = asking.then(move |state, page| {
         refresh::origin_named(state, page.origin);
         let since = Arc::new(page.since);
-        so_far.extend(page.rooms.into_iter().map(|it| (it, Arc::clone(&since))));
+        so_far.extend(
+            page.rooms
+                .into_iter()
+                .map(|entry| (entry, Arc::clone(&since))),
+        );
         if page.next.is_none() {
             return apply(state, name.as_deref(), so_far, &since);
         }
@@ -234,7 +239,7 @@ fn apply(
     let counting = &mut state.counting;
     counting
         .pending_notifications
-        .retain(|it| counting.stale_rooms.contains(&it.room));
+        .retain(|message| counting.stale_rooms.contains(&message.room));
     effects
 }
 
@@ -276,7 +281,7 @@ fn place(
             .counting
             .pending_notifications
             .iter()
-            .any(|it| it.room == name);
+            .any(|message| message.room == name);
     if is_leaving
         || RoomRef::parse(name).is_err()
         || (known.is_none() && !is_own && entry.mentions == 0 && !rings)
@@ -301,14 +306,19 @@ fn store(state: &mut State, at: usize, entry: Option<RoomUnread>, since: &Arc<Ve
     let is_reading = visibility::is_reading(state, at);
     let room = &mut state.rooms[at];
     let was_known = std::mem::replace(&mut room.count.is_known, true);
-    let has_folded = entry.as_ref().is_some_and(|it| it.has_folded == Some(true));
+    let has_folded = entry
+        .as_ref()
+        .is_some_and(|entry| entry.has_folded == Some(true));
     room.count.has_folded |= has_folded;
     room.timeline.may_have_unread_replies |= has_folded;
     if room.count.was_read_since_asked || room.read_lost {
         room.count.is_stale = true;
         return;
     }
-    room.count.in_threads = entry.as_ref().and_then(|it| it.in_threads).unwrap_or(0);
+    room.count.in_threads = entry
+        .as_ref()
+        .and_then(|entry| entry.in_threads)
+        .unwrap_or(0);
     let (counts, first) = entry.map_or(((0, 0), None), |entry| {
         ((entry.count, entry.mentions), entry.first)
     });

@@ -29,13 +29,13 @@ pub(super) fn request(state: &mut State) {
         // An older node would never end what a newer one has begun.
         let _ = state
             .ask_in_background(request::Groups {})
-            .on_failure(|state, it| state.attention.groups.retain(|_| !it.is_too_old()))
+            .on_failure(|state, failure| state.attention.groups.retain(|_| !failure.is_too_old()))
             .then(|state, all| state.attention.groups = all.groups);
         following::request_unread(state);
         let _ = state
             .ask_node(request::UrgentMessages {})
             .queued(Some(Priority::High))
-            .on_failure(|state, it| state.attention.urgent.retain(|_| !it.is_too_old()))
+            .on_failure(|state, failure| state.attention.urgent.retain(|_| !failure.is_too_old()))
             .then(|state, all| alerts::replace(state, all.messages));
     }
     following::request(state);

@@ -28,7 +28,7 @@ const SIGN_ON_REMINDER_US: i64 = 12 * 3600 * 1_000_000;
 /// Handles a frame that came after version 0.2.0.
 pub(super) fn handle_frame(state: &mut State, frame: ExtensionFrame) -> Vec<Effect> {
     if let ExtensionBody::SecondFactorNeeded { setup } = frame.body {
-        factor_prompt::needed(state, setup.map(|it| *it));
+        factor_prompt::needed(state, setup.map(|setup| *setup));
         return Vec::new();
     }
     match state.take_pending(frame.re.as_ref()) {

@@ -58,7 +58,10 @@ pub(super) fn request(state: &mut State) {
                 continued: None,
             };
             ask(state, wish.clone(), request, move |state, answer| {
-                if let Some((_, first)) = state.attention.replacing.take_if(|it| it.0 == wish.nonce)
+                if let Some((_, first)) = state
+                    .attention
+                    .replacing
+                    .take_if(|replacing| replacing.0 == wish.nonce)
                 {
                     let _ = alerts::resolve(state, Some(first));
                 }
@@ -95,9 +98,9 @@ fn ask<R: TypedRequest, H: Handled>(
     let _ = state
         .ask_node(request)
         .about(Topic::FollowUp)
-        .on_failure(move |state, it| failed(state, &same, it.code, &it.why))
+        .on_failure(move |state, failure| failed(state, &same, failure.code, &failure.why))
         .then(move |state, answer| {
-            state.device.follow_ups.retain(|it| *it != wish);
+            state.device.follow_ups.retain(|other| *other != wish);
             handle(state, answer)
         });
 }
@@ -106,7 +109,7 @@ fn ask<R: TypedRequest, H: Handled>(
 fn failed(state: &mut State, wish: &FollowUp, code: Option<ErrorCode>, why: &str) {
     let former_failure = state.attention.follow_up_failed_at.replace(state.now);
     let wishes = &mut state.device.follow_ups;
-    let (Some(at), Some(code)) = (wishes.iter().position(|it| it == wish), code) else {
+    let (Some(at), Some(code)) = (wishes.iter().position(|other| other == wish), code) else {
         return;
     };
     wishes[at].refusals = wishes[at].refusals.saturating_add(1);

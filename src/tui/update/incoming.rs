@@ -250,7 +250,7 @@ pub(super) fn history_page(
     page: History,
     asked: Option<(&str, RoomRequest)>,
 ) -> Vec<Effect> {
-    let Some(at) = room_of_page(state, asked.as_ref().map(|it| it.0), &page) else {
+    let Some(at) = room_of_page(state, asked.as_ref().map(|asked| asked.0), &page) else {
         return Vec::new();
     };
     match (&page.since, asked) {

@@ -563,7 +563,7 @@ pub fn changes_with_time(state: &State) -> bool {
         .directory
         .people
         .values()
-        .filter_map(|it| it.status_until);
+        .filter_map(|person| person.status_until);
     flash::is_timed(state)
         || status_ends.any(|end| end.is_within(STATUS_END_US, state.now))
         || state.monitor.open

@@ -56,8 +56,8 @@ fn limit_changed(state: &mut State, room: &str, days: u32, text: String) {
 
 /// Drops the messages that were written before this time: in the room `name`, or everywhere.
 pub(super) fn drop_expired(state: &mut State, name: Option<&str>, before: Ts) {
-    quotes::forget(state, |it| {
-        it.ts < before && name.is_none_or(|name| it.room == name)
+    quotes::forget(state, |message| {
+        message.ts < before && name.is_none_or(|name| message.room == name)
     });
     let rooms = state.rooms_and_thread();
     for room in rooms.filter(|room| name.is_none_or(|name| room.name == name)) {

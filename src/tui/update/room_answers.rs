@@ -152,7 +152,9 @@ fn room_request_failed(
         }
         (RoomRequest::AddMember, _) => state.add_note(name, error.message),
         (RoomRequest::Around { id, .. }, room) => {
-            if let Some(room) = room.filter(|it| matches!(it.count.opening, Opening::Loading(_))) {
+            if let Some(room) =
+                room.filter(|room| matches!(room.count.opening, Opening::Loading(_)))
+            {
                 // The unread messages were not shown, so they stay unread.
                 (room.count.is_marked, room.count.opening) = (true, Opening::Done);
             }

@@ -35,7 +35,7 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
         let leads = state
             .awaiting_me()
             .next()
-            .is_some_and(|it| it.id == urgent.id);
+            .is_some_and(|first| first.id == urgent.id);
         if may_alert
             && urgent.alert != Some(UrgentAlert::Show)
             && state.is_awaited_by(&urgent)
@@ -74,9 +74,9 @@ pub fn origin(state: &State, urgent: &UrgentMessage) -> String {
 /// Acknowledges this message, or else the one that is shown above the room.
 pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
     state.check_v0_4_requests()?;
-    let not_yet_mine = state.attention.urgent.iter().filter(|it| {
-        it.may_acknowledge == Some(true)
-            && (id.is_some() || state.room().is_some_and(|room| room.name == it.room))
+    let not_yet_mine = state.attention.urgent.iter().filter(|urgent| {
+        urgent.may_acknowledge == Some(true)
+            && (id.is_some() || state.room().is_some_and(|room| room.name == urgent.room))
     });
     let waiting = state
         .awaiting_me()
@@ -112,9 +112,9 @@ pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
             true => Ok(acknowledge_later(state, room, id)),
             false => Err(failure.why),
         })
-        .then(|state, it| {
+        .then(|state, answer| {
             state.show_flash("acknowledged");
-            apply(state, it.messages)
+            apply(state, answer.messages)
         })
 }
 
@@ -146,8 +146,8 @@ pub fn resolve(state: &mut State, id: Option<MessageId>) -> Outcome {
             on,
             continued: None,
         })
-        .then(|state, it| {
+        .then(|state, answer| {
             state.show_flash("resolved");
-            apply(state, it.messages)
+            apply(state, answer.messages)
         })
 }

@@ -14,12 +14,15 @@ use crate::model::unsent;
 pub fn offer(state: &mut State, id: &MessageId, text: &str) {
     let is_urgent = state
         .urgent_message(id)
-        .is_some_and(|it| it.state != Urgency::Resolved)
+        .is_some_and(|urgent| urgent.state != Urgency::Resolved)
         || state.attention.not_urgent.as_ref() == Some(id);
     let Some(room) = state.room().filter(|_| is_urgent) else {
         return;
     };
-    let before = room.timeline.message(id).and_then(|it| it.text.as_deref());
+    let before = room
+        .timeline
+        .message(id)
+        .and_then(|message| message.text.as_deref());
     let (before, room) = (names_in(before.unwrap_or_default()), room.name.clone());
     let mut added = names_in(text);
     added.retain(|name| !before.contains(name));
@@ -38,7 +41,7 @@ pub fn page_again(state: &mut State) -> Outcome {
         .as_ref()
         .and_then(|id| state.room()?.timeline.message(id));
     let message = corrected
-        .filter(|it| !it.deleted)
+        .filter(|message| !message.deleted)
         .ok_or("what is urgent? /urgent @NAME TEXT")?
         .clone();
     let text = unsent::pending_text(state, &message.id)
@@ -57,6 +60,6 @@ fn names_in(text: &str) -> Vec<String> {
     let mentions = signed_mentions(text);
     let longest = mentions.iter().filter_map(|readings| readings.last());
     longest
-        .map(|it| fold_name(it.trim_end_matches('.')))
+        .map(|reading| fold_name(reading.trim_end_matches('.')))
         .collect()
 }

@@ -160,8 +160,10 @@ fn thread_rows(
     let newest = thread
         .newest_reply
         .as_ref()
-        .filter(|it| !state.ignored.hides(&it.id.uid(), &it.from));
-    let newest = newest.map_or(String::new(), |it| format!("  ↳ {}: {}", it.from, it.text));
+        .filter(|reply| !state.ignored.hides(&reply.id.uid(), &reply.from));
+    let newest = newest.map_or(String::new(), |reply| {
+        format!("  ↳ {}: {}", reply.from, reply.text)
+    });
     vec![
         if is_chosen {
             heading.style(theme.chosen())

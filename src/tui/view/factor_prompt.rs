@@ -54,8 +54,8 @@ pub fn draw(
     let fits = |picture: &QrPicture| {
         picture.columns() + 1 + TEXT_COLUMNS.0 <= columns && picture.rows() <= rows
     };
-    let picture = QrPicture::new(&setup.url).filter(|it| state.theme.colour && fits(it));
-    let left = picture.as_ref().map_or(0, |it| it.columns() + 1);
+    let picture = QrPicture::new(&setup.url).filter(|picture| state.theme.colour && fits(picture));
+    let left = picture.as_ref().map_or(0, |picture| picture.columns() + 1);
     let title = title(state);
     let wanted = TEXT_COLUMNS
         .1

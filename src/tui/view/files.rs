@@ -22,7 +22,10 @@ const HINT_FROM_CELLS: usize = 50;
 pub(super) fn draw_attached(state: &State, area: Rect, buffer: &mut Buffer) {
     let edited = state.composer().files.iter().map(|file| &file.link);
     let edited = edited.map(|link| (link.name.as_str(), file_rows::details(link), false));
-    let attached = state.attached().into_iter().flat_map(|it| &it.files);
+    let attached = state
+        .attached()
+        .into_iter()
+        .flat_map(|message| &message.files);
     let attached = attached.map(|file| {
         let progress = file_rows::progress(state, file);
         (file.name.as_str(), progress, file.failure().is_some())

@@ -146,15 +146,20 @@ pub fn draw(state: &State, row: usize, screen: Rect, buffer: &mut Buffer) {
 pub(crate) fn text(state: &State, cells: usize) -> Vec<Line<'static>> {
     let (theme, query) = (state.theme, state.help_query.trim().to_lowercase());
     let mut found = entries(state);
-    found.retain(|it| {
-        let text = [&it.label, it.help, it.name, &it.aliases.join(" ")]
-            .join(" ")
-            .to_lowercase();
+    found.retain(|entry| {
+        let text = [
+            &entry.label,
+            entry.help,
+            entry.name,
+            &entry.aliases.join(" "),
+        ]
+        .join(" ")
+        .to_lowercase();
         query.split_whitespace().all(|word| text.contains(word))
     });
     let mut lines = Vec::new();
     if state.monitor.open {
-        found.sort_by_key(|it| it.section != HelpSection::Monitoring.title());
+        found.sort_by_key(|entry| entry.section != HelpSection::Monitoring.title());
     } else if query.is_empty() {
         lines = essentials(state, cells);
     } else if found.is_empty() {
@@ -172,7 +177,7 @@ pub(crate) fn text(state: &State, cells: usize) -> Vec<Line<'static>> {
         lines.extend(
             section
                 .iter()
-                .flat_map(|it| entry(theme, &it.label, (it.help, it.name), cells)),
+                .flat_map(|listed| entry(theme, &listed.label, (listed.help, listed.name), cells)),
         );
     }
     lines
@@ -191,7 +196,8 @@ fn essentials(state: &State, cells: usize) -> Vec<Line<'static>> {
         let label = binding.map_or(name.to_owned(), |(_, keys)| {
             keys.first().map_or("no key".to_owned(), Key::label)
         });
-        let is_second_key = binding.is_some_and(|(it, _)| it.topic == HelpSection::Selecting);
+        let is_second_key =
+            binding.is_some_and(|(binding, _)| binding.topic == HelpSection::Selecting);
         let indent = if is_second_key { "   " } else { " " };
         [
             Span::styled(

@@ -44,7 +44,7 @@ pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
     let takes = match shown.kind {
         ListKind::Files(_) => {
             let [save, view] =
-                [FeatureAction::Save, FeatureAction::View].map(|it| key_of(state, it));
+                [FeatureAction::Save, FeatureAction::View].map(|action| key_of(state, action));
             format!(" · {save} saves · {view} shows")
         }
         ListKind::Saved => format!(" · {} unsaves", key_of(state, FeatureAction::SaveForLater)),

@@ -95,7 +95,7 @@ fn row(state: &State, person: &Listed<'_>, cells: usize) -> Line<'static> {
             .directory
             .people
             .get(person.uid)
-            .and_then(|it| it.status_at(state.now).map(str::to_owned))
+            .and_then(|listed| listed.status_at(state.now).map(str::to_owned))
             .unwrap_or_default(),
     };
     let left = cells.saturating_sub(4 + width(&name));

@@ -80,7 +80,7 @@ impl Acme {
             advice_due: 0,
         };
         // The bridge may have been stopped between storing a certificate and removing the order's pause.
-        let pause = pause.filter(|it| !it.is_about_other_names(&acme.hosts(), now()));
+        let pause = pause.filter(|pause| !pause.is_about_other_names(&acme.hosts(), now()));
         acme.pause = pause.filter(|_| acme.wait_s() <= 0);
         acme.tls.set_failure(acme.failure());
         (acme, tls)
@@ -147,7 +147,10 @@ impl Acme {
             .renews_at()
             .filter(|_| has_all_names)
             .unwrap_or(now);
-        let advised = self.advice.as_ref().map_or(usual, |it| it.renews_at);
+        let advised = self
+            .advice
+            .as_ref()
+            .map_or(usual, |advice| advice.renews_at);
         paused_s.max(usual.min(advised) - now)
     }
 
@@ -212,7 +215,10 @@ impl Acme {
         let interrupted = pause(INTERRUPTED.to_owned()).longest();
         let (mut outcome, mut shortfall) = (self.obtain(&account, &wish, &interrupted).await, None);
         // A name that leads nowhere must not keep the bridge from serving the shared one.
-        let is_advised = self.advice.as_ref().is_some_and(|it| it.renews_at <= now());
+        let is_advised = self
+            .advice
+            .as_ref()
+            .is_some_and(|advice| advice.renews_at <= now());
         let needs_shared = is_advised || self.tls.renews_at().is_none_or(|at| at <= now());
         while let Err((error @ OrderError::Check { host, .. }, _)) = &outcome
             && needs_shared

@@ -225,8 +225,11 @@ impl OrderError {
 
     /// Returns whether the authority has said no, for another reason than its load.
     pub fn is_final(&self) -> bool {
-        let is_passing =
-            |problem: &Problem| problem.status.is_some_and(|it| it == 429 || it >= 500);
+        let is_passing = |problem: &Problem| {
+            problem
+                .status
+                .is_some_and(|status| status == 429 || status >= 500)
+        };
         matches!(self, OrderError::Acme(Error::Api(problem)) if !is_passing(problem))
     }
 

@@ -44,10 +44,12 @@ pub(super) async fn run(app: &App, address: SocketAddr, origin: &str) {
         let origin = Arc::clone(&origin);
         // The target never depends on `Host`, so nobody can make it lead elsewhere.
         let redirect = service_fn(move |request: Request<Incoming>| {
-            let target = request.uri().path_and_query().map(|it| it.as_str());
+            let target = request.uri().path_and_query().map(|target| target.as_str());
             let to = format!(
                 "{origin}{}",
-                target.filter(|it| it.starts_with('/')).unwrap_or("/")
+                target
+                    .filter(|target| target.starts_with('/'))
+                    .unwrap_or("/")
             );
             let answer = (StatusCode::PERMANENT_REDIRECT, [(header::LOCATION, to)]);
             std::future::ready(Ok::<_, Infallible>(answer.into_response()))

@@ -75,7 +75,7 @@ fn configured(app: &App, caller: &Caller) -> Vec<String> {
         .former
         .0
         .iter()
-        .filter(|it| !it.is_local())
+        .filter(|address| !address.is_local())
         .map(ToString::to_string);
     origins
         .into_iter()

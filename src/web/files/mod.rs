@@ -76,7 +76,8 @@ pub async fn handle(
     request: Request,
 ) -> Result<Response<Body>, HttpError> {
     let (head, body) = request.into_parts();
-    if authorization_bearer(&head.headers).is_some_and(|it| it.starts_with(APP_TOKEN_PREFIX)) {
+    if authorization_bearer(&head.headers).is_some_and(|token| token.starts_with(APP_TOKEN_PREFIX))
+    {
         app.check_proxy(&caller)?;
     }
     let body = Arc::new(Mutex::new(Some(body)));

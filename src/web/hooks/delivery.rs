@@ -180,5 +180,6 @@ impl<'a> Hook<'a> {
 
 /// Returns whether an app's message with this nonce has come from a webhook.
 pub fn is_hook_nonce(nonce: &Nonce) -> bool {
-    nonce.as_str().len() == NONCE_CHARS && nonce.as_str().bytes().all(|it| it.is_ascii_hexdigit())
+    nonce.as_str().len() == NONCE_CHARS
+        && nonce.as_str().bytes().all(|byte| byte.is_ascii_hexdigit())
 }

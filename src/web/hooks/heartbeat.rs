@@ -32,7 +32,7 @@ pub async fn receive(
         let session = AppSession::sign_in(&app, &caller, &token, Presence::Hidden).await?;
         // Alertmanager reports its watchdog as resolved when Prometheus has died.
         let is_resolved = |_: &HeaderMap, text: String| {
-            Ok(serde_json::from_str(&text).is_ok_and(|it: Report| it.status == "resolved"))
+            Ok(serde_json::from_str(&text).is_ok_and(|report: Report| report.status == "resolved"))
         };
         if !upload.finish(&app.hooks.budget, is_resolved).await? {
             session.ask(request::Alive {}).await?;

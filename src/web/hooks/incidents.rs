@@ -33,7 +33,7 @@ pub(super) async fn show(hook: &Hook<'_>, report: Report) -> Result<(), HttpErro
         group: report.group.clone(),
     };
     let mut open =
-        unless_unable(hook.session.ask(asked).await)?.map_or(Vec::new(), |it| it.messages);
+        unless_unable(hook.session.ask(asked).await)?.map_or(Vec::new(), |answer| answer.messages);
     incident.add_unrecorded(&mut open).await?;
 
     // A new alert that is left out shows only in the count.
@@ -53,8 +53,8 @@ pub(super) async fn show(hook: &Hook<'_>, report: Report) -> Result<(), HttpErro
             Shown::Done => break plan,
             Shown::Deleted(nonce) => open
                 .iter_mut()
-                .filter(|it| it.nonce == nonce)
-                .for_each(|it| it.urgency = Some(Urgency::Resolved)),
+                .filter(|message| message.nonce == nonce)
+                .for_each(|message| message.urgency = Some(Urgency::Resolved)),
         }
     };
     hook.memory
@@ -84,7 +84,7 @@ impl Incident<'_> {
             leading.clone(),
             plan.current
                 .as_ref()
-                .map_or(Vec::new(), |it| self.earlier_names(it)),
+                .map_or(Vec::new(), |nonce| self.earlier_names(nonce)),
             hook.paged.pages_for(leading),
         );
         let text = self
@@ -102,7 +102,7 @@ impl Incident<'_> {
         };
         self.record(
             &message,
-            plan.news.iter().map(|it| it.firing.clone()).collect(),
+            plan.news.iter().map(|alert| alert.firing.clone()).collect(),
             true,
         )
         .await?;

@@ -74,7 +74,7 @@ impl Paged {
                 !self.when.is_empty()
                     && report
                         .newest_first()
-                        .any(|it| it.is_firing() && self.pages_for(it))
+                        .any(|alert| alert.is_firing() && self.pages_for(alert))
             }
             HookNotice::Alerts(_) => false,
         }
@@ -82,7 +82,8 @@ impl Paged {
 
     /// Returns why a notice pages nobody, if its sender may well expect it to.
     pub(super) fn surprise(&self, notice: &HookNotice) -> Option<&'static str> {
-        let is_loud = |it: &&Alert| it.is_firing() && !QUIET_SEVERITIES.contains(&&*it.severity());
+        let is_loud =
+            |alert: &&Alert| alert.is_firing() && !QUIET_SEVERITIES.contains(&&*alert.severity());
         match notice {
             _ if self.pages_for_text(notice) => None,
             _ if self.names.is_empty() => (!self.when.is_empty()).then_some("the URL has `when=`, but no `urgent=NAME`."),
@@ -91,7 +92,7 @@ impl Paged {
                 "an alert without `startsAt` pages only if the URL names its severity, as in `&when=critical`."
             }),
             HookNotice::Alerts(report) => {
-                let pages = report.newest_first().any(|it| it.is_firing() && self.pages_for(it));
+                let pages = report.newest_first().any(|alert| alert.is_firing() && self.pages_for(alert));
                 report.newest_first().find(is_loud).filter(|_| !pages).map(|_| {
                     "the URL does not page for its severity. Name the severities that should, as in `&when=page,critical`, or add `&when=always`."
                 })
@@ -100,7 +101,10 @@ impl Paged {
     }
 
     fn pages_at(&self, severity: &str) -> bool {
-        let is_chosen = self.when.iter().any(|it| it == severity || it == ALWAYS);
+        let is_chosen = self
+            .when
+            .iter()
+            .any(|chosen| chosen == severity || chosen == ALWAYS);
         !self.names.is_empty() && (is_chosen || (self.when.is_empty() && severity == "critical"))
     }
 

@@ -94,7 +94,7 @@ impl Rules {
         let names_group = |rule: &Rule| {
             self.external
                 .iter()
-                .any(|it| [it.claim(), Some("groups")].contains(&rule.claim()))
+                .any(|external| [external.claim(), Some("groups")].contains(&rule.claim()))
         };
         let is_staff = self
             .allow

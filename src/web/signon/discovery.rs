@@ -132,7 +132,7 @@ impl Issuer {
             selects_accounts: document
                 .prompt_values_supported
                 .as_ref()
-                .is_none_or(|all| all.iter().any(|it| it == "select_account")),
+                .is_none_or(|all| all.iter().any(|prompt| prompt == "select_account")),
             names_issuer: document.authorization_response_iss_parameter_supported == Some(true),
         })
     }

@@ -353,7 +353,7 @@ async fn fetch(
             .headers()
             .get(LOCATION)
             .filter(|_| answer.status().is_redirection() && form.is_none());
-        match location.and_then(|it| at.join(it.to_str().ok()?).ok()) {
+        match location.and_then(|header| at.join(header.to_str().ok()?).ok()) {
             Some(next) if next.origin() == url.origin() => at = next,
             Some(_) | None => break,
         }
@@ -371,7 +371,7 @@ fn without_signature(answer: Response<Bytes>) -> Response<Bytes> {
         .split(|byte| *byte == b'.')
         .nth(1)
         .filter(|_| is_signed);
-    match payload.and_then(|it| URL_SAFE_NO_PAD.decode(it).ok()) {
+    match payload.and_then(|payload| URL_SAFE_NO_PAD.decode(payload).ok()) {
         Some(claims) => answer.map(|_| claims.into()),
         None => answer,
     }

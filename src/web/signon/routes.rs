@@ -120,7 +120,7 @@ async fn callback(
     };
     let attempt = attempts
         .into_iter()
-        .find(|it| back.state.as_ref() == Some(&it.state));
+        .find(|attempt| back.state.as_ref() == Some(&attempt.state));
     match (&visit.signon.settings.source, attempt) {
         (_, Some(attempt))
             if attempt.prompt == Some(Prompt::SelectAccount) && back.refuses_prompt() =>

@@ -30,7 +30,7 @@ struct State {
 
 impl Trouble {
     pub fn reached(&self, failure: Option<&Failure>) {
-        lock(&self.0).unreachable = failure.map(|it| it.message.clone());
+        lock(&self.0).unreachable = failure.map(|failure| failure.message.clone());
     }
 
     pub fn client_refused(&self, failure: &Failure) {
@@ -41,7 +41,9 @@ impl Trouble {
         let mut state = lock(&self.0);
         state.bad_tokens = failure.map_or(0, |_| state.bad_tokens.saturating_add(1));
         let is_alarming = state.bad_tokens >= BAD_TOKENS_ALARM;
-        state.refused = failure.filter(|_| is_alarming).map(|it| it.message.clone());
+        state.refused = failure
+            .filter(|_| is_alarming)
+            .map(|failure| failure.message.clone());
     }
 }
 
@@ -58,7 +60,9 @@ impl SignOn {
 
 /// Raises and ends the alarm even if nobody signs on at this bridge.
 pub(crate) async fn watch_provider(app: Arc<App>) {
-    let Some(Source::Provider(provider)) = app.signon.as_ref().map(|it| &it.settings.source) else {
+    let Some(Source::Provider(provider)) =
+        app.signon.as_ref().map(|signon| &signon.settings.source)
+    else {
         return;
     };
     let mut due = Instant::now();

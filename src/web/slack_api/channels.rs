@@ -69,7 +69,7 @@ async fn shared_with(call: &Call, user: Option<&Uid>) -> Result<Value, ApiError>
         let users = page.iter().flat_map(|page| &page.users);
         channels.extend(
             users
-                .filter(|it| user.is_none_or(|user| user == *it))
+                .filter(|other| user.is_none_or(|user| user == *other))
                 .map(describe_direct),
         );
         next = page.and_then(|page| page.next);
@@ -91,7 +91,7 @@ async fn is_member(bot: &Bot, room: &AppRoom, user: &Uid) -> Result<bool, ApiErr
             bounded: None,
         })
         .await?;
-    Ok(page.members.iter().any(|it| it.uid == *user))
+    Ok(page.members.iter().any(|member| member.uid == *user))
 }
 
 pub(super) async fn info(call: &Call) -> Result<Value, ApiError> {

@@ -122,7 +122,7 @@ pub(super) async fn replies(call: &Call) -> Result<Value, ApiError> {
     }
     let is_early = |message: &Message| range.latest.is_none_or(|latest| message.ts < latest);
     more = (more && replies.iter().all(is_early))
-        || replies.iter().filter(|it| is_early(it)).count() > limit;
+        || replies.iter().filter(|reply| is_early(reply)).count() > limit;
     replies.retain(is_early);
     replies.truncate(limit);
     let next = replies.last().map(|last| last.ts).filter(|_| more);
@@ -179,8 +179,10 @@ impl Threads {
         channel: &Channel,
         messages: &[Message],
     ) -> Result<(), ApiError> {
-        let mut first_times: HashMap<MessageId, Ts> =
-            messages.iter().map(|it| (it.id.clone(), it.ts)).collect();
+        let mut first_times: HashMap<MessageId, Ts> = messages
+            .iter()
+            .map(|message| (message.id.clone(), message.ts))
+            .collect();
         for messages in messages.chunks(HISTORY_MAX) {
             let ids = Vec::from_iter(messages.iter().map(|message| message.id.clone()));
             let room = channel.room.clone();
@@ -209,7 +211,7 @@ impl Threads {
                             after: None,
                         })
                         .await?;
-                    first_times.extend(thread.messages.first().map(|it| (id, it.ts)));
+                    first_times.extend(thread.messages.first().map(|message| (id, message.ts)));
                 }
                 self.broadcasts
                     .extend(first_times.get(id).map(|ts| (reply, *ts)));

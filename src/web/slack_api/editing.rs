@@ -90,7 +90,7 @@ async fn own_post(
         .unwrap_or((nonce.as_str(), 1));
     let ids = part_nonces(nonce, count)
         .into_iter()
-        .map(|nonce| Nonce::parse(&nonce).map(|it| MessageId::new(bot.uid(), &it)));
+        .map(|nonce| Nonce::parse(&nonce).map(|nonce| MessageId::new(bot.uid(), &nonce)));
     let mut ids: Vec<MessageId> = ids.collect::<Result<_, _>>()?;
     while ids.len() < MESSAGES_MAX {
         let id = MessageId::new(bot.uid(), &Nonce::parse(&added_nonce(&first, ids.len()))?);

@@ -26,7 +26,7 @@ pub(super) async fn info(call: &Call) -> Result<Value, ApiError> {
     let uploaded = || FileMessage::new(bot.uid(), &UploadId::decode(&asked)?.nonce).ok();
     let message = key
         .as_ref()
-        .map(|it| it.message.clone())
+        .map(|key| key.message.clone())
         .or_else(uploaded)
         .ok_or_else(unknown)?;
     let found = bot
@@ -62,7 +62,7 @@ pub(super) fn of_message(bot: &Bot, message: &Message) -> Vec<Value> {
 fn links(message: &Message) -> Vec<FileLink> {
     let text = message.text.as_deref().unwrap_or_default();
     FileMessage::parse(message.id.as_str())
-        .map(|it| it.attachments(text))
+        .map(|file_message| file_message.attachments(text))
         .unwrap_or_default()
 }
 

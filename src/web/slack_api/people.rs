@@ -27,7 +27,7 @@ impl People {
         users: impl IntoIterator<Item = String>,
     ) -> Result<People, ApiError> {
         let names = BTreeSet::from_iter(users.into_iter().filter(|_| bot.may_read));
-        let users = Vec::from_iter(names.iter().filter_map(|it| UserRef::parse(it).ok()));
+        let users = Vec::from_iter(names.iter().filter_map(|name| UserRef::parse(name).ok()));
         let mut found = People::default();
         for users in users.chunks(FOUND_USERS_MAX) {
             let users = users.to_vec();
@@ -60,8 +60,11 @@ impl People {
     }
 
     fn all(&self) -> impl Iterator<Item = (&Uid, &str)> {
-        let people = self.people.iter().map(|it| (&it.uid, it.name.as_str()));
-        people.chain(self.apps.iter().map(|it| (&it.uid, it.name.as_str())))
+        let people = self
+            .people
+            .iter()
+            .map(|person| (&person.uid, person.name.as_str()));
+        people.chain(self.apps.iter().map(|app| (&app.uid, app.name.as_str())))
     }
 
     async fn into_users(self, bot: &Bot) -> Result<Vec<Value>, ApiError> {
@@ -69,10 +72,10 @@ impl People {
         for people in self.people.chunks(FOUND_USERS_MAX) {
             let users = people
                 .iter()
-                .map(|it| UserRef::Uid(it.uid.clone()))
+                .map(|person| UserRef::Uid(person.uid.clone()))
                 .collect();
             let roles = bot.ask_if_known(request::FindRoles { users }).await?;
-            all.extend(people.iter().map(|it| person(it, roles.as_ref())));
+            all.extend(people.iter().map(|listed| person(listed, roles.as_ref())));
         }
         all.extend(self.apps.iter().map(app));
         Ok(all)
@@ -173,15 +176,17 @@ fn person(person: &Person, roles: Option<&answer::Roles>) -> Value {
     );
     user["deleted"] = (person.presence == PersonPresence::Removed).into();
     user["is_admin"] = roles
-        .is_some_and(|it| it.administrators.contains(&person.uid))
+        .is_some_and(|roles| roles.administrators.contains(&person.uid))
         .into();
     user["is_owner"] = roles
-        .is_some_and(|it| it.owners.contains(&person.uid))
+        .is_some_and(|roles| roles.owners.contains(&person.uid))
         .into();
     user["is_restricted"] = (person.external || person.guest).into();
     user["profile"]["status_text"] = person.status.as_deref().unwrap_or_default().into();
-    user["profile"]["status_expiration"] =
-        person.status_until.map_or(0, |it| it.0 / 1_000_000).into();
+    user["profile"]["status_expiration"] = person
+        .status_until
+        .map_or(0, |until| until.0 / 1_000_000)
+        .into();
     user
 }
 

@@ -176,8 +176,8 @@ pub(super) async fn texts(call: &Call) -> Result<Vec<Text>, ApiError> {
         Some(markdown) => {
             message["text"] = markdown.into();
             let bots = bot_names(&call.bot.session.session).await?;
-            convert_guarding_bots(&message, &bots, |it| {
-                it["text"].as_str().unwrap_or_default().to_owned()
+            convert_guarding_bots(&message, &bots, |message| {
+                message["text"].as_str().unwrap_or_default().to_owned()
             })
         }
         None => to_markdown(&call.bot, &message).await?,

@@ -43,7 +43,7 @@ pub(super) async fn groups(call: &Call) -> Result<Value, ApiError> {
             "description": "",
             "date_delete": 0,
             "user_count": group.members.len(),
-            "users": Vec::from_iter(group.members.iter().map(|it| ids::user(&it.uid))),
+            "users": Vec::from_iter(group.members.iter().map(|member| ids::user(&member.uid))),
         })
     });
     Ok(json!({"usergroups": Vec::from_iter(groups)}))
@@ -55,14 +55,14 @@ pub(super) async fn group_members(call: &Call) -> Result<Value, ApiError> {
         call.arguments.required("usergroup")?,
         call.bot.ask(request::Groups {}).await?.groups,
     );
-    let group = groups.iter().find(|it| ids::group(&it.name) == id);
+    let group = groups.iter().find(|group| ids::group(&group.name) == id);
     let group = group.ok_or_else(|| {
         ApiError::new(
             "no_such_subteam",
             "usergroups.list has the ids of the groups",
         )
     })?;
-    Ok(json!({"users": Vec::from_iter(group.members.iter().map(|it| ids::user(&it.uid)))}))
+    Ok(json!({"users": Vec::from_iter(group.members.iter().map(|member| ids::user(&member.uid)))}))
 }
 
 async fn team_name(call: &Call) -> Result<String, ApiError> {

@@ -125,7 +125,11 @@ pub(super) async fn complete(call: &Call) -> Result<Value, ApiError> {
     let no_room =
         || ApiError::invalid("name one room as channel_id: a file exists only in a message");
     let channel = bot
-        .writable_channel(&asked.filter(|it| !it.contains(',')).ok_or_else(no_room)?)
+        .writable_channel(
+            &asked
+                .filter(|channel| !channel.contains(','))
+                .ok_or_else(no_room)?,
+        )
         .await?;
     let files = arguments.list("files")?;
     if !(1..=FILES_MAX).contains(&files.len()) {
@@ -247,7 +251,7 @@ fn exactly(
             let chunk = bytes.try_next().await?;
             let left = match (
                 &chunk,
-                left.checked_sub(chunk.as_ref().map_or(0, |it| it.len() as u64)),
+                left.checked_sub(chunk.as_ref().map_or(0, |chunk| chunk.len() as u64)),
             ) {
                 (None, Some(0)) => return Ok(None),
                 (Some(_), Some(0)) if bytes.try_next().await?.is_none() => 0,

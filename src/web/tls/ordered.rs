@@ -141,7 +141,7 @@ impl Ordered {
 
     pub fn is_for(&self, host: &str) -> bool {
         let is_for = |der: CertificateDer<'_>| {
-            parse_x509_certificate(&der).is_ok_and(|(_, it)| has_name(&it, host))
+            parse_x509_certificate(&der).is_ok_and(|(_, certificate)| has_name(&certificate, host))
         };
         self.certificate().is_some_and(is_for)
     }

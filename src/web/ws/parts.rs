@@ -25,7 +25,7 @@ pub(super) enum Framing {
 impl Framing {
     pub(super) fn asked_by(uri: &Uri) -> Framing {
         let mut parameters = uri.query().unwrap_or_default().split('&');
-        if parameters.any(|it| it.split('=').next() == Some("parts")) {
+        if parameters.any(|parameter| parameter.split('=').next() == Some("parts")) {
             Framing::Parts
         } else {
             Framing::Whole

@@ -51,7 +51,9 @@ pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), E
         false => Some(find_secret(&data, args.secret_file.as_deref())?),
     };
     // A script that keeps the newest backups would otherwise replace the real ones with empty ones.
-    if provenance::is_new(&data) && backup::inventory(&data).is_ok_and(|it| it.messages == 0) {
+    if provenance::is_new(&data)
+        && backup::inventory(&data).is_ok_and(|inventory| inventory.messages == 0)
+    {
         let data = data.display();
         return Err(failure(format!(
             "no backup was made: {data} is empty, and its node waits for the chat's data"
@@ -143,9 +145,9 @@ fn make(
     };
     let (node, files) = backup::save_contents(data, file, &contents, progress)?;
     let lacking = files.lacking.iter();
-    notices.extend(
-        lacking.map(|it| format!("the backup lacks the file {it}: this node has no intact copy")),
-    );
+    notices.extend(lacking.map(|missing| {
+        format!("the backup lacks the file {missing}: this node has no intact copy")
+    }));
     Ok(Saved {
         node,
         files,

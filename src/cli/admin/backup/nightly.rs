@@ -78,9 +78,9 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
         let failure = outcome
             .unwrap_or_else(|panic| Err(Failure::of(panic)))
             .err();
-        let new = failure.as_ref().map(|it| it.alarm.clone());
+        let new = failure.as_ref().map(|failure| failure.alarm.clone());
         let before = std::mem::replace(&mut *lock(&alarm), new.clone());
-        let is_failure = |it: &Alarm| it.kind == AlarmKind::BackupFailed;
+        let is_failure = |alarm: &Alarm| alarm.kind == AlarmKind::BackupFailed;
         if let (None, Some(new)) = (before.filter(is_failure), new.filter(is_failure)) {
             tracing::error!("{}", new.text);
         }
@@ -105,28 +105,29 @@ impl Job {
             now.timestamp().as_second(),
             last_night(&now, self.schedule.at).as_second(),
         );
-        let in_folder = |it: &&Made| it.file.parent() == Some(&self.schedule.folder);
-        let is_recent = |it: &Made| (night_s..=now_s).contains(&it.at);
+        let in_folder = |backup: &&Made| backup.file.parent() == Some(&self.schedule.folder);
+        let is_recent = |backup: &Made| (night_s..=now_s).contains(&backup.at);
         // The operator may have moved a finished backup elsewhere, and that needs no new one.
         if made
             .iter()
             .filter(in_folder)
-            .any(|it| is_recent(it) && !draft_of(&it.file).exists())
+            .any(|backup| is_recent(backup) && !draft_of(&backup.file).exists())
         {
             return check_newest(&made);
         }
-        for unfinished in made.iter().map(|it| draft_of(&it.file)) {
+        for unfinished in made.iter().map(|backup| draft_of(&backup.file)) {
             let _ = fs::remove_file(unfinished);
         }
         // The list keeps the backups on a disk that is not mounted. Any empty folder may be such a mount point.
-        let is_reachable = |it: &Made| {
-            it.file
+        let is_reachable = |backup: &Made| {
+            backup
+                .file
                 .parent()
-                .filter(|folder| mount_depth(folder) >= it.mount_depth)
-                .and_then(|it| fs::read_dir(it).ok()?.next())
+                .filter(|folder| mount_depth(folder) >= backup.mount_depth)
+                .and_then(|folder| fs::read_dir(folder).ok()?.next())
                 .is_some()
         };
-        made.retain(|it| it.file.exists() || !is_reachable(it));
+        made.retain(|backup| backup.file.exists() || !is_reachable(backup));
         self.write_list(&made)?;
         self.check_folder(&made)?;
         let has_displaced = self.make_room(space, &mut made)?;
@@ -165,7 +166,7 @@ impl Job {
             .filter(|_| space.keeps_all_files);
         new.lacks = saved
             .lacking_settings
-            .or(file.map(|it| format!("the file {it}")));
+            .or(file.map(|file| format!("the file {file}")));
         let file = new.file.display();
         match behind {
             None => tracing::info!(%file, "the nightly backup is complete and verified"),
@@ -180,7 +181,9 @@ impl Job {
     /// Creates the folder for the first backup. Later, the node writes no backup in place of a disk that is not mounted.
     fn check_folder(&self, made: &[Made]) -> Result<(), Failure> {
         let folder = &self.schedule.folder;
-        let last = made.iter().rfind(|it| it.file.parent() == Some(folder));
+        let last = made
+            .iter()
+            .rfind(|backup| backup.file.parent() == Some(folder));
         let is_gone = |last: &Made| {
             !folder.exists() || (!last.file.exists() && last.mount_depth > mount_depth(folder))
         };
@@ -208,7 +211,7 @@ impl Job {
                 rustix::fs::statvfs(folder).map_err(|error| self.unwritable(&error.into()))?;
             Ok::<_, Failure>(disk.f_bavail.saturating_mul(disk.f_frsize))
         };
-        let device = |path: &Path| fs::metadata(path).map(|it| it.dev()).ok();
+        let device = |path: &Path| fs::metadata(path).map(|metadata| metadata.dev()).ok();
         let reserved = if device(folder) == device(&self.data) {
             space.reserved_bytes
         } else {
@@ -220,17 +223,17 @@ impl Job {
             return Ok(false);
         }
         // Removing a file that has a second link frees nothing.
-        let size_of = |it: &Made| {
-            fs::metadata(&it.file)
+        let size_of = |backup: &Made| {
+            fs::metadata(&backup.file)
                 .ok()
-                .filter(|it| it.nlink() == 1)
-                .map_or(0, |it| it.len())
+                .filter(|metadata| metadata.nlink() == 1)
+                .map_or(0, |metadata| metadata.len())
         };
         let here = self.present(made);
         let old = pruning::to_free(&here, missing, size_of).unwrap_or_default();
         let is_below_keep = here.len() - old.len() + 1 < self.schedule.keep;
-        for it in &old {
-            tracing::warn!(file = %it.file.display(), "an old backup is removed to make room for the new one");
+        for backup in &old {
+            tracing::warn!(file = %backup.file.display(), "an old backup is removed to make room for the new one");
         }
         self.remove(old.into_iter().cloned().collect(), made)?;
         let free = free()?;
@@ -248,15 +251,16 @@ impl Job {
 
     /// Returns the backups that are in the folder.
     fn present<'a>(&self, made: &'a [Made]) -> Vec<&'a Made> {
-        let is_here =
-            |it: &&Made| it.file.parent() == Some(&self.schedule.folder) && it.file.exists();
+        let is_here = |backup: &&Made| {
+            backup.file.parent() == Some(&self.schedule.folder) && backup.file.exists()
+        };
         made.iter().filter(is_here).collect()
     }
 
     fn remove(&self, old: Vec<Made>, made: &mut Vec<Made>) -> Result<(), Failure> {
         for old in old {
             match fs::remove_file(&old.file) {
-                Ok(()) => made.retain(|it| it.file != old.file),
+                Ok(()) => made.retain(|backup| backup.file != old.file),
                 Err(error) => {
                     tracing::warn!(file = %old.file.display(), %error, "an old backup cannot be removed")
                 }
@@ -308,7 +312,7 @@ fn check_newest(made: &[Made]) -> Result<(), Failure> {
     let Some(newest) = made.last() else {
         return Ok(());
     };
-    let is_recent = |it: &Made| it.lacks.is_none() && newest.at - it.at < TWO_NIGHTS_S;
+    let is_recent = |backup: &Made| backup.lacks.is_none() && newest.at - backup.at < TWO_NIGHTS_S;
     let alarm = match &newest.lacks {
         Some(lacks) if !made.iter().any(is_recent) => Alarm::new(
             AlarmKind::BackupFailed,
@@ -339,11 +343,13 @@ fn failed(reason: impl std::fmt::Display) -> Alarm {
 
 /// Returns how deep in the tree the folder's file system is mounted: 1 for `/`. Unmounting it lowers that.
 fn mount_depth(folder: &Path) -> usize {
-    let device = |path: &Path| fs::metadata(path).map(|it| it.dev()).ok();
+    let device = |path: &Path| fs::metadata(path).map(|metadata| metadata.dev()).ok();
     let on_disk = folder
         .ancestors()
-        .take_while(|it| device(it) == device(folder));
-    on_disk.last().map_or(0, |it| it.components().count())
+        .take_while(|ancestor| device(ancestor) == device(folder));
+    on_disk
+        .last()
+        .map_or(0, |ancestor| ancestor.components().count())
 }
 
 /// Returns the name under which a backup is written until it is verified.

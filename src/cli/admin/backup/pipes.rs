@@ -36,7 +36,7 @@ impl PipedBackup {
         }
         let piped = PipedBackup::create()?;
         let copied = File::create(piped.file())
-            .and_then(|mut it| io::copy(&mut io::stdin().lock(), &mut it));
+            .and_then(|mut file| io::copy(&mut io::stdin().lock(), &mut file));
         match copied.map_err(without_space)? {
             0 => Err(failure(
                 "standard input is empty; with docker or kubectl, add -i",
@@ -51,7 +51,7 @@ impl PipedBackup {
 
     pub fn write_to_stdout(&self) -> Result<(), ExitError> {
         let mut stdout = io::stdout().lock();
-        let copied = File::open(self.file()).and_then(|mut it| io::copy(&mut it, &mut stdout));
+        let copied = File::open(self.file()).and_then(|mut file| io::copy(&mut file, &mut stdout));
         copied.and_then(|_| stdout.flush()).map_err(|error| {
             failure(format!(
                 "the backup on standard output is incomplete: {error}"
@@ -64,7 +64,8 @@ impl PipedBackup {
             .into_iter()
             .flatten()
             .flatten();
-        for entry in entries.filter(|it| it.file_name().to_string_lossy().starts_with(PREFIX)) {
+        for entry in entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(PREFIX))
+        {
             let _ = remove_if_abandoned(&entry.path());
         }
         let create = || {

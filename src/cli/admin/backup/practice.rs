@@ -45,7 +45,7 @@ pub(super) fn restore(source: &Source<'_>, data: Option<&Path>) -> Result<(), Ex
         }
     }
     let real_settings = bundle
-        .map(|it| write_settings(it, &folder, &folder))
+        .map(|bundle| write_settings(bundle, &folder, &folder))
         .transpose()?;
     let config = folder.join("practice.toml");
     secret::write_new(&config, settings.text().as_bytes())?;

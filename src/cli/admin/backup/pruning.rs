@@ -30,10 +30,13 @@ pub(super) struct Made {
 
 /// Returns all but the newest `keep` backups and the newest complete one. Both lists begin with the oldest.
 pub(super) fn beyond<'a>(made: &[&'a Made], keep: usize) -> Vec<&'a Made> {
-    let whole = made.iter().rev().filter(|it| it.lacks.is_none());
-    let complete = whole.min_by_key(|it| it.was_behind).map(|it| &it.file);
+    let whole = made.iter().rev().filter(|backup| backup.lacks.is_none());
+    let complete = whole
+        .min_by_key(|backup| backup.was_behind)
+        .map(|backup| &backup.file);
     let old = made[..made.len().saturating_sub(keep)].iter().copied();
-    old.filter(|it| Some(&it.file) != complete).collect()
+    old.filter(|backup| Some(&backup.file) != complete)
+        .collect()
 }
 
 /// Returns the oldest backups that together free `missing_bytes`, or `None` if all that may go would not be enough.
@@ -43,9 +46,9 @@ pub(super) fn to_free<'a>(
     size_of: impl Fn(&Made) -> u64,
 ) -> Option<Vec<&'a Made>> {
     let (mut old, mut freed) = (beyond(made, KEPT_WHEN_SHORT), 0);
-    old.retain(|it| size_of(it) > 0);
-    let last = old.iter().position(|it| {
-        freed += size_of(it);
+    old.retain(|backup| size_of(backup) > 0);
+    let last = old.iter().position(|backup| {
+        freed += size_of(backup);
         freed >= missing_bytes
     })?;
     old.truncate(last + 1);

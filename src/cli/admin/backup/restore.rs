@@ -184,7 +184,7 @@ fn for_user(
         .secret
         .as_deref()
         .and_then(Secret::new)
-        .map(|it| it.fingerprint());
+        .map(|secret| secret.fingerprint());
     let has_other_secret = fingerprint.is_some() && fingerprint != earlier_chat;
     if may_replace
         && has_other_secret
@@ -216,7 +216,7 @@ fn for_user(
     options.extend(addresses.map(|address| ("--join", address.clone())));
     let config = source
         .settings
-        .map(|it| write_settings(it, &folder, &target.draft()));
+        .map(|bundle| write_settings(bundle, &folder, &target.draft()));
     let config = config.transpose()?;
     let replaced = target.finish()?;
     let mut is_for_chat_up = named.is_none() && source.is_of_chat_up();
@@ -257,24 +257,24 @@ fn share_secret(
 ) -> Result<bool, ExitError> {
     let Some(parent) = dirs::data_dir()
         .ok()
-        .filter(|it| folder.parent() == Some(it))
+        .filter(|data_dir| folder.parent() == Some(data_dir))
     else {
         return Ok(false);
     };
     let file = parent.join("secret");
     let present = secret::fingerprint_of_file(&file);
-    if present.is_some() && present == Secret::new(secret).map(|it| it.fingerprint()) {
+    if present.is_some() && present == Secret::new(secret).map(|secret| secret.fingerprint()) {
         return Ok(true);
     }
     // A start with an empty volume generates a secret, which only the replaced node has used.
     let others = std::fs::read_dir(&parent)
         .map_err(failure)?
         .flatten()
-        .map(|it| it.path());
-    let mut others = others.filter(|it| it.is_dir() && it != folder);
+        .map(|entry| entry.path());
+    let mut others = others.filter(|other| other.is_dir() && other != folder);
     let is_of_replaced_node = present.is_some() && present == earlier_chat;
     if file.exists() {
-        if !is_of_replaced_node || !others.all(|it| provenance::is_new(&it)) {
+        if !is_of_replaced_node || !others.all(|other| provenance::is_new(&other)) {
             return Ok(false);
         }
         std::fs::rename(&file, secret::before_restore(&file)).map_err(failure)?;
@@ -287,7 +287,7 @@ fn share_secret(
 fn warn_of_other_secret(file: &Path, fingerprint: Option<String>) {
     let used =
         std::env::var_os(secret::SECRET_VARIABLE).and_then(|_| secret::find_existing(None).ok()?);
-    if used.is_some_and(|it| Some(it.fingerprint()) != fingerprint) {
+    if used.is_some_and(|secret| Some(secret.fingerprint()) != fingerprint) {
         let text = format!(
             "${} is not the backup's secret, which is in {}. With another secret, everybody has to sign in again, and webhooks stop working",
             secret::SECRET_VARIABLE,

@@ -31,7 +31,7 @@ pub(super) struct Target {
 
 impl Source<'_> {
     pub fn is_of_chat_up(&self) -> bool {
-        self.settings.is_some_and(|it| it.is_of_chat_up)
+        self.settings.is_some_and(|settings| settings.is_of_chat_up)
     }
 
     /// Returns the folder that `--data` or the node's settings name.
@@ -39,34 +39,36 @@ impl Source<'_> {
         if let Some(folder) = option {
             // The `--data` of `chat up` has a folder for each node.
             let inner = folder.join(&self.label.info.node);
-            let has_log = |it: &Path| it.join(backup::LOG_FILE).exists();
+            let has_log = |path: &Path| path.join(backup::LOG_FILE).exists();
             return Ok(Some(if has_log(&inner) && !has_log(folder) {
                 inner
             } else {
                 folder.clone()
             }));
         }
-        let variable = std::env::var_os("CHAT_NODE_DATA").filter(|it| !it.is_empty());
+        let variable = std::env::var_os("CHAT_NODE_DATA").filter(|path| !path.is_empty());
         let written = variable.or_else(|| {
             let settings =
                 Settings::read(&dirs::config_file().filter(|_| !self.is_of_chat_up())?).ok()?;
             settings.get("node", "data").map(Into::into)
         });
-        let expanded = written.map(|it| path_expansion::expand(&it)).transpose();
+        let expanded = written
+            .map(|path| path_expansion::expand(&path))
+            .transpose();
         let expanded =
             expanded.map_err(|why| failure(format!("the node's setting `data`: {why}")))?;
-        Ok(expanded.map(|it| it.path))
+        Ok(expanded.map(|expanded| expanded.path))
     }
 
     /// `chat up` starts the nodes beside the restored one too, and they would add their data to the backup's.
     fn check_nodes_beside(&self, folder: &Path) -> Result<(), ExitError> {
         let others = self.label.others.iter().filter(|_| self.is_of_chat_up());
         let beside = others
-            .flat_map(|it| &it.names)
+            .flat_map(|other| &other.names)
             .map(|name| folder.with_file_name(name));
-        let used =
-            beside.filter(|it| it != folder && matches!(Occupant::of(it), Ok(Occupant::Node)));
-        let used = Vec::from_iter(used.map(|it| it.display().to_string())).join(" and ");
+        let used = beside
+            .filter(|other| other != folder && matches!(Occupant::of(other), Ok(Occupant::Node)));
+        let used = Vec::from_iter(used.map(|other| other.display().to_string())).join(" and ");
         if used.is_empty() {
             return Ok(());
         }

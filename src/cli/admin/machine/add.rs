@@ -178,8 +178,9 @@ fn use_own_addresses(settings: &mut Settings) -> Result<(), ExitError> {
     for (table, key) in ADDRESS_KEYS {
         let address = settings
             .get(table, key)
-            .and_then(|it| it.parse::<SocketAddr>().ok());
-        let is_single = |it: &SocketAddr| !it.ip().is_unspecified() && !it.ip().is_loopback();
+            .and_then(|text| text.parse::<SocketAddr>().ok());
+        let is_single =
+            |address: &SocketAddr| !address.ip().is_unspecified() && !address.ip().is_loopback();
         let Some(former) = address.filter(is_single) else {
             continue;
         };

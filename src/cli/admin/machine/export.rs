@@ -31,7 +31,8 @@ pub(super) async fn run() -> Result<(), ExitError> {
         .checkup()
         .await?;
     let secret = secret::find(Some(&service.secret_file), None)?;
-    if local_nodes::saved_cluster(&service.data).is_some_and(|it| it != secret.fingerprint()) {
+    if local_nodes::saved_cluster(&service.data).is_some_and(|saved| saved != secret.fingerprint())
+    {
         return Err(failure(
             "the node runs with another secret than its file has now: systemctl restart chat-node chat-web",
         ));
@@ -55,7 +56,9 @@ pub(super) async fn run() -> Result<(), ExitError> {
     let Health {
         mut nodes, bridges, ..
     } = checkup.health.unwrap_or_default();
-    let bridges = bridges.into_iter().filter(|it| it.state == Presence::Up);
+    let bridges = bridges
+        .into_iter()
+        .filter(|bridge| bridge.state == Presence::Up);
     nodes.retain(|node| node.state == Presence::Up);
     let mut peers = Vec::new();
     if let Some(own) = checkup.peer.and_then(|address| address.parse().ok()) {
@@ -68,7 +71,9 @@ pub(super) async fn run() -> Result<(), ExitError> {
         settings,
         nodes: nodes.into_iter().map(|node| node.name).collect(),
         peers,
-        own_origins: Vec::from_iter(bridges.filter_map(|it| Some((it.own_origin?, it.host)))),
+        own_origins: Vec::from_iter(
+            bridges.filter_map(|bridge| Some((bridge.own_origin?, bridge.host))),
+        ),
     };
     print_output(&(serde_json::to_string(&export).map_err(failure)? + "\n")).map(drop)
 }
@@ -93,9 +98,11 @@ fn own_addresses(listen: SocketAddr) -> Result<Vec<String>, ExitError> {
         .map_err(failure)?
         .filter_map(|interface| {
             let address = interface.address?;
-            let four = address.as_sockaddr_in().map(|it| IpAddr::V4(it.ip()));
-            let six = address.as_sockaddr_in6().map(|it| it.ip());
-            four.or(six.filter(|it| !it.is_unicast_link_local()).map(IpAddr::V6))
+            let four = address
+                .as_sockaddr_in()
+                .map(|socket| IpAddr::V4(socket.ip()));
+            let six = address.as_sockaddr_in6().map(|socket| socket.ip());
+            four.or(six.filter(|ip| !ip.is_unicast_link_local()).map(IpAddr::V6))
         });
     let usable = by_ssh.into_iter().chain(interfaces);
     let usable =

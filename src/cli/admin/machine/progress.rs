@@ -69,8 +69,8 @@ async fn wait_for_link(data: &PathBuf) -> Result<String, ExitError> {
 fn has_joined(checkup: &Checkup) -> bool {
     let name = &checkup.stats.node;
     checkup.health.as_ref().is_some_and(|health| {
-        (health.nodes.iter()).any(|it| it.name != *name && it.state == Presence::Up)
-            && !(health.alarms.iter()).any(|it| it.node == *name && it.kind.is_waiting())
+        (health.nodes.iter()).any(|node| node.name != *name && node.state == Presence::Up)
+            && !(health.alarms.iter()).any(|alarm| alarm.node == *name && alarm.kind.is_waiting())
     })
 }
 
@@ -83,12 +83,15 @@ pub(super) async fn wait_for_bridge(
     while began.elapsed() < STALL_MAX {
         let health = checkup(data).await?.health.unwrap_or_default();
         let mut bridges = health.bridges.iter();
-        if let Some(bridge) = bridges.find(|it| it.host == host && it.state == Presence::Up) {
+        if let Some(bridge) =
+            bridges.find(|bridge| bridge.host == host && bridge.state == Presence::Up)
+        {
             let mut alarms = health
                 .alarms
                 .iter()
                 .filter(|alarm| alarm.node == bridge.name);
-            if let Some(alarm) = alarms.find(|it| it.kind == AlarmKind::CertificateNotRenewed) {
+            if let Some(alarm) = alarms.find(|alarm| alarm.kind == AlarmKind::CertificateNotRenewed)
+            {
                 return Err(failure(clean(
                     &format!("{}. The bridge tries again by itself", alarm.text),
                     false,
@@ -122,7 +125,7 @@ pub(super) async fn print_what_is_left(settings: &Settings) -> Result<(), ExitEr
                 .await
                 .into_iter()
                 .flatten()
-                .map(|it| it.ip().to_string()),
+                .map(|address| address.ip().to_string()),
         );
     }
     let lacks_own_record = web("own-name").filter(|_| addresses.is_empty());

@@ -128,7 +128,7 @@ async fn reject_guessed_verbs(
     };
     for verb in rooms
         .iter()
-        .filter(|it| ["list", "revoke", "help"].contains(&it.as_str()))
+        .filter(|word| ["list", "revoke", "help"].contains(&word.as_str()))
     {
         let lookup = request::Retention {
             room: Some(RoomRef::Room(verb.clone())),
@@ -162,17 +162,17 @@ fn as_ban(request: AccountRequest) -> Option<request::Ban> {
 async fn external_members(node: &mut ControlClient) -> Result<HashSet<Uid>, ExitError> {
     let all = node.ask_all_pages(request::ExternalMembers { after: None });
     let people = unless_too_old(all.await?)?.map_or(Vec::new(), |all| all.people);
-    Ok(people.into_iter().map(|it| it.uid).collect())
+    Ok(people.into_iter().map(|person| person.uid).collect())
 }
 
 async fn warn_if_no_owner_is_left(node: &mut ControlClient) {
     let Ok(Ok(answer::People { mut people })) = node.ask(request::People {}).await else {
         return;
     };
-    people.retain(|it| it.rank == Rank::Owner);
+    people.retain(|person| person.rank == Rank::Owner);
     if let Some(owner) = people
         .first()
-        .filter(|_| people.iter().all(|it| it.removed))
+        .filter(|_| people.iter().all(|person| person.removed))
     {
         let name = &owner.name;
         let warning = format!(

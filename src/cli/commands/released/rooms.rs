@@ -60,10 +60,10 @@ pub(crate) async fn external(args: &ExternalArgs) -> Result<(), ExitError> {
     }
     let mut all = list(&args.shell, request::ExternalMembers { after: None }).await?;
     let people = &mut all.people;
-    people.sort_by_cached_key(|it| it.name.to_lowercase());
-    people.retain(|it| match &args.name {
-        Some(UserRef::Name(name)) => name.as_str().to_lowercase() == it.name.to_lowercase(),
-        Some(UserRef::Uid(uid)) => *uid == it.uid,
+    people.sort_by_cached_key(|person| person.name.to_lowercase());
+    people.retain(|person| match &args.name {
+        Some(UserRef::Name(name)) => name.as_str().to_lowercase() == person.name.to_lowercase(),
+        Some(UserRef::Uid(uid)) => *uid == person.uid,
         None => true,
     });
     if let Some(name) = args.name.as_ref().filter(|_| people.is_empty()) {

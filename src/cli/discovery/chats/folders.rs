@@ -84,11 +84,12 @@ fn choose(
     earlier: &[String],
 ) -> usize {
     let is_first = chats.0.iter().all(|chat| chat.folders.is_empty());
-    if is_first && !earlier.is_empty() && !earlier.iter().any(|it| has(addresses, it)) {
+    if is_first && !earlier.is_empty() && !earlier.iter().any(|address| has(addresses, address)) {
         with_folder(chats, None, earlier, FIRST_FOLDER);
     }
     // A proved address of a known chat joins its record now, so that this start already has the chat's drafts.
-    let proved = server.filter(|it| !it.keys.is_empty() && chats.position(it).is_some());
+    let proved =
+        server.filter(|server| !server.keys.is_empty() && chats.position(server).is_some());
     let found = proved.and_then(|server| {
         chats.enter(server);
         chats.position(server)
@@ -111,7 +112,11 @@ fn with_folder(
     addresses: &[String],
     new_folder: &str,
 ) -> usize {
-    let known = Vec::from_iter(addresses.iter().filter_map(|it| chats.last_at(it)));
+    let known = Vec::from_iter(
+        addresses
+            .iter()
+            .filter_map(|address| chats.last_at(address)),
+    );
     let has_folder = known
         .iter()
         .copied()

@@ -27,11 +27,14 @@ pub(super) fn read(state: &Path) -> KnownChats {
         if let [name, folder, user, ref addresses @ ..] =
             Vec::from_iter(line.split_whitespace())[..]
         {
-            let folder = folder.strip_prefix("./").filter(|it| !it.is_empty());
+            let folder = folder.strip_prefix("./").filter(|path| !path.is_empty());
             let chat = with_folder(&mut chats, folder.unwrap_or("."));
             let (name, addresses) = (
                 name.to_owned(),
-                addresses.iter().map(|it| (*it).to_owned()).collect(),
+                addresses
+                    .iter()
+                    .map(|address| (*address).to_owned())
+                    .collect(),
             );
             chat.names
                 .extend(UserName::parse(user).map(|user| ChatName {
@@ -44,11 +47,11 @@ pub(super) fn read(state: &Path) -> KnownChats {
     let files = Vec::from_iter(
         token_files::all(state, |_| true)
             .iter()
-            .map(|it| it.entry()),
+            .map(|file| file.entry()),
     );
     for (user, issuer) in pairs(&text("token_issuers")) {
         let chat = if is_key(issuer) {
-            let chat = find_or_add(&mut chats, |it| it.key.as_deref() == Some(issuer));
+            let chat = find_or_add(&mut chats, |chat| chat.key.as_deref() == Some(issuer));
             chat.key = Some(issuer.to_owned());
             chat
         } else {
@@ -58,7 +61,7 @@ pub(super) fn read(state: &Path) -> KnownChats {
             })
         };
         chat.tokens
-            .extend(files.iter().filter(|it| it.user == user).cloned());
+            .extend(files.iter().filter(|file| file.user == user).cloned());
         // The terminal client keeps the token of a former guest in its own files.
         chat.tokens.push(TokenEntry {
             file: None,
@@ -77,13 +80,13 @@ fn is_key(place: &str) -> bool {
 }
 
 fn with_folder<'a>(chats: &'a mut KnownChats, folder: &str) -> &'a mut KnownChat {
-    let chat = find_or_add(chats, |it| it.folders == [folder]);
+    let chat = find_or_add(chats, |chat| chat.folders == [folder]);
     chat.folders = vec![folder.to_owned()];
     chat
 }
 
-fn find_or_add(chats: &mut KnownChats, is_it: impl Fn(&KnownChat) -> bool) -> &mut KnownChat {
-    let at = chats.0.iter().position(is_it).unwrap_or_else(|| {
+fn find_or_add(chats: &mut KnownChats, is_wanted: impl Fn(&KnownChat) -> bool) -> &mut KnownChat {
+    let at = chats.0.iter().position(is_wanted).unwrap_or_else(|| {
         chats.0.push(KnownChat::default());
         chats.0.len() - 1
     });

@@ -186,7 +186,8 @@ impl KnownChat {
     }
 
     pub(crate) fn leave(&mut self, address: &str) {
-        self.signed_in_at.retain(|it| plain(it) != plain(address));
+        self.signed_in_at
+            .retain(|known| plain(known) != plain(address));
     }
 
     fn merge(&mut self, other: KnownChat) {

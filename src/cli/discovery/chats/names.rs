@@ -75,9 +75,9 @@ pub(crate) fn check_spelling(addresses: &[String]) -> Result<(), ExitError> {
 fn typed_word(addresses: &[String]) -> Option<String> {
     let arguments = std::env::args_os()
         .skip(1)
-        .filter_map(|it| it.into_string().ok());
-    let mut words = arguments.filter_map(|it| {
-        let word = it.strip_prefix("--node=").unwrap_or(&it);
+        .filter_map(|argument| argument.into_string().ok());
+    let mut words = arguments.filter_map(|argument| {
+        let word = argument.strip_prefix("--node=").unwrap_or(&argument);
         (addresses == [value_parsers::address(word).ok()?]).then(|| parse_name(word).ok())
     });
     // `acme:9001` is a host, even if `acme` is a word of the message too.
@@ -88,7 +88,7 @@ fn typed_word(addresses: &[String]) -> Option<String> {
 /// Returns the chat of `--chat`.
 pub(crate) fn find(name: &str) -> Result<ChatName, ExitError> {
     let chats = Vec::from_iter(all().into_iter().map(|chat| chat.name));
-    let known = Vec::from_iter(chats.iter().map(|it| it.name.as_str())).join(", ");
+    let known = Vec::from_iter(chats.iter().map(|chat| chat.name.as_str())).join(", ");
     let advice = if known.is_empty() {
         "run `chat login URL` first".to_owned()
     } else {
@@ -96,7 +96,7 @@ pub(crate) fn find(name: &str) -> Result<ChatName, ExitError> {
     };
     chats
         .into_iter()
-        .find(|it| it.name == name.to_lowercase())
+        .find(|chat| chat.name == name.to_lowercase())
         .ok_or_else(|| usage_error(format!("there is no chat {name}; {advice}")))
 }
 
@@ -154,8 +154,8 @@ pub(crate) fn name_for(identity: &SavedIdentity) -> Option<String> {
         .names
         .iter();
     names
-        .find(|it| it.user == identity.saved_as)
-        .map(|it| it.name.clone())
+        .find(|known| known.user == identity.saved_as)
+        .map(|known| known.name.clone())
 }
 
 pub(crate) fn all() -> Vec<NamedChat> {
@@ -230,8 +230,8 @@ fn give_name(chats: &mut [KnownChat], at: usize, opened: ChatName, team: Option<
     if !opened.name.is_empty() {
         chats
             .iter_mut()
-            .for_each(|chat| chat.names.retain(|it| it.name != opened.name));
-        chats[at].names.retain(|it| it.user != opened.user);
+            .for_each(|chat| chat.names.retain(|known| known.name != opened.name));
+        chats[at].names.retain(|known| known.user != opened.user);
         chats[at].names.push(opened);
     } else if let Some(team) = team.filter(|_| chats[at].names.is_empty()) {
         let stem: String = team.chars().take(NAME_CHARS_MAX - 4).collect();
@@ -241,7 +241,7 @@ fn give_name(chats: &mut [KnownChat], at: usize, opened: ChatName, team: Option<
             chats
                 .iter()
                 .flat_map(|chat| &chat.names)
-                .all(|it| it.name != *name)
+                .all(|known| known.name != *name)
         });
         chats[at]
             .names

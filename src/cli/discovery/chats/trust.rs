@@ -47,7 +47,8 @@ pub(crate) fn reset(address: &str) -> Result<(), ExitError> {
         let was_known = chats.last_at(address).is_some() || chats.was_proved_at(address);
         for chat in &mut chats.0 {
             chat.authorities.remove(address);
-            chat.proved_at.retain(|it| plain(it) != plain(address));
+            chat.proved_at
+                .retain(|known| plain(known) != plain(address));
         }
         Ok(was_known)
     });

@@ -186,7 +186,7 @@ impl SavedIdentity {
     pub(super) fn likeliest_token(&self, nodes: &[String]) -> Option<String> {
         let (chats, mut files) = (self.chats(), self.files());
         files.retain(|file| self.is_candidate(file, &chats));
-        let last = Vec::from_iter(nodes.iter().filter_map(|it| chats.last_at(it)));
+        let last = Vec::from_iter(nodes.iter().filter_map(|node| chats.last_at(node)));
         let file = files.into_iter().min_by_key(|file| {
             let place = last
                 .iter()
@@ -204,13 +204,13 @@ impl SavedIdentity {
     /// Returns whether the chat at these addresses is known, and all saved tokens are known to be of other chats.
     pub(crate) fn is_signed_out_at(&self, nodes: &[String]) -> bool {
         let chats = self.chats();
-        let Some(at) = nodes.iter().find_map(|it| chats.last_at(it)) else {
+        let Some(at) = nodes.iter().find_map(|node| chats.last_at(node)) else {
             return false;
         };
         self.files()
             .iter()
             .map(TokenFile::entry)
-            .all(|it| chats.issuer_of(&it).is_some() && !chats.0[at].tokens.contains(&it))
+            .all(|entry| chats.issuer_of(&entry).is_some() && !chats.0[at].tokens.contains(&entry))
     }
 
     /// Returns whether the token is that of a member who has signed in at one of these addresses.
@@ -224,8 +224,8 @@ impl SavedIdentity {
         let file = self
             .files()
             .into_iter()
-            .find(|it| Some(&it.token) == self.token.as_ref())?;
-        let mut last = nodes.iter().filter_map(|it| chats.last_at(it));
+            .find(|file| Some(&file.token) == self.token.as_ref())?;
+        let mut last = nodes.iter().filter_map(|node| chats.last_at(node));
         self.token
             .as_deref()
             .filter(|_| last.any(|at| chats.0[at].tokens.contains(&file.entry())))
@@ -238,7 +238,7 @@ impl SavedIdentity {
     /// Returns whether the program has become a guest where a member's sign-in is saved. The server may be empty or another
     /// chat's, so only a person may replace that sign-in.
     pub(crate) fn would_displace_member(&self, session: &Session) -> bool {
-        let saved = self.token.as_deref().filter(|it| has_password(it));
+        let saved = self.token.as_deref().filter(|token| has_password(token));
         let Some(owner) = saved.and_then(TokenOwner::of) else {
             return false;
         };
@@ -299,7 +299,7 @@ impl SavedIdentity {
 }
 
 fn has_password(token: &str) -> bool {
-    decode_payload(token).is_some_and(|it| it.password > Some(0))
+    decode_payload(token).is_some_and(|payload| payload.password > Some(0))
 }
 
 fn names_chat(token: &str) -> bool {

@@ -162,7 +162,7 @@ impl SavedIdentity {
         let before = self.token.replace(token.to_owned());
         let stored = match (&self.source, self.state.as_deref().zip(server)) {
             (Source::File(file), _)
-                if read_token(file).is_none_or(|it| token_user(&it) == user) =>
+                if read_token(file).is_none_or(|saved| token_user(&saved) == user) =>
             {
                 write_token(file, token)
             }
@@ -200,7 +200,7 @@ impl SavedIdentity {
         let (mut files, user) = (self.files(), token_user(token));
         // A program that outlives `chat logout` must not sign the machine in again.
         if lock(&self.held).has_read_file_of(&user)
-            && files.iter().all(|it| it.entry().user != user)
+            && files.iter().all(|file| file.entry().user != user)
         {
             return Ok(());
         }
@@ -217,7 +217,9 @@ impl SavedIdentity {
         // Another user, and no proof that this is the same chat: another one may have the address now, and must not
         // replace the token.
         if let Some(chat) = chats.position(server).map(|at| &mut chats.0[at])
-            && let Some(own) = files.iter().find(|it| chat.tokens.contains(&it.entry()))
+            && let Some(own) = files
+                .iter()
+                .find(|file| chat.tokens.contains(&file.entry()))
             && own.entry().user != user
             && !lock(&self.held).has_signed_in_as(&own.entry().user)
         {
@@ -226,7 +228,7 @@ impl SavedIdentity {
             } else if chat.key.is_none()
                 && token_chat::is_for(&own.token, &server.keys) == Some(false)
             {
-                chat.tokens.retain(|it| *it != own.entry());
+                chat.tokens.retain(|known| *known != own.entry());
             }
         }
         let chat = chats.enter(server);
@@ -257,7 +259,7 @@ impl SavedIdentity {
             chats
                 .0
                 .iter_mut()
-                .for_each(|chat| chat.tokens.retain(|it| it.file != entry.file));
+                .for_each(|chat| chat.tokens.retain(|known| known.file != entry.file));
             chats.enter(server).tokens.push(entry);
         }
         Ok(())

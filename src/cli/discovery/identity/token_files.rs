@@ -39,7 +39,9 @@ pub(crate) fn all(state: &Path, is_wanted: impl Fn(&str) -> bool) -> Vec<TokenFi
         Some(TokenFile { name, token })
     }));
     files.sort_by_cached_key(|file| {
-        Reverse(decode_payload(&file.token).map(|it| (it.password > Some(0), it.issued)))
+        Reverse(
+            decode_payload(&file.token).map(|payload| (payload.password > Some(0), payload.issued)),
+        )
     });
     files
 }

@@ -64,8 +64,8 @@ impl Translator {
         self.ask(
             request::FindUsers { users, watch: None },
             move |this, found| {
-                let is_app = found.as_ref().is_ok_and(|it| !it.apps.is_empty());
-                if is_app || found.is_ok_and(|it| !it.people.is_empty()) {
+                let is_app = found.as_ref().is_ok_and(|found| !found.apps.is_empty());
+                if is_app || found.is_ok_and(|found| !found.people.is_empty()) {
                     let mut known = lock(&this.shared.is_app_by_author);
                     if known.len() >= KNOWN_AUTHORS_MAX {
                         known.clear();

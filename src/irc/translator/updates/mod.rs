@@ -167,7 +167,7 @@ impl Translator {
         let is_queued = self.look_up(at, id, |this, at, found| {
             // A message from another node may come after its reply, and is still to be shown then.
             let room = &mut this.rooms[at];
-            if let Some(message) = found.ok().filter(|it| covers(&room.seen, it)) {
+            if let Some(message) = found.ok().filter(|message| covers(&room.seen, message)) {
                 let mut known = KnownMessage::of(message);
                 Arc::make_mut(&mut known).is_only_quoted = true;
                 room.remember(&known);

@@ -85,7 +85,7 @@ impl AccountStore {
 
     /// Returns an urgent message of any age.
     pub(crate) async fn urgent(&self, id: &MessageId) -> Result<Option<Urgent>, StoreError> {
-        let loaded = self.look(|it| it.urgent.get(id).cloned());
+        let loaded = self.look(|accounts| accounts.urgent.get(id).cloned());
         let stubs = self.stubs_of(id);
         let store = lock(&self.unloaded).store.clone();
         let Some(store) = store.filter(|_| loaded.is_none() && !stubs.is_empty()) else {
@@ -128,7 +128,8 @@ impl AccountStore {
             .times
             .range((hash, Ts(i64::MIN))..=(hash, Ts(i64::MAX)));
         let of_time = |ts: Ts| {
-            &all[all.partition_point(|it| it.ts < ts)..all.partition_point(|it| it.ts <= ts)]
+            &all[all.partition_point(|stub| stub.ts < ts)
+                ..all.partition_point(|stub| stub.ts <= ts)]
         };
         times.flat_map(|(_, ts)| of_time(*ts)).cloned().collect()
     }

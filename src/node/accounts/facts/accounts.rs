@@ -250,7 +250,8 @@ impl Accounts {
         };
         let is_lost = by_maker.is_some_and(is_shut_out) && self.rooms.is_private(room);
         let person = by_maker.unwrap_or(uid);
-        let is_outside = |it: &External| !it.rooms.contains(room) && !self.rooms.is_private(room);
+        let is_outside =
+            |external: &External| !external.rooms.contains(room) && !self.rooms.is_private(room);
         (self.rooms.may_see(room, person)
             && !is_lost
             && !self.external(person).is_some_and(is_outside))
@@ -348,7 +349,7 @@ impl Accounts {
 
     pub(crate) fn is_member(&self, uid: &Uid) -> bool {
         self.get(uid)
-            .is_some_and(|it| it.password.is_some() && !it.removed)
+            .is_some_and(|account| account.password.is_some() && !account.removed)
     }
 
     /// Returns the members in the order of their ids.
@@ -505,7 +506,11 @@ impl Accounts {
                 .first()
                 .is_some_and(|room| self.may_see(room, uid));
         // Its maker's next sign-on brings an app back that reads.
-        let is_paused = app.read && app.maker.as_ref().is_some_and(|it| self.has_lapsed(it));
+        let is_paused = app.read
+            && app
+                .maker
+                .as_ref()
+                .is_some_and(|maker| self.has_lapsed(maker));
         (!sends && !is_paused).then_some(AppStop::Maker)
     }
 

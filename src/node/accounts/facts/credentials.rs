@@ -110,12 +110,13 @@ impl Accounts {
     /// Returns whether the user's removal keeps their credentials of this kind from working.
     pub(super) fn is_stopped(&self, kind: CredentialKind, uid: &Uid) -> bool {
         self.removal(uid)
-            .is_some_and(|it| it.outcome(kind) != Stays)
+            .is_some_and(|occasion| occasion.outcome(kind) != Stays)
     }
 
     /// Like [`Accounts::is_stopped`], but for good.
     pub(super) fn has_ended(&self, kind: CredentialKind, uid: &Uid) -> bool {
-        self.removal(uid).is_some_and(|it| it.outcome(kind) == Ends)
+        self.removal(uid)
+            .is_some_and(|occasion| occasion.outcome(kind) == Ends)
     }
 
     fn removal(&self, uid: &Uid) -> Option<Occasion> {

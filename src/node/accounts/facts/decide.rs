@@ -447,7 +447,7 @@ pub(super) fn winner(decisions: Vec<&Decision>) -> Option<&Decision> {
 /// Returns the decisions that no other one knew.
 pub(super) fn latest<'a>(decisions: impl Iterator<Item = &'a Decision>) -> Vec<&'a Decision> {
     let all = Vec::from_iter(decisions);
-    let is_latest = |it: &&Decision| !all.iter().any(|other| other.fact.knew(&it.fact));
+    let is_latest = |decision: &&Decision| !all.iter().any(|other| other.fact.knew(&decision.fact));
     all.iter().copied().filter(is_latest).collect()
 }
 

@@ -98,9 +98,9 @@ impl History {
                     matches!(
                         change.extension(),
                         Some(ExtensionChange::ExternalRoom { on: false, .. })
-                    ) && !fact.changes.iter().any(|it| {
+                    ) && !fact.changes.iter().any(|other| {
                         matches!(
-                            it.extension(),
+                            other.extension(),
                             Some(ExtensionChange::External { on: false, .. })
                         )
                     })
@@ -114,7 +114,9 @@ impl History {
     }
 
     fn has_known(&self, subject: Subject, fact: &Fact) -> bool {
-        self.counted(&subject).iter().any(|it| fact.knew(&it.fact))
+        self.counted(&subject)
+            .iter()
+            .any(|decision| fact.knew(&decision.fact))
     }
 
     /// Returns the revocations in void facts that no later decision has repeated or replaced.
@@ -122,8 +124,8 @@ impl History {
         let standing = self.void_revocations.iter().filter(|revocation| {
             let mut related =
                 subjects(revocation.change()).flat_map(|subject| self.counted(&subject));
-            !related.any(|it| {
-                it.fact.knew(&revocation.fact) && replaces(it.change(), revocation.change())
+            !related.any(|other| {
+                other.fact.knew(&revocation.fact) && replaces(other.change(), revocation.change())
             })
         });
         standing.map(Decision::change)
@@ -236,7 +238,7 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         | E::TeamInvitation { .. }
         | E::RoomCreated { .. } => Subject::Team,
         E::Group { name, .. } | E::GroupPaged { name } => Subject::Group(fold_name(&name)),
-        E::Schedule(it) => Subject::Group(fold_name(&it.group)),
+        E::Schedule(schedule) => Subject::Group(fold_name(&schedule.group)),
         E::HeartbeatExpected { .. } => Subject::Heartbeats,
         E::Urgent { id, .. } | E::UrgentResolved { id } => Subject::Urgent(id),
         E::SshKey { uid, .. } => Subject::SshKeys(uid),

@@ -95,7 +95,10 @@ impl ImportedPeople {
     /// Returns the names under which the person's messages are stored.
     pub(crate) fn names_of(&self, uid: &Uid) -> impl Iterator<Item = &UserName> {
         let former = self.0.former_names.get(uid).into_iter().flatten();
-        self.get(uid).map(|it| &it.name).into_iter().chain(former)
+        self.get(uid)
+            .map(|person| &person.name)
+            .into_iter()
+            .chain(former)
     }
 
     /// Returns whether an import has brought the person, even if it was undone.
@@ -114,9 +117,9 @@ impl ImportedPeople {
     pub(crate) fn lists_as_private(&self, room: &RoomName) -> bool {
         match room.is_of_private_room() {
             true => self.room(room.as_str()).is_some(),
-            false => self
-                .rooms()
-                .any(|it| it.state.room == *room && it.state.access == ImportedAccess::Private),
+            false => self.rooms().any(|listed| {
+                listed.state.room == *room && listed.state.access == ImportedAccess::Private
+            }),
         }
     }
 
@@ -184,7 +187,7 @@ impl ImportedPeople {
         }
         let (uid, email) = (profile.uid.clone(), profile.email.clone());
         let before = self.0.profiles.insert(uid.clone(), profile);
-        if let Some(before) = before.filter(|it| it.email != email) {
+        if let Some(before) = before.filter(|before| before.email != email) {
             self.0
                 .former_addresses
                 .push((log.to_owned(), uid, before.email));
@@ -193,7 +196,7 @@ impl ImportedPeople {
 
     fn list(&mut self, mut state: ImportedRoom, log: &str) {
         let known = self.0.rooms.remove(&state.id);
-        let mut members = known.map(|it| it.members).unwrap_or_default();
+        let mut members = known.map(|listed| listed.members).unwrap_or_default();
         members.extend(std::mem::take(&mut state.joined));
         for uid in std::mem::take(&mut state.left) {
             members.remove(&uid);
@@ -223,20 +226,25 @@ impl ImportedPeople {
             .former_addresses
             .extract_if(.., |(of, ..)| of == log.as_str())
         {
-            self.0.profiles.entry(uid).and_modify(|it| it.email = email);
+            self.0
+                .profiles
+                .entry(uid)
+                .and_modify(|profile| profile.email = email);
         }
         self.0.forgotten.extend(people);
         let rooms = HashSet::<_>::from_iter(rooms);
         for person in self.0.people.values_mut() {
             person.rooms.retain(|(room, _)| !rooms.contains(room));
         }
-        self.0.rooms.retain(|_, it| !rooms.contains(&it.state.room));
+        self.0
+            .rooms
+            .retain(|_, listed| !rooms.contains(&listed.state.room));
         // An export that is older than the undone one counts again.
         for listed in self
             .0
             .rooms
             .values_mut()
-            .filter(|it| it.log == log.as_str())
+            .filter(|listed| listed.log == log.as_str())
         {
             listed.state.as_of = Ts(0);
         }
@@ -246,7 +254,7 @@ impl ImportedPeople {
     }
 
     fn index_people(&mut self) {
-        self.0.has_guests = self.0.profiles.values().any(|it| it.guest);
+        self.0.has_guests = self.0.profiles.values().any(|profile| profile.guest);
         self.0.rooms_by_person.clear();
         for (id, room) in &self.0.rooms {
             for uid in &room.members {
@@ -279,7 +287,7 @@ impl Accounts {
     /// Returns the user, and the imported people whom they have claimed for their account.
     pub(crate) fn with_claimed(&self, uid: &Uid) -> Vec<Uid> {
         let former = self.former_users.former(uid, |_| false).into_iter();
-        let claimed = former.filter(|it| self.imported.get(it).is_some());
+        let claimed = former.filter(|former_uid| self.imported.get(former_uid).is_some());
         std::iter::once(uid).chain(claimed).cloned().collect()
     }
 
@@ -296,7 +304,9 @@ impl Accounts {
     }
 
     pub(crate) fn is_expected(&self, uid: &Uid) -> bool {
-        self.imported.profile(uid).is_some_and(|it| !it.inactive)
+        self.imported
+            .profile(uid)
+            .is_some_and(|profile| !profile.inactive)
             && self.is_guest(uid)
             && !self.is_removed(uid)
             && self.imported.holder(uid, &self.former_users) == uid
@@ -304,7 +314,10 @@ impl Accounts {
 
     /// Returns the full name that the user has chosen, or else the one from the other chat. It may be empty.
     pub(crate) fn full_name(&self, uid: &Uid) -> String {
-        let chosen = self.settings.get(uid).and_then(|it| it.full_name.clone());
+        let chosen = self
+            .settings
+            .get(uid)
+            .and_then(|settings| settings.full_name.clone());
         let of_person = |person: &Uid| self.imported.profile(person)?.full_name.clone();
         let imported = || self.with_claimed(uid).iter().find_map(of_person);
         chosen.or_else(imported).unwrap_or_default()
@@ -328,8 +341,8 @@ impl Facts {
         let blanks = decisions.filter_map(|decision| {
             let change = decision.change().extension()?;
             let is_spent =
-                matches!(&change, ExtensionChange::ImportedProfile(it) if is_gone(&it.uid));
-            let blank = change.blank().filter(|it| is_spent && *it != change)?;
+                matches!(&change, ExtensionChange::ImportedProfile(profile) if is_gone(&profile.uid));
+            let blank = change.blank().filter(|blank| is_spent && *blank != change)?;
             Some((decision, blank.into_change()))
         });
         blanks.collect()
@@ -340,5 +353,5 @@ impl Facts {
 /// this version, and one that nobody knows for older ones.
 pub(super) fn undoes_claim(fact: &Fact) -> bool {
     let mut changes = fact.changes.iter().filter_map(Change::extension);
-    changes.any(|it| matches!(it, ExtensionChange::ClaimUndone { .. }))
+    changes.any(|change| matches!(change, ExtensionChange::ClaimUndone { .. }))
 }

@@ -57,7 +57,9 @@ impl Accounts {
     /// the user in again. A lowered limit leaves time for the whole warning.
     pub(crate) fn sign_on_limit(&self, uid: &Uid) -> Option<SignOnLimit> {
         let link = self.lasting_link(uid)?;
-        let account = self.get(uid).filter(|it| it.rank != Rank::Owner)?;
+        let account = self
+            .get(uid)
+            .filter(|account| account.rank != Rank::Owner)?;
         let terms = self.sign_ons.terms(&link.issuer);
         let terms = terms.filter(|terms| terms.days > 0)?;
         let since = link.last().max(account.let_in_at);
@@ -71,7 +73,9 @@ impl Accounts {
 
     /// Returns whether a repeated sign-on is worth a fact: once a day or, if the limit is near, once an hour.
     pub(crate) fn is_sign_on_stale(&self, uid: &Uid, issuer: &str, now: Ts) -> bool {
-        let is_near = self.sign_on_limit(uid).is_some_and(|it| it.is_near(now));
+        let is_near = self
+            .sign_on_limit(uid)
+            .is_some_and(|limit| limit.is_near(now));
         let interval = if is_near { HOUR_US } else { DAY_US };
         let link = self.sign_on_link(uid, issuer);
         link.is_none_or(|link| now.0 - link.last().0 >= interval)
@@ -79,12 +83,15 @@ impl Accounts {
 
     /// Returns the members who lapse because somebody has signed on at this issuer now.
     pub(crate) fn lapsing(&self, issuer: &str, now: Ts) -> Vec<Uid> {
-        let is_over = |uid| self.sign_on_limit(uid).is_some_and(|it| it.until < now);
+        let is_over = |uid| {
+            self.sign_on_limit(uid)
+                .is_some_and(|limit| limit.until < now)
+        };
         // A link that a new password has ended stays at the issuer's former name.
         let names = self.sign_ons.names_of(issuer);
         let is_of_issuer = |uid| {
             self.lasting_link(uid)
-                .is_some_and(|it| names.contains(&it.issuer))
+                .is_some_and(|link| names.contains(&link.issuer))
         };
         let users = self.sign_ons.links.keys();
         let over = users.filter(|&uid| is_of_issuer(uid) && !self.is_removed(uid) && is_over(uid));
@@ -135,8 +142,10 @@ pub(super) fn is_only_lapsed(uid: &Uid, all: &[Decision]) -> bool {
 
 /// Returns whether somebody has banned or erased the user. The removal at an end date repeats that date in its fact.
 pub(super) fn has_ban(uid: &Uid, all: &[Decision]) -> bool {
-    let is_status = |it: &Change| matches!(it.extension(), Some(ExtensionChange::External { .. }));
-    removals_in_force(all).any(|it| !is_lapse(uid, it) && !it.fact.changes.iter().any(is_status))
+    let is_status =
+        |change: &Change| matches!(change.extension(), Some(ExtensionChange::External { .. }));
+    removals_in_force(all)
+        .any(|removal| !is_lapse(uid, removal) && !removal.fact.changes.iter().any(is_status))
 }
 
 fn is_lapse(uid: &Uid, removal: &Decision) -> bool {
@@ -147,7 +156,7 @@ fn is_lapse(uid: &Uid, removal: &Decision) -> bool {
 pub(super) fn removals_in_force(all: &[Decision]) -> impl Iterator<Item = &Decision> {
     let with = |wanted: bool| {
         all.iter().filter(
-            move |it| matches!(it.change(), Change::Removed { removed, .. } if *removed == wanted),
+            move |decision| matches!(decision.change(), Change::Removed { removed, .. } if *removed == wanted),
         )
     };
     with(true).filter(move |removal| !with(false).any(|lifting| lifting.fact.knew(&removal.fact)))
@@ -156,9 +165,14 @@ pub(super) fn removals_in_force(all: &[Decision]) -> impl Iterator<Item = &Decis
 /// Returns whether a ban was in force when the user was erased. `all` has the decisions about the user.
 pub(super) fn was_banned_when_erased(uid: &Uid, all: &[Decision]) -> bool {
     let erase = Change::erase(uid.clone());
-    let Some(erasure) = all.iter().find(|it| it.fact.changes.contains(&erase)) else {
+    let Some(erasure) = all
+        .iter()
+        .find(|decision| decision.fact.changes.contains(&erase))
+    else {
         return false;
     };
-    let before = all.iter().filter(|it| erasure.fact.knew(&it.fact));
+    let before = all
+        .iter()
+        .filter(|decision| erasure.fact.knew(&decision.fact));
     !is_only_lapsed(uid, &before.cloned().collect::<Vec<_>>())
 }

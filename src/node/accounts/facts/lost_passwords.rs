@@ -123,7 +123,9 @@ impl Accounts {
     /// Returns whether the user's password may be a thief's, because a device has replaced a lost one in the last seven
     /// days. A later change does not help, since the thief knows the replacement.
     pub(crate) fn is_password_in_doubt(&self, uid: &Uid, now: Ts) -> bool {
-        let replaced_at = self.get(uid).and_then(|it| it.lost_passwords.replaced_at);
+        let replaced_at = self
+            .get(uid)
+            .and_then(|account| account.lost_passwords.replaced_at);
         replaced_at.is_some_and(|at| now.0 - at.0 < UNDO_US)
     }
 

@@ -70,7 +70,7 @@ impl Groups {
             }
         }
         group.follows_schedule =
-            last_set.is_some_and(|set| scheduling.iter().all(|it| set.knew(it)));
+            last_set.is_some_and(|set| scheduling.iter().all(|fact| set.knew(fact)));
         self.0.insert(key.to_owned(), group);
     }
 
@@ -79,14 +79,14 @@ impl Groups {
         let all = self
             .0
             .values()
-            .map(|it| (it.name.as_str(), it.members_at(Ts(i64::MAX))));
+            .map(|group| (group.name.as_str(), group.members_at(Ts(i64::MAX))));
         all.filter(|(_, members)| !members.is_empty())
     }
 
     pub(crate) fn members_at(&self, name: &str, ts: Ts) -> &[Uid] {
         self.0
             .get(&fold_name(name))
-            .map_or(&[], |it| it.members_at(ts))
+            .map_or(&[], |group| group.members_at(ts))
     }
 
     /// Returns everybody who has been in the group at this time or later.
@@ -97,13 +97,13 @@ impl Groups {
 
     /// Returns the members of each later version of the group, with its time.
     pub(crate) fn set_after(&self, name: &str, ts: Ts) -> impl Iterator<Item = (Uid, Ts)> {
-        let versions = self.get(name).into_iter().flat_map(|it| &it.versions);
+        let versions = self.get(name).into_iter().flat_map(|group| &group.versions);
         let later = versions.rev().take_while(move |(since, _)| *since > ts);
         later.flat_map(|(since, members)| members.iter().map(|uid| (uid.clone(), *since)))
     }
 
     pub(crate) fn schedule(&self, name: &str) -> &[ScheduleChange] {
-        self.get(name).map_or(&[], |it| &it.schedule)
+        self.get(name).map_or(&[], |group| &group.schedule)
     }
 
     /// Returns when the members were set, unless the node that did so lacked a change of the schedule.
@@ -114,7 +114,7 @@ impl Groups {
     }
 
     pub(crate) fn was_paged(&self, name: &str) -> bool {
-        self.get(name).is_some_and(|it| it.was_paged)
+        self.get(name).is_some_and(|group| group.was_paged)
     }
 
     /// Returns the names of the groups that have been paged or have ever rotated.
@@ -122,8 +122,8 @@ impl Groups {
         let used = self
             .0
             .values()
-            .filter(|it| it.was_paged || !it.schedule.is_empty());
-        used.map(|it| it.name.clone()).collect()
+            .filter(|group| group.was_paged || !group.schedule.is_empty());
+        used.map(|group| group.name.clone()).collect()
     }
 
     fn get(&self, name: &str) -> Option<&GroupHistory> {
@@ -154,19 +154,22 @@ impl Accounts {
     /// Returns the rooms in which the group is paged by a heartbeat, or was last paged by an app.
     pub(crate) fn alert_rooms(&self, group: &str) -> Vec<RoomKey> {
         let key = fold_name(group);
-        let pages = self
-            .urgent
-            .0
-            .values()
-            .filter(|it| it.cause.groups.contains(&key) && self.is_app(&it.id.uid()));
+        let pages =
+            self.urgent.0.values().filter(|urgent| {
+                urgent.cause.groups.contains(&key) && self.is_app(&urgent.id.uid())
+            });
         let apps = self
             .heartbeats
             .iter()
-            .filter(|(_, it)| it.groups.contains(&key));
+            .filter(|(_, expectation)| expectation.groups.contains(&key));
         let rooms = apps.filter_map(|(app, _)| self.app_account(app)?.rooms.first().cloned());
         rooms
             .map(RoomKey::Room)
-            .chain(pages.max_by_key(|it| it.since).map(|it| it.room.clone()))
+            .chain(
+                pages
+                    .max_by_key(|urgent| urgent.since)
+                    .map(|urgent| urgent.room.clone()),
+            )
             .collect()
     }
 
@@ -231,7 +234,7 @@ pub(super) fn heartbeats(decisions: &Decisions) -> BTreeMap<Uid, Expectation> {
             decision.change().extension()
         {
             all.remove(&app);
-            all.extend(expectation.map(|it| (app, it)));
+            all.extend(expectation.map(|expectation| (app, expectation)));
         }
     }
     all
@@ -244,7 +247,7 @@ impl UrgentMessages {
             decisions
                 .additions
                 .iter()
-                .map(|it| (it.fact.ts, it.change())),
+                .map(|addition| (addition.fact.ts, addition.change())),
         );
         self.0.extend(urgent.map(|urgent| (id.clone(), urgent)));
     }
@@ -258,14 +261,19 @@ impl UrgentMessages {
         let about = self
             .0
             .values()
-            .filter(|it| it.cause.overdue.is_some() && !it.is_resolved());
+            .filter(|urgent| urgent.cause.overdue.is_some() && !urgent.is_resolved());
         about.cloned().collect()
     }
 
     /// Returns those that have become urgent after this time, the oldest first.
     pub(crate) fn after(&self, time: Ts) -> Vec<Urgent> {
-        let mut recent = Vec::from_iter(self.0.values().filter(|it| it.since > time).cloned());
-        recent.sort_by_key(|it| it.since);
+        let mut recent = Vec::from_iter(
+            self.0
+                .values()
+                .filter(|urgent| urgent.since > time)
+                .cloned(),
+        );
+        recent.sort_by_key(|urgent| urgent.since);
         recent
     }
 }

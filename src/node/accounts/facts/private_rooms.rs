@@ -146,7 +146,11 @@ impl PrivateRooms {
 
     /// Returns each label that leads the user to the room.
     pub(super) fn labels_of(&self, room: &RoomName, uid: &Uid) -> Vec<RoomName> {
-        let all = self.labels.get(uid).into_iter().flat_map(|it| &it.rooms);
+        let all = self
+            .labels
+            .get(uid)
+            .into_iter()
+            .flat_map(|labels| &labels.rooms);
         let own = all.filter(|(_, named)| *named == room);
         own.map(|(label, _)| label.clone()).collect()
     }
@@ -154,8 +158,8 @@ impl PrivateRooms {
     /// Returns the private rooms that have this name now.
     pub(crate) fn named<'a>(&'a self, name: &'a RoomName) -> impl Iterator<Item = &'a RoomName> {
         let all = self.rooms.iter();
-        let named =
-            all.filter(move |(room, it)| it.name() == Some(name) && !room.is_of_conversation());
+        let named = all
+            .filter(move |(room, label)| label.name() == Some(name) && !room.is_of_conversation());
         named.map(|(room, _)| room)
     }
 
@@ -164,7 +168,7 @@ impl PrivateRooms {
         self.labels
             .get(uid)
             .into_iter()
-            .flat_map(|it| it.current.keys())
+            .flat_map(|labels| labels.current.keys())
     }
 
     /// Returns the label under which a new member will see a private room. This is `wanted`, with a suffix such as `-2`
@@ -261,8 +265,8 @@ fn claims<'a>(
     let mut renamed = BTreeMap::new();
     for mut rename in later {
         let is_free = |label: &RoomName| {
-            let mut others = claims.iter().filter(|it| it.room != rename.room);
-            !others.any(|it| it.label == *label && rename.fact.knew(it.fact))
+            let mut others = claims.iter().filter(|other| other.room != rename.room);
+            !others.any(|other| other.label == *label && rename.fact.knew(other.fact))
         };
         let numbered = (2..).map(|number| rename.label.numbered(number));
         let free = std::iter::once(rename.label.clone())
@@ -284,7 +288,7 @@ fn renames_while_member<'a>(
 ) -> Vec<Claim<'a>> {
     let mut all = renames(history, room);
     let mut roles = decisions.current.values().filter(|_| !all.is_empty());
-    let left = roles.find(|it| matches!(it.change(), Change::RoomRole { room: of, role: RoomRole::None, .. } if of == room));
+    let left = roles.find(|decision| matches!(decision.change(), Change::RoomRole { room: of, role: RoomRole::None, .. } if of == room));
     all.retain(|rename| left.is_none_or(|left| !rename.fact.knew(&left.fact)));
     // If the role has the present name already, a concurrent rename that has lost must not replace it.
     let has_present_name = all.last().is_none_or(|last| first.knew(last.fact));
@@ -295,9 +299,9 @@ fn renames_while_member<'a>(
 /// Returns the renames of a private room, the oldest first.
 fn renames<'a>(history: &'a History, room: &'a RoomName) -> Vec<Claim<'a>> {
     let all = history.counted(&Subject::PrivateNames(room.clone())).iter();
-    let claims = all.filter_map(|it| match it.change().extension()? {
+    let claims = all.filter_map(|decision| match decision.change().extension()? {
         ExtensionChange::RoomRenamed { name, .. } => Some(Claim {
-            fact: &it.fact,
+            fact: &decision.fact,
             room,
             label: name,
         }),

@@ -84,7 +84,7 @@ fn apps_of(fact: &Fact) -> impl Iterator<Item = &Uid> {
 fn sets_role_for(fact: &Fact, other: &Fact) -> bool {
     let is_in = |room: &RoomName| {
         let mut changes = other.changes.iter();
-        changes.any(|it| managed_room(it).as_ref() == Some(room))
+        changes.any(|change| managed_room(change).as_ref() == Some(room))
     };
     let mut changes = fact.changes.iter();
     changes.any(|change| matches!(change, Change::RoomRole { room, .. } if is_in(room)))

@@ -108,7 +108,7 @@ impl SecondFactors {
                     past.removals.push(fact.ts);
                 }
             }
-            if let Some(made) = factors.first().map(|it| &it.made.fact)
+            if let Some(made) = factors.first().map(|factor| &factor.made.fact)
                 && past.lost.contains(&made.ts)
             {
                 past.lost.retain(|ts| *ts != made.ts);
@@ -117,17 +117,23 @@ impl SecondFactors {
         }
         self.past.insert(uid.clone(), past);
         self.by_user.remove(uid);
-        self.by_user
-            .extend(factors.into_iter().next().map(|it| (uid.clone(), it)));
+        self.by_user.extend(
+            factors
+                .into_iter()
+                .next()
+                .map(|factor| (uid.clone(), factor)),
+        );
     }
 
     /// Of concurrent decisions, the one that requires a factor wins.
     pub(super) fn update_requirement(&mut self, decisions: &Decisions) {
         let required = ExtensionChange::SecondFactorRequired { on: true }.into_change();
         let latest = latest(decisions.additions.iter());
-        self.is_required = latest.iter().any(|it| *it.change() == required);
-        self.is_requirement_contested =
-            self.is_required && latest.last().is_some_and(|it| *it.change() != required);
+        self.is_required = latest.iter().any(|decision| *decision.change() == required);
+        self.is_requirement_contested = self.is_required
+            && latest
+                .last()
+                .is_some_and(|decision| *decision.change() != required);
     }
 
     /// Returns what this node knows of the member's factors.
@@ -142,7 +148,12 @@ impl SecondFactors {
     pub(super) fn was_skipped(&self, uid: &Uid, signed_in_at: Ts, known: KnownFactor) -> bool {
         match known {
             KnownFactor::Unnamed { had_one, issued_at } => {
-                let removals = || self.past.get(uid).into_iter().flat_map(|it| &it.removals);
+                let removals = || {
+                    self.past
+                        .get(uid)
+                        .into_iter()
+                        .flat_map(|past| &past.removals)
+                };
                 let was_on = |made: &Fact| !removals().any(|at| made.ts < *at && *at <= issued_at);
                 !had_one
                     && self
@@ -154,7 +165,7 @@ impl SecondFactors {
                 let has_lost = self
                     .past
                     .get(uid)
-                    .is_some_and(|it| it.lost.contains(&known));
+                    .is_some_and(|past| past.lost.contains(&known));
                 self.counted(uid)
                     .iter()
                     .any(|made| made.ts < signed_in_at && (has_lost || known < made.ts))
@@ -174,7 +185,7 @@ impl SecondFactors {
     }
 
     fn counted(&self, uid: &Uid) -> &[Arc<Fact>] {
-        self.past.get(uid).map_or(&[], |it| &it.counted)
+        self.past.get(uid).map_or(&[], |past| &past.counted)
     }
 }
 
@@ -187,7 +198,7 @@ impl Accounts {
     /// Returns whether the user has a password that somebody knows.
     pub(crate) fn has_chosen_password(&self, uid: &Uid) -> bool {
         self.get(uid)
-            .is_some_and(|it| it.password.is_some() && !it.has_random_password)
+            .is_some_and(|account| account.password.is_some() && !account.has_random_password)
     }
 
     /// Returns whether the member should set up a second factor: the chat requires one, or their seed has ended.

@@ -75,7 +75,9 @@ pub(crate) fn name_secret(changes: &mut Vec<Change>, secret: &Secret) {
 impl Secrets {
     pub(super) fn set_own(&mut self, secret: &Secret) {
         let all = std::iter::once(secret).chain(secret.former());
-        self.own = all.map(|it| (it.fingerprint(), it.seed_key())).collect();
+        self.own = all
+            .map(|known| (known.fingerprint(), known.seed_key()))
+            .collect();
     }
 
     pub(super) fn copy_own(&mut self, from: &Secrets) {
@@ -102,7 +104,8 @@ impl Secrets {
             return None;
         };
         let mut stored = self.replacements.iter();
-        let is_stored = stored.any(|it| (&it.0, &it.1) == (former, secret));
+        let is_stored =
+            stored.any(|replacement| (&replacement.0, &replacement.1) == (former, secret));
         let change = ExtensionChange::SecretReplaced {
             former: former.clone(),
             secret: secret.clone(),
@@ -137,7 +140,9 @@ impl Secrets {
     }
 
     fn is_retired(&self, made: &Made) -> bool {
-        self.retirements.iter().any(|it| it.knew(&made.fact))
+        self.retirements
+            .iter()
+            .any(|retirement| retirement.knew(&made.fact))
     }
 }
 

@@ -80,7 +80,10 @@ impl SignOns {
         let unlink = ExtensionChange::SignOnUnlinked { uid: uid.clone() }.into_change();
         let limit_kept = ExtensionChange::SignOnLimitKept { uid: uid.clone() }.into_change();
         let all = &decisions.additions;
-        let unlinks: Vec<&Decision> = all.iter().filter(|it| *it.change() == unlink).collect();
+        let unlinks: Vec<&Decision> = all
+            .iter()
+            .filter(|decision| *decision.change() == unlink)
+            .collect();
         let mut links: Vec<SignOnLink> = Vec::new();
         let mut person_hashes = Vec::new();
         for Decision { fact, index } in all {
@@ -101,21 +104,24 @@ impl SignOns {
             if let Some(from) = moved_from {
                 for moved in links
                     .iter_mut()
-                    .filter(|it| it.issuer == from && !it.is_ended)
+                    .filter(|link| link.issuer == from && !link.is_ended)
                 {
                     (by_password, moved.is_ended, moved.runs_out) =
                         (moved.by_password, true, false);
                 }
                 self.moves.insert((from, issuer.clone()));
             }
-            let is_rival =
-                |it: &SignOnLink| !it.is_ended && it.issuer == issuer && it.subject != subject;
+            let is_rival = |link: &SignOnLink| {
+                !link.is_ended && link.issuer == issuer && link.subject != subject
+            };
             let has_lost = links.iter().any(is_rival);
             let mut endings = unlinks.iter().filter(|unlink| !fact.knew(&unlink.fact));
             let is_ended = has_lost || endings.clone().next().is_some();
-            let runs_out = !has_lost && endings.all(|it| it.fact.changes.contains(&limit_kept));
-            let is_same = |it: &&mut SignOnLink| {
-                it.is_of(&issuer, &subject) && (it.is_ended, it.runs_out) == (is_ended, runs_out)
+            let runs_out =
+                !has_lost && endings.all(|ending| ending.fact.changes.contains(&limit_kept));
+            let is_same = |link: &&mut SignOnLink| {
+                link.is_of(&issuer, &subject)
+                    && (link.is_ended, link.runs_out) == (is_ended, runs_out)
             };
             match links.iter_mut().find(is_same) {
                 Some(link) => link.times.push(fact.ts),
@@ -130,10 +136,12 @@ impl SignOns {
                 }),
             }
         }
-        let barred = all.iter().filter_map(|it| match it.change().extension()? {
-            ExtensionChange::SignOnBarred { key, hashes, .. } => Some((key, hashes)),
-            _ => None,
-        });
+        let barred = all
+            .iter()
+            .filter_map(|decision| match decision.change().extension()? {
+                ExtensionChange::SignOnBarred { key, hashes, .. } => Some((key, hashes)),
+                _ => None,
+            });
         self.barred.insert(uid.clone(), barred.collect());
         self.links.insert(uid.clone(), links);
         self.person_hashes.insert(uid.clone(), person_hashes);
@@ -205,8 +213,12 @@ impl Accounts {
     /// Returns the spelling of the issuer under which this person is known, or else under which others are.
     pub(crate) fn known_issuer(&self, issuer: &str, subject: &str) -> String {
         let spellings = self.sign_ons.spellings(issuer);
-        let best =
-            spellings.max_by_key(|it| (self.signs_on_as(it, subject).is_some(), *it == issuer));
+        let best = spellings.max_by_key(|spelling| {
+            (
+                self.signs_on_as(spelling, subject).is_some(),
+                *spelling == issuer,
+            )
+        });
         best.map_or(issuer, String::as_str).to_owned()
     }
 
@@ -224,8 +236,8 @@ impl Accounts {
     pub(crate) fn has_link_around_factor(&self, uid: &Uid) -> bool {
         let mut made = self
             .sign_on_links(uid)
-            .filter(|it| it.by_password)
-            .flat_map(|it| &it.made);
+            .filter(|link| link.by_password)
+            .flat_map(|link| &link.made);
         made.any(|fact| self.second_factors.was_missed_by(uid, fact, fact.ts))
     }
 
@@ -261,7 +273,7 @@ impl Accounts {
         let names =
             |(key, hashes): &KeyedHashes| hashes.contains(&person_hash(key, issuer, subject));
         links.any(|(uid, all)| {
-            all.iter().any(|it| it.is_of(issuer, subject)) && self.bars_linked_people(uid)
+            all.iter().any(|link| link.is_of(issuer, subject)) && self.bars_linked_people(uid)
         }) || barred.any(|(uid, all)| all.iter().any(names) && self.bars_linked_people(uid))
     }
 
@@ -276,7 +288,7 @@ impl Accounts {
         let hashes = BTreeSet::from_iter(
             links
                 .iter()
-                .map(|it| person_hash(&key, &it.issuer, &it.subject)),
+                .map(|link| person_hash(&key, &link.issuer, &link.subject)),
         );
         Some(
             ExtensionChange::SignOnBarred {
@@ -296,7 +308,7 @@ impl Accounts {
                 .sign_ons
                 .person_hashes
                 .get(uid)
-                .filter(|it| !it.is_empty())?;
+                .filter(|hashes| !hashes.is_empty())?;
             (self.bars_linked_people(uid) && self.sign_ons.barred.get(uid)?.is_empty())
                 .then_some((uid, hashes))
         });
@@ -313,14 +325,17 @@ impl Accounts {
     /// Erasing removes every user, but only an earlier ban keeps the person from getting a new account.
     fn bars_linked_people(&self, uid: &Uid) -> bool {
         match self.erased.contains(uid) {
-            true => self.get(uid).is_some_and(|it| it.was_banned_when_erased),
+            true => self
+                .get(uid)
+                .is_some_and(|account| account.was_banned_when_erased),
             false => self.is_banned(uid),
         }
     }
 
     /// Returns whether the member's password is the random one that a first sign-on has set.
     pub(crate) fn has_random_password(&self, uid: &Uid) -> bool {
-        self.get(uid).is_some_and(|it| it.has_random_password)
+        self.get(uid)
+            .is_some_and(|account| account.has_random_password)
     }
 }
 

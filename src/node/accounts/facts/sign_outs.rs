@@ -132,7 +132,7 @@ impl Accounts {
         let mut at = now.max(self.last_sign_out(uid));
         while self
             .get(uid)
-            .is_some_and(|it| it.sign_outs.by_user.contains(&at))
+            .is_some_and(|account| account.sign_outs.by_user.contains(&at))
         {
             at.0 += 1;
         }

@@ -117,7 +117,7 @@ impl AccountsExt for Accounts {
     fn member_count(&self) -> usize {
         let accounts = self.users.values();
         accounts
-            .filter(|it| it.password.is_some() && !it.removed)
+            .filter(|account| account.password.is_some() && !account.removed)
             .count()
     }
 

@@ -141,17 +141,18 @@ impl Accounts {
     /// not bring them back. `all` has every decision about the access to the chat.
     pub(super) fn find_invitation_endings(&mut self, all: &[Decision]) {
         let facts = |open: bool| {
-            let found = all.iter().filter(|it| match it.change() {
+            let found = all.iter().filter(|decision| match decision.change() {
                 Change::Access { access, .. } => access.is_open() == open,
                 _ => false,
             });
-            Vec::from_iter(found.map(|it| Arc::clone(&it.fact)))
+            Vec::from_iter(found.map(|decision| Arc::clone(&decision.fact)))
         };
         if !(is_injected(InjectedFault::RevivesInvitations) && self.opening.is_some()) {
             // Each node that starts with `--team` closes a new chat, and only the winner among those closings revokes.
-            let last = winner(all.iter().collect()).map(|it| it.fact.position());
+            let last = winner(all.iter().collect()).map(|decision| decision.fact.position());
             let mut closings = facts(false);
-            closings.retain(|it| !is_closing_start(it) || Some(it.position()) == last);
+            closings
+                .retain(|closing| !is_closing_start(closing) || Some(closing.position()) == last);
             self.ticket_endings
                 .insert(TicketEnding::OfInvitations, closings);
         }
@@ -173,7 +174,8 @@ impl Accounts {
             }
             match self.is_ended(id, ticket) {
                 true => {
-                    ticket.user().is_none() && closing.is_none_or(|it| ticket.made.fact.knew(it))
+                    ticket.user().is_none()
+                        && closing.is_none_or(|closing| ticket.made.fact.knew(closing))
                 }
                 false => {
                     self.bypasses_second_factor(ticket)
@@ -214,14 +216,16 @@ impl Accounts {
         let facts = endings
             .iter()
             .chain(&of_external)
-            .filter_map(|it| self.ticket_endings.get(it));
+            .filter_map(|ending| self.ticket_endings.get(ending));
         facts.flatten().any(|fact| !ticket.made.fact.knew(fact))
     }
 
     /// Returns whether the fact creates a ticket whose id is in use.
     pub(super) fn has_ticket_of(&self, fact: &Fact) -> bool {
         let mut changes = fact.changes.iter();
-        changes.any(|it| matches!(it, Change::Ticket { id, .. } if self.tickets.contains_key(id)))
+        changes.any(
+            |change| matches!(change, Change::Ticket { id, .. } if self.tickets.contains_key(id)),
+        )
     }
 
     /// Returns the ticket with this id, if it can still be used.
@@ -321,7 +325,7 @@ impl Accounts {
     /// is settled once few enough of its users are left, or the password is newer, or somebody has revoked it since.
     pub(crate) fn overused_tickets(&self) -> impl Iterator<Item = (&TicketId, &Ticket)> {
         let all = self.tickets.iter();
-        all.filter(|(_, it)| it.uses.len() > it.uses_allowed)
+        all.filter(|(_, ticket)| ticket.uses.len() > ticket.uses_allowed)
             .filter(|(id, ticket)| {
                 let users = ticket.uses.iter().map(|(uid, _)| uid);
                 let left: BTreeSet<&Uid> = users.filter(|uid| !self.is_banned(uid)).collect();
@@ -335,7 +339,9 @@ impl Accounts {
                 };
                 let revocations = self.ticket_endings.get(&TicketEnding::Of((*id).clone()));
                 let mut revocations = revocations.into_iter().flatten();
-                is_open && !revocations.any(|it| ticket.uses.iter().all(|(_, used)| it.knew(used)))
+                is_open
+                    && !revocations
+                        .any(|revocation| ticket.uses.iter().all(|(_, used)| revocation.knew(used)))
             })
     }
 }

@@ -86,7 +86,7 @@ impl Accounts {
                     let members = history
                         .counted(&room)
                         .iter()
-                        .filter_map(|it| it.change().uid());
+                        .filter_map(|decision| decision.change().uid());
                     pending
                         .subjects
                         .extend(members.cloned().map(Subject::Labels));
@@ -150,7 +150,7 @@ impl Accounts {
             let all = history.counted(&Subject::User(uid.clone()));
             account.has_lapsed = is_only_lapsed(uid, all);
             account.has_ban = has_ban(uid, all);
-            account.removed_at = removals_in_force(all).map(|it| it.fact.ts).max();
+            account.removed_at = removals_in_force(all).map(|removal| removal.fact.ts).max();
             account.was_banned_when_erased = was_banned_when_erased(uid, all);
         }
         let external = External::new(decisions, || void_entry(uid, history));

@@ -235,7 +235,7 @@ impl KnownNodes {
         let old = self
             .nodes
             .values()
-            .filter(|it| Version::of_server(&it.hello.server) < version);
+            .filter(|node| Version::of_server(&node.hello.server) < version);
         old.flat_map(|known| known.links.keys().copied()).collect()
     }
 

@@ -99,7 +99,9 @@ impl SoftProgress {
     }
 
     pub(crate) fn stored_rev(&self, node: &Origin) -> u64 {
-        self.nodes.get(node).map_or(0, |it| it.stored_rev)
+        self.nodes
+            .get(node)
+            .map_or(0, |progress| progress.stored_rev)
     }
 
     /// Takes over what this node has fetched from a peer under its `former` origins, which are `None` until the peer has
@@ -112,7 +114,7 @@ impl SoftProgress {
         former: Option<Vec<(Origin, u64)>>,
     ) {
         fn name(origin: &Origin) -> Option<&str> {
-            origin.as_str().rsplit_once('-').map(|it| it.0)
+            origin.as_str().rsplit_once('-').map(|parts| parts.0)
         }
         if let Some(former) = former {
             // A disk that was rolled back gives the revisions after `end` again.
@@ -124,7 +126,7 @@ impl SoftProgress {
             progress.stored_rev = progress.stored_rev.max(known);
         } else if rev > SOFT_ROWS_MAX as u64
             && !self.nodes.contains_key(node)
-            && self.nodes.keys().any(|it| name(it) == name(node))
+            && self.nodes.keys().any(|known| name(known) == name(node))
         {
             self.nodes.entry(node.clone()).or_default().request_expires = Some(now + REPORT_WAIT);
         }

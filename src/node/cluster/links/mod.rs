@@ -232,7 +232,7 @@ impl Links {
         let (addresses, names): (Vec<_>, Vec<_>) = search
             .join
             .iter()
-            .partition(|it| it.parse::<SocketAddr>().is_ok());
+            .partition(|address| address.parse::<SocketAddr>().is_ok());
         for address in addresses {
             shared.address_book().add(address, DialSource::Named);
         }

@@ -86,7 +86,11 @@ impl Stalls {
     /// Returns whether this stall begins an alarm.
     pub(super) fn add(&mut self, node: &str, now: Instant) -> bool {
         self.0.retain(|_, (_, at)| now < *at + STALL_KEPT);
-        let count = self.0.get(node).map_or(0, |it| it.0).saturating_add(1);
+        let count = self
+            .0
+            .get(node)
+            .map_or(0, |probes| probes.0)
+            .saturating_add(1);
         self.0.insert(node.to_owned(), (count, now));
         count == STALLS_ALARM
     }

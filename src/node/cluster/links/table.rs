@@ -59,8 +59,9 @@ impl LinkTable {
     /// Returns whether a link exists to the peer with this `origin` and `incarnation`. A restart changes the
     /// incarnation, so a link to an earlier process of the peer does not count.
     pub fn has_run(&self, origin: &Origin, incarnation: Incarnation) -> bool {
-        let is_it = |info: &LinkInfo| info.origin == *origin && info.incarnation == incarnation;
-        self.links.values().any(|(info, _)| is_it(info))
+        let is_same_process =
+            |info: &LinkInfo| info.origin == *origin && info.incarnation == incarnation;
+        self.links.values().any(|(info, _)| is_same_process(info))
     }
 
     /// Returns the addresses of the linked nodes.

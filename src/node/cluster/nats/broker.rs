@@ -223,7 +223,8 @@ impl Broker {
 
     pub fn alarms(&self) -> Vec<Alarm> {
         let unfit = connector::check_server(&self.client).err();
-        let mut alarms = Vec::from_iter(unfit.map(|it| Alarm::new(AlarmKind::NatsUnreachable, it)));
+        let mut alarms =
+            Vec::from_iter(unfit.map(|reason| Alarm::new(AlarmKind::NatsUnreachable, reason)));
         let refused = self.refused_subjects();
         alarms.extend(refused.map(|text| Alarm::new(AlarmKind::NatsRefuses, text)));
         if self.loses_large_packets.load(Ordering::Relaxed) {

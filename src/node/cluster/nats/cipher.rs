@@ -54,7 +54,7 @@ impl Cipher {
     pub fn open(&self, subject: &str, message: &[u8]) -> Option<Vec<u8>> {
         let version = *message
             .first()
-            .filter(|it| (self.version()..=NEWEST_FORMAT).contains(it))?;
+            .filter(|version| (self.version()..=NEWEST_FORMAT).contains(version))?;
         let content = self.decrypt(subject, message)?;
         if version > VERSION {
             self.gate.raise_format(version);

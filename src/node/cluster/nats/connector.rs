@@ -94,7 +94,7 @@ impl Connector {
         let has_server = failures.len() < self.addresses.len();
         if !has_server && !failures.iter().any(|failure| failure.is_temporary) {
             let mut line = format!("--nats {}", describe(&failures));
-            if failures.iter().any(|it| it.reason == WRONG_LOGIN) {
+            if failures.iter().any(|failure| failure.reason == WRONG_LOGIN) {
                 line += &format!(". {}", self.refused_login());
             }
             return Err(line);
@@ -142,7 +142,7 @@ impl Connector {
         if !results.contains(&Some(false)) {
             return false;
         }
-        let good = results.iter().position(|it| *it == Some(true));
+        let good = results.iter().position(|result| *result == Some(true));
         *lock(&self.next) = good.map(|at| self.addresses[at].clone());
         good.is_none()
     }
@@ -282,7 +282,10 @@ pub fn is_lame_duck(client: &Client) -> bool {
 fn describe(failures: &[Failure]) -> String {
     let groups = failures.chunk_by(|one, next| one.reason == next.reason);
     let line = |group: &[Failure]| {
-        let servers: Vec<&str> = group.iter().map(|it| it.server.as_str()).collect();
+        let servers: Vec<&str> = group
+            .iter()
+            .map(|failure| failure.server.as_str())
+            .collect();
         format!("{}: {}", servers.join(", "), group[0].reason)
     };
     groups.map(line).collect::<Vec<_>>().join("; ")

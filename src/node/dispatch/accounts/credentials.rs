@@ -116,7 +116,7 @@ fn entries(context: &RequestContext) -> Result<Vec<Entry>, Refusal> {
         let mut entries = sign_in_entries(accounts, uid);
         let own = accounts
             .tickets(now)
-            .filter(|(_, it)| it.by.as_ref() == Some(uid) || it.user() == Some(uid));
+            .filter(|(_, ticket)| ticket.by.as_ref() == Some(uid) || ticket.user() == Some(uid));
         entries.extend(own.map(|(id, ticket)| ticket_entry(accounts, id, ticket)));
         let apps = accounts.apps_made_by(uid);
         let apps = apps.map(|(id, app)| (id.clone(), accounts.name_of(id), app.clone()));
@@ -217,7 +217,7 @@ pub(super) async fn tell_of_team_link(shared: &Shared, uid: &Uid, changes: &[Cha
     let ended = changes.iter().find_map(|change| match change {
         Change::TicketRevoked { id } => shared
             .accounts
-            .look(|it| it.team.has_invitation(id))
+            .look(|accounts| accounts.team.has_invitation(id))
             .then_some(id),
         _ => None,
     });

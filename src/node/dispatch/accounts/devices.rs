@@ -189,14 +189,16 @@ pub(crate) async fn signing_out(
     let now = shared.now();
     let mut changes = shared
         .accounts
-        .look(|it| it.endings(Occasion::SignOut, uid, kept, now));
+        .look(|accounts| accounts.endings(Occasion::SignOut, uid, kept, now));
     // The sign-out covers only earlier devices, and a clock that was ahead may have dated some in the future.
-    devices.retain(|it| {
-        it.signed_in_at > now && Some(it.signed_in_at) != kept && is_signed_in(shared, it)
+    devices.retain(|device| {
+        device.signed_in_at > now
+            && Some(device.signed_in_at) != kept
+            && is_signed_in(shared, device)
     });
-    changes.extend(devices.iter().map(|it| Change::DeviceSignedOut {
+    changes.extend(devices.iter().map(|device| Change::DeviceSignedOut {
         uid: uid.clone(),
-        signed_in_at: it.signed_in_at,
+        signed_in_at: device.signed_in_at,
     }));
     Ok(changes)
 }

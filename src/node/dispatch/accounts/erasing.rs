@@ -59,9 +59,9 @@ pub(in crate::dispatch) async fn erase(
     if is_confirmed {
         keep_pins_and_acknowledgements(shared, &accounts).await?;
         let (mut endings, ended) = removal_endings(shared, Occasion::Erase, &uid);
-        endings.extend(shared.accounts.look(|it| it.barring(&uid)));
+        endings.extend(shared.accounts.look(|current| current.barring(&uid)));
         decide_and_erase(shared, actor, accounts, endings).await?;
-        invitations = Some(ended).filter(|it| *it != EndedInvitations::default());
+        invitations = Some(ended).filter(|ended| *ended != EndedInvitations::default());
         nodes = wait_for_confirmations(shared).await;
     }
     let name_of = |uid: &Uid| {
@@ -100,10 +100,10 @@ async fn keep_pins_and_acknowledgements(shared: &Shared, people: &[Uid]) -> Resu
     let mut resolved = Vec::new();
     for message in marked_with(ACKNOWLEDGED).await? {
         let urgent = shared.accounts.urgent(&message.id).await?;
-        if urgent.is_some_and(|it| {
-            !it.is_resolved()
+        if urgent.is_some_and(|urgent| {
+            !urgent.is_resolved()
                 && shared
-                    .responders(&it)
+                    .responders(&urgent)
                     .may_acknowledge
                     .iter()
                     .any(|uid| people.contains(uid))

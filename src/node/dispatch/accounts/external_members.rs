@@ -79,12 +79,13 @@ pub(in crate::dispatch) fn page(
     actor.require(Rank::Administrator, "list the external members")?;
     let users = shared
         .accounts
-        .look(|it| Vec::from_iter(it.externals().map(|(uid, _)| uid.clone())));
+        .look(|accounts| Vec::from_iter(accounts.externals().map(|(uid, _)| uid.clone())));
     let all = users
         .iter()
         .filter_map(|uid| describe(shared, actor, uid))
         .collect();
-    let Page { items, next } = pages::page(all, after, |it: &ExternalMember| it.uid.as_str());
+    let Page { items, next } =
+        pages::page(all, after, |member: &ExternalMember| member.uid.as_str());
     Ok(answer::ExternalMembers {
         people: items,
         next,
@@ -107,7 +108,8 @@ pub(in crate::dispatch) async fn set(
             )),
         };
     }
-    let [add, remove] = [&request.add, &request.remove].map(|it| it.as_deref().unwrap_or_default());
+    let [add, remove] =
+        [&request.add, &request.remove].map(|rooms| rooms.as_deref().unwrap_or_default());
     let (uid, name, before) = find_member(shared, actor, user)?;
     shared.check_external_possible().await?;
     if before.is_none() && add.is_empty() && !remove.is_empty() {
@@ -117,8 +119,8 @@ pub(in crate::dispatch) async fn set(
         )));
     }
     let held = Holdings::of(shared, actor, &uid);
-    let end_date = until.map_or(before.as_ref().and_then(|it| it.until), |it| {
-        (it.0 > 0).then_some(it)
+    let end_date = until.map_or(before.as_ref().and_then(|external| external.until), |end| {
+        (end.0 > 0).then_some(end)
     });
     check_end_date(shared, until.and(end_date))?;
     let (add, remove) = (
@@ -134,8 +136,11 @@ pub(in crate::dispatch) async fn set(
         let now = shared.now();
         changes = shared
             .accounts
-            .look(|it| it.making_external(&uid, end_date, now));
-    } else if before.as_ref().is_some_and(|it| it.until != end_date) {
+            .look(|accounts| accounts.making_external(&uid, end_date, now));
+    } else if before
+        .as_ref()
+        .is_some_and(|external| external.until != end_date)
+    {
         changes.push(
             ExtensionChange::External {
                 uid: uid.clone(),
@@ -144,17 +149,17 @@ pub(in crate::dispatch) async fn set(
             }
             .into_change(),
         );
-        changes.extend(shared.accounts.look(|it| it.lifting_end(&uid)));
+        changes.extend(shared.accounts.look(|accounts| accounts.lifting_end(&uid)));
     }
     let ended = shared
         .accounts
-        .look(|it| it.ending_invitations_to(&remove, &uid, shared.now()));
+        .look(|accounts| accounts.ending_invitations_to(&remove, &uid, shared.now()));
     invitations.others += ended.len() as u32;
     changes.extend(ended);
     for (room, on) in add
         .iter()
-        .map(|it| (it, true))
-        .chain(remove.iter().map(|it| (it, false)))
+        .map(|room| (room, true))
+        .chain(remove.iter().map(|room| (room, false)))
     {
         let is_open = !shared.access().is_private(room);
         let sees =
@@ -183,7 +188,7 @@ async fn make_full_member(
     let (uid, name, before) = find_member(shared, actor, user)?;
     if let Some(before) = before {
         let mut changes = before.ending(&uid);
-        changes.extend(shared.accounts.look(|it| it.lifting_end(&uid)));
+        changes.extend(shared.accounts.look(|accounts| accounts.lifting_end(&uid)));
         shared.decide(actor.author(), "", changes).await?;
         shared.land(&uid, &shared.landing_rooms()).await;
     }
@@ -215,7 +220,10 @@ pub(super) async fn check_may_return(
     if shared.access().is_external(uid) {
         shared.check_external_possible().await?;
     }
-    match shared.accounts.look(|it| it.external(uid)?.until) {
+    match shared
+        .accounts
+        .look(|accounts| accounts.external(uid)?.until)
+    {
         Some(until) if until <= shared.now() => Err(forbidden(format!(
             "the end date of {name} has passed: set another one, as with chat user external {name} --until DATE"
         ))),
@@ -226,9 +234,13 @@ pub(super) async fn check_may_return(
 /// Checks that no external member would gain by an open chat.
 pub(crate) fn check_none(shared: &Shared) -> Result<(), Refusal> {
     let now = shared.now();
-    let has_some = shared.accounts.look(|it| {
-        it.externals().any(|(uid, _)| !it.is_banned(uid))
-            || it.tickets(now).any(|(_, it)| it.external_terms().is_some())
+    let has_some = shared.accounts.look(|accounts| {
+        accounts
+            .externals()
+            .any(|(uid, _)| !accounts.is_banned(uid))
+            || accounts
+                .tickets(now)
+                .any(|(_, ticket)| ticket.external_terms().is_some())
     });
     match has_some {
         true => Err(forbidden(
@@ -250,7 +262,7 @@ pub(crate) fn find_member(
     let (uid, name) = find_person(shared, user)?;
     let (rank, external) = shared
         .accounts
-        .look(|it| (it.rank(&uid), it.external(&uid).cloned()));
+        .look(|accounts| (accounts.rank(&uid), accounts.external(&uid).cloned()));
     match rank {
         Rank::Guest if external.is_none() => Err(forbidden(format!(
             "{name} is not a member: only people with an account can be external"
@@ -296,9 +308,13 @@ pub(crate) async fn find_rooms(
 }
 
 pub(crate) fn describe(shared: &Shared, actor: &Actor, uid: &Uid) -> Option<ExternalMember> {
-    let (rooms, until, removed) = shared.accounts.look(|it| {
-        let rooms = Vec::from_iter(it.rooms_of_external(uid).cloned());
-        Some((rooms, it.external(uid)?.until, it.is_removed(uid)))
+    let (rooms, until, removed) = shared.accounts.look(|accounts| {
+        let rooms = Vec::from_iter(accounts.rooms_of_external(uid).cloned());
+        Some((
+            rooms,
+            accounts.external(uid)?.until,
+            accounts.is_removed(uid),
+        ))
     })?;
     let name = |room| room_name(shared, actor, room);
     Some(ExternalMember {
@@ -337,17 +353,20 @@ struct Holdings {
 
 impl Holdings {
     fn of(shared: &Shared, actor: &Actor, uid: &Uid) -> Holdings {
-        let (apps, rooms) = shared.accounts.look(|it| {
-            let working = it
+        let (apps, rooms) = shared.accounts.look(|accounts| {
+            let working = accounts
                 .apps_made_by(uid)
-                .filter(|(id, app)| it.why_stopped(id, app).is_none());
+                .filter(|(id, app)| accounts.why_stopped(id, app).is_none());
             let moderates = |room: &&RoomName| {
                 !room.is_of_conversation()
-                    && it.rooms.get(room).is_some_and(|room| room.is_manager(uid))
+                    && accounts
+                        .rooms
+                        .get(room)
+                        .is_some_and(|room| room.is_manager(uid))
             };
             (
-                working.map(|(id, _)| it.name_of(id)).collect(),
-                Vec::from_iter(it.rooms.rooms_of(uid).filter(moderates).cloned()),
+                working.map(|(id, _)| accounts.name_of(id)).collect(),
+                Vec::from_iter(accounts.rooms.rooms_of(uid).filter(moderates).cloned()),
             )
         });
         Holdings {
@@ -360,9 +379,9 @@ impl Holdings {
     }
 
     fn without(mut self, kept: &Holdings) -> Holdings {
-        self.apps.retain(|it| !kept.apps.contains(it));
+        self.apps.retain(|app| !kept.apps.contains(app));
         self.moderated_rooms
-            .retain(|it| !kept.moderated_rooms.contains(it));
+            .retain(|room| !kept.moderated_rooms.contains(room));
         self
     }
 }

@@ -11,7 +11,7 @@ pub(in crate::dispatch) async fn become_owner(
     code: &str,
 ) -> Result<answer::Done, Refusal> {
     let (shared, uid) = (&context.shared, &context.user.uid);
-    if !shared.accounts.look(|it| it.is_member(uid)) {
+    if !shared.accounts.look(|accounts| accounts.is_member(uid)) {
         return Err(Refusal::new(
             ErrorCode::Forbidden,
             "set a password first: an owner needs one",

@@ -200,8 +200,8 @@ async fn forget_node(
         return Ok(AccountOutcome::Done);
     }
     let health = shared.judge_health();
-    let is_known = health.nodes.iter().any(|it| it.name == node)
-        || health.bridges.iter().any(|it| it.name == node);
+    let is_known = health.nodes.iter().any(|known| known.name == node)
+        || health.bridges.iter().any(|bridge| bridge.name == node);
     let message = match is_known {
         true => format!("{node} is still running: stop it first"),
         false => format!("there is no node or bridge named {node}; `chat machine list` lists them"),

@@ -50,8 +50,8 @@ pub(in crate::dispatch) fn people_page(
     let (all, end) = match only_guests {
         true => (guests(shared), None),
         false => {
-            let members = shared.accounts.look(|it| {
-                let later = it
+            let members = shared.accounts.look(|accounts| {
+                let later = accounts
                     .members_from(pages::start_after(after.as_deref()))
                     .filter(|uid| Some(uid.as_str()) > after.as_deref());
                 Vec::from_iter(later.take(PAGE_ITEMS_MAX + 1).cloned())
@@ -61,8 +61,8 @@ pub(in crate::dispatch) fn people_page(
             (listed_with(shared, &members, |_| true), end)
         }
     };
-    let Page { items, next } =
-        pages::page(all, after, |it| it.uid.as_str()).ending_at(end, |it| it.uid.as_str());
+    let Page { items, next } = pages::page(all, after, |person| person.uid.as_str())
+        .ending_at(end, |person| person.uid.as_str());
     let access = shared.accounts.look(|accounts| accounts.access());
     Ok(answer::PeoplePage {
         people: items,
@@ -76,7 +76,7 @@ pub(in crate::dispatch) fn people_page(
 pub(crate) fn listed(shared: &Shared, matches: impl Fn(&PersonInfo) -> bool) -> Vec<PersonInfo> {
     let members = shared
         .accounts
-        .look(|it| Vec::from_iter(it.members().cloned()));
+        .look(|accounts| Vec::from_iter(accounts.members().cloned()));
     listed_with(shared, &members, matches)
 }
 
@@ -92,7 +92,7 @@ fn listed_with(
         let known = people.names.records().map(|record| &record.uid);
         let others = accounts
             .users()
-            .filter(|(_, it)| it.password.is_none() || it.removed)
+            .filter(|(_, account)| account.password.is_none() || account.removed)
             .map(|(uid, _)| uid);
         let mut uids = Vec::from_iter(
             known
@@ -321,12 +321,12 @@ pub(crate) async fn set_access(
 
 /// Returns whether the chat is invite-only, and all these people may stay.
 pub(crate) fn is_closed_with(shared: &Shared, kept: &[Uid]) -> bool {
-    shared.accounts.look(|it| {
-        let known: HashSet<&Uid> = it.kept().collect();
-        it.access() == Access::Closed
+    shared.accounts.look(|accounts| {
+        let known: HashSet<&Uid> = accounts.kept().collect();
+        accounts.access() == Access::Closed
             && kept
                 .iter()
-                .all(|uid| known.contains(uid) || !it.is_guest(uid))
+                .all(|uid| known.contains(uid) || !accounts.is_guest(uid))
     })
 }
 

@@ -39,9 +39,13 @@ pub(crate) async fn end_everybodys(
     );
     let (mut ended, mut groups) = shared
         .accounts
-        .look(|it| (summary(it), everybodys_endings(it, now)));
+        .look(|accounts| (summary(accounts), everybodys_endings(accounts, now)));
     if versions.is_err() {
-        groups.extend(shared.accounts.look(|it| for_released_nodes(it, now)));
+        groups.extend(
+            shared
+                .accounts
+                .look(|accounts| for_released_nodes(accounts, now)),
+        );
     }
     if !is_dry_run {
         for changes in groups.chunks(PER_FACT_MAX).map(<[_]>::concat) {
@@ -73,7 +77,9 @@ async fn check_secret_has_ended(shared: &Shared) -> Result<(), Refusal> {
 }
 
 fn members(accounts: &Accounts) -> impl Iterator<Item = &Uid> {
-    let members = accounts.users().filter(|(_, it)| it.password.is_some());
+    let members = accounts
+        .users()
+        .filter(|(_, account)| account.password.is_some());
     members
         .map(|(uid, _)| uid)
         .filter(|uid| !accounts.erased.contains(uid))
@@ -104,7 +110,8 @@ fn summary(accounts: &Accounts) -> EndedAccess {
     let leaders = members(accounts)
         .filter(|uid| accounts.rank(uid) >= Rank::Administrator && !accounts.is_removed(uid));
     let forwards = accounts.forwards.iter().map(|(name, webhook)| {
-        let to = Destination::parse(&webhook.url, &[]).map(|it| it.host().to_owned());
+        let to =
+            Destination::parse(&webhook.url, &[]).map(|destination| destination.host().to_owned());
         format!("{name}: {} to {}", webhook.room, to.unwrap_or_default())
     });
     EndedAccess {

@@ -72,8 +72,10 @@ pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError
     match replacement {
         Some(replacement) => {
             // An intruder who has replaced the password could also turn on a second factor, and so lock the member out.
-            let factor = shared.accounts.look(|it| it.second_factor(uid).cloned());
-            let factor = factor.filter(|it| it.made.fact.ts > replacement.since);
+            let factor = shared
+                .accounts
+                .look(|accounts| accounts.second_factor(uid).cloned());
+            let factor = factor.filter(|factor| factor.made.fact.ts > replacement.since);
             let removal = factor.map(|_| second_factor::removal(uid));
             let removes_factor = removal.is_some();
             let (uid, device) = (uid.clone(), replacement.device);
@@ -148,7 +150,7 @@ impl RequestContext {
             changes.extend(
                 shared
                     .accounts
-                    .look(|it| it.endings(Occasion::NewPassword, uid, None, now)),
+                    .look(|accounts| accounts.endings(Occasion::NewPassword, uid, None, now)),
             );
         }
         let by = Author::Self_ { uid: uid.clone() };
@@ -201,7 +203,7 @@ impl RequestContext {
         if is_repeated
             || shared
                 .accounts
-                .look(|it| it.second_factor(&self.user.uid).is_none())
+                .look(|accounts| accounts.second_factor(&self.user.uid).is_none())
         {
             shared.end_sign_in(&tries);
         }
@@ -215,7 +217,9 @@ impl RequestContext {
         from: IpAddr,
     ) -> Result<(), Refusal> {
         let (shared, uid) = (&self.shared, &self.user.uid);
-        let current = shared.accounts.look(|it| it.get(uid)?.password.clone());
+        let current = shared
+            .accounts
+            .look(|accounts| accounts.get(uid)?.password.clone());
         let current =
             current.ok_or_else(|| Refusal::new(ErrorCode::BadPassword, "you have no password"))?;
         shared.begin_sign_in(&password_change_key(uid))?;

@@ -88,12 +88,12 @@ pub(crate) async fn make_with_terms(
             let rank = shared.accounts.look(|accounts| accounts.rank(&uid));
             actor.require_above(rank, name.as_str())?;
             check_not_removed(shared, &uid, &name)?;
-            let is_unclaimed = |it: &Accounts| {
-                it.is_guest(&uid)
-                    && it
+            let is_unclaimed = |accounts: &Accounts| {
+                accounts.is_guest(&uid)
+                    && accounts
                         .imported
                         .profile(&uid)
-                        .is_some_and(|it| it.guest || actor.user.is_some())
+                        .is_some_and(|profile| profile.guest || actor.user.is_some())
             };
             if shared.accounts.look(is_unclaimed) {
                 return Err(forbidden(format!(
@@ -245,11 +245,11 @@ pub(crate) fn revocable_ticket(
         let clone = |(id, ticket): (&TicketId, &Ticket)| (id.clone(), ticket.clone());
         shared
             .accounts
-            .look(|it| listed.extend(it.overused_tickets().map(clone)));
+            .look(|accounts| listed.extend(accounts.overused_tickets().map(clone)));
     }
     let code = TicketCode::parse(id)
         .ok()
-        .filter(|it| it.as_str().len() >= CLICKED_CHARS);
+        .filter(|code| code.as_str().len() >= CLICKED_CHARS);
     let of_code = code.and_then(|code| Some(find(shared, &code).ok()?.0));
     listed
         .into_iter()
@@ -358,7 +358,7 @@ pub(in crate::dispatch) async fn redeem(
             changes.extend(
                 shared
                     .accounts
-                    .look(|it| it.endings(Occasion::Reset, &uid, None, now)),
+                    .look(|accounts| accounts.endings(Occasion::Reset, &uid, None, now)),
             );
             (uid, name, changes)
         }

@@ -49,8 +49,8 @@ impl Query {
         let at = self
             .words
             .iter()
-            .position(|word| word.split_once(':').is_some_and(|it| it.0 == key))?;
-        Some(self.words.remove(at).split_off(key.len() + 1)).filter(|it| !it.is_empty())
+            .position(|word| word.split_once(':').is_some_and(|pair| pair.0 == key))?;
+        Some(self.words.remove(at).split_off(key.len() + 1)).filter(|value| !value.is_empty())
     }
 
     /// A misspelt filter is an error, because an empty list would pass for an answer.
@@ -65,14 +65,18 @@ impl Query {
                 continue;
             };
             let is_offered =
-                TEXT_COLUMNS.contains(&key) || table.filters.iter().any(|it| it.key == key);
+                TEXT_COLUMNS.contains(&key) || table.filters.iter().any(|filter| filter.key == key);
             let Some(column) = table
                 .columns
                 .iter()
-                .position(|it| is_offered && it.key == key)
+                .position(|column| is_offered && column.key == key)
             else {
-                let known =
-                    String::from_iter(table.filters.iter().map(|it| format!(" {}:", it.key)));
+                let known = String::from_iter(
+                    table
+                        .filters
+                        .iter()
+                        .map(|filter| format!(" {}:", filter.key)),
+                );
                 return Err(invalid(format!(
                     "cannot filter by {word}. Use plain words, and each of these once:{known}"
                 )));
@@ -80,8 +84,9 @@ impl Query {
             let field = table
                 .filters
                 .iter()
-                .find(|it| it.key == key && !it.choices.is_empty());
-            if let Some(field) = field.filter(|it| !it.choices.iter().any(|choice| choice == value))
+                .find(|filter| filter.key == key && !filter.choices.is_empty());
+            if let Some(field) =
+                field.filter(|filter| !filter.choices.iter().any(|choice| choice == value))
             {
                 return Err(invalid(format!(
                     "{key}: takes one of {}",
@@ -109,14 +114,14 @@ impl Query {
         all.sort_unstable_by(|one, other| one.0.cmp(&other.0));
         let matching = all
             .into_iter()
-            .map(|it| (row(&it.1), it))
+            .map(|keyed| (row(&keyed.1), keyed))
             .filter(|(row, _)| filter.matches(row));
         let (mut rows, items): (Vec<Row>, Vec<_>) = matching.take(self.limit + 1).unzip();
         let count = pages::fitting(&rows, pages::PAGE_BYTES_MAX).min(self.limit);
         table.next = (count < rows.len()).then(|| items[count - 1].0.clone());
         rows.truncate(count);
         table.rows = rows;
-        Ok(items.into_iter().take(count).map(|it| it.1).collect())
+        Ok(items.into_iter().take(count).map(|keyed| keyed.1).collect())
     }
 }
 
@@ -128,7 +133,7 @@ impl Filter {
                 word.is_empty()
                     || text(&row.cells[*at])
                         .split([' ', ',', ':'])
-                        .any(|it| it == word || it.strip_prefix('&') == Some(word))
+                        .any(|part| part == word || part.strip_prefix('&') == Some(word))
             }
             None => row.cells.iter().any(|cell| text(cell).contains(word)),
         })

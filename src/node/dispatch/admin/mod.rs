@@ -87,7 +87,7 @@ impl Admin<'_> {
     /// Also finds an imported person whom nobody has claimed.
     fn find_user(&self, typed: &str) -> Result<(Uid, UserName), Refusal> {
         let user = UserRef::parse(typed.trim())?;
-        let imported = || find_imported(self.shared, &user).map(|it| (it.uid, it.name));
+        let imported = || find_imported(self.shared, &user).map(|person| (person.uid, person.name));
         find_user(self.shared, &user).or_else(|unknown| imported().map_err(|_| unknown))
     }
 

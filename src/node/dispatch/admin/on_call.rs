@@ -43,7 +43,7 @@ impl Admin<'_> {
         let (schedule, now) = (&group.schedule, self.shared.now());
         let mut people = schedule
             .people_since(now)
-            .chain(schedule.covers_after(now).map(|(_, it)| &it.uid));
+            .chain(schedule.covers_after(now).map(|(_, cover)| &cover.uid));
         self.require_administrator().is_ok() || people.any(|uid| Some(uid) == self.actor.uid())
     }
 
@@ -80,8 +80,8 @@ impl Rotating {
         } else {
             counted(days, "day")
         };
-        let widens = escalate_s.map_or("never widens".to_owned(), |it| {
-            format!("widens after {}", duration_text(it))
+        let widens = escalate_s.map_or("never widens".to_owned(), |seconds| {
+            format!("widens after {}", duration_text(seconds))
         });
         format!("@{} · every {period}, {time} {zone} · {widens}", self.name)
     }
@@ -90,7 +90,7 @@ impl Rotating {
 pub(super) fn parse_zone(typed: &str) -> Result<TimeZone, Refusal> {
     let zone = TimeZone::get(typed.trim())
         .ok()
-        .filter(|it| !it.is_unknown());
+        .filter(|zone| !zone.is_unknown());
     zone.ok_or_else(|| invalid(format!(
         "this machine knows no time zone {typed}. Write one such as Europe/Berlin or UTC; if that fails, install the package tzdata"
     )))
@@ -103,13 +103,13 @@ pub(super) fn parse_moment(typed: &str, zone: &TimeZone, now: Ts) -> Result<Ts, 
         typed => typed
             .parse()
             .ok()
-            .map(|it: Timestamp| Ts(it.as_microsecond()))
+            .map(|timestamp: Timestamp| Ts(timestamp.as_microsecond()))
             .or_else(|| parse_time(typed, zone, now))
             .or_else(|| parse_reminder(typed, zone, now)),
     };
-    let time = time.filter(|it| {
-        it.in_zone(zone)
-            .is_some_and(|it| YEARS.contains(&it.year()))
+    let time = time.filter(|time| {
+        time.in_zone(zone)
+            .is_some_and(|zoned| YEARS.contains(&zoned.year()))
     });
     time.ok_or_else(|| invalid(format!("cannot read the time {typed}. Write one such as 2027-03-22 09:00, tomorrow 18:00 or 2027-03-22T08:00Z")))
 }
@@ -122,7 +122,9 @@ pub(super) fn parse_seconds(typed: &str) -> Option<u32> {
         .ok()?
         .to_duration(SpanRelativeTo::days_are_24_hours())
         .ok()?;
-    u32::try_from(duration.as_secs()).ok().filter(|it| *it > 0)
+    u32::try_from(duration.as_secs())
+        .ok()
+        .filter(|seconds| *seconds > 0)
 }
 
 /// [`parse_seconds`] reads the result as the same number.

@@ -44,9 +44,9 @@ pub(super) fn entries(
     room: Option<&RoomRef>,
 ) -> Result<AccountOutcome, Refusal> {
     // Programs read this answer, and have never got the use of a code in it.
-    let is_released = |it: &AuditRecord| {
+    let is_released = |record: &AuditRecord| {
         !matches!(
-            it.decision,
+            record.decision,
             Decision::Joined { .. } | Decision::PasswordCodeUsed { .. }
         )
     };
@@ -162,7 +162,9 @@ fn describe_ticket_use(shared: &Shared, id: &TicketId, tickets: &Tickets<'_>) ->
     Some(match purpose {
         TicketPurpose::Invite { .. } => Decision::Joined {
             inviter: creator,
-            team_link: shared.accounts.look(|it| it.team.has_invitation(id)),
+            team_link: shared
+                .accounts
+                .look(|accounts| accounts.team.has_invitation(id)),
         },
         _ => Decision::PasswordCodeUsed { creator },
     })
@@ -177,7 +179,7 @@ fn code_of(fact: &Fact, change: &Change) -> Option<String> {
             fact,
             fact.changes
                 .iter()
-                .find(|it| matches!(it, Change::Ticket { .. }))?,
+                .find(|other| matches!(other, Change::Ticket { .. }))?,
         ),
         _ => None,
     }
@@ -241,7 +243,7 @@ fn entry(
     let room_then = |room: &RoomName| {
         shared
             .accounts
-            .look(|it| it.room_names.name_at(room, fact.ts).to_string())
+            .look(|accounts| accounts.room_names.name_at(room, fact.ts).to_string())
     };
     let extensions = || fact.changes.iter().filter_map(Change::extension);
     let (decision, user) = match change {
@@ -268,7 +270,8 @@ fn entry(
         ),
         // The entry about its terms stands for an invitation for external members.
         Change::Ticket { .. }
-            if extensions().any(|it| matches!(it, ExtensionChange::ExternalInvitation(_))) =>
+            if extensions()
+                .any(|extension| matches!(extension, ExtensionChange::ExternalInvitation(_))) =>
         {
             return None;
         }
@@ -283,8 +286,8 @@ fn entry(
     let is_by_invitation = fact
         .changes
         .iter()
-        .any(|it| matches!(it, Change::TicketUsed { .. }))
-        && extensions().any(|it| matches!(it, ExtensionChange::External { .. }));
+        .any(|other| matches!(other, Change::TicketUsed { .. }))
+        && extensions().any(|extension| matches!(extension, ExtensionChange::External { .. }));
     let by = match &fact.by {
         _ if let Change::TicketUsed { uid, .. } = change => Some(name_of(uid)),
         Author::Machine if is_by_invitation => Some(INVITATION.to_owned()),
@@ -311,10 +314,10 @@ fn claimed_name(shared: &Shared, fact: &Fact, uid: &Uid) -> Option<String> {
     let is_first = fact
         .changes
         .iter()
-        .any(|it| matches!(it, Change::Password { .. }));
+        .any(|change| matches!(change, Change::Password { .. }));
     let name = shared
         .accounts
-        .look(|it| Some(it.imported.get(uid)?.name.to_string()));
+        .look(|accounts| Some(accounts.imported.get(uid)?.name.to_string()));
     name.filter(|_| is_first)
 }
 
@@ -400,9 +403,12 @@ fn describe_room_access(
 ) -> Option<(Decision, Option<Uid>)> {
     let named = |room: &RoomName| match shared.access().is_private(room) {
         true => "the room".to_owned(),
-        false => shared
-            .accounts
-            .look(|it| it.room_names.name_at(room, Ts(fact.ts.0 - 1)).to_string()),
+        false => shared.accounts.look(|accounts| {
+            accounts
+                .room_names
+                .name_at(room, Ts(fact.ts.0 - 1))
+                .to_string()
+        }),
     };
     Some(match change.clone() {
         ExtensionChange::RoomRenamed {
@@ -438,7 +444,7 @@ fn describe_room_access(
             until: Some(until), ..
         } if until <= fact.ts => return None,
         ExtensionChange::External { uid, on, until } => {
-            let until = until.map(|it| it.format(&TimeZone::UTC, "%Y-%m-%d %H:%M UTC"));
+            let until = until.map(|time| time.format(&TimeZone::UTC, "%Y-%m-%d %H:%M UTC"));
             (Decision::ExternalSet { on, until }, Some(uid))
         }
         // A full member has no list of rooms, and its end is no news.
@@ -489,7 +495,7 @@ fn describe_extension(
             Some((Decision::ImportUndone { run }, None))
         }
         ExtensionChange::TeamExported {} => Some((Decision::TeamExported, None)),
-        ExtensionChange::Restored(it) => Some((restored(it.backup_at), None)),
+        ExtensionChange::Restored(restore) => Some((restored(restore.backup_at), None)),
         ExtensionChange::ImportFinished { log } => {
             let run = log.import_id()?.to_owned();
             Some((Decision::ImportFinished { run }, None))
@@ -498,14 +504,17 @@ fn describe_extension(
             let (person, owner) = (name_of(&uid), name_of(&owner));
             Some((Decision::ClaimUndone { person, owner }, None))
         }
-        ExtensionChange::SignOn(it) if it.links => {
-            Some((Decision::SignOnLinked { issuer: it.issuer }, Some(it.uid)))
-        }
+        ExtensionChange::SignOn(sign_on) if sign_on.links => Some((
+            Decision::SignOnLinked {
+                issuer: sign_on.issuer,
+            },
+            Some(sign_on.uid),
+        )),
         ExtensionChange::SignOnUnlinked { uid } => Some((Decision::SignOnUnlinked, Some(uid))),
         ExtensionChange::TeamStarted { name } => Some((Decision::TeamStarted { name }, None)),
         ExtensionChange::Team { name, rooms, .. } if name.is_some() || rooms.is_some() => {
             let first = std::iter::once(FIRST_ROOM.to_owned());
-            let rooms = rooms.map(|it| first.chain(it.iter().map(&named)).collect());
+            let rooms = rooms.map(|rooms| first.chain(rooms.iter().map(&named)).collect());
             Some((Decision::TeamSet { name, rooms }, None))
         }
         ExtensionChange::SecondFactor { uid, .. } => Some((Decision::SecondFactorAdded, Some(uid))),
@@ -516,8 +525,8 @@ fn describe_extension(
         ExtensionChange::SecondFactorRequired { on } => {
             Some((Decision::SecondFactorRequired { on }, None))
         }
-        ExtensionChange::VersionRequired(it) => {
-            let version = it.version.to_string();
+        ExtensionChange::VersionRequired(required) => {
+            let version = required.version.to_string();
             Some((Decision::VersionRequired { version }, None))
         }
         ExtensionChange::SignedOutByAdministrator { uid } => Some((Decision::SignedOut, Some(uid))),

@@ -33,7 +33,12 @@ pub(super) fn describe(
         ExtensionChange::Schedule(change) => of_schedule(*change, names),
         ExtensionChange::HeartbeatExpected { app, expectation } => {
             let (every_s, paged) = expectation
-                .map(|it| (it.every_s, [it.groups, names(&it.people)].concat()))
+                .map(|expectation| {
+                    (
+                        expectation.every_s,
+                        [expectation.groups, names(&expectation.people)].concat(),
+                    )
+                })
                 .unzip();
             (
                 Decision::HeartbeatSet {
@@ -52,18 +57,20 @@ fn of_schedule(
     names: impl Fn(&[Uid]) -> Vec<String>,
 ) -> (Decision, Option<Uid>) {
     match edit {
-        ScheduleEdit::Rotate(it) => {
-            let escalation = it.escalate_s.map_or("no escalation".to_owned(), |seconds| {
-                format!("escalation after {seconds} s")
-            });
+        ScheduleEdit::Rotate(rotation) => {
+            let escalation = rotation
+                .escalate_s
+                .map_or("no escalation".to_owned(), |seconds| {
+                    format!("escalation after {seconds} s")
+                });
             let terms = format!(
                 "every {} d from {} {}, with {escalation}",
-                it.days, it.from, it.zone
+                rotation.days, rotation.from, rotation.zone
             );
             (
                 Decision::RotationSet {
                     group,
-                    people: names(&it.people),
+                    people: names(&rotation.people),
                     terms,
                 },
                 None,
@@ -78,7 +85,8 @@ fn of_schedule(
             None,
         ),
         ScheduleEdit::Cover { uid, from, until } => {
-            let [from, until] = [from, until].map(|it| it.format(&TimeZone::UTC, "%Y-%m-%d %H:%M"));
+            let [from, until] =
+                [from, until].map(|time| time.format(&TimeZone::UTC, "%Y-%m-%d %H:%M"));
             (
                 Decision::CoverSet {
                     group,

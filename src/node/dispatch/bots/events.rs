@@ -44,7 +44,7 @@ pub(in crate::dispatch) fn turn(
         || asked
             .deliveries
             .iter()
-            .any(|it| it.id.len() > DELIVERY_ID_BYTES_MAX)
+            .any(|delivery| delivery.id.len() > DELIVERY_ID_BYTES_MAX)
     {
         let limits = format!(
             "has up to {REPORTED_DELIVERIES_MAX} entries, with ids of up to {DELIVERY_ID_BYTES_MAX} bytes"
@@ -64,7 +64,7 @@ pub(in crate::dispatch) async fn events(
     let (shared, uid) = (&context.shared, &context.user.uid);
     let token_made_at = shared
         .accounts
-        .look(|it| Some(it.app_account(uid)?.token_made_at()));
+        .look(|accounts| Some(accounts.app_account(uid)?.token_made_at()));
     let token_made_at = token_made_at.ok_or_else(no_app)?;
     let progress = shared.save_app_progress(uid, &done.unwrap_or_default());
     let replay_from = Ts(shared.now().0 - APP_REPLAY_MINUTES * 60_000_000);
@@ -156,8 +156,9 @@ impl EventPage {
         let RoomKey::Room(room) = &event.room else {
             return false;
         };
-        self.shared.accounts.look(|it| {
-            it.app_account(&self.app)
+        self.shared.accounts.look(|accounts| {
+            accounts
+                .app_account(&self.app)
                 .is_some_and(|app| app.got_room_after(room, event.ts))
         })
     }
@@ -204,7 +205,9 @@ impl EventPage {
             _ => return Ok(None),
         };
         let thread = reader.thread(std::slice::from_ref(&event.room), &message.id)?;
-        let root = thread.map(|it| it.id).filter(|root| *root != message.id);
+        let root = thread
+            .map(|thread| thread.id)
+            .filter(|root| *root != message.id);
         let root = root
             .map(|root| reader.message(&root))
             .transpose()?

@@ -17,7 +17,9 @@ const ROOM_ID_CHARS: usize = 12;
 
 pub(super) async fn rooms(context: &RequestContext) -> Result<answer::AppRooms, RequestError> {
     let (shared, uid) = (&context.shared, &context.user.uid);
-    let Rights::App { rooms, read } = shared.accounts.look(|it| super::login::rights_of(it, uid))
+    let Rights::App { rooms, read } = shared
+        .accounts
+        .look(|accounts| super::login::rights_of(accounts, uid))
     else {
         return Err(no_app().into());
     };
@@ -34,12 +36,12 @@ pub(super) async fn rooms(context: &RequestContext) -> Result<answer::AppRooms, 
         Some(AppRoom {
             id: room_id(&name),
             former: labels
-                .filter_map(|it| it.room_label())
-                .filter(|it| *it != room)
+                .filter_map(|channel| channel.room_label())
+                .filter(|label| *label != room)
                 .collect(),
             topic: topic
                 .filter(|_| read)
-                .map(|it| it.topic)
+                .map(|topic| topic.topic)
                 .unwrap_or_default(),
             archived: shared.access().is_archived(&name),
             room,
@@ -65,9 +67,9 @@ pub(super) async fn conversations(
     let users = Vec::from_iter(
         rooms
             .iter()
-            .filter_map(|it| it.room.other_side(app).cloned()),
+            .filter_map(|summary| summary.room.other_side(app).cloned()),
     );
-    let page = pages::page(users, after, |it| it.as_str());
+    let page = pages::page(users, after, |uid| uid.as_str());
     Ok(answer::AppConversations {
         users: page.items,
         next: page.next,
@@ -78,7 +80,7 @@ pub(super) fn roles(context: &RequestContext, users: &[UserRef]) -> Result<answe
     let people = directory::find(context, users, false)?.people;
     Ok(context.shared.accounts.look(|accounts| {
         let at_least = |rank| {
-            let users = people.iter().map(|it| it.uid.clone());
+            let users = people.iter().map(|person| person.uid.clone());
             users
                 .filter(|uid| accounts.rank(uid) >= rank && !accounts.is_removed(uid))
                 .collect()
@@ -91,11 +93,11 @@ pub(super) fn roles(context: &RequestContext, users: &[UserRef]) -> Result<answe
 }
 
 pub(super) fn names(context: &RequestContext) -> answer::Bots {
-    let names = context.shared.accounts.look(|it| {
-        let apps = it.apps_seen_by(&context.user.uid);
+    let names = context.shared.accounts.look(|accounts| {
+        let apps = accounts.apps_seen_by(&context.user.uid);
         apps.iter()
-            .filter(|app| it.is_bot(app))
-            .map(|app| it.name_of(app))
+            .filter(|app| accounts.is_bot(app))
+            .map(|app| accounts.name_of(app))
             .collect()
     });
     answer::Bots { names }

@@ -66,7 +66,7 @@ pub(super) fn no_token() -> Refusal {
 pub(super) fn check_may_send(shared: &Shared, uid: &Uid, room: &RoomRef) -> Result<(), Refusal> {
     let (key, is_app) = (
         shared.access().find_room(room, uid),
-        shared.accounts.look(|it| it.is_app(uid)),
+        shared.accounts.look(|accounts| accounts.is_app(uid)),
     );
     let key = match key {
         _ if matches!(room, RoomRef::Direct(_) | RoomRef::DirectUid(_))
@@ -100,5 +100,5 @@ pub(super) fn may_read(shared: &Shared, uid: Option<&Uid>, room: &RoomKey) -> bo
 fn only_sends(shared: &Shared, uid: &Uid) -> bool {
     shared
         .accounts
-        .look(|it| it.app_account(uid).is_some_and(|app| !app.read))
+        .look(|accounts| accounts.app_account(uid).is_some_and(|app| !app.read))
 }

@@ -106,7 +106,7 @@ fn check_readers(
         }
         (_, Some(members)) => members
             .iter()
-            .all(|it| shared.access().may_see(room, &it.uid)),
+            .all(|member| shared.access().may_see(room, &member.uid)),
         (RoomKey::Room(_), None) => {
             let externals: Vec<Uid> = shared.accounts.look(|accounts| {
                 let all = accounts.externals().map(|(uid, _)| uid.clone());

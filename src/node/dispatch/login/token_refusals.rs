@@ -26,20 +26,23 @@ pub(super) fn unless_revoked(
     let Some(user) = user else {
         return unjudged(refusal);
     };
-    let (has_no_account, removed_at) = shared.accounts.look(|it| {
-        let verdict = it.check_device(&user.uid, user.sign_in);
+    let (has_no_account, removed_at) = shared.accounts.look(|accounts| {
+        let verdict = accounts.check_device(&user.uid, user.sign_in);
         (
-            it.is_guest(&user.uid) && matches!(verdict, Ok(()) | Err(SignedOut::Closed)),
-            it.get(&user.uid).and_then(|account| account.removed_at),
+            accounts.is_guest(&user.uid) && matches!(verdict, Ok(()) | Err(SignedOut::Closed)),
+            accounts
+                .get(&user.uid)
+                .and_then(|account| account.removed_at),
         )
     });
     let is_lost_in_restore = || {
-        let has_lost_it = |it: &Restore| (it.backup_at..it.restored_at).contains(&user.issued_at);
+        let has_lost_token =
+            |restore: &Restore| (restore.backup_at..restore.restored_at).contains(&user.issued_at);
         shared.serves_backup()
             || shared.unrecorded_restore().is_some()
             || shared
                 .accounts
-                .look(|it| it.team.restores.iter().any(has_lost_it))
+                .look(|accounts| accounts.team.restores.iter().any(has_lost_token))
     };
     let is_unseen_guest = || {
         shared.people().names.last_seen(&user.uid).is_none()

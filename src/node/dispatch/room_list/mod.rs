@@ -71,7 +71,7 @@ pub(super) async fn browse(
     }
 
     if let Some(prefix) = &prefix {
-        rooms.retain(|it| it.room.trim_start_matches('&').starts_with(prefix));
+        rooms.retain(|info| info.room.trim_start_matches('&').starts_with(prefix));
     }
     Ok(answer::RoomsPage {
         partial: end.map(|_| true),
@@ -81,7 +81,7 @@ pub(super) async fn browse(
 
 fn page(rooms: Vec<RoomInfo>, after: Option<String>, end: Option<String>) -> answer::RoomsPage {
     let Page { items, next } =
-        pages::page(rooms, after, |it| &it.room).ending_at(end, |it| &it.room);
+        pages::page(rooms, after, |info| &info.room).ending_at(end, |info| &info.room);
     answer::RoomsPage {
         rooms: items,
         next,
@@ -97,7 +97,7 @@ pub(super) async fn archived(
 ) -> Result<answer::RoomsPage, StoreError> {
     let names = shared
         .accounts
-        .look(|it| Vec::from_iter(it.room_names.archived().cloned()));
+        .look(|accounts| Vec::from_iter(accounts.room_names.archived().cloned()));
     let read = move |reader: &Reader| {
         let all = names
             .into_iter()
@@ -106,7 +106,7 @@ pub(super) async fn archived(
     };
     let all: Vec<RoomSummary> = shared.store.read(read).await?;
     let info = |summary: RoomSummary| {
-        let name = room_name(&summary.room).filter(|it| shared.access().is_archived(it))?;
+        let name = room_name(&summary.room).filter(|name| shared.access().is_archived(name))?;
         let room = match uid {
             Some(uid) => shared.access().visible_channel(name, uid)?.room_label()?,
             None => (!shared.access().is_private(name))

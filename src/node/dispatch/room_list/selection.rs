@@ -59,7 +59,7 @@ pub(super) fn select(counter: &Counter<'_>, wanted: &Wanted) -> Result<Selection
             );
         }
         rooms.truncate(limit);
-        end = rooms.last().map(|it| it.room.to_string());
+        end = rooms.last().map(|summary| summary.room.to_string());
     }
     for listed in &rooms {
         others.remove(&listed.room);
@@ -87,8 +87,10 @@ fn in_order(
         names.retain(|name| name.as_str().starts_with(prefix));
         let Some(last) = names.last() else { break };
         start = Bound::Excluded(last.to_string());
-        shared.accounts.look(|it| {
-            names.retain(|name| !it.rooms.is_private(name) && it.room_names.name_of(name) == name)
+        shared.accounts.look(|accounts| {
+            names.retain(|name| {
+                !accounts.rooms.is_private(name) && accounts.room_names.name_of(name) == name
+            })
         });
         for name in names {
             rooms.extend(summary(counter, &RoomKey::Room(name))?);
@@ -99,12 +101,12 @@ fn in_order(
 
 /// Returns the user's private rooms, the renamed rooms, and all rooms of an external member.
 fn out_of_order(counter: &Counter<'_>) -> BTreeSet<RoomKey> {
-    counter.shared.accounts.look(|it| {
-        let own = it
+    counter.shared.accounts.look(|accounts| {
+        let own = accounts
             .rooms
             .rooms_of(counter.uid)
-            .chain(it.rooms_of_external(counter.uid));
-        own.chain(it.room_names.renamed())
+            .chain(accounts.rooms_of_external(counter.uid));
+        own.chain(accounts.room_names.renamed())
             .cloned()
             .map(RoomKey::Room)
             .collect()
@@ -113,8 +115,8 @@ fn out_of_order(counter: &Counter<'_>) -> BTreeSet<RoomKey> {
 
 fn summary(counter: &Counter<'_>, room: &RoomKey) -> Result<Option<RoomSummary>, StoreError> {
     let shared = counter.shared;
-    let is_listed = room_name(room).is_some_and(|it| {
-        !shared.access().is_shown_elsewhere(it) && !shared.access().is_archived(it)
+    let is_listed = room_name(room).is_some_and(|name| {
+        !shared.access().is_shown_elsewhere(name) && !shared.access().is_archived(name)
     });
     match is_listed && shared.access().may_see(room, counter.uid) {
         true => counter

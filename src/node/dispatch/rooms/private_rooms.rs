@@ -118,7 +118,7 @@ async fn set_role(
         false => find_user(shared, user)?,
     };
     // An app's rooms are those of its token. Earlier versions have let people give it a role too, which can still go.
-    if shared.accounts.look(|it| it.is_app(&uid))
+    if shared.accounts.look(|accounts| accounts.is_app(&uid))
         && (on || shared.member_since(&name, &uid).is_none())
     {
         return Err(forbidden(format!(

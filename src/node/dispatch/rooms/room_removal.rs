@@ -38,7 +38,7 @@ async fn remove_room(context: RequestContext, name: RoomName) -> Result<Answer, 
     if context
         .shared
         .accounts
-        .look(|it| it.is_shared_with_externals(&name, now))
+        .look(|accounts| accounts.is_shared_with_externals(&name, now))
     {
         let message = format!(
             "{label} has external members or an invitation for them, and they could read a new room of that name: an \

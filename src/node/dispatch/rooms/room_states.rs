@@ -35,9 +35,9 @@ pub(in crate::dispatch) async fn rename(
     // Without this lock, two requests could give one name to two rooms.
     let _alone = shared.redeeming.lock().await;
     let before = state(shared, actor, &room);
-    let is_it = |known: &String| known.trim_start_matches(PRIVATE_PREFIX) == name.as_str();
-    if !is_it(&before.room) {
-        if !before.former.iter().any(is_it) {
+    let is_same_name = |known: &String| known.trim_start_matches(PRIVATE_PREFIX) == name.as_str();
+    if !is_same_name(&before.room) {
+        if !before.former.iter().any(is_same_name) {
             check_name_free(shared, actor, &room, &name, before.former.len() + 1).await?;
         }
         let change = ExtensionChange::RoomRenamed {
@@ -105,7 +105,7 @@ pub(crate) async fn existing_room(
         (None, RoomRef::Private(name)) => {
             let mut named = shared
                 .accounts
-                .look(|it| Vec::from_iter(it.rooms.named(name).cloned()));
+                .look(|accounts| Vec::from_iter(accounts.rooms.named(name).cloned()));
             if named.len() > 1 {
                 return Err(forbidden(format!(
                     "several private rooms are named {asked}: a moderator can do this in the chat"
@@ -137,10 +137,12 @@ pub(crate) fn author(
         actor.require(Rank::Administrator, &format!("{what} a public room"))?;
         return Ok(actor.author());
     };
-    match shared
-        .accounts
-        .look(|it| it.rooms.get(room).is_some_and(|it| it.is_manager(uid)))
-    {
+    match shared.accounts.look(|accounts| {
+        accounts
+            .rooms
+            .get(room)
+            .is_some_and(|private| private.is_manager(uid))
+    }) {
         true => Ok(Author::Self_ { uid: uid.clone() }),
         false => Err(forbidden(format!(
             "only its moderators can {what} a private room"
@@ -164,8 +166,8 @@ pub(crate) fn state(shared: &Shared, actor: &Actor, room: &RoomName) -> RoomStat
     shared.accounts.look(|accounts| {
         let (names, archived) = (&accounts.room_names, accounts.room_names.is_archived(room));
         let (name, mut former) = (names.name_of(room), names.all_names(room));
-        former.retain(|it| *it != name && !accounts.rooms.is_private(room));
-        let label = accounts.rooms.get(room).and_then(|it| it.name());
+        former.retain(|other| *other != name && !accounts.rooms.is_private(room));
+        let label = accounts.rooms.get(room).and_then(|private| private.name());
         RoomState {
             room: label.map_or_else(
                 || name.to_string(),
@@ -224,15 +226,15 @@ pub(crate) async fn check_name_free(
     let is_taken = match (shared.access().is_private(room), actor.uid()) {
         (true, Some(uid)) => shared
             .accounts
-            .look(|it| it.rooms.free_label(name, uid) != *name),
+            .look(|accounts| accounts.rooms.free_label(name, uid) != *name),
         (true, None) => shared
             .accounts
-            .look(|it| it.rooms.named(name).next().is_some()),
+            .look(|accounts| accounts.rooms.named(name).next().is_some()),
         (false, _) => {
             name.as_str() == FIRST_ROOM
                 || shared
                     .accounts
-                    .look(|it| it.room_names.holder(name).is_some())
+                    .look(|accounts| accounts.room_names.holder(name).is_some())
                 || shared.access().is_private(name)
                 || shared.room_exists(name).await?
         }
@@ -252,7 +254,10 @@ pub(crate) fn webhooks_of(shared: &Shared, room: &RoomName) -> Vec<String> {
         let apps = accounts
             .apps()
             .filter(|(uid, app)| app.rooms.contains(room) && accounts.may_see(room, uid));
-        let outgoing = accounts.forwards.iter().filter(|(_, it)| it.room == *room);
+        let outgoing = accounts
+            .forwards
+            .iter()
+            .filter(|(_, forward)| forward.room == *room);
         let mut names = Vec::from_iter(apps.map(|(uid, _)| accounts.name_of(uid)));
         names.sort_unstable();
         names.extend(outgoing.map(|(name, _)| format!("{name} (outgoing)")));

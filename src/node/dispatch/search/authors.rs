@@ -36,9 +36,9 @@ impl<'a> Authors<'a> {
     /// A name that nobody has now is no mistake if messages were found under it.
     pub(super) fn notes(self, found: &[Message]) -> impl Iterator<Item = String> {
         let has_written = |name: &NameKey| {
-            found
-                .iter()
-                .any(|it| UserName::parse(&it.from).is_ok_and(|it| it.key() == *name))
+            found.iter().any(|message| {
+                UserName::parse(&message.from).is_ok_and(|author| author.key() == *name)
+            })
         };
         self.notes.into_iter().filter_map(move |(note, unknown)| {
             (!unknown.as_ref().is_some_and(has_written)).then_some(note)
@@ -69,12 +69,12 @@ impl<'a> Authors<'a> {
                 "from: needs a name, as in from:ann",
             ));
         }
-        let exact = UserName::parse(typed).ok().map(|it| it.key());
+        let exact = UserName::parse(typed).ok().map(|name| name.key());
         let mut similar = exact
             .as_ref()
-            .map(|it| self.beginning_with(it))
+            .map(|key| self.beginning_with(key))
             .unwrap_or_default();
-        if similar.iter().any(|it| Some(it.key()) == exact) {
+        if similar.iter().any(|name| Some(name.key()) == exact) {
             return Ok(Vec::from_iter(exact));
         }
         if similar.is_empty() {
@@ -105,16 +105,17 @@ impl<'a> Authors<'a> {
         let records = people
             .names
             .records()
-            .filter(|it| it.name.key().as_str().starts_with(start.as_str()));
-        let users = Vec::from_iter(records.map(|it| it.uid.clone()));
+            .filter(|record| record.name.key().as_str().starts_with(start.as_str()));
+        let users = Vec::from_iter(records.map(|record| record.uid.clone()));
         drop(people);
         self.names_of(users)
     }
 
     /// Returns the people in whose name or full name a word begins so.
     fn with_word(&self, start: &str) -> BTreeSet<Uid> {
-        self.context.shared.accounts.look(|it| {
-            it.users_with_prefix(start)
+        self.context.shared.accounts.look(|accounts| {
+            accounts
+                .users_with_prefix(start)
                 .take(COMPARED_MAX)
                 .cloned()
                 .collect()
@@ -127,14 +128,15 @@ impl<'a> Authors<'a> {
         let mut users = Vec::from_iter(users);
         shared.accounts.look(|accounts| {
             let seen = accounts.apps_seen_by(uid);
-            users.retain(|it| !accounts.is_app(it) || seen.contains(it));
+            users.retain(|user| !accounts.is_app(user) || seen.contains(user));
         });
         let known = users
             .into_iter()
-            .filter(|it| it == uid || shared.access().may_know(uid, it));
-        let mut names = Vec::from_iter(known.filter_map(|it| shared.people().name(&it).cloned()));
+            .filter(|user| user == uid || shared.access().may_know(uid, user));
+        let mut names =
+            Vec::from_iter(known.filter_map(|user| shared.people().name(&user).cloned()));
         names.sort_by_cached_key(UserName::key);
-        names.dedup_by_key(|it| it.key());
+        names.dedup_by_key(|name| name.key());
         names
     }
 }
@@ -149,12 +151,18 @@ pub(super) fn add_other_names(context: &RequestContext, query: &mut Query) {
     let people = context.shared.people();
     context.shared.accounts.look(|accounts| {
         query.add_imported_authors(|name| {
-            let mut guests = people.names.records().filter(|it| it.name.key() == *name);
+            let mut guests = people
+                .names
+                .records()
+                .filter(|record| record.name.key() == *name);
             let user = accounts
                 .holder(name)
-                .or_else(|| guests.next().map(|it| &it.uid));
+                .or_else(|| guests.next().map(|record| &record.uid));
             let mut authors = Vec::new();
-            for person in user.map(|it| accounts.with_claimed(it)).unwrap_or_default() {
+            for person in user
+                .map(|user| accounts.with_claimed(user))
+                .unwrap_or_default()
+            {
                 let names = accounts.imported.names_of(&person);
                 authors.extend(names.map(|name| (name.key(), person.clone())));
             }

@@ -53,7 +53,7 @@ pub(super) async fn wide(
         &query,
         &WideSyntax {
             excludes: exclude == Some(true),
-            is_full_name: &|it| !authors.with_full_name(it).is_empty(),
+            is_full_name: &|name| !authors.with_full_name(name).is_empty(),
         },
     )?;
     authors.resolve(&mut query)?;
@@ -99,7 +99,7 @@ pub(super) async fn wide(
     .await?;
     let notes = Vec::from_iter(authors.notes(&found.messages).chain(exclusions));
     Ok(answer::Found {
-        notes: Some(notes).filter(|it| !it.is_empty()),
+        notes: Some(notes).filter(|notes| !notes.is_empty()),
         messages: shown(context, found.messages),
         more: found.more,
         indexed: found.indexed,

@@ -47,9 +47,9 @@ pub(in crate::dispatch) async fn open(
         uid != own
             && shared
                 .accounts
-                .look(|it| it.imported.get(uid).is_some() && !it.is_removed(uid))
+                .look(|accounts| accounts.imported.get(uid).is_some() && !accounts.is_removed(uid))
     };
-    let is_bot = |uid: &Uid| shared.accounts.look(|it| it.is_bot(uid));
+    let is_bot = |uid: &Uid| shared.accounts.look(|accounts| accounts.is_bot(uid));
     let has_reader = people.len() == 2 && people.iter().any(|uid| is_imported(uid) || is_bot(uid));
     for user in users.iter().filter(|_| !exists && !has_reader) {
         find_recipient(shared, user)?;

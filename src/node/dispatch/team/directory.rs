@@ -41,13 +41,14 @@ pub(in crate::dispatch) async fn page(
         true => first_of_many(shared, uid),
         false => known_users(shared, uid, after.as_deref(), PAGE_ITEMS_MAX + 1),
     };
-    users.retain(|it| Some(it.as_str()) > after.as_deref());
+    users.retain(|user| Some(user.as_str()) > after.as_deref());
     let apps = after
         .is_none()
-        .then(|| shared.accounts.look(|it| it.apps_seen_by(uid)));
+        .then(|| shared.accounts.look(|accounts| accounts.apps_seen_by(uid)));
     let end = (users.len() > PAGE_ITEMS_MAX).then(|| users[PAGE_ITEMS_MAX - 1].to_string());
-    let Page { items, next } = pages::page(shared.persons(&users), after, |it| it.uid.as_str())
-        .ending_at(end, |it| it.uid.as_str());
+    let Page { items, next } =
+        pages::page(shared.persons(&users), after, |person| person.uid.as_str())
+            .ending_at(end, |person| person.uid.as_str());
     Ok(answer::Directory {
         people: items,
         apps: apps.unwrap_or_default(),
@@ -58,8 +59,9 @@ pub(in crate::dispatch) async fn page(
 
 fn knows_many(shared: &Shared, uid: &Uid) -> bool {
     // The members alone usually tell, without a look at everybody who is online.
-    shared.accounts.look(|it| {
-        !it.is_external(it.maker_or_self(uid)) && it.members().nth(WHOLE_LIST_MAX).is_some()
+    shared.accounts.look(|accounts| {
+        !accounts.is_external(accounts.maker_or_self(uid))
+            && accounts.members().nth(WHOLE_LIST_MAX).is_some()
     }) || known_users(shared, uid, None, WHOLE_LIST_MAX + 1).len() > WHOLE_LIST_MAX
 }
 
@@ -67,7 +69,7 @@ fn knows_many(shared: &Shared, uid: &Uid) -> bool {
 fn first_of_many(shared: &Shared, uid: &Uid) -> Vec<Uid> {
     let mut users = shared
         .accounts
-        .look(|it| Vec::from_iter(externals(it).cloned()));
+        .look(|accounts| Vec::from_iter(externals(accounts).cloned()));
     users.retain(|other| other != uid && shared.access().may_know(uid, other));
     users.push(uid.clone());
     users.sort_unstable();
@@ -78,10 +80,10 @@ fn first_of_many(shared: &Shared, uid: &Uid) -> Vec<Uid> {
 fn known_users(shared: &Shared, uid: &Uid, after: Option<&str>, limit: usize) -> Vec<Uid> {
     let is_restricted = shared
         .accounts
-        .look(|it| it.is_external(it.maker_or_self(uid)));
+        .look(|accounts| accounts.is_external(accounts.maker_or_self(uid)));
     let (now, needed) = (shared.now(), if is_restricted { usize::MAX } else { limit });
-    let (start, follows) = (pages::start_after(after), |it: &&Uid| {
-        Some(it.as_str()) > after
+    let (start, follows) = (pages::start_after(after), |user: &&Uid| {
+        Some(user.as_str()) > after
     });
     let people = shared.people();
     let mut users = shared.accounts.look(|accounts| {
@@ -95,7 +97,7 @@ fn known_users(shared: &Shared, uid: &Uid, after: Option<&str>, limit: usize) ->
         let expected = accounts
             .expected_from(start)
             .filter(follows)
-            .filter(|it| has_own_name(&people, it));
+            .filter(|user| has_own_name(&people, user));
         users.extend(expected.take(needed).cloned());
         users.extend(
             guests(&people, accounts, now)
@@ -118,16 +120,16 @@ fn known_users(shared: &Shared, uid: &Uid, after: Option<&str>, limit: usize) ->
 fn matches(shared: &Shared, uid: &Uid, prefix: &str) -> answer::Directory {
     let is_restricted = shared
         .accounts
-        .look(|it| it.is_external(it.maker_or_self(uid)));
+        .look(|accounts| accounts.is_external(accounts.maker_or_self(uid)));
     let (now, people) = (shared.now(), shared.people());
     let mut users = shared.accounts.look(|accounts| {
-        let is_listed = |it: &&Uid| {
-            accounts.is_member(it) || (accounts.is_expected(it) && has_own_name(&people, it))
+        let is_listed = |user: &&Uid| {
+            accounts.is_member(user) || (accounts.is_expected(user) && has_own_name(&people, user))
         };
         let guests = guests(&people, accounts, now);
-        let guests = guests.iter().filter(|it| {
+        let guests = guests.iter().filter(|guest| {
             people
-                .name(it)
+                .name(guest)
                 .is_some_and(|name| has_prefix(name.as_str(), prefix))
         });
         let mut seen = BTreeSet::new();
@@ -135,7 +137,7 @@ fn matches(shared: &Shared, uid: &Uid, prefix: &str) -> answer::Directory {
             .users_with_prefix(prefix)
             .filter(is_listed)
             .chain(guests)
-            .filter(|it| seen.insert(*it));
+            .filter(|user| seen.insert(*user));
         Vec::from_iter(
             all.take(if is_restricted {
                 usize::MAX
@@ -181,7 +183,7 @@ pub(in crate::dispatch) fn find(
     let mut known = BTreeSet::from_iter(known.map(|(uid, _)| uid));
     let mut apps = shared
         .accounts
-        .look(|it| it.apps_seen_by(&context.user.uid));
+        .look(|accounts| accounts.apps_seen_by(&context.user.uid));
     apps.push(ALARMS_APP.clone());
     apps.retain(|app| known.remove(app));
     if watches {

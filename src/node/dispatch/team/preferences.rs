@@ -77,7 +77,9 @@ pub(in crate::dispatch) async fn set_picture(
             "must be a JPEG of 8 KiB at most, in base64",
         ));
     }
-    let stored = shared.accounts.look(|it| it.settings(uid).picture);
+    let stored = shared
+        .accounts
+        .look(|accounts| accounts.settings(uid).picture);
     if data.as_deref() != stored.as_ref().map(|(_, data)| &**data) {
         shared.access().check_not_muted(uid, None)?;
         decide(
@@ -103,10 +105,12 @@ pub(in crate::dispatch) fn picture(
     user: &UserRef,
 ) -> Result<answer::Picture, Refusal> {
     let (uid, _) = context.find_known_user(user)?;
-    let picture = context
-        .shared
-        .accounts
-        .look(|it| it.settings(&uid).picture.filter(|_| !it.is_removed(&uid)));
+    let picture = context.shared.accounts.look(|accounts| {
+        accounts
+            .settings(&uid)
+            .picture
+            .filter(|_| !accounts.is_removed(&uid))
+    });
     Ok(answer::Picture {
         uid,
         data: picture.map(|(_, data)| data.to_string()),

@@ -57,8 +57,8 @@ pub(in crate::dispatch) async fn page(
         (None, RoomKey::Direct(one, other)) => vec![as_member(one), as_member(other)],
     };
     context.check_still_visible(&key)?;
-    let Page { items, next } =
-        pages::page(members, after, |it| it.uid.as_str()).ending_at(end, |it| it.uid.as_str());
+    let Page { items, next } = pages::page(members, after, |member| member.uid.as_str())
+        .ending_at(end, |member| member.uid.as_str());
     Ok(answer::RoomMembers {
         room: context.room_label(&key),
         members: items,

@@ -40,7 +40,7 @@ pub(in crate::dispatch) async fn profile(
     let status = status.map(|text| parse_line(&text, "status", "status", STATUS_CHARS_MAX));
     let full_name = full_name
         .transpose()?
-        .filter(|new| *new != shared.accounts.look(|it| it.full_name(uid)));
+        .filter(|new| *new != shared.accounts.look(|accounts| accounts.full_name(uid)));
     let status = status
         .transpose()?
         .filter(|new| *new != stored.status || status_until != stored.status_until);

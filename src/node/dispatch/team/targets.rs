@@ -100,7 +100,7 @@ async fn add(
             .unwrap_or(usual_text),
         only_urgent: change
             .only_urgent
-            .unwrap_or(known.is_some_and(|it| it.only_urgent)),
+            .unwrap_or(known.is_some_and(|known| known.only_urgent)),
         page: web_url
             .map(|web_url| web_url.to_string())
             .or_else(|| known?.page.clone()),
@@ -170,8 +170,8 @@ async fn checked_address(
     };
     let address = match kind {
         TargetKind::Mail => {
-            let to = check_mail_address(&needed("to", &change.to)?).map_err(|it| {
-                Refusal::new(it.code, "enter a mail address such as ann@example.org")
+            let to = check_mail_address(&needed("to", &change.to)?).map_err(|refusal| {
+                Refusal::new(refusal.code, "enter a mail address such as ann@example.org")
             })?;
             let code = Some(format!("{:08}", random()? % 100_000_000));
             return Ok(TargetAddress::Mail { to, code });
@@ -190,7 +190,7 @@ async fn checked_address(
             let key = needed("key", &key)?.trim_end_matches('=').to_owned();
             if shared
                 .accounts
-                .look(|it| it.push_keys().all(|known| known.public != key))
+                .look(|accounts| accounts.push_keys().all(|known| known.public != key))
             {
                 return Err(Refusal::field(
                     "key",

@@ -24,7 +24,11 @@ pub(crate) async fn page(
 ) -> Result<ExportedPage, StoreError> {
     let read = move |reader: &Reader| {
         let page = reader.after(&rooms, after, HISTORY_MAX, &reader.held()?)?;
-        let next = page.messages.last().map(|it| it.ts).filter(|_| page.more);
+        let next = page
+            .messages
+            .last()
+            .map(|message| message.ts)
+            .filter(|_| page.more);
         let (mut messages, mut names) = (Vec::new(), Names::new());
         for message in page.messages {
             messages.extend(complete(reader, &rooms, message, &mut names)?);
@@ -37,7 +41,7 @@ pub(crate) async fn page(
             .chain(&mut message.root)
             .chain(&mut message.replies);
         for uid in references
-            .map(|it| &mut it.author)
+            .map(|reference| &mut reference.author)
             .chain(message.reactions.values_mut().flatten())
         {
             *uid = present_account(shared, uid);
@@ -80,8 +84,8 @@ fn complete(
         .flatten();
     let reply_to = root.as_ref().map(|root| {
         answered
-            .filter(|it| !it.deleted)
-            .map_or(root.id.clone(), |it| it.id)
+            .filter(|answered| !answered.deleted)
+            .map_or(root.id.clone(), |answered| answered.id)
     });
     let mut reactions = BTreeMap::<String, Vec<Uid>>::new();
     for emoji in message.reactions.keys() {
@@ -109,10 +113,10 @@ fn replies_of(reader: &Reader, thread: &Thread) -> Result<Vec<MessageRef>, Store
         replies.extend(
             page.messages
                 .iter()
-                .filter(|it| !it.deleted && it.id != thread.id)
+                .filter(|message| !message.deleted && message.id != thread.id)
                 .map(reference),
         );
-        after = page.messages.last().map(|it| it.ts);
+        after = page.messages.last().map(|message| message.ts);
         if !page.more || after.is_none() || replies.len() >= LISTED_REPLIES_MAX {
             return Ok(replies);
         }

@@ -27,9 +27,14 @@ pub(crate) async fn begin(shared: &Shared) -> Result<ExportedTeam, Refusal> {
         .await?;
     let time = shared.now().max(entry.ts);
     let rooms = rooms::all(shared).await?;
-    let mut users = shared
-        .accounts
-        .look(|it| BTreeSet::from_iter(it.members().chain(it.expected_people()).cloned()));
+    let mut users = shared.accounts.look(|accounts| {
+        BTreeSet::from_iter(
+            accounts
+                .members()
+                .chain(accounts.expected_people())
+                .cloned(),
+        )
+    });
     users.extend(rooms.iter().flat_map(|room| &room.members).cloned());
     let people = users.iter().map(|uid| person(shared, uid, None)).collect();
     Ok(ExportedTeam {
@@ -66,8 +71,10 @@ fn person(shared: &Shared, uid: &Uid, written_as: Option<&str>) -> ExportedPerso
             rank: accounts.rank(uid),
             is_app: accounts.is_app(uid),
             is_active: accounts.is_member(uid) || accounts.is_expected(uid),
-            is_external: external.is_some() || unclaimed.is_some_and(|it| it.guest),
-            until: external.map_or(unclaimed.and_then(|it| it.until), |it| it.until),
+            is_external: external.is_some() || unclaimed.is_some_and(|profile| profile.guest),
+            until: external.map_or(unclaimed.and_then(|profile| profile.until), |external| {
+                external.until
+            }),
         }
     })
 }
@@ -78,7 +85,7 @@ fn email(accounts: &Accounts, uid: &Uid) -> Option<String> {
     let mut all = BTreeSet::from_iter(
         people
             .iter()
-            .filter_map(|it| accounts.imported.profile(it)?.email.clone()),
+            .filter_map(|person| accounts.imported.profile(person)?.email.clone()),
     );
     all.pop_first().filter(|_| all.is_empty())
 }

@@ -22,22 +22,26 @@ struct ImportedPlace {
 pub(super) async fn all(shared: &Shared) -> Result<Vec<ExportedRoom>, StoreError> {
     for uid in shared
         .accounts
-        .look(|it| Vec::from_iter(it.externals().map(|(uid, _)| uid.clone())))
+        .look(|accounts| Vec::from_iter(accounts.externals().map(|(uid, _)| uid.clone())))
     {
         shared.read_shared_rooms(Some(&uid)).await?;
     }
     let (named, used) = shared
         .store
-        .read(|it| Ok((it.rooms()?, it.rooms_with_messages()?)))
+        .read(|reader| Ok((reader.rooms()?, reader.rooms_with_messages()?)))
         .await?;
-    let topics = HashMap::<_, _>::from_iter(named.into_iter().map(|it| (it.room, it.topic)));
+    let topics = HashMap::<_, _>::from_iter(
+        named
+            .into_iter()
+            .map(|summary| (summary.room, summary.topic)),
+    );
     let mut shown = BTreeMap::<RoomKey, Vec<RoomKey>>::new();
     for stored in BTreeSet::from_iter(topics.keys().chain(&used)) {
         let key = match stored {
             RoomKey::Room(name) => RoomKey::Room(
                 shared
                     .accounts
-                    .look(|it| it.imported.shown_room(name).clone()),
+                    .look(|accounts| accounts.imported.shown_room(name).clone()),
             ),
             // Reminders and alarms are about this chat, and link to it.
             RoomKey::Direct(one, other) if [one, other].contains(&&*ALARMS_APP) => continue,
@@ -49,7 +53,9 @@ pub(super) async fn all(shared: &Shared) -> Result<Vec<ExportedRoom>, StoreError
         shown.entry(key).or_default().push(stored.clone());
     }
     let decided = shared.accounts.decided_here();
-    let mut places = shared.accounts.look(|it| imported_places(it, &decided));
+    let mut places = shared
+        .accounts
+        .look(|accounts| imported_places(accounts, &decided));
     let mut rooms = Vec::new();
     for (key, stored) in shown {
         let mut room = ExportedRoom {
@@ -68,10 +74,9 @@ pub(super) async fn all(shared: &Shared) -> Result<Vec<ExportedRoom>, StoreError
             RoomKey::Direct(one, other) => {
                 room.members = BTreeSet::from([one.clone(), other.clone()]);
                 let is_shut_out = |uid: &&Uid| {
-                    shared
-                        .accounts
-                        .look(|it| it.is_member(uid) || it.external(uid).is_some())
-                        && !shared.access().may_see(&key, uid)
+                    shared.accounts.look(|accounts| {
+                        accounts.is_member(uid) || accounts.external(uid).is_some()
+                    }) && !shared.access().may_see(&key, uid)
                 };
                 room.hidden_from = room.members.iter().filter(is_shut_out).cloned().collect();
             }
@@ -145,19 +150,21 @@ fn imported_places(accounts: &Accounts, decided: &DecidedHere) -> HashMap<RoomNa
             .entry(imported.shown_room(&state.room).clone())
             .or_insert_with(|| named(&state.name));
         match state.access {
-            ImportedAccess::Conversation => place
-                .people
-                .extend(members.map(|it| imported.holder(it, accounts.former_users()).clone())),
+            ImportedAccess::Conversation => place.people.extend(
+                members.map(|member| imported.holder(member, accounts.former_users()).clone()),
+            ),
             ImportedAccess::Open if accounts.rooms.is_private(&state.room) => {}
-            _ => place
-                .people
-                .extend(members.filter(|it| would_enter(&state.room, it)).cloned()),
+            _ => place.people.extend(
+                members
+                    .filter(|member| would_enter(&state.room, member))
+                    .cloned(),
+            ),
         }
         place.moderators.extend(
             state
                 .moderators
                 .iter()
-                .filter(|it| would_enter(&state.room, it))
+                .filter(|moderator| would_enter(&state.room, moderator))
                 .cloned(),
         );
     }

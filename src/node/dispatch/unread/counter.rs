@@ -164,7 +164,8 @@ impl Counter<'_> {
             for stored in self.reader.directs(identity)? {
                 let partner = stored.room.other_side(identity);
                 let partner = partner.filter(|partner| identity == uid || *partner != uid);
-                let partner = partner.map(|it| self.shared.people().names.holder(it).clone());
+                let partner =
+                    partner.map(|partner| self.shared.people().names.holder(partner).clone());
                 found.extend(partner.map(|partner| RoomKey::direct(uid, &partner)));
             }
         }

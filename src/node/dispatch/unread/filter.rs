@@ -137,7 +137,7 @@ impl MessageFilter {
             let group = Participant::Named(name.clone());
             for time in times
                 .iter()
-                .filter(|it| it.end > thread.first && it.start <= thread.last)
+                .filter(|time| time.end > thread.first && time.start <= thread.last)
             {
                 let turn = reader.first_turn(thread, &group, from.max(time.start))?;
                 turns.extend(turn.filter(|ts| *ts < time.end));

@@ -89,7 +89,7 @@ pub(crate) fn states_for_followers(
     for uid in effect
         .notified
         .iter()
-        .filter(|it| shared.watchers.contains(it))
+        .filter(|uid| shared.watchers.contains(uid))
     {
         let joined = match room {
             RoomKey::Room(name) if shared.has_session_in(uid, room) => std::slice::from_ref(name),
@@ -211,14 +211,14 @@ impl Counter<'_> {
         let Some((_, id)) = self.reader.newest_replies(&own.thread, 1)?.pop() else {
             return Ok(None);
         };
-        let reply = self.reader.message(&id)?.filter(|it| {
-            self.filter.identities.contains(&it.uid)
-                || self.filter.accepts_author(it.uid.as_str(), &it.from)
+        let reply = self.reader.message(&id)?.filter(|reply| {
+            self.filter.identities.contains(&reply.uid)
+                || self.filter.accepts_author(reply.uid.as_str(), &reply.from)
         });
-        Ok(reply.map(|it| ReplyExcerpt {
+        Ok(reply.map(|reply| ReplyExcerpt {
             id,
-            from: it.from,
-            text: excerpt(it.text.as_deref().unwrap_or_default()),
+            from: reply.from,
+            text: excerpt(reply.text.as_deref().unwrap_or_default()),
         }))
     }
 
@@ -256,7 +256,7 @@ impl Counter<'_> {
         let held = self
             .held_threads()?
             .into_iter()
-            .filter(|it| only.is_none_or(|room| *room == it.room));
+            .filter(|thread| only.is_none_or(|room| *room == thread.room));
         held.map(|thread| {
             let own = self.own_thread(thread)?;
             Ok(own

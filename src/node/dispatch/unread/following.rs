@@ -125,7 +125,7 @@ pub(crate) fn reply_effect(
     }
     let Some(thread) = reader
         .thread(std::slice::from_ref(room), id)?
-        .filter(|it| it.id != *id)
+        .filter(|thread| thread.id != *id)
     else {
         return Ok(None);
     };
@@ -154,8 +154,8 @@ pub(crate) fn reply_effect(
                 if needs_rows {
                     effect.rows.extend(own.listed_rows());
                 }
-                let is_heard =
-                    reply.is_some_and(|it| filter.accepts_author(id.uid().as_str(), &it.from));
+                let is_heard = reply
+                    .is_some_and(|reply| filter.accepts_author(id.uid().as_str(), &reply.from));
 
                 effect
                     .notified_outside
@@ -184,7 +184,7 @@ fn possible_followers(
                 users.extend(
                     shared
                         .accounts
-                        .look(|it| it.groups.members_since(&word, thread.first)),
+                        .look(|accounts| accounts.groups.members_since(&word, thread.first)),
                 );
             }
             Participant::Author(uid) => {
@@ -197,7 +197,7 @@ fn possible_followers(
     let is_person = |uid: &Uid| {
         shared
             .accounts
-            .look(|it| !it.is_app(uid) && !it.is_removed(uid))
+            .look(|accounts| !accounts.is_app(uid) && !accounts.is_removed(uid))
     };
     users.retain(|uid| is_person(uid) && shared.access().may_see(&thread.room, uid));
     Ok(users)

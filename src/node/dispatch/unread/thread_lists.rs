@@ -43,7 +43,7 @@ impl Counter<'_> {
             let start = Ts((end.0 - step).max(0));
             let mut threads = Vec::from_iter(
                 held.iter()
-                    .filter(|it| (start..end).contains(&it.last))
+                    .filter(|thread| (start..end).contains(&thread.last))
                     .cloned(),
             );
             for (state, time) in rooms.values() {
@@ -58,7 +58,7 @@ impl Counter<'_> {
                     )?);
                 }
             }
-            threads.sort_by_key(|it| (Reverse(it.last), it.id.clone()));
+            threads.sort_by_key(|thread| (Reverse(thread.last), thread.id.clone()));
             threads.dedup_by(|one, other| one.id == other.id);
             for thread in threads {
                 let own = self.own_thread(thread)?;
@@ -134,7 +134,7 @@ impl Counter<'_> {
         )?;
         for thread in threads
             .into_iter()
-            .filter(|it| it.is_native && it.first < time.end)
+            .filter(|thread| thread.is_native && thread.first < time.end)
         {
             let own = self.own_thread(thread)?;
             let start = unread_by.map_or(time.start, |_| time.start.max(own.marks.read));

@@ -18,18 +18,23 @@ pub(in crate::dispatch) async fn acknowledge(
     id: Option<MessageId>,
 ) -> Result<answer::UrgentMessages, RequestError> {
     let mut own = context.shared.recent_urgent();
-    own.retain(|it| match &id {
+    own.retain(|urgent| match &id {
         Some(id) => {
-            *id == it.id
+            *id == urgent.id
                 && context
                     .shared
-                    .responders(it)
+                    .responders(urgent)
                     .may_acknowledge
                     .contains(&context.user.uid)
         }
-        None => !it.is_resolved() && context.shared.responders(it).pages(&context.user.uid),
+        None => !urgent.is_resolved() && context.shared.responders(urgent).pages(&context.user.uid),
     });
-    own.retain(|it| context.shared.access().may_see(&it.room, &context.user.uid));
+    own.retain(|urgent| {
+        context
+            .shared
+            .access()
+            .may_see(&urgent.room, &context.user.uid)
+    });
     // With an `id`, nothing is read first, so that the repeats stop even if the disk cannot be read.
     if id.is_none() {
         let states = Arc::clone(&context.shared)
@@ -37,8 +42,8 @@ pub(in crate::dispatch) async fn acknowledge(
             .await?
             .into_iter();
         own = states
-            .filter(|it| it.state == Urgency::Open)
-            .map(|it| it.urgent)
+            .filter(|urgent_state| urgent_state.state == Urgency::Open)
+            .map(|urgent_state| urgent_state.urgent)
             .collect();
     }
     if own.is_empty() {
@@ -48,7 +53,7 @@ pub(in crate::dispatch) async fn acknowledge(
         )
         .into());
     }
-    let are_first = Vec::from_iter(own.iter().map(|it| stop_repeats(context, it)));
+    let are_first = Vec::from_iter(own.iter().map(|urgent| stop_repeats(context, urgent)));
     let mut outcome = Ok(());
     for (urgent, is_first) in own.iter().zip(are_first) {
         outcome = outcome.and(store_acknowledgement(context, urgent, is_first).await);
@@ -108,7 +113,7 @@ async fn store_acknowledgement(
         let mut backoff = Backoff::new(shared.notifier.waits().retry);
         while react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true)
             .await
-            .is_err_and(|it| it.code.is_passing())
+            .is_err_and(|refusal| refusal.code.is_passing())
         {
             tokio::time::sleep(backoff.fail(None)).await;
         }

@@ -41,18 +41,22 @@ pub(in crate::dispatch) async fn change(
 ) -> Result<answer::UrgentMessages, RequestError> {
     let (shared, uid, id) = (&context.shared, &context.user.uid, asked.id);
     let (on, is_continued) = (asked.on != Some(false), asked.continued == Some(true));
-    if id.uid() != *uid && (on || shared.accounts.look(|it| it.rank(uid)) < Rank::Administrator) {
+    if id.uid() != *uid
+        && (on || shared.accounts.look(|accounts| accounts.rank(uid)) < Rank::Administrator)
+    {
         return Err(forbidden("only its author can make a message urgent, and only its author or an administrator can resolve it").into());
     }
     let sought = id.clone();
-    let message = shared.store.read(move |it| it.readable_message(&sought));
+    let message = shared
+        .store
+        .read(move |reader| reader.readable_message(&sought));
     let (room, message) = visible_message(context, message.await?)?;
     let alone = shared.redeeming.lock().await;
     let before = shared.accounts.urgent(&id).await?;
     match &before {
         None if on => begin(shared, &room, &message, is_continued)
             .await
-            .inspect_err(|it| raise_alarm(shared, &room, &message, it))?,
+            .inspect_err(|refusal| raise_alarm(shared, &room, &message, refusal))?,
         Some(urgent) if !on && !urgent.is_resolved() => {
             shared.resolve_urgent(&id, is_continued).await?
         }
@@ -67,7 +71,8 @@ pub(in crate::dispatch) async fn change(
             Err(refusal) if !shared.store.is_damage(&refusal) => return Err(refusal.into()),
             _ => {}
         }
-    } else if let Some(urgent) = before.filter(|_| on && shared.accounts.look(|it| it.is_app(uid)))
+    } else if let Some(urgent) =
+        before.filter(|_| on && shared.accounts.look(|accounts| accounts.is_app(uid)))
         && let Err(error) = forgotten_alerts::remind(shared, urgent).await
     {
         tracing::warn!(%error, "cannot remind of an alert that is still firing");
@@ -118,7 +123,10 @@ async fn begin(
 }
 
 fn raise_alarm(shared: &Shared, room: &RoomKey, message: &Message, refusal: &Refusal) {
-    if shared.accounts.look(|it| it.is_app(&message.uid)) {
+    if shared
+        .accounts
+        .look(|accounts| accounts.is_app(&message.uid))
+    {
         // The reason may name the room.
         let (text, reason) = match shared.is_public(room) {
             true => (message.text.as_deref(), refusal.message.as_str()),
@@ -135,9 +143,10 @@ async fn check_limits(shared: &Arc<Shared>, uid: &Uid) -> Result<(), Refusal> {
     let hour_ago = Ts(shared.now().0 - HOUR_US);
     let (mut recent, is_app) = shared
         .accounts
-        .look(|it| (it.urgent.after(hour_ago), it.is_app(uid)));
-    recent
-        .retain(|it| it.id.uid() == *uid && shared.clock.beginning_of(&it.id, it.since) > hour_ago);
+        .look(|accounts| (accounts.urgent.after(hour_ago), accounts.is_app(uid)));
+    recent.retain(|urgent| {
+        urgent.id.uid() == *uid && shared.clock.beginning_of(&urgent.id, urgent.since) > hour_ago
+    });
     let limit = if is_app {
         APP_PER_HOUR_MAX
     } else {
@@ -148,10 +157,15 @@ async fn check_limits(shared: &Arc<Shared>, uid: &Uid) -> Result<(), Refusal> {
             "the limit is {limit} urgent messages in an hour"
         )));
     }
-    recent.retain(|it| !it.is_resolved());
+    recent.retain(|urgent| !urgent.is_resolved());
     if recent.len() >= APP_OPEN_MAX {
         let states = Arc::clone(shared).urgent_states(recent).await?;
-        if states.iter().filter(|it| it.state == Urgency::Open).count() >= APP_OPEN_MAX {
+        if states
+            .iter()
+            .filter(|urgent_state| urgent_state.state == Urgency::Open)
+            .count()
+            >= APP_OPEN_MAX
+        {
             return Err(forbidden(&format!(
                 "this app has {APP_OPEN_MAX} open pages, which is the limit: acknowledge some of them"
             )));
@@ -174,29 +188,29 @@ async fn states(
     mut all: Vec<Urgent>,
 ) -> Result<Vec<UrgentState>, RequestError> {
     let uid = &context.user.uid;
-    all.retain(|it| context.shared.access().may_see(&it.room, uid));
+    all.retain(|urgent| context.shared.access().may_see(&urgent.room, uid));
     let newest = all.split_off(all.len().saturating_sub(LISTED_MAX));
-    all.retain(|it| !it.is_resolved());
+    all.retain(|urgent| !urgent.is_resolved());
     let mut states = Arc::clone(&context.shared)
         .urgent_states([all, newest].concat())
         .await?;
-    states.sort_by_key(|it| {
+    states.sort_by_key(|urgent_state| {
         (
-            it.state.waits(),
-            it.state.waits() && it.responders.pages(uid),
-            it.state == Urgency::Open,
+            urgent_state.state.waits(),
+            urgent_state.state.waits() && urgent_state.responders.pages(uid),
+            urgent_state.state == Urgency::Open,
         )
     });
     let own = states
         .iter()
-        .filter(|it| it.state.waits() && it.responders.pages(uid))
+        .filter(|urgent_state| urgent_state.state.waits() && urgent_state.responders.pages(uid))
         .count();
     states.drain(
         ..states
             .len()
             .saturating_sub(own.clamp(LISTED_MAX, APP_OPEN_MAX)),
     );
-    states.sort_by_key(|it| it.urgent.since);
+    states.sort_by_key(|urgent_state| urgent_state.urgent.since);
     Ok(states)
 }
 
@@ -207,12 +221,12 @@ pub(super) async fn answer(
     let states = states(context, all).await?;
     let shown = states
         .iter()
-        .filter_map(|it| context.shared.show_urgent(it, &context.user.uid));
+        .filter_map(|urgent_state| context.shared.show_urgent(urgent_state, &context.user.uid));
     let mut messages = Vec::from_iter(shown);
     if messages.len() > LISTED_MAX {
         messages
             .iter_mut()
-            .for_each(|it| it.people.truncate(NAMED_IN_STORM));
+            .for_each(|message| message.people.truncate(NAMED_IN_STORM));
     }
     Ok(answer::UrgentMessages { messages })
 }

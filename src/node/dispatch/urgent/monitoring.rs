@@ -30,7 +30,7 @@ pub(in crate::dispatch) async fn open_alerts(
             found.extend(
                 reader
                     .readable_message(&MessageId::new(&app, &nonce))?
-                    .map(|it| (it, alerts)),
+                    .map(|message| (message, alerts)),
             );
         }
         found.sort_by_key(|(message, _)| message.ts);
@@ -43,7 +43,7 @@ pub(in crate::dispatch) async fn open_alerts(
             break;
         }
         let urgent = shared.accounts.urgent(&message.id).await?;
-        let is_over = message.deleted || urgent.as_ref().is_some_and(|it| it.is_resolved());
+        let is_over = message.deleted || urgent.as_ref().is_some_and(|urgent| urgent.is_resolved());
         unresolved.extend(urgent.filter(|_| !is_over));
         messages.push(AlertMessage {
             nonce: message.nonce,
@@ -54,7 +54,7 @@ pub(in crate::dispatch) async fn open_alerts(
     messages.reverse();
     for page in Arc::clone(shared).urgent_states(unresolved).await? {
         let nonce = page.urgent.id.nonce();
-        if let Some(message) = messages.iter_mut().find(|it| it.nonce == nonce) {
+        if let Some(message) = messages.iter_mut().find(|known| known.nonce == nonce) {
             message.urgency = Some(page.state);
         }
     }
@@ -120,7 +120,10 @@ pub(in crate::dispatch) async fn end_alerts(
         .await?;
     }
     let sought = group.clone();
-    let mut open = shared.store.read(move |it| it.open_alerts(&sought)).await?;
+    let mut open = shared
+        .store
+        .read(move |reader| reader.open_alerts(&sought))
+        .await?;
     let alerts = open.remove(&asked.message).unwrap_or_default();
     shared
         .store_rows(group.rows(&asked.message, &alerts, false)?)
@@ -157,7 +160,10 @@ pub(in crate::dispatch) async fn alive(
     let (shared, register) = (&context.shared, Register::last_beat(&context.user.uid));
     let sought = register.clone();
     let (stored, now) = (
-        shared.store.read(move |it| it.register(&sought)).await?,
+        shared
+            .store
+            .read(move |reader| reader.register(&sought))
+            .await?,
         shared.now(),
     );
     shared
@@ -184,7 +190,7 @@ fn check_is_app(context: &RequestContext) -> Result<(), Refusal> {
     match context
         .shared
         .accounts
-        .look(|it| it.is_app(&context.user.uid))
+        .look(|accounts| accounts.is_app(&context.user.uid))
     {
         true => Ok(()),
         false => Err(forbidden("only an app reports alerts and heartbeats")),

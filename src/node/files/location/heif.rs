@@ -82,9 +82,12 @@ pub(super) fn blanks(file: &File, top: &[Part]) -> Option<Vec<Blank>> {
 
 /// In a damaged file, the place of an item may be that of the picture, or of the boxes that describe it.
 fn may_overwrite(range: &Range<u64>, data: &[&Part], others: &[Item]) -> bool {
-    let holds = |it: &&Part| it.content.start <= range.start && range.end <= it.content.end;
-    let mut taken = others.iter().flat_map(|it| it.stretches.iter().flatten());
-    data.iter().any(holds) && taken.all(|it| it.end <= range.start || range.end <= it.start)
+    let holds = |part: &&Part| part.content.start <= range.start && range.end <= part.content.end;
+    let mut taken = others
+        .iter()
+        .flat_map(|other| other.stretches.iter().flatten());
+    data.iter().any(holds)
+        && taken.all(|stretch| stretch.end <= range.start || range.end <= stretch.start)
 }
 
 /// Returns the id of each item with metadata, and whether it is Exif.
@@ -157,5 +160,7 @@ fn read_start(file: &File, range: &Range<u64>) -> Option<Vec<u8>> {
 
 /// Takes a number of so many bytes from the start.
 fn take(bytes: &mut &[u8], count: usize) -> Option<u64> {
-    bytes.split_off(..count).map(|it| big_endian(it.iter()))
+    bytes
+        .split_off(..count)
+        .map(|taken| big_endian(taken.iter()))
 }

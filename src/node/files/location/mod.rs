@@ -74,7 +74,11 @@ pub fn find(file: &File) -> io::Result<Finding> {
     }
     let is_metadata = |part: &&Part| matches!(&part.kind, b"moov" | b"uuid" | b"udta" | b"meta");
     let is_done = |part: &&Part| is_heif && &part.kind == b"meta";
-    for part in parts.iter().filter(is_metadata).filter(|it| !is_done(it)) {
+    for part in parts
+        .iter()
+        .filter(is_metadata)
+        .filter(|part| !is_done(part))
+    {
         finding.remains |= has_any(file, &part.content, &VIDEO_LOCATIONS)?;
     }
     Ok(finding)

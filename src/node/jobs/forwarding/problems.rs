@@ -76,7 +76,9 @@ impl WebhookStatus {
 
     fn alarm(&self) -> Option<Alarm> {
         let problem = lock(&self.problem);
-        let stuck = problem.as_ref().filter(|it| it.wait >= STUCK_AFTER)?;
+        let stuck = problem
+            .as_ref()
+            .filter(|problem| problem.wait >= STUCK_AFTER)?;
         let (name, reason) = (&self.name, &stuck.reason);
         let text = format!("the outgoing webhook {name} is stuck: {reason}");
         let fix = format!(

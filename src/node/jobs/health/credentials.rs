@@ -29,7 +29,11 @@ pub(super) async fn watch(shared: Arc<Shared>) {
                 let overused = accounts.overused_tickets().take(ALARMS_MAX);
                 let mut alarms = stopped_apps(accounts);
                 alarms.extend(overused.map(|(id, ticket)| used_twice(accounts, id, ticket)));
-                alarms.extend(issuers.iter().flat_map(|it| other_issuers(accounts, it)));
+                alarms.extend(
+                    issuers
+                        .iter()
+                        .flat_map(|issuer| other_issuers(accounts, issuer)),
+                );
                 alarms.extend(
                     accounts
                         .empty_groups()
@@ -107,7 +111,7 @@ fn other_issuers(accounts: &Accounts, issuer: &str) -> Vec<Alarm> {
     for (uid, link) in accounts.all_sign_on_links() {
         let can_sign_on = accounts
             .sign_on_links(uid)
-            .any(|it| is_same_issuer(&it.issuer, issuer));
+            .any(|other| is_same_issuer(&other.issuer, issuer));
         if !can_sign_on && !accounts.is_removed(uid) {
             *stranded.entry(&link.issuer).or_default() += 1;
         }

@@ -62,8 +62,9 @@ pub(super) async fn judge(shared: Arc<Shared>) {
 }
 
 fn has_sound_peer(shared: &Shared) -> bool {
-    let is_sound =
-        |it: &NodeReport| it.is_damaged == Some(false) && it.fitness.is_some_and(Fitness::stores);
+    let is_sound = |report: &NodeReport| {
+        report.is_damaged == Some(false) && report.fitness.is_some_and(Fitness::stores)
+    };
     shared.health.peers.pick(is_sound).contains(&true)
 }
 
@@ -72,12 +73,18 @@ fn in_cluster(shared: &Shared) -> Fitness {
     if shared
         .catch_up
         .alarm()
-        .is_some_and(|it| it.kind.is_waiting())
+        .is_some_and(|alarm| alarm.kind.is_waiting())
     {
         return Fitness::CannotStore;
     }
     let health = lock(&shared.health.latest).clone();
-    let count = |state| health.nodes.iter().filter(|it| it.state == state).count();
+    let count = |state| {
+        health
+            .nodes
+            .iter()
+            .filter(|node| node.state == state)
+            .count()
+    };
     let reached = count(Presence::Up).saturating_sub(1);
     Fitness::of_reach(reached, count(Presence::Down) + count(Presence::Awaited))
 }

@@ -96,8 +96,8 @@ pub async fn run(shared: Arc<Shared>) {
     start_job(&shared, "health", watch);
     start_job(&shared, "fitness", fitness::judge);
     start_job(&shared, "disk probes", fitness::probe_disk);
-    start_job(&shared, "read markers", |it| async move {
-        it.store.keep_synced().await
+    start_job(&shared, "read markers", |shared| async move {
+        shared.store.keep_synced().await
     });
     start_job(&shared, "disk usage", fitness::measure_disk);
     start_job(&shared, "health of older nodes", follow_released_nodes);
@@ -172,7 +172,10 @@ fn send_report(shared: &Shared, report: NodeReport) {
 
 /// Removes what changes all the time, and is no reason to send the report.
 fn without_numbers(mut report: NodeReport) -> NodeReport {
-    let of_bridges = report.bridges.iter_mut().flat_map(|it| &mut it.alarms);
+    let of_bridges = report
+        .bridges
+        .iter_mut()
+        .flat_map(|bridge| &mut bridge.alarms);
     for alarm in report.alarms.iter_mut().chain(of_bridges) {
         alarm.text.clear();
     }

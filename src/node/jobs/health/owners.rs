@@ -52,7 +52,7 @@ pub(super) async fn tell(shared: Arc<Shared>) {
             .turns(Order::ByName, shared.health.turn());
         let notice = lock(&shared.health.record)
             .notices
-            .due(&health, turns.map(|it| it.delay));
+            .due(&health, turns.map(|turns| turns.delay));
         let Some(notice) = notice.filter(|_| retry_at <= Instant::now()) else {
             continue;
         };
@@ -113,9 +113,9 @@ async fn post(
     let owners: Vec<(Uid, UserName)> = shared.accounts.look(|accounts| {
         let owners = accounts
             .users()
-            .filter(|(_, it)| it.rank == Rank::Owner && !it.removed);
+            .filter(|(_, account)| account.rank == Rank::Owner && !account.removed);
         owners
-            .filter_map(|(uid, it)| Some((uid.clone(), it.name.clone()?)))
+            .filter_map(|(uid, account)| Some((uid.clone(), account.name.clone()?)))
             .collect()
     });
     if owners.is_empty() {
@@ -157,8 +157,9 @@ async fn push_unstored(shared: &Shared, owner: &Uid, id: MessageId, text: String
         text,
     }]);
     let mut targets = shared.confirmed_targets(owner);
-    targets
-        .retain(|(_, it)| !it.only_urgent && shared.notifier.options().offers(it.address.kind()));
+    targets.retain(|(_, target)| {
+        !target.only_urgent && shared.notifier.options().offers(target.address.kind())
+    });
     let attempts = targets.iter().map(|(id, target)| {
         timeout(
             POST_WAIT_MAX,
@@ -177,7 +178,11 @@ async fn store(
     mut text: String,
     nonce: impl Fn(&RoomKey) -> Result<Nonce, Refusal>,
 ) -> Result<(), Refusal> {
-    let mut rooms = Vec::from_iter(owners.iter().map(|it| RoomKey::direct(&ALARMS_APP, &it.0)));
+    let mut rooms = Vec::from_iter(
+        owners
+            .iter()
+            .map(|owner| RoomKey::direct(&ALARMS_APP, &owner.0)),
+    );
     if let AlarmRoom::Room(wanted) = &shared.health.options().room {
         match find_room(shared, wanted, owners).await? {
             Some(room) => {
@@ -203,7 +208,7 @@ async fn store(
         // In a damaged database, a stored message may be unreadable, and would notify nobody.
         shared
             .store
-            .read(move |it| it.readable_message(&id))
+            .read(move |reader| reader.readable_message(&id))
             .await?;
     }
     Ok(())
@@ -275,7 +280,11 @@ fn nonce(
     health: &Health,
     minute_us: i64,
 ) -> Result<Nonce, Refusal> {
-    let about = Vec::from_iter(notice.told().map(|it| (&it.key, it.is_over, it.returns)));
+    let about = Vec::from_iter(
+        notice
+            .told()
+            .map(|alarm| (&alarm.key, alarm.is_over, alarm.returns)),
+    );
     let period = health.time.0 / (10 * minute_us);
     let hash = digest(&serde_json::json!([about, room.to_string(), period]).to_string());
     let prefix = if notice.begun.is_empty() {

@@ -154,7 +154,7 @@ impl Selection {
             return Ok(None);
         }
         let stored = reader.message_event(id)?;
-        let stored = stored.filter(|it| it.origin.is_of_import());
+        let stored = stored.filter(|stored| stored.origin.is_of_import());
         Ok(stored.map(|stored| ImportedEvent {
             ts: Ts(stored.ts.min(event.ts).0 - MOVE_US),
             room: event.room.clone(),
@@ -205,13 +205,13 @@ impl Selection {
             pin: ImportedPin::Unknown,
         };
         Ok(match &message.pin {
-            ImportedPin::By(uid, name) if pins.iter().all(|it| it.is_imported && !it.is_on) => {
+            ImportedPin::By(uid, name) if pins.iter().all(|pin| pin.is_imported && !pin.is_on) => {
                 vec![reaction(uid, name, last, true)]
             }
             ImportedPin::No => {
-                let imported = pins.iter().filter(|it| it.is_imported && it.is_on);
+                let imported = pins.iter().filter(|pin| pin.is_imported && pin.is_on);
                 imported
-                    .map(|it| reaction(&it.uid, &it.name, it.ts, false))
+                    .map(|pin| reaction(&pin.uid, &pin.name, pin.ts, false))
                     .collect()
             }
             _ => Vec::new(),
@@ -283,14 +283,14 @@ fn may_replace(reader: &Reader, event: &mut ImportedEvent) -> Result<bool, Store
         Body::Edit { id, text } => {
             let stored = reader
                 .message(id)?
-                .and_then(|it| it.text)
+                .and_then(|message| message.text)
                 .unwrap_or_default();
             let merged = with_stored_files(text.as_str(), &stored);
             Ok(merged.map(|merged| *text = Text::stored(merged)).is_some())
         }
         Body::Topic { .. } => Ok(reader
             .topic(&event.room)?
-            .is_none_or(|it| it.place.origin.is_of_import())),
+            .is_none_or(|topic| topic.place.origin.is_of_import())),
         _ => Ok(true),
     }
 }
@@ -311,7 +311,10 @@ fn completion(
     let Some(message) = FileMessage::parse(id.as_str()).filter(|_| may_differ) else {
         return Ok(None);
     };
-    let Some(stored) = reader.message(id)?.filter(|it| it.origin.is_of_import()) else {
+    let Some(stored) = reader
+        .message(id)?
+        .filter(|stored| stored.origin.is_of_import())
+    else {
         return Ok(None);
     };
     let (last, before) = (

@@ -84,10 +84,11 @@ impl VanishedMessages {
 /// The other rooms may have come from another workspace.
 fn channels_of_workspace(shared: &Shared, run: &ImportedLists) -> HashSet<RoomName> {
     let people = Vec::from_iter(run.people.iter().cloned());
-    shared.accounts.look(|it| {
-        it.imported
+    shared.accounts.look(|accounts| {
+        accounts
+            .imported
             .rooms_of(&people)
-            .map(|it| &it.state.room)
+            .map(|listed| &listed.state.room)
             .chain(&run.rooms)
             .cloned()
             .collect()
@@ -109,7 +110,7 @@ fn describe(
         ),
         RoomKey::Room(name) => match shared
             .accounts
-            .look(|it| Some(it.imported.room(name.as_str())?.state.name.clone()))
+            .look(|accounts| Some(accounts.imported.room(name.as_str())?.state.name.clone()))
         {
             Some(label) => format!("&{label}"),
             None => format!("#{}", shared.access().open_name(name)),

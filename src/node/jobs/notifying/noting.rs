@@ -119,7 +119,7 @@ impl Noting {
             true => self
                 .present_message(id.clone())
                 .await
-                .and_then(|it| it.text),
+                .and_then(|message| message.text),
             false => None,
         };
         let text = edited.as_deref().unwrap_or(text);
@@ -133,7 +133,7 @@ impl Noting {
             let effect = self.effect_of_reply(event).await;
             let has_stopped = effect
                 .as_ref()
-                .is_some_and(|it| it.stopped.contains(&answered));
+                .is_some_and(|effect| effect.stopped.contains(&answered));
             add_reason(
                 &mut notified,
                 (!has_stopped).then_some(answered),
@@ -153,8 +153,8 @@ impl Noting {
         // The other reasons may not have reached the person, who need not be in the room.
         let mentioned = notified
             .iter()
-            .filter(|it| *it.1 == Reason::SignedName)
-            .map(|it| it.0.clone())
+            .filter(|recipient| *recipient.1 == Reason::SignedName)
+            .map(|recipient| recipient.0.clone())
             .collect();
         self.recent
             .record(&id, event.ts, mentioned, self.shared.now());
@@ -254,7 +254,7 @@ impl Noting {
             ts < level.changed_at().max(recipient.settings.notify_changed)
         };
         let (message, written) = match edited {
-            Some(it) => (it.id.clone(), it.ts),
+            Some(edited) => (edited.id.clone(), edited.ts),
             None => (MessageId::new(&event.uid, &event.nonce), ts),
         };
         let is_quiet = is_paused_at(&self.shared, uid, ts) || recipient.is_quiet_at(ts.min(now));
@@ -277,7 +277,7 @@ impl Noting {
                 id: message.clone(),
                 origin: event.origin.clone(),
                 seq: event.seq,
-                edited_message: edited.map(|it| (it.origin.clone(), it.seq)),
+                edited_message: edited.map(|edited| (edited.origin.clone(), edited.seq)),
                 ts,
                 reaches_outsider: reason == Reason::SignedName,
             };

@@ -27,7 +27,7 @@ async fn look(shared: &Shared, given_up: &mut Vec<(MarkName, RoomKey)>) -> Resul
     let now = shared.now();
     let due = shared.store.read(move |reader| reader.due_reminders(now));
     let due = due.await?;
-    given_up.retain(|it| due.contains(it));
+    given_up.retain(|reminder| due.contains(reminder));
     for reminder in due {
         if given_up.contains(&reminder) {
             continue;
@@ -61,7 +61,7 @@ async fn remind(shared: &Shared, (name, room): (MarkName, RoomKey)) -> Result<()
     {
         return Ok(());
     }
-    if !shared.accounts.look(|it| it.is_banned(&uid)) {
+    if !shared.accounts.look(|accounts| accounts.is_banned(&uid)) {
         // Push services may read these messages, so a private room is not named. No text is copied, as it may be deleted.
         let text = match id {
             Some(Some(id)) if shared.is_public(&room) && shared.access().may_see(&room, &uid) => {

@@ -138,7 +138,7 @@ async fn send(
     let (checked, excerpts, unread) = shared.store.read(read).await?;
     drop(reading);
     *attempt = checked;
-    let Some(target) = find_target().filter(|it| !it.only_urgent) else {
+    let Some(target) = find_target().filter(|target| !target.only_urgent) else {
         attempt.give_up();
         return Ok(Vec::new());
     };
@@ -208,7 +208,7 @@ fn check(
             accounts
                 .urgent
                 .get(&note.id)
-                .is_some_and(|it| it.people.contains(&uid))
+                .is_some_and(|urgent| urgent.people.contains(&uid))
         };
         if shared.accounts.look(is_paged)
             || (note.edited_message.is_none()
@@ -225,7 +225,11 @@ fn check(
             is_paused_at(shared, &uid, note.ts) && !shared.passes_quiet_hours(&note.id, &uid);
         Ok(position.lacks(note, now) && !is_paused)
     };
-    let checked = attempt.check(now, |it| reader.or_empty(reader.register(it)), is_wanted)?;
+    let checked = attempt.check(
+        now,
+        |register| reader.or_empty(reader.register(register)),
+        is_wanted,
+    )?;
     shared
         .notifier
         .health

@@ -61,22 +61,25 @@ pub(crate) async fn run(shared: Arc<Shared>) {
         }
         shared.up_to_date(Need::CaughtUp).await;
         let (revision, mut alarms) = (shared.accounts.revision(), Vec::new());
-        let (expected, pages) = shared
-            .accounts
-            .look(|it| (it.heartbeats.clone(), it.urgent.about_heartbeats()));
+        let (expected, pages) = shared.accounts.look(|accounts| {
+            (
+                accounts.heartbeats.clone(),
+                accounts.urgent.about_heartbeats(),
+            )
+        });
         for (app, expected) in &expected {
             let own = pages
                 .iter()
-                .filter(|it| it.cause.overdue.iter().any(|it| it.app == *app));
+                .filter(|page| page.cause.overdue.iter().any(|overdue| overdue.app == *app));
             if let Err(reason) = job.look(app, expected, own.cloned().collect()).await {
                 alarms.push(cannot_page(&shared.named_user(app).name, &reason));
             }
         }
-        for page in pages.iter().filter(|it| {
-            it.cause
+        for page in pages.iter().filter(|page| {
+            page.cause
                 .overdue
                 .iter()
-                .all(|it| !expected.contains_key(&it.app))
+                .all(|overdue| !expected.contains_key(&overdue.app))
         }) {
             if let Err(error) = job
                 .resolve(page, "This heartbeat is no longer expected.")
@@ -103,7 +106,7 @@ impl Heartbeats {
         let shared = Arc::clone(&self.shared);
         let room = shared
             .accounts
-            .look(|it| it.app_account(app)?.rooms.first().cloned());
+            .look(|accounts| accounts.app_account(app)?.rooms.first().cloned());
         let room = RoomKey::Room(room.ok_or("the app is revoked, or has no room")?);
         let to = Addressees {
             groups: expected.groups.clone(),
@@ -116,9 +119,9 @@ impl Heartbeats {
         let register = Register::last_beat(app);
         let beat = shared
             .store
-            .read(move |it| it.register(&register))
+            .read(move |reader| reader.register(&register))
             .await
-            .map_err(|it| it.to_string())?;
+            .map_err(|error| error.to_string())?;
         let watched = Watched {
             app,
             expected,
@@ -126,29 +129,33 @@ impl Heartbeats {
             people,
             last: silent_since(expected, beat.time(), shared.now()),
         };
-        self.judge(&watched, pages).await.map_err(|it| it.message)?;
+        self.judge(&watched, pages)
+            .await
+            .map_err(|refusal| refusal.message)?;
         // Heartbeats must not vouch for an app whose alerts would be rejected. The refusal may name a private room.
         shared.check_may_page(app, &watched.room).map_err(|_| {
             "its creator is banned, it is silenced, or its room is archived".to_owned()
         })
     }
 
-    async fn judge(&mut self, it: &Watched<'_>, pages: Vec<Urgent>) -> Result<(), Refusal> {
+    async fn judge(&mut self, watched: &Watched<'_>, pages: Vec<Urgent>) -> Result<(), Refusal> {
         let shared = Arc::clone(&self.shared);
         let (waits, now, period) = (
             shared.notifier.waits(),
             shared.now(),
-            Duration::from_secs(it.expected.every_s.into()),
+            Duration::from_secs(watched.expected.every_s.into()),
         );
         self.seen
-            .retain(|app, (last, _)| app != it.app || *last == it.last);
+            .retain(|app, (last, _)| app != watched.app || *last == watched.last);
         let unchanged_for = self
             .seen
-            .entry(it.app.clone())
-            .or_insert((it.last, Instant::now()))
+            .entry(watched.app.clone())
+            .or_insert((watched.last, Instant::now()))
             .1
             .elapsed();
-        let last = it.last.min(Ts(now.0 - unchanged_for.as_micros() as i64));
+        let last = watched
+            .last
+            .min(Ts(now.0 - unchanged_for.as_micros() as i64));
         let (due, has_turn) = (after(last, period), |due| {
             shared.job_order().has_turn(due, waits.turn, now)
         });
@@ -156,12 +163,12 @@ impl Heartbeats {
         // This also ends a page from the other side of a partition. A node that only lags behind ends none.
         let is_outdated = |page: &Urgent| {
             page.cause.overdue.as_ref().is_some_and(|missed| {
-                missed.last != it.last && (missed.last < it.last || now < due)
+                missed.last != watched.last && (missed.last < watched.last || now < due)
             })
         };
         let (ended, mut open): (Vec<_>, Vec<_>) = pages.into_iter().partition(is_outdated);
         for page in &ended {
-            let text = match it.last > it.expected.at {
+            let text = match watched.last > watched.expected.at {
                 true => "A heartbeat has arrived.",
                 false => "An administrator has changed this heartbeat, so its time counts anew.",
             };
@@ -172,7 +179,7 @@ impl Heartbeats {
         }
         open.sort_by_key(|page| shared.clock.beginning_of(&page.id, page.since));
         let Some(newest) = open.pop() else {
-            return self.page(it, None).await;
+            return self.page(watched, None).await;
         };
         for replaced in open {
             self.end(&replaced).await?;
@@ -182,26 +189,31 @@ impl Heartbeats {
                 if page.state == Urgency::Unanswered
                     && has_turn(end_of_rounds(page.urgent.since, waits)) =>
             {
-                self.page(it, Some(&page.urgent.id)).await
+                self.page(watched, Some(&page.urgent.id)).await
             }
             Some(page) => forgotten_alerts::remind(&shared, page.urgent).await,
             None => Ok(()),
         }
     }
 
-    async fn page(&self, it: &Watched<'_>, unanswered: Option<&MessageId>) -> Result<(), Refusal> {
+    async fn page(
+        &self,
+        watched: &Watched<'_>,
+        unanswered: Option<&MessageId>,
+    ) -> Result<(), Refusal> {
         let shared = &self.shared;
         let nonce = nonce_of(&match unanswered {
             Some(id) => format!("heartbeat after {id}"),
-            None => format!("heartbeat {} {}", it.app, it.last.0),
+            None => format!("heartbeat {} {}", watched.app, watched.last.0),
         });
         let id = MessageId::new(&ALARMS_APP, &nonce);
         if shared.accounts.urgent(&id).await?.is_some() {
             // An administrator has resolved it, which holds until the next beat.
             return Ok(());
         }
-        let names = it.expected.groups.iter().cloned().chain(
-            it.expected
+        let names = watched.expected.groups.iter().cloned().chain(
+            watched
+                .expected
                 .people
                 .iter()
                 .map(|uid| shared.named_user(uid).name),
@@ -209,17 +221,17 @@ impl Heartbeats {
         let mut text = format!(
             "@{} No heartbeat from `{}` since {}. One is expected every {}.",
             Vec::from_iter(names).join(" @"),
-            shared.named_user(it.app).name,
-            it.last.format(&TimeZone::UTC, "%Y-%m-%d %H:%M UTC"),
-            duration(it.expected.every_s.into()),
+            shared.named_user(watched.app).name,
+            watched.last.format(&TimeZone::UTC, "%Y-%m-%d %H:%M UTC"),
+            duration(watched.expected.every_s.into()),
         );
         let down = Vec::from_iter(
             shared
                 .replicator()
                 .nodes()
                 .into_iter()
-                .filter(|it| !it.up)
-                .map(|it| it.name),
+                .filter(|node| !node.up)
+                .map(|node| node.name),
         );
         if matches!(
             shared.health.fitness(),
@@ -230,21 +242,26 @@ impl Heartbeats {
             text += &format!(" These servers are down or cut off: `{}`.", down.join(", "));
         }
         shared
-            .post_own_message(it.room.clone(), nonce, &text)
+            .post_own_message(watched.room.clone(), nonce, &text)
             .await?;
         let cause = PageCause {
-            groups: it.expected.groups.clone(),
+            groups: watched.expected.groups.clone(),
             continued: unanswered.is_some(),
             overdue: Some(OverdueHeartbeat {
-                app: it.app.clone(),
-                last: it.last,
+                app: watched.app.clone(),
+                last: watched.last,
             }),
         };
         shared
-            .make_urgent(id.clone(), it.room.clone(), it.people.clone(), cause)
+            .make_urgent(
+                id.clone(),
+                watched.room.clone(),
+                watched.people.clone(),
+                cause,
+            )
             .await?;
         shared
-            .react_as_chat(it.room.clone(), id, URGENT_SIGN, true)
+            .react_as_chat(watched.room.clone(), id, URGENT_SIGN, true)
             .await
     }
 

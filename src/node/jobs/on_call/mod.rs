@@ -31,7 +31,9 @@ pub(crate) async fn run(shared: Arc<Shared>) {
     loop {
         shared.up_to_date(Need::CaughtUp).await;
         let (revision, mut alarms) = (shared.accounts.revision(), Vec::new());
-        let groups = shared.accounts.look(|it| it.groups.for_paging());
+        let groups = shared
+            .accounts
+            .look(|accounts| accounts.groups.for_paging());
         for group in &groups {
             let schedule = shared.schedule(group);
             handovers
@@ -64,10 +66,10 @@ impl Handover {
         {
             return;
         }
-        let (changes, is_informed) = shared.accounts.look(|it| {
+        let (changes, is_informed) = shared.accounts.look(|accounts| {
             (
-                it.groups.schedule(group).len(),
-                it.groups.handed_over_at(group).is_some(),
+                accounts.groups.schedule(group).len(),
+                accounts.groups.handed_over_at(group).is_some(),
             )
         });
         // Two nodes whose clocks are far apart would otherwise undo each other's handovers without end.

@@ -29,13 +29,14 @@ impl Reachability {
         schedule: &Schedule,
     ) -> Option<Alarm> {
         let now = shared.now();
-        let (mut members, was_paged) = shared.accounts.look(|it| {
+        let (mut members, was_paged) = shared.accounts.look(|accounts| {
             (
-                it.groups.members_at(group, NEVER).to_vec(),
-                it.groups.was_paged(group),
+                accounts.groups.members_at(group, NEVER).to_vec(),
+                accounts.groups.was_paged(group),
             )
         });
-        members.retain(|uid| was_paged && !shared.accounts.look(|it| it.is_removed(uid)));
+        members
+            .retain(|uid| was_paged && !shared.accounts.look(|accounts| accounts.is_removed(uid)));
         for uid in members.iter().chain(schedule.people_since(now)) {
             self.follow_devices(shared, group, uid).await;
         }
@@ -43,7 +44,7 @@ impl Reachability {
         let shifts = Vec::from_iter(
             schedule
                 .shifts(now)
-                .take_while(|it| it.from.0 <= now.0 + DAY_US),
+                .take_while(|shift| shift.from.0 <= now.0 + DAY_US),
         );
         if shifts[0].person.is_none()
             && !members.is_empty()
@@ -55,10 +56,10 @@ impl Reachability {
                 names.join(", ")
             ));
         }
-        let rooms = shared.accounts.look(|it| it.alert_rooms(group));
+        let rooms = shared.accounts.look(|accounts| accounts.alert_rooms(group));
         let shut_out = shifts
             .iter()
-            .flat_map(|it| &it.person)
+            .flat_map(|shift| &shift.person)
             .find(|uid| rooms.iter().any(|room| !shared.access().may_see(room, uid)));
         problems.extend(shut_out.map(|uid| {
             format!(
@@ -103,7 +104,7 @@ impl Reachability {
             let text = format!(
                 "Your last notification device was removed, so pages for `@{group}` cannot reach you. {ADVICE}"
             );
-            let is_banned = shared.accounts.look(|it| it.is_banned(uid));
+            let is_banned = shared.accounts.look(|accounts| accounts.is_banned(uid));
             if is_banned
                 || shared
                     .tell_member(uid, &format!("lost device {lost}"), &text)

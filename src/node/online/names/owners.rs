@@ -61,7 +61,7 @@ impl Names {
     /// Returns the user, and the imported people whom they have claimed for their account.
     pub(crate) fn with_claimed<'a>(&'a self, uid: &'a Uid) -> Vec<&'a Uid> {
         let former = self.former_users.former(uid, |_| false).into_iter();
-        let claimed = former.filter(|it| self.imported.get(it).is_some());
+        let claimed = former.filter(|former_uid| self.imported.get(former_uid).is_some());
         std::iter::once(uid).chain(claimed).collect()
     }
 
@@ -105,7 +105,7 @@ impl Names {
                 continue;
             };
             let former = self.imported.names_of(&person.uid);
-            for former in former.filter(|it| !self.is_members(&it.key(), owner)) {
+            for former in former.filter(|former_name| !self.is_members(&former_name.key(), owner)) {
                 owners.by_name.insert(former.to_string(), name.clone());
             }
             let shown = (owner.clone(), name.clone());

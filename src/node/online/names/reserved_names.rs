@@ -58,7 +58,7 @@ impl Names {
         } else if facts
             .iter()
             .flat_map(|fact| &fact.changes)
-            .any(|it| matches!(it, Change::Name { .. }))
+            .any(|change| matches!(change, Change::Name { .. }))
         {
             self.find_owners();
         }
@@ -68,7 +68,7 @@ impl Names {
     fn add_member(&mut self, uid: &Uid, accounts: &Accounts, now: Ts) -> bool {
         let account = accounts.get(uid);
         let (name, former) = (
-            account.and_then(|it| it.name.as_ref()),
+            account.and_then(|account| account.name.as_ref()),
             self.members.get(uid),
         );
         let Some(name) = name.filter(|_| name != former) else {

@@ -94,7 +94,9 @@ impl Shared {
 
     /// Lets SSH keys, notification targets and second factors outlast the day on which the former secret is left out.
     async fn record_former_secret(&self) {
-        let missing = self.accounts.look(|it| it.secrets.missing_replacement());
+        let missing = self
+            .accounts
+            .look(|accounts| accounts.secrets.missing_replacement());
         if let Some(change) = missing.filter(|_| !self.accounts.held().is_empty())
             && let Err(error) = self.decide(Author::Machine, "", vec![change]).await
         {

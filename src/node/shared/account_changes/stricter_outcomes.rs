@@ -71,10 +71,11 @@ impl Shared {
             ),
             _ => return Ok(()),
         };
-        let owners = self.accounts.look(|it| {
+        let owners = self.accounts.look(|accounts| {
             Vec::from_iter(
-                it.members()
-                    .filter(|uid| it.rank(uid) == Rank::Owner)
+                accounts
+                    .members()
+                    .filter(|uid| accounts.rank(uid) == Rank::Owner)
                     .cloned(),
             )
         });

@@ -174,7 +174,7 @@ impl Shared {
     /// Returns whether the node has only what a backup knew, be it restored here or on the node that has filled this one.
     pub(crate) fn serves_backup(&self) -> bool {
         let alarm = self.catch_up.alarm();
-        alarm.is_some_and(|it| it.kind == AlarmKind::ServesBackup)
+        alarm.is_some_and(|alarm| alarm.kind == AlarmKind::ServesBackup)
     }
 
     /// Returns the restore of this data folder, until the chat has a fact about it.
@@ -182,7 +182,9 @@ impl Shared {
         let own = lock(&self.catch_up.record).restore?;
         let is_recorded = self.accounts.look(|accounts| {
             let mut known = accounts.team.restores.iter();
-            known.any(|it| it.backup_at == own.backup_at && it.restored_at >= own.restored_at)
+            known.any(|restore| {
+                restore.backup_at == own.backup_at && restore.restored_at >= own.restored_at
+            })
         });
         (!is_recorded).then_some(own)
     }
@@ -281,10 +283,10 @@ impl Shared {
             let pause = match verdict {
                 Verdict::Ready => {
                     let is_own_log = readiness.provenance == Provenance::Own;
-                    if let (false, Some(it)) =
+                    if let (false, Some(restore)) =
                         (is_own_log, &mut lock(&self.catch_up.record).restore)
                     {
-                        it.had_survivor = around.has_survivor();
+                        restore.had_survivor = around.has_survivor();
                     }
                     let Err(refusal) = self.start_team(is_own_log).await else {
                         break;
@@ -394,7 +396,7 @@ impl Shared {
         };
         let surveyed = survey(self.replicator(), &facts, peer_states, &nodes);
         // Another empty node may have begun a new chat, which has facts too.
-        if !events.is_empty() || self.accounts.look(|it| it.team.has_had_owner()) {
+        if !events.is_empty() || self.accounts.look(|accounts| accounts.team.has_had_owner()) {
             lock(&self.catch_up.data_missing).take();
         }
         Surroundings {

@@ -94,8 +94,8 @@ impl Knowledge for Shared {
     }
 
     fn knows_linked_clocks(&self) -> bool {
-        let linked = self.replicator().nodes().into_iter().filter(|it| it.up);
-        let names = BTreeSet::from_iter(linked.map(|it| it.name));
+        let linked = self.replicator().nodes().into_iter().filter(|node| node.up);
+        let names = BTreeSet::from_iter(linked.map(|node| node.name));
         names.len() < self.clock.clock_count() || !self.catch_up.has_built_in_engine()
     }
 }
@@ -147,7 +147,7 @@ impl Shared {
             return false;
         }
         let is_filling = self.compared_progress().is_filling(self.started.elapsed());
-        is_filling && self.backlog().is_some_and(|it| !it.is_stuck)
+        is_filling && self.backlog().is_some_and(|backlog| !backlog.is_stuck)
     }
 
     /// Returns `None` with an engine that is not built in, because it does not pass on what the peers have.
@@ -208,12 +208,12 @@ impl Shared {
     }
 
     pub(super) fn compared_progress(&self) -> MutexGuard<'_, Progress> {
-        let linked = self.replicator().nodes().into_iter().filter(|it| it.up);
+        let linked = self.replicator().nodes().into_iter().filter(|node| node.up);
         let roster = lock(&self.health.record).roster.nodes_of_other_processes();
         let own = OwnState {
             events: self.store.held(),
             facts: self.accounts.held(),
-            linked: linked.map(|it| it.name).collect(),
+            linked: linked.map(|node| node.name).collect(),
             roster,
         };
         if !self.catch_up.has_built_in_engine() {

@@ -196,7 +196,9 @@ impl Progress {
 
     /// Returns what the node lacks of its oldest goal, and of the events that only lost nodes had.
     pub(crate) fn missing(&self) -> Backlog {
-        let [events, facts, personal] = self.slowest().map_or([0; 3], |it| it.missing(&self.own));
+        let [events, facts, personal] = self
+            .slowest()
+            .map_or([0; 3], |peer| peer.missing(&self.own));
         let (mut lost, mut in_reach) = (VersionVector::new(), self.own.events.clone());
         let absent = self
             .lost
@@ -255,7 +257,7 @@ impl Progress {
         let mut names = BTreeSet::from_iter(self.own.roster.keys());
         for peer in self
             .linked()
-            .filter(|it| it.state_at >= Some(self.trusted_from))
+            .filter(|peer| peer.state_at >= Some(self.trusted_from))
         {
             if self.own.facts.includes(&peer.announced.facts) {
                 names.remove(&peer.name);

@@ -96,7 +96,7 @@ impl Surroundings {
     pub(crate) fn has_survivor(&self) -> bool {
         self.linked
             .iter()
-            .any(|it| matches!(it, PeerState::Ready | PeerState::Restarted))
+            .any(|peer| matches!(peer, PeerState::Ready | PeerState::Restarted))
     }
 }
 
@@ -115,7 +115,10 @@ impl PeerSearch {
 impl PeerState {
     /// Reads a node's state from its alarms. Nodes up to version 0.2.0 have no such alarms, and count as ready.
     pub(crate) fn from_alarms(alarms: &[Alarm]) -> PeerState {
-        if alarms.iter().any(|it| it.kind == AlarmKind::DataMissing) {
+        if alarms
+            .iter()
+            .any(|alarm| alarm.kind == AlarmKind::DataMissing)
+        {
             return PeerState::Emptied;
         }
         let state = alarms.iter().find_map(|alarm| match alarm.kind {

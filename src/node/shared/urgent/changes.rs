@@ -9,9 +9,9 @@ use crate::shared::Shared;
 
 impl Shared {
     pub(crate) fn check_may_page(&self, uid: &Uid, room: &RoomKey) -> Result<(), Refusal> {
-        let obstacle = self.accounts.look(|it| match it.app_account(uid).and_then(|app| app.maker.as_ref()) {
-        _ if it.is_guest(uid) => Some("a guest cannot send urgent messages: set a password, or use an app's token"),
-        Some(maker) if it.is_banned(maker) => Some("this app's creator is banned, so it cannot send urgent messages: create the app again"),
+        let obstacle = self.accounts.look(|accounts| match accounts.app_account(uid).and_then(|app| app.maker.as_ref()) {
+        _ if accounts.is_guest(uid) => Some("a guest cannot send urgent messages: set a password, or use an app's token"),
+        Some(maker) if accounts.is_banned(maker) => Some("this app's creator is banned, so it cannot send urgent messages: create the app again"),
         _ => None,
     });
         match obstacle {
@@ -60,9 +60,11 @@ impl Shared {
 
     /// This is a fact of its own, because those of urgent messages leave the memory.
     pub(crate) async fn mark_as_paged(&self, groups: &[String]) -> Result<(), Refusal> {
-        let new = groups
-            .iter()
-            .filter(|name| !self.accounts.look(|it| it.groups.was_paged(name)));
+        let new = groups.iter().filter(|name| {
+            !self
+                .accounts
+                .look(|accounts| accounts.groups.was_paged(name))
+        });
         let changes = Vec::from_iter(
             new.map(|name| ExtensionChange::GroupPaged { name: name.clone() }.into_change()),
         );

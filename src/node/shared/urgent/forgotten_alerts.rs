@@ -23,13 +23,13 @@ pub(crate) async fn remind(shared: &Arc<Shared>, urgent: Urgent) -> Result<(), R
         .urgent_states(vec![urgent.clone()])
         .await?
         .pop();
-    let Some(by) = state.and_then(|it| it.acknowledged_by) else {
+    let Some(by) = state.and_then(|urgent_state| urgent_state.acknowledged_by) else {
         return Ok(());
     };
     let name = shared.named_user(&by).name;
     let acknowledged_at = shared
         .store
-        .read(move |it| it.reacted_at(&id, ACKNOWLEDGED, &by))
+        .read(move |reader| reader.reacted_at(&id, ACKNOWLEDGED, &by))
         .await?;
     // All nodes count alike, so their reminders have the same ids.
     let number = (now.0 - acknowledged_at.unwrap_or(now).0) / pause_us;

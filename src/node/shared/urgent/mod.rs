@@ -53,9 +53,12 @@ impl Shared {
     /// Returns the urgent messages of the last day. A forward step of the clock makes none of them older.
     pub(crate) fn recent_urgent(&self) -> Vec<Urgent> {
         let (now, earliest) = (self.now(), self.clock.earliest_date(DAY_US));
-        let mut all = self.accounts.look(|it| it.urgent.after(earliest));
-        all.retain(|it| {
-            it.is_resolved() || self.clock.beginning_of(&it.id, it.since).0 > now.0 - DAY_US
+        let mut all = self
+            .accounts
+            .look(|accounts| accounts.urgent.after(earliest));
+        all.retain(|urgent| {
+            urgent.is_resolved()
+                || self.clock.beginning_of(&urgent.id, urgent.since).0 > now.0 - DAY_US
         });
         all
     }
@@ -121,45 +124,56 @@ impl Shared {
     }
 
     /// Returns `None` if the user may not read the message.
-    pub(crate) fn show_urgent(&self, it: &UrgentState, uid: &Uid) -> Option<UrgentMessage> {
+    pub(crate) fn show_urgent(
+        &self,
+        urgent_state: &UrgentState,
+        uid: &Uid,
+    ) -> Option<UrgentMessage> {
         self.access()
-            .may_see(&it.urgent.room, uid)
+            .may_see(&urgent_state.urgent.room, uid)
             .then(|| UrgentMessage {
-                room: self.access().room_label(&it.urgent.room, uid),
-                id: it.urgent.id.clone(),
-                from: it.author.clone(),
-                text: excerpt(&it.text),
-                people: it
+                room: self.access().room_label(&urgent_state.urgent.room, uid),
+                id: urgent_state.urgent.id.clone(),
+                from: urgent_state.author.clone(),
+                text: excerpt(&urgent_state.text),
+                people: urgent_state
                     .people()
                     .into_iter()
                     .take(NAMED_MAX)
                     .map(|uid| self.named_user(uid))
                     .collect(),
-                since: it.urgent.since,
-                state: it.state,
-                round: it.round,
-                alert: Some(self.urgent_alert(it, uid)),
-                may_acknowledge: (it.state.waits()
-                    && it.responders.may_acknowledge.contains(uid)
-                    && !it.responders.pages(uid))
+                since: urgent_state.urgent.since,
+                state: urgent_state.state,
+                round: urgent_state.round,
+                alert: Some(self.urgent_alert(urgent_state, uid)),
+                may_acknowledge: (urgent_state.state.waits()
+                    && urgent_state.responders.may_acknowledge.contains(uid)
+                    && !urgent_state.responders.pages(uid))
                 .then_some(true),
-                acknowledged_by: it.acknowledged_by.as_ref().map(|uid| self.named_user(uid)),
+                acknowledged_by: urgent_state
+                    .acknowledged_by
+                    .as_ref()
+                    .map(|uid| self.named_user(uid)),
             })
     }
 
     /// Decides how the message alerts the user, in all clients and on all devices.
-    pub(crate) fn urgent_alert(&self, it: &UrgentState, uid: &Uid) -> UrgentAlert {
-        if !it.state.waits() || !it.responders.pages(uid) {
+    pub(crate) fn urgent_alert(&self, urgent_state: &UrgentState, uid: &Uid) -> UrgentAlert {
+        if !urgent_state.state.waits() || !urgent_state.responders.pages(uid) {
             return UrgentAlert::None;
         }
-        match self.alert_by_settings(uid, &it.urgent.id.uid(), &it.urgent.room) {
-            UrgentAlert::Notify if it.state == Urgency::Unanswered => UrgentAlert::Show,
+        match self.alert_by_settings(
+            uid,
+            &urgent_state.urgent.id.uid(),
+            &urgent_state.urgent.room,
+        ) {
+            UrgentAlert::Notify if urgent_state.state == Urgency::Unanswered => UrgentAlert::Show,
             alert => alert,
         }
     }
 
     fn alert_by_settings(&self, uid: &Uid, author: &Uid, room: &RoomKey) -> UrgentAlert {
-        let settings = self.accounts.look(|it| it.settings(uid));
+        let settings = self.accounts.look(|accounts| accounts.settings(uid));
         let is_ignored = settings
             .ignore
             .iter()

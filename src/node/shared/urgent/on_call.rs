@@ -19,7 +19,7 @@ impl Shared {
         let now = self.now();
         self.accounts.look(|accounts| {
             Schedule::new(accounts.groups.schedule(group), |uid| {
-                let account = accounts.get(uid).filter(|it| it.removed)?;
+                let account = accounts.get(uid).filter(|account| account.removed)?;
                 Some(
                     account
                         .removed_at
@@ -32,10 +32,10 @@ impl Shared {
 
     /// Returns the members that the group should get, if its schedule names others than it has.
     pub(crate) fn due_handover(&self, group: &str, schedule: &Schedule) -> Option<Vec<Uid>> {
-        let (members, set_at) = self.accounts.look(|it| {
+        let (members, set_at) = self.accounts.look(|accounts| {
             (
-                it.groups.members_at(group, NEVER).to_vec(),
-                it.groups.handed_over_at(group),
+                accounts.groups.members_at(group, NEVER).to_vec(),
+                accounts.groups.handed_over_at(group),
             )
         });
         schedule.handover(&members, set_at, self.now())
@@ -72,13 +72,13 @@ impl Shared {
             return Ok(());
         };
         let mut pages = self.recent_urgent();
-        pages.retain(|it| {
-            !it.is_resolved()
-                && it.cause.groups.contains(&key)
-                && self.access().may_see(&it.room, person)
+        pages.retain(|page| {
+            !page.is_resolved()
+                && page.cause.groups.contains(&key)
+                && self.access().may_see(&page.room, person)
         });
         let mut pages = Arc::clone(self).urgent_states(pages).await?;
-        pages.retain(|it| it.state.waits());
+        pages.retain(|page| page.state.waits());
         let until = schedule.format_time(shift.until);
         let mut text = format!(
             "You are on call for `@{group}` until {until}. Open pages: {}.",

@@ -39,7 +39,7 @@ impl Shared {
         for name in BTreeSet::from_iter(names) {
             match self
                 .accounts
-                .look(|it| it.groups.members_at(&name, NEVER).is_empty())
+                .look(|accounts| accounts.groups.members_at(&name, NEVER).is_empty())
             {
                 true => found.people.extend(self.user_named(&name)),
                 false => found.groups.push(fold_name(&name)),
@@ -58,7 +58,7 @@ impl Shared {
             match on_call.is_empty() {
                 true => people.extend(
                     self.accounts
-                        .look(|it| it.groups.members_at(group, NEVER).to_vec()),
+                        .look(|accounts| accounts.groups.members_at(group, NEVER).to_vec()),
                 ),
                 false => people.extend(on_call.into_iter().map(|(uid, _)| uid)),
             }
@@ -78,9 +78,9 @@ impl Shared {
         for group in &urgent.cause.groups {
             let schedule = self.schedule(group);
             added.extend(schedule.paged(since, now, |uid| self.can_be_paged(uid, &author, room)));
-            self.accounts.look(|it| {
-                let present = it.groups.members_at(group, NEVER);
-                for (uid, from) in it.groups.set_after(group, since) {
+            self.accounts.look(|accounts| {
+                let present = accounts.groups.members_at(group, NEVER);
+                for (uid, from) in accounts.groups.set_after(group, since) {
                     may_acknowledge.insert(uid.clone());
                     // A wrong clock may have dated changes in the future. Of those, only the present members count.
                     match from <= now {

@@ -399,8 +399,8 @@ pub fn list(folder: &Path) -> Vec<(PathBuf, String)> {
         .into_iter()
         .flatten()
         .flatten()
-        .map(|it| it.path());
-    let files = BTreeSet::from_iter(files.filter(|it| it.is_file())).into_iter();
+        .map(|entry| entry.path());
+    let files = BTreeSet::from_iter(files.filter(|path| path.is_file())).into_iter();
     files
         .filter_map(|file| node_of(&file).ok().map(|node| (file, node)))
         .collect()

@@ -76,7 +76,7 @@ pub(crate) struct FolderRecord {
 
 /// Returns whether a node with this data folder has neither begun a chat nor finished joining one.
 pub fn is_new(folder: &Path) -> bool {
-    FolderRecord::load(folder, true).is_ok_and(|it| it.provenance == Provenance::New)
+    FolderRecord::load(folder, true).is_ok_and(|record| record.provenance == Provenance::New)
 }
 
 impl FolderRecord {

@@ -74,7 +74,7 @@ impl Replacement {
         let device = folder.metadata()?.dev();
         let is_mounted = |path: &&PathBuf| {
             path.symlink_metadata()
-                .is_ok_and(|it| it.dev() != device && it.is_dir())
+                .is_ok_and(|metadata| metadata.dev() != device && metadata.is_dir())
         };
         if let Some(path) = old_content_of(folder)?.iter().find(is_mounted) {
             return Err(io::Error::other(format!(
@@ -113,8 +113,8 @@ impl Drop for Replacement {
 /// Finishes a replacement that waits in this folder. A starting node calls this before it reads the folder.
 pub(crate) fn finish_pending(folder: &Path) -> io::Result<()> {
     let ready = folder.join(READY);
-    let age = fs::metadata(&ready).and_then(|it| it.modified());
-    let is_stale = age.is_ok_and(|it| it.elapsed().is_ok_and(|age| age > READY_FOR));
+    let age = fs::metadata(&ready).and_then(|metadata| metadata.modified());
+    let is_stale = age.is_ok_and(|modified| modified.elapsed().is_ok_and(|age| age > READY_FOR));
     if is_stale && !folder.join(SETTING_ASIDE).exists() && !content_of(folder)?.is_empty() {
         tracing::warn!(
             "the node keeps its data, because it was not restarted within an hour of `chat restore`"

@@ -267,7 +267,7 @@ impl Reader {
                 let id = MessageId::parse(&id?).map_err(StoreError::damaged("a message's id"))?;
                 messages.extend(
                     self.message(&id)?
-                        .filter(|it| !it.deleted && !users.contains(&id.uid())),
+                        .filter(|message| !message.deleted && !users.contains(&id.uid())),
                 );
             }
         }

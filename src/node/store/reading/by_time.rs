@@ -50,7 +50,10 @@ impl Reader {
             .after(rooms, Ts(ts.0 - 1), 1, held)?
             .messages
             .into_iter();
-        let mut ids = Vec::from_iter(page.filter(|it| it.ts == ts).map(|it| it.id));
+        let mut ids = Vec::from_iter(
+            page.filter(|message| message.ts == ts)
+                .map(|message| message.id),
+        );
         if !ids.is_empty() {
             return Ok(ids);
         }

@@ -59,14 +59,14 @@ impl Reader {
         if let Some(message) = self.unless_damaged(self.message(id))? {
             return Ok(message);
         }
-        let Some(at) = self.message_position(id)?.map(|it| it.position) else {
+        let Some(at) = self.message_position(id)?.map(|place| place.position) else {
             return Ok(None);
         };
         message_without_reactions(self.conn(), self.interner(), at)
             .map(Some)
             .or_else(|error| {
                 let event = event_at(self.conn(), self.interner(), at.oid, at.seq)?;
-                let event = event.filter(|it| !it.body.is_erased()).ok_or(error)?;
+                let event = event.filter(|event| !event.body.is_erased()).ok_or(error)?;
                 Ok(new_message(&event, false))
             })
     }
@@ -120,11 +120,14 @@ impl Reader {
         up_to: &VersionVector,
     ) -> Result<(Replay, u64), StoreError> {
         let (mut since, mut skipped, mut firsts) = (since.clone(), 0, Vec::new());
-        for (origin, last) in up_to.iter().filter(|it| !it.0.is_of_import()) {
+        for (origin, last) in up_to.iter().filter(|log| !log.0.is_of_import()) {
             let after = since.get(origin);
             let events =
                 self.readable_events(origin, after..last, SINGLE_EVENTS_MAX, usize::MAX)?;
-            let elsewhere = events.iter().take_while(|it| it.room != *room).count();
+            let elsewhere = events
+                .iter()
+                .take_while(|event| event.room != *room)
+                .count();
             let passed = match (events.get(elsewhere), events.last()) {
                 (Some(first), _) => first.seq - 1,
                 (None, Some(newest)) => newest.seq,
@@ -135,13 +138,14 @@ impl Reader {
             firsts.extend(events.into_iter().nth(elsewhere));
         }
         let mut items = Vec::new();
-        if let Some(event) = firsts.into_iter().min_by_key(|it| it.ts) {
+        if let Some(event) = firsts.into_iter().min_by_key(|event| event.ts) {
             since.advance(&event.origin, event.seq);
             let read = event.message_id().map(|id| self.readable_message(&id));
             let read = self.unless_damaged(read.unwrap_or(Ok(None)))?;
             skipped += u64::from(read.is_none());
             // Of a message that two nodes have accepted, only one copy counts.
-            let is_this = |it: &Message| it.origin == event.origin && it.seq == event.seq;
+            let is_this =
+                |message: &Message| message.origin == event.origin && message.seq == event.seq;
             let outcome = read.flatten().filter(is_this).map(Outcome::Message);
             items.extend(outcome.map(|outcome| Replayed { event, outcome }));
         }

@@ -27,7 +27,7 @@ impl Reader {
         let mut all = Vec::new();
         for id in select.query_map([], |row| row.get::<_, String>(0))? {
             let id = MessageId::parse(&id?).map_err(StoreError::damaged("a message's id"))?;
-            all.extend(self.message_position(&id)?.map(|it| (it.rid, id)));
+            all.extend(self.message_position(&id)?.map(|place| (place.rid, id)));
         }
         Ok(AllPins(all))
     }
@@ -42,7 +42,7 @@ impl Reader {
         let mut pinned = Vec::new();
         for room in rooms {
             let rid = self.rid(room)?;
-            for (_, id) in all.0.iter().filter(|it| Some(it.0) == rid) {
+            for (_, id) in all.0.iter().filter(|pin| Some(pin.0) == rid) {
                 pinned.extend(self.message(id)?);
             }
         }

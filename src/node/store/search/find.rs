@@ -166,8 +166,11 @@ fn conditions(index: &Connection, query: &Query) -> Result<Option<Vec<String>>, 
 /// Lets the index leave out the excluded words and authors, so that their messages need not be read. It keeps those with files,
 /// because it also has the words of their addresses.
 fn exclusions(index: &Connection, query: &Query) -> Result<String, IndexError> {
-    let is_exact = |it: &&Query| {
-        !it.needs_files && !it.needs_links && it.literals.is_empty() && it.from_imported.is_empty()
+    let is_exact = |excluded: &&Query| {
+        !excluded.needs_files
+            && !excluded.needs_links
+            && excluded.literals.is_empty()
+            && excluded.from_imported.is_empty()
     };
     let mut without = String::new();
     for excluded in query.excluded.iter().filter(is_exact) {
@@ -175,7 +178,7 @@ fn exclusions(index: &Connection, query: &Query) -> Result<String, IndexError> {
             conditions(index, excluded)?
                 .into_iter()
                 .flatten()
-                .map(|it| format!(" NOT ({it} NOT {FILE_LINK_WORD})")),
+                .map(|condition| format!(" NOT ({condition} NOT {FILE_LINK_WORD})")),
         );
     }
     Ok(without)
@@ -183,10 +186,11 @@ fn exclusions(index: &Connection, query: &Query) -> Result<String, IndexError> {
 
 fn is_excluded(query: &Query, message: &Message) -> bool {
     query.excluded_rooms.contains(&message.room)
-        || query
-            .excluded
-            .iter()
-            .any(|it| it.rooms.is_empty() && has_author(it, message) && matches_query(it, message))
+        || query.excluded.iter().any(|excluded| {
+            excluded.rooms.is_empty()
+                && has_author(excluded, message)
+                && matches_query(excluded, message)
+        })
 }
 
 /// Returns `None` for an empty scope.
@@ -286,7 +290,7 @@ fn matches_query(query: &Query, message: &Message) -> bool {
             && query
                 .literals
                 .iter()
-                .all(|it| text.to_lowercase().contains(it))
+                .all(|literal| text.to_lowercase().contains(literal))
             && (!query.needs_links || has_link())
     };
     let Some(id) = FileMessage::parse(message.id.as_str()) else {

@@ -357,7 +357,7 @@ impl SearchState {
                 state
                     .upgrade()
                     .iter()
-                    .for_each(|it| it.signal(|told| told.grown = true))
+                    .for_each(|state| state.signal(|told| told.grown = true))
             };
             *lock(&self.shared.wake_indexer) = Some(Box::new(wake));
         }

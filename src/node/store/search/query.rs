@@ -197,11 +197,11 @@ impl Query {
                 _ => return Ok(false),
             },
         }
-        if piece.quoted && piece.filter.is_none() && wide.is_some_and(|it| it.excludes) {
+        if piece.quoted && piece.filter.is_none() && wide.is_some_and(|syntax| syntax.excludes) {
             let options = piece
                 .text
                 .split_whitespace()
-                .filter(|it| it.starts_with('-'));
+                .filter(|word| word.starts_with('-'));
             self.literals.extend(options.map(str::to_lowercase));
         }
         Ok(true)
@@ -306,7 +306,7 @@ fn split_parts(text: &str, wide: Option<&WideSyntax<'_>>) -> Vec<QueryPart> {
         // Two minus signs begin an option, such as `--force`.
         let excluded = rest
             .strip_prefix('-')
-            .filter(|it| wide.is_some_and(|it| it.excludes) && !it.starts_with('-'));
+            .filter(|term| wide.is_some_and(|syntax| syntax.excludes) && !term.starts_with('-'));
         rest = excluded.unwrap_or(rest);
         let mut filters = FILTERS
             .iter()
@@ -322,7 +322,7 @@ fn split_parts(text: &str, wide: Option<&WideSyntax<'_>>) -> Vec<QueryPart> {
         let (piece, after) = if quoted {
             rest[1..].split_once('"').unwrap_or((&rest[1..], ""))
         } else if filter == Some(Filter::From)
-            && let Some(end) = wide.and_then(|it| end_of_full_name(rest, it))
+            && let Some(end) = wide.and_then(|syntax| end_of_full_name(rest, syntax))
         {
             rest.split_at(end)
         } else {
@@ -333,7 +333,7 @@ fn split_parts(text: &str, wide: Option<&WideSyntax<'_>>) -> Vec<QueryPart> {
             filter,
             text: piece.to_owned(),
             quoted,
-            excluded: excluded.map(|it| it[..it.len() - after.len()].to_owned()),
+            excluded: excluded.map(|term| term[..term.len() - after.len()].to_owned()),
         });
         rest = after.trim_start();
     }

@@ -139,7 +139,7 @@ impl Log {
             return self.delete_mark(name, rid);
         }
         let at = at.unwrap_or_else(|| self.clock.now());
-        let [listed, due, reminder] = [listed, due, reminder].map(|it| it.map(|ts| ts.0));
+        let [listed, due, reminder] = [listed, due, reminder].map(|time| time.map(|ts| ts.0));
         // A mark with a reminder expires by the reminder's time. Otherwise a node that was down could bring a cancelled one back.
         conn.prepare_cached(
             "INSERT INTO marks VALUES (?1, ?2, ?3, coalesce(?7, (SELECT first FROM threads WHERE key = ?2), ?4), ?5, ?6)
@@ -155,7 +155,7 @@ impl Log {
         };
         Ok(
             message_changes(&self.conn, id.uid().as_str(), id.nonce().as_str())?
-                .is_some_and(|it| it.deleted),
+                .is_some_and(|changes| changes.deleted),
         )
     }
 

@@ -54,19 +54,23 @@ impl ThreadIndexer<'_> {
 
     /// Indexes the present state of these messages, the last one first.
     pub fn update(&self, mut pending: Vec<MessageId>) -> Result<(), StoreError> {
-        let place = |entry: &Option<Entry>| entry.as_ref().map(|it| (it.tid, it.at));
+        let place = |entry: &Option<Entry>| entry.as_ref().map(|entry| (entry.tid, entry.at));
         while let Some(id) = pending.pop() {
             let wanted = self.wanted_entry(&id)?;
             let stored = Entry::read(self.conn, &id)?;
             if stored == wanted {
                 continue;
             }
-            stored.iter().try_for_each(|it| it.delete(self.conn))?;
-            wanted.iter().try_for_each(|it| it.insert(self.conn, &id))?;
+            stored
+                .iter()
+                .try_for_each(|entry| entry.delete(self.conn))?;
+            wanted
+                .iter()
+                .try_for_each(|entry| entry.insert(self.conn, &id))?;
             if place(&stored) != place(&wanted) {
                 stored
                     .iter()
-                    .try_for_each(|it| rows::delete_if_empty(self.conn, it.tid))?;
+                    .try_for_each(|entry| rows::delete_if_empty(self.conn, entry.tid))?;
                 pending.extend(self.replies_to(&id)?);
             }
         }
@@ -121,8 +125,8 @@ impl ThreadIndexer<'_> {
             .transpose()?;
         let parent = parent
             .flatten()
-            .filter(|it| it.place.position.ts < position.ts);
-        if let Some(parent) = parent.as_ref().filter(|it| it.place.rid == rid) {
+            .filter(|parent| parent.place.position.ts < position.ts);
+        if let Some(parent) = parent.as_ref().filter(|parent| parent.place.rid == rid) {
             return self
                 .entry(&message, self.thread_of(parent)?, false)
                 .map(Some);

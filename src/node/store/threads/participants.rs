@@ -94,7 +94,7 @@ impl Reader {
         let mut replies = Vec::new();
         for (ts, uid) in turns.into_iter().take(limit) {
             let at_that_time = self.thread_replies(thread, ts..Ts(ts.0 + 1), usize::MAX)?;
-            replies.extend(at_that_time.into_iter().find(|it| it.id.uid() == uid));
+            replies.extend(at_that_time.into_iter().find(|reply| reply.id.uid() == uid));
         }
         Ok(replies)
     }

@@ -166,7 +166,7 @@ impl Reader {
         while let Some(row) = rows.next()? {
             let name = MarkName::parse(&row.get::<_, String>(0)?);
             let keys = all.entry(self.room(row.get(1)?)?).or_default();
-            keys.extend(name.map(|it| it.key));
+            keys.extend(name.map(|name| name.key));
         }
         Ok(all)
     }

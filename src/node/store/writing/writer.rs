@@ -201,7 +201,8 @@ impl Writer {
         lock(&self.shared.disk).begin(Instant::now());
         // A request that meets damage fails its whole transaction, so in a damaged store each gets its own.
         let is_intact = self.shared.counters.damage.alarm().is_none();
-        let is_marker = |it: &WriteRequest| matches!(it, WriteRequest::MergeReadMarkers(..));
+        let is_marker =
+            |request: &WriteRequest| matches!(request, WriteRequest::MergeReadMarkers(..));
         // SQLite has to know before the transaction whether to sync it.
         let mut taken = vec![first];
         while is_intact

@@ -107,17 +107,21 @@ async fn cluster_view(shared: &Shared, fresh: bool) -> ClusterView {
                 .peers
                 .last()
                 .into_iter()
-                .flat_map(|it| it.bridges),
+                .flat_map(|report| report.bridges),
         );
     }
     let health = lock(&shared.health.latest).clone();
-    let is_recent =
-        |it: &&BridgeStatus| it.state == Presence::Up || health.time.0 - it.since.0 < NAME_KEPT_US;
+    let is_recent = |bridge: &&BridgeStatus| {
+        bridge.state == Presence::Up || health.time.0 - bridge.since.0 < NAME_KEPT_US
+    };
     let named = health.bridges.iter().filter(is_recent);
     ClusterView {
         alarms: AlarmCount::of(&health.alarms),
-        own_origins: Vec::from_iter(named.filter_map(|it| it.own_origin.clone())),
-        orders: bridges.into_iter().filter_map(|it| it.order).collect(),
+        own_origins: Vec::from_iter(named.filter_map(|bridge| bridge.own_origin.clone())),
+        orders: bridges
+            .into_iter()
+            .filter_map(|bridge| bridge.order)
+            .collect(),
     }
 }
 

@@ -34,15 +34,18 @@ impl BridgeLink {
             let asked = RoomRef::parse(label).ok();
             let channel =
                 asked.map(|asked| self.shared.access().channel_named(&room, &asked, &user.uid));
-            let readable = channel.filter(|it| {
-                it.room_label().as_deref() == Some(label)
-                    && self.shared.access().may_read_channel(it, &user.uid)
+            let readable = channel.filter(|channel| {
+                channel.room_label().as_deref() == Some(label)
+                    && self.shared.access().may_read_channel(channel, &user.uid)
             });
             let Some(channel) = readable else {
                 // Since the session entered the room on the other node, its user has been removed from the private
                 // room, or the room has become private and has a different name now.
                 let visible = self.shared.access().visible_channel(&room, &user.uid);
-                let (room, now) = (label.to_owned(), visible.and_then(|it| it.room_label()));
+                let (room, now) = (
+                    label.to_owned(),
+                    visible.and_then(|channel| channel.room_label()),
+                );
                 let expelled = ServerFrame::Account(AccountAnswer::Expelled { room, now });
                 self.send_frame(*id, &expelled);
                 continue;

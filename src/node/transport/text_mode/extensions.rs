@@ -105,7 +105,10 @@ impl TextMode {
                 indexed,
                 notes,
             } => {
-                notes.iter().flatten().for_each(|it| write_notice(out, it));
+                notes
+                    .iter()
+                    .flatten()
+                    .for_each(|note| write_notice(out, note));
                 let results = Results {
                     re: frame.re,
                     messages,

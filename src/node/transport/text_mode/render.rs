@@ -416,7 +416,8 @@ fn results(mode: &mut TextMode, results: &Results, out: &mut Vec<u8>) {
 
 /// Shows pinned messages, which arrive with the newest first.
 pub(super) fn pins(mode: &mut TextMode, messages: &[Message], more: bool, out: &mut Vec<u8>) {
-    mode.awaited.take_if(|it| *it == AwaitedRequest::Pins);
+    mode.awaited
+        .take_if(|awaited| *awaited == AwaitedRequest::Pins);
     if messages.is_empty() {
         return write_notice(out, "no pinned messages");
     }

@@ -52,14 +52,14 @@ impl TextMode {
 
     /// Enters one of an external member's rooms, and names the others.
     pub(super) fn enter_first_room(&mut self, rooms: &[RoomInfo], out: &mut Vec<u8>) {
-        let mut rooms = Vec::from_iter(rooms.iter().filter(|it| !it.room.starts_with('@')));
-        rooms.sort_by_key(|it| (it.private, std::cmp::Reverse(it.last)));
+        let mut rooms = Vec::from_iter(rooms.iter().filter(|info| !info.room.starts_with('@')));
+        rooms.sort_by_key(|info| (info.private, std::cmp::Reverse(info.last)));
         let Some(first) = rooms.first() else {
             let text = "you are in no room yet: ask a team member to add you";
             return write_notice(out, text);
         };
         if rooms.len() > 1 {
-            let names = Vec::from_iter(rooms.iter().map(|it| it.room.as_str())).join(", ");
+            let names = Vec::from_iter(rooms.iter().map(|info| info.room.as_str())).join(", ");
             write_notice(out, &format!("your rooms are {names}; /join goes to one"));
         }
         input::auto_join(self, &first.room, out);

@@ -157,7 +157,7 @@ impl Files {
     }
 
     pub(crate) fn is_copying(&self, id: TransferId) -> bool {
-        self.copying.as_ref().is_some_and(|it| it.0 == id)
+        self.copying.as_ref().is_some_and(|copying| copying.0 == id)
     }
 
     /// Returns the files of a message in the outbox.

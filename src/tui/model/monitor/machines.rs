@@ -33,7 +33,7 @@ pub(crate) struct MachineRow {
 pub(crate) const MACHINES: &[Column<MachineRow>] = &[
     Column { title: "NODE", cells: 4, text: |r| r.name.clone(), value: None, warns: |_| false },
     Column { title: "STATE", cells: 5, text: |r| r.state.to_owned(), value: None, warns: |r| !["up", NONE].contains(&r.state) },
-    Column { title: "BRIDGE", cells: 6, text: bridge_text, value: None, warns: |r| r.bridge.as_ref().is_some_and(|it| it.state != Presence::Up) },
+    Column { title: "BRIDGE", cells: 6, text: bridge_text, value: None, warns: |r| r.bridge.as_ref().is_some_and(|bridge| bridge.state != Presence::Up) },
     Column { title: "CERTIFICATE", cells: 0, text: certificate_text, value: Some(|r| r.certificate_s().unwrap_or(0) as f64), warns: |r| r.has(&[AlarmKind::CertificateExpired, AlarmKind::CertificateExpires, AlarmKind::CertificateNotRenewed]) },
     Column { title: "DISK FREE", cells: 0, text: disk_text, value: Some(|r| r.free_bytes().unwrap_or(0) as f64), warns: |r| r.has(&[AlarmKind::DiskLow, AlarmKind::CannotStore, AlarmKind::StoreStalled]) },
     Column { title: "BACKUP", cells: 0, text: backup_text, value: Some(|r| r.backup_s().map_or(f64::MAX, |s| s as f64)), warns: |r| r.has(&[AlarmKind::BackupFailed]) },
@@ -45,7 +45,7 @@ pub(crate) const MACHINES: &[Column<MachineRow>] = &[
     Column { title: "DELIVERY P99", cells: 0, text: |r| r.text(|f| format::micros(f.delivery_us.p99)), value: Some(|r| r.number(|f| f.delivery_us.p99)), warns: |r| r.number(|f| f.delivery_us.p99) > DELIVERY_P99_WARNING_US as f64 },
     Column { title: "UPTIME", cells: 0, text: |r| r.text(|f| format::duration(f.uptime_s)), value: Some(|r| r.number(|f| f.uptime_s)), warns: |_| false },
     Column { title: "VERSION", cells: 0, text: |r| r.text(|f| f.server.clone()), value: None, warns: |_| false },
-    Column { title: "BRIDGE NAME", cells: 0, text: |r| r.bridge.as_ref().map_or(NONE.to_owned(), |it| it.name.clone()), value: None, warns: |_| false },
+    Column { title: "BRIDGE NAME", cells: 0, text: |r| r.bridge.as_ref().map_or(NONE.to_owned(), |bridge| bridge.name.clone()), value: None, warns: |_| false },
 ];
 
 /// Returns the nodes in the order of their names, and then the bridges that have no row among them.

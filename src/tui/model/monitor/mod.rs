@@ -167,7 +167,8 @@ impl Monitor {
     /// The newest come first.
     pub(crate) fn event_rows(&self) -> Vec<&ClusterEvent> {
         let events = self.cluster().events.iter().rev();
-        let passes = |it: &&ClusterEvent| self.passes(&format!("{} {}", it.node, it.what.text()));
+        let passes =
+            |event: &&ClusterEvent| self.passes(&format!("{} {}", event.node, event.what.text()));
         events.filter(passes).collect()
     }
 
@@ -229,8 +230,11 @@ impl Monitor {
                     .machine_rows()
                     .into_iter()
                     .find(|row| Some(&row.name) == chosen.as_ref());
-                let name =
-                    |row: MachineRow| row.node.map(|it| it.name).or(row.bridge.map(|it| it.node));
+                let name = |row: MachineRow| {
+                    row.node
+                        .map(|node| node.name)
+                        .or(row.bridge.map(|bridge| bridge.node))
+                };
                 row.and_then(name).map(Detail::Node)
             }
             List::Rooms => chosen.map(Detail::Room),

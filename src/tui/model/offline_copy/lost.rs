@@ -20,7 +20,8 @@ pub(crate) struct LostMessages {
 
 impl LostMessages {
     pub fn add<'a>(&mut self, lost: impl Iterator<Item = &'a Message>) {
-        self.messages.extend(lost.filter(|it| !it.deleted).cloned());
+        self.messages
+            .extend(lost.filter(|message| !message.deleted).cloned());
         self.messages
             .sort_by(|a, b| (a.ts, &a.id).cmp(&(b.ts, &b.id)));
         self.messages.dedup_by(|a, b| a.id == b.id);
@@ -29,7 +30,7 @@ impl LostMessages {
     /// Returns whether there were any such messages.
     pub fn remove(&mut self, is_gone: impl Fn(&Message) -> bool) -> bool {
         let count = self.messages.len();
-        self.messages.retain(|it| !is_gone(it));
+        self.messages.retain(|message| !is_gone(message));
         self.messages.len() < count
     }
 

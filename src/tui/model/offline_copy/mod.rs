@@ -111,10 +111,10 @@ impl OfflineCopy {
             .retain(|name, _| answer.rooms.iter().any(|entry| entry.room == *name));
         self.dropped.clear();
         self.lost
-            .remove(|it| answer.since.covers(&it.origin, it.seq));
+            .remove(|message| answer.since.covers(&message.origin, message.seq));
         for entry in answer.rooms {
             self.lost
-                .remove(|lost| entry.messages.iter().any(|it| it.id == lost.id));
+                .remove(|lost| entry.messages.iter().any(|message| message.id == lost.id));
             if let Some(scope) = entry.reset {
                 let (heading, files) = self
                     .rooms
@@ -153,7 +153,7 @@ impl OfflineCopy {
 
     /// Adds a live message. If the copy has it already, that version may have later edits, and stays.
     pub fn add(&mut self, message: &Message) {
-        self.drop_lost(|it| it.id == message.id);
+        self.drop_lost(|lost| lost.id == message.id);
         if let Some(room) = self
             .rooms
             .get_mut(&message.room)
@@ -165,7 +165,7 @@ impl OfflineCopy {
             if self
                 .since
                 .as_ref()
-                .is_none_or(|it| !it.covers(&message.origin, message.seq))
+                .is_none_or(|since| !since.covers(&message.origin, message.seq))
             {
                 room.count_reply(&message.id, 1);
             }
@@ -215,11 +215,16 @@ impl OfflineCopy {
         };
         let (count, theirs) = (
             room.messages.len(),
-            other.rooms.get(name).map_or(&[][..], |it| &it.messages),
+            other
+                .rooms
+                .get(name)
+                .map_or(&[][..], |other_room| &other_room.messages),
         );
         room.messages.retain(|own| {
-            theirs.iter().any(|it| {
-                it.id == own.id && it.text == own.text && (is_pinned(it) || !is_pinned(own))
+            theirs.iter().any(|message| {
+                message.id == own.id
+                    && message.text == own.text
+                    && (is_pinned(message) || !is_pinned(own))
             })
         });
         if room.messages.len() < count {
@@ -231,7 +236,7 @@ impl OfflineCopy {
     pub fn drop_room(&mut self, name: &str) {
         if let Some(room) = self.rooms.remove(name) {
             self.dropped.push(room);
-            self.drop_lost(|it| it.room == name);
+            self.drop_lost(|message| message.room == name);
             self.mark(Unsaved::Urgent);
         }
     }
@@ -249,7 +254,7 @@ impl OfflineCopy {
             let limit = limit(name, room);
             if self
                 .lost
-                .remove(|it| it.room == *name && Some(it.ts) < limit)
+                .remove(|message| message.room == *name && Some(message.ts) < limit)
             {
                 self.unsaved = Unsaved::Urgent;
             }

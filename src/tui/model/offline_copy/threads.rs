@@ -49,7 +49,7 @@ impl RoomCopy {
     pub fn replies_to(&self, root: &MessageId) -> impl Iterator<Item = &Message> {
         self.messages
             .iter()
-            .filter(move |it| it.id != *root && self.root_of(it) == root)
+            .filter(move |message| message.id != *root && self.root_of(message) == root)
     }
 
     /// Returns the number of a thread's replies, including those that are left out.
@@ -73,7 +73,11 @@ impl RoomCopy {
     /// Notes the thread of each reply to a reply, while the copy still has the message between them.
     pub(super) fn find_roots(&mut self) {
         let (mut roots, mut found) = (HashMap::new(), Vec::new());
-        for message in self.messages.iter().filter(|it| it.reply_to.is_some()) {
+        for message in self
+            .messages
+            .iter()
+            .filter(|message| message.reply_to.is_some())
+        {
             let known = self.root_of(message);
             let root = roots.get(known).copied().unwrap_or(known);
             roots.insert(&message.id, root);
@@ -96,12 +100,18 @@ impl RoomCopy {
     pub(super) fn trim(&mut self) {
         self.find_roots();
         self.messages.retain(|message| !message.deleted);
-        let own = Vec::from_iter(self.newest().iter().rev().filter(|it| self.is_in_room(it)));
+        let own = Vec::from_iter(
+            self.newest()
+                .iter()
+                .rev()
+                .filter(|message| self.is_in_room(message)),
+        );
         if own.len() > NEWEST_MAX {
             self.scope.from = own[NEWEST_MAX - 1].ts;
         }
         let kept = self.kept_ids();
-        self.messages.retain(|it| kept.contains(it.id.as_str()));
+        self.messages
+            .retain(|message| kept.contains(message.id.as_str()));
         let threads = &mut self.threads;
         threads.replies.retain(|id, _| kept.contains(id));
         threads.roots.retain(|id, _| kept.contains(id));
@@ -120,17 +130,17 @@ impl RoomCopy {
             .newest()
             .iter()
             .rev()
-            .partition(|it| self.is_in_room(it));
+            .partition(|message| self.is_in_room(message));
         kept.extend(replies.into_iter().take(REPLIES_MAX));
         kept.extend(self.pins().take(PINS_MAX));
         kept.extend(self.replies_to_pins().take(PIN_REPLIES_MAX));
         kept.extend(
             self.messages
                 .iter()
-                .filter(|it| self.scope.saved.iter().any(|mark| mark.id == it.id)),
+                .filter(|message| self.scope.saved.iter().any(|mark| mark.id == message.id)),
         );
         kept.into_iter()
-            .flat_map(|it| [&it.id, self.root_of(it)])
+            .flat_map(|message| [&message.id, self.root_of(message)])
             .map(|id| id.as_str().to_owned())
             .collect()
     }
@@ -146,9 +156,9 @@ impl RoomCopy {
             .messages
             .iter()
             .rev()
-            .filter(|it| it.reply_to.is_some());
-        replies.filter(move |it| {
-            counts.get_mut(self.root_of(it)).is_some_and(|count| {
+            .filter(|message| message.reply_to.is_some());
+        replies.filter(move |message| {
+            counts.get_mut(self.root_of(message)).is_some_and(|count| {
                 *count += 1;
                 *count <= REPLIES_MAX
             })

@@ -92,7 +92,7 @@ impl AdminPanel {
     /// The first entry of each screen is harmless, so that sentences which were meant for a room change nothing.
     pub(crate) fn entries(&self) -> Vec<Entry<'_>> {
         let mut entries = Vec::new();
-        match self.screens.last().map(|it| &it.content) {
+        match self.screens.last().map(|screen| &screen.content) {
             None => {
                 entries.extend(self.table.actions.iter().map(Entry::Form));
                 entries.extend((!self.table.filters.is_empty()).then_some(Entry::Filters));
@@ -134,7 +134,7 @@ impl AdminPanel {
     }
 
     pub(crate) fn selected(&self) -> usize {
-        self.screens.last().map_or(self.at, |it| it.at)
+        self.screens.last().map_or(self.at, |screen| screen.at)
     }
 
     pub(crate) fn select(&mut self, at: usize) {
@@ -142,7 +142,7 @@ impl AdminPanel {
         *self
             .screens
             .last_mut()
-            .map_or(&mut self.at, |it| &mut it.at) = at;
+            .map_or(&mut self.at, |screen| &mut screen.at) = at;
     }
 
     pub(crate) fn push(&mut self, content: Content) {
@@ -199,7 +199,7 @@ pub(crate) fn filled_in(form: &Form, inputs: &[Composer]) -> FormValues {
             FieldKind::Flag => FormValue::Flag(text == "yes"),
             FieldKind::SomeOf | FieldKind::Rooms | FieldKind::People => FormValue::Names(
                 text.split([' ', ','])
-                    .filter(|it| !it.is_empty())
+                    .filter(|name| !name.is_empty())
                     .map(str::to_owned)
                     .collect(),
             ),

@@ -124,7 +124,10 @@ impl State {
 
     /// Returns the commands for the network client after an event whose effects had the commands `released`.
     pub(crate) fn take_commands(&mut self, released: Vec<Command>) -> Vec<AnyCommand> {
-        let shown = self.rooms.get(self.active).and_then(|it| it.to_room_ref());
+        let shown = self
+            .rooms
+            .get(self.active)
+            .and_then(|room| room.to_room_ref());
         let requests = &mut self.requests;
         let has_moved = requests.shown.replace(shown.clone()).as_ref() != Some(&shown);
         let mut commands = Vec::from_iter(has_moved.then_some(AnyCommand::Show(shown)));
@@ -158,7 +161,7 @@ impl State {
         self.requests
             .pending
             .values()
-            .any(|it| it.topic == Some(topic))
+            .any(|pending| pending.topic == Some(topic))
     }
 
     pub(crate) fn take_pending(&mut self, re: Option<&Re>) -> Option<Pending> {
@@ -304,7 +307,7 @@ fn store<T, H: Handled>(handle: impl FnOnce(&mut State, T) -> H + Keepable) -> S
 
 pub(crate) fn answer_in<A: Answer>(frame: Option<AnyFrame>) -> Result<A, Failure> {
     let error = match &frame {
-        Some(AnyFrame::Released(ServerFrame::Error(it))) => Some(Box::new(it.clone())),
+        Some(AnyFrame::Released(ServerFrame::Error(error))) => Some(Box::new(error.clone())),
         _ => None,
     };
     let failure = |code, why: &str| Failure {
@@ -314,8 +317,10 @@ pub(crate) fn answer_in<A: Answer>(frame: Option<AnyFrame>) -> Result<A, Failure
     };
     match frame {
         None => Err(failure(None, CONNECTION_LOST)),
-        Some(AnyFrame::Released(ServerFrame::Error(it))) if it.code != ErrorCode::UnknownType => {
-            Err(failure(Some(it.code), &it.message))
+        Some(AnyFrame::Released(ServerFrame::Error(error)))
+            if error.code != ErrorCode::UnknownType =>
+        {
+            Err(failure(Some(error.code), &error.message))
         }
         // A node that answers with another frame does not know the request either, so a retry would not help.
         Some(frame) => frame

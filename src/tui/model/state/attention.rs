@@ -133,7 +133,7 @@ impl State {
             (None, None) => true,
         };
         let is_known = |word: &str| {
-            let is_it = |name: &str| match name.is_ascii() && word.is_ascii() {
+            let is_named_by_word = |name: &str| match name.is_ascii() && word.is_ascii() {
                 true => name.eq_ignore_ascii_case(word),
                 false => fold_name(name) == fold_name(word),
             };
@@ -144,14 +144,15 @@ impl State {
                     && room
                         .members
                         .as_ref()
-                        .is_none_or(|all| all.iter().any(|it| is_it(&it.name)))
+                        .is_none_or(|all| all.iter().any(|member| is_named_by_word(&member.name)))
             };
-            group_words().any(is_it)
+            group_words().any(is_named_by_word)
                 || (self.directory.on_demand.lacks_people && may_be_member())
                 || groups.any(|group| {
-                    is_it(&group.name) && group.members.iter().any(|member| may_read(&member.uid))
+                    is_named_by_word(&group.name)
+                        && group.members.iter().any(|member| may_read(&member.uid))
                 })
-                || people.any(|person| is_it(&person.name) && may_read(&person.uid))
+                || people.any(|person| is_named_by_word(&person.name) && may_read(&person.uid))
         };
         self.directory.loaded_at.is_none() || signed_names(text).any(is_known)
     }
@@ -168,7 +169,7 @@ impl State {
         self.attention
             .unread_threads
             .iter()
-            .map(|it| it.unread)
+            .map(|thread| thread.unread)
             .sum()
     }
 
@@ -178,7 +179,10 @@ impl State {
         if !self.counting.separates_replies {
             return (unread, mentions);
         }
-        let counted = self.rooms.iter().map(|it| it.count.mentions_in_threads());
+        let counted = self
+            .rooms
+            .iter()
+            .map(|room| room.count.mentions_in_threads());
         let replies = self.unread_replies().saturating_sub(counted.sum());
         (
             unread.saturating_add(replies),
@@ -210,10 +214,10 @@ impl State {
     /// a folded read has passed before stay unread, and only the node knows them.
     pub(crate) fn read_threads_in(&mut self, room: &str) {
         let mut unread = std::mem::take(&mut self.attention.unread_threads);
-        unread.retain(|it| {
-            it.room != room
-                || it.first_unread != self.attention.fresh_reply
-                || !self.has_read_past(it)
+        unread.retain(|thread| {
+            thread.room != room
+                || thread.first_unread != self.attention.fresh_reply
+                || !self.has_read_past(thread)
         });
         self.attention.unread_threads = unread;
         self.recount_threads_in(Some(room));
@@ -225,7 +229,7 @@ impl State {
             let room = &self.rooms[at];
             let mut messages = room.timeline.messages_newest_first();
             !self.folds_replies_in(room)
-                && messages.any(|it| it.ts == thread.last && room.has_read(it))
+                && messages.any(|message| message.ts == thread.last && room.has_read(message))
         })
     }
 
@@ -242,7 +246,7 @@ impl State {
         unread.retain(|known| known.id != thread.id);
         if thread.following && thread.unread > 0 {
             unread.insert(
-                unread.partition_point(|it| it.last > thread.last),
+                unread.partition_point(|other| other.last > thread.last),
                 thread.clone(),
             );
         }
@@ -282,7 +286,7 @@ impl State {
             self.attention
                 .urgent
                 .iter()
-                .filter(move |it| it.state == state && self.is_awaited_by(it))
+                .filter(move |urgent| urgent.state == state && self.is_awaited_by(urgent))
         };
         in_state(Urgency::Open).chain(in_state(Urgency::Unanswered))
     }

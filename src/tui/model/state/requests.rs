@@ -145,13 +145,14 @@ impl State {
 
     pub(crate) fn is_leaving(&self, room: &str) -> bool {
         self.rooms_asking(&RoomRequest::Leaving)
-            .any(|it| it == room)
+            .any(|name| name == room)
     }
 
     /// Returns whether the client has sent a read marker for this room that the node has not confirmed yet. A room list
     /// that arrives before the confirmation has an outdated unread count for the room.
     pub fn has_pending_read(&self, room: &str) -> bool {
-        self.rooms_asking(&RoomRequest::Read).any(|it| it == room)
+        self.rooms_asking(&RoomRequest::Read)
+            .any(|name| name == room)
     }
 
     /// Drops the requests about a closed room. Otherwise, if the user reopened the room, a late page of history might
@@ -178,10 +179,12 @@ impl State {
         &mut self,
         keep: impl Fn(&mut String, &RoomRequest) -> bool,
     ) {
-        self.requests.pending.retain(|_, it| match &mut it.handler {
-            Handler::Room(room, about) => keep(room, about),
-            Handler::Function(_) => true,
-        });
+        self.requests
+            .pending
+            .retain(|_, pending| match &mut pending.handler {
+                Handler::Room(room, about) => keep(room, about),
+                Handler::Function(_) => true,
+            });
         self.retain_asked(keep);
     }
 
@@ -190,7 +193,7 @@ impl State {
             .requests
             .pending
             .values()
-            .filter_map(|it| match &it.handler {
+            .filter_map(|pending| match &pending.handler {
                 Handler::Room(room, about) => Some((room, about)),
                 Handler::Function(_) => None,
             });

@@ -154,7 +154,7 @@ impl State {
     /// Returns whether the room is open, and its messages arrive live.
     pub(crate) fn is_in_room(&self, name: &str) -> bool {
         let room = self.index_of(name).map(|at| &self.rooms[at]);
-        room.is_some_and(|it| it.is_direct() || it.membership == Membership::Joined)
+        room.is_some_and(|room| room.is_direct() || room.membership == Membership::Joined)
     }
 
     pub(crate) fn shows_archived_room(&self) -> bool {

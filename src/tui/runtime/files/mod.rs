@@ -251,7 +251,8 @@ impl Runtime {
     /// Wipes the screen if it has an image that must go. Call this before a draw.
     pub(super) fn before_draw(&mut self) -> io::Result<()> {
         let wanted = viewed_sequence(&self.state);
-        let is_gone = |drawn: &mut Arc<str>| wanted.is_none_or(|it| !Arc::ptr_eq(drawn, &it));
+        let is_gone =
+            |drawn: &mut Arc<str>| wanted.is_none_or(|sequence| !Arc::ptr_eq(drawn, &sequence));
         if self.files.drawn.take_if(is_gone).is_some() {
             terminal::wipe(&mut self.screen)?;
         }

@@ -50,7 +50,7 @@ impl KnownServers {
             }
             // Without TLS, nothing tells a transfer that another program has taken the port.
             (ClientEvent::Offline { .. }, known) => {
-                known.take_if(|it| it.address.starts_with("http://"));
+                known.take_if(|server| server.address.starts_with("http://"));
             }
             _ => {}
         }

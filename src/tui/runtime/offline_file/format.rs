@@ -66,7 +66,9 @@ pub(super) fn read(path: &Path) -> Option<OfflineCopy> {
 
 /// Returns the files that the index names.
 pub(super) fn room_files(path: &Path) -> Vec<PathBuf> {
-    let files = read_index(path).into_iter().flat_map(|(_, it)| it.files);
+    let files = read_index(path)
+        .into_iter()
+        .flat_map(|(_, index)| index.files);
     files.map(|(_, hash)| room_file(path, hash)).collect()
 }
 
@@ -102,7 +104,7 @@ pub(super) fn files_in(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
 /// Also removes the unfinished files of a killed client, and goes on after a failure.
 fn remove_rooms(path: &Path, kept: &HashSet<PathBuf>) -> io::Result<()> {
     let (prefix, mut result) = (room_prefix(path), Ok(()));
-    for file in files_in(path.parent().unwrap_or(path)).filter(|it| !kept.contains(it)) {
+    for file in files_in(path.parent().unwrap_or(path)).filter(|file| !kept.contains(file)) {
         let name = file.file_name().unwrap_or_default().to_string_lossy();
         if name.trim_start_matches('.').starts_with(&prefix) {
             result = result.and(remove_file(&file));

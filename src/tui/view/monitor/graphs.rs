@@ -53,7 +53,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     if area.height < GRAPH_ROWS_MIN {
         let lines = GRAPHS.iter().take(area.height.into());
         return draw_lines(
-            lines.map(|it| it.sparkline(theme, cluster, area.width)),
+            lines.map(|graph| graph.sparkline(theme, cluster, area.width)),
             area,
             buffer,
         );

@@ -150,7 +150,11 @@ impl<T> TableView<'_, T> {
                 None => format!("{gap}{text}{free}"),
             }
         };
-        let heading = String::from_iter(columns.iter().map(|it| cell(it, &self.title(it.0))));
+        let heading = String::from_iter(
+            columns
+                .iter()
+                .map(|placed| cell(placed, &self.title(placed.0))),
+        );
         let has_focus = monitor.list == self.list;
         let mut lines = vec![Line::styled(
             heading,
@@ -161,14 +165,14 @@ impl<T> TableView<'_, T> {
             },
         )];
         for (index, row) in shown {
-            let span = |it: &(usize, usize)| {
-                let column = &self.columns[it.0];
+            let span = |placed: &(usize, usize)| {
+                let column = &self.columns[placed.0];
                 let style = if (column.warns)(row) {
                     theme.warning()
                 } else {
                     theme.plain()
                 };
-                Span::styled(cell(it, &(column.text)(row)), style)
+                Span::styled(cell(placed, &(column.text)(row)), style)
             };
             let mut line = match instead(row) {
                 Some(words) => {
@@ -216,10 +220,13 @@ impl<T> TableView<'_, T> {
             (at, widest.max(column.cells).max(width(&self.title(at))))
         };
         let mut columns = Vec::from_iter(self.columns.iter().enumerate().map(with_width));
-        let used = |columns: &[(usize, usize)]| columns.iter().map(|it| it.1).sum::<usize>();
+        let used =
+            |columns: &[(usize, usize)]| columns.iter().map(|placed| placed.1).sum::<usize>();
         let sorted = self.state.monitor.table(self.list).sort.column;
         while used(&columns) + GAP_MIN * (columns.len() - 1) > cells
-            && let Some(last) = columns.iter().rposition(|it| it.0 != 0 && it.0 != sorted)
+            && let Some(last) = columns
+                .iter()
+                .rposition(|placed| placed.0 != 0 && placed.0 != sorted)
         {
             columns.remove(last);
         }

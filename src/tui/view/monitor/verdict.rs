@@ -34,13 +34,19 @@ pub fn draw_header(state: &State, alarms: &[Alarm], area: Rect, buffer: &mut Buf
             cluster
                 .nodes
                 .values()
-                .filter(|it| it.state == state)
+                .filter(|node| node.state == state)
                 .count()
         };
         let up = nodes(NodeState::Up);
         spans.extend(tally(theme, " nodes:", up, nodes(NodeState::Down)));
         let health = cluster.health();
-        let bridges = |state| health.bridges.iter().filter(|it| it.state == state).count();
+        let bridges = |state| {
+            health
+                .bridges
+                .iter()
+                .filter(|bridge| bridge.state == state)
+                .count()
+        };
         if !health.bridges.is_empty() {
             spans.extend(tally(
                 theme,

@@ -199,7 +199,7 @@ impl Alert {
     pub(in crate::hooks) fn severity(&self) -> String {
         self.labels
             .get("severity")
-            .map_or(String::new(), |it| it.to_lowercase())
+            .map_or(String::new(), |severity| severity.to_lowercase())
     }
 
     pub(in crate::hooks) fn order(&self) -> impl Ord + '_ {

@@ -98,14 +98,15 @@ pub(super) fn notice(
         .and_then(|payload| json::parse(payload, MESSAGE_LIMITS).ok())
         && let Some(text) = convert(&payload.json)
     {
-        return text_notice(&text, payload.used.is_cut).map(|it| with_priority(it, &payload.json));
+        return text_notice(&text, payload.used.is_cut)
+            .map(|notice| with_priority(notice, &payload.json));
     }
     let Parsed { json, used } = match parsed.used.exceeds(MESSAGE_LIMITS) {
         true => json::parse(&body, MESSAGE_LIMITS).map_err(|_| no_text())?,
         false => parsed,
     };
     let text = convert(&json).or(event).unwrap_or_default();
-    text_notice(&text, used.is_cut).map(|it| with_priority(it, &json))
+    text_notice(&text, used.is_cut).map(|notice| with_priority(notice, &json))
 }
 
 /// Applies Mattermost's `priority`.

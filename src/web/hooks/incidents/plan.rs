@@ -75,7 +75,11 @@ impl<'a> Plan<'a> {
         mut has_grown: bool,
     ) -> Plan<'a> {
         let comparison = Comparison::new(report, open);
-        let news = Vec::from_iter(report.newest_first().filter(|it| comparison.fires(it)));
+        let news = Vec::from_iter(
+            report
+                .newest_first()
+                .filter(|alert| comparison.fires(alert)),
+        );
         let mut plan = Plan {
             is_firing: !news.is_empty(),
             news,
@@ -83,16 +87,17 @@ impl<'a> Plan<'a> {
         };
         let (mut unanswered, mut kept) = (HashSet::new(), Vec::new());
         for message in open.iter().rev() {
-            let verdicts = Vec::from_iter(message.alerts.iter().map(|it| comparison.verdict(it)));
+            let verdicts =
+                Vec::from_iter(message.alerts.iter().map(|alert| comparison.verdict(alert)));
             let firing = Vec::from_iter(verdicts.iter().filter_map(Verdict::firing));
             let leading = firing
                 .iter()
                 .copied()
-                .max_by_key(|it| (pages(it), it.firing.start));
+                .max_by_key(|alert| (pages(alert), alert.firing.start));
             let is_stale = message
                 .alerts
                 .iter()
-                .all(|it| report.complete_until > Some(Ts(it.start.0 + STALE_US)));
+                .all(|recorded| report.complete_until > Some(Ts(recorded.start.0 + STALE_US)));
             let ending = match (leading.map(&pages), message.urgency) {
                 (Some(_), urgency)
                     if std::mem::take(&mut has_grown) || urgency == Some(Urgency::Resolved) =>
@@ -100,7 +105,7 @@ impl<'a> Plan<'a> {
                     Some(Ending::Continued)
                 }
                 (Some(true), Some(Urgency::Unanswered)) => {
-                    unanswered.extend(firing.iter().map(|it| it.id));
+                    unanswered.extend(firing.iter().map(|alert| alert.id));
                     Some(Ending::Continued)
                 }
                 (Some(true), _) => None,
@@ -118,10 +123,10 @@ impl<'a> Plan<'a> {
                 .alerts
                 .iter()
                 .zip(&verdicts)
-                .filter(|(_, it)| it.has_ended());
+                .filter(|(_, verdict)| verdict.has_ended());
             plan.partly_ended.push((
                 message.nonce.clone(),
-                ended.map(|(it, _)| it.clone()).collect(),
+                ended.map(|(alert, _)| alert.clone()).collect(),
             ));
             kept.extend(leading.map(|leading| Kept {
                 message,
@@ -131,7 +136,7 @@ impl<'a> Plan<'a> {
         }
         plan.choose_message(kept, &unanswered, pages);
         plan.ended
-            .sort_by_key(|(_, it)| !matches!(it, Ending::Resolved(_)));
+            .sort_by_key(|(_, ending)| !matches!(ending, Ending::Resolved(_)));
         plan
     }
 
@@ -144,35 +149,37 @@ impl<'a> Plan<'a> {
     ) {
         let shown: HashSet<Hash> = kept
             .iter()
-            .flat_map(|it| &it.firing)
-            .map(|it| it.id)
+            .flat_map(|candidate| &candidate.firing)
+            .map(|alert| alert.id)
             .collect();
-        self.news.retain(|it| !shown.contains(&it.id));
+        self.news.retain(|alert| !shown.contains(&alert.id));
         // The alerts that could not page so far share one message, which each report tries again.
         let (mut rejected, mut kept): (Vec<_>, Vec<_>) = kept
             .into_iter()
-            .partition(|it| pages(it.leading) && it.message.urgency.is_none());
-        if rejected.len() > 1 || self.news.iter().any(|it| pages(it)) {
-            for it in rejected.drain(..) {
-                self.news.extend(it.firing);
-                self.ended.push((it.message.clone(), Ending::Continued));
+            .partition(|candidate| pages(candidate.leading) && candidate.message.urgency.is_none());
+        if rejected.len() > 1 || self.news.iter().any(|alert| pages(alert)) {
+            for candidate in rejected.drain(..) {
+                self.news.extend(candidate.firing);
+                self.ended
+                    .push((candidate.message.clone(), Ending::Continued));
             }
         }
         // Alerts of lower severity join a message that pages, but no page gets a text that has only those.
-        kept.retain(|it| {
-            pages(it.leading) || (it.message.urgency.is_none() && self.news.is_empty())
+        kept.retain(|candidate| {
+            pages(candidate.leading)
+                || (candidate.message.urgency.is_none() && self.news.is_empty())
         });
-        let paging = Vec::from_iter(self.news.iter().copied().filter(|it| pages(it)));
+        let paging = Vec::from_iter(self.news.iter().copied().filter(|alert| pages(alert)));
         let current = rejected
             .iter()
             .chain(&kept)
-            .min_by_key(|it| !pages(it.leading))
+            .min_by_key(|candidate| !pages(candidate.leading))
             .filter(|_| paging.is_empty());
-        let first_new = paging.iter().rfind(|it| !unanswered.contains(&it.id));
+        let first_new = paging.iter().rfind(|alert| !unanswered.contains(&alert.id));
         self.is_continued = !paging.is_empty() && first_new.is_none();
-        self.current = current.map(|it| it.message.nonce.clone());
+        self.current = current.map(|current| current.message.nonce.clone());
         self.leading = current
-            .map(|it| &it.leading)
+            .map(|current| &current.leading)
             .or(first_new)
             .or(paging.last())
             .or(self.news.first())
@@ -184,9 +191,11 @@ impl<'a> Plan<'a> {
 /// alerts move to a new message. A missing alert may be silenced for a moment, so by itself it counts only with `ends_missing`.
 fn ending(message: &AlertMessage, verdicts: &[Verdict<'_>], ends_missing: bool) -> Option<Ending> {
     let has_ended_alert = verdicts.iter().any(Verdict::has_ended);
-    let has_vanished_alert =
-        ends_missing && verdicts.iter().any(|it| matches!(it, Verdict::Missing));
-    let keeps_open = |it: &Verdict<'_>| match it {
+    let has_vanished_alert = ends_missing
+        && verdicts
+            .iter()
+            .any(|verdict| matches!(verdict, Verdict::Missing));
+    let keeps_open = |verdict: &Verdict<'_>| match verdict {
         Verdict::Firing(_) => message.urgency.is_none(),
         Verdict::Unknown => true,
         Verdict::Resolved(_) | Verdict::Replaced | Verdict::Missing => false,
@@ -194,11 +203,11 @@ fn ending(message: &AlertMessage, verdicts: &[Verdict<'_>], ends_missing: bool) 
     if !(has_ended_alert || has_vanished_alert) || verdicts.iter().any(keeps_open) {
         return None;
     }
-    let resolved = verdicts.iter().filter_map(|it| match it {
+    let resolved = verdicts.iter().filter_map(|verdict| match verdict {
         Verdict::Resolved(alert) => Some(*alert),
         _ => None,
     });
-    Some(match resolved.max_by_key(|it| it.order()) {
+    Some(match resolved.max_by_key(|alert| alert.order()) {
         Some(newest) => Ending::Resolved(Box::new(newest.clone())),
         None if has_ended_alert => Ending::Continued,
         None => Ending::Vanished,
@@ -210,10 +219,12 @@ impl<'a> Comparison<'a> {
         let listed: HashMap<_, _> = report
             .newest_first()
             .rev()
-            .map(|it| (&it.firing.labels, it))
+            .map(|alert| (&alert.firing.labels, alert))
             .collect();
-        let recorded = open.iter().flat_map(|it| &it.alerts);
-        let known = Vec::from_iter(recorded.filter_map(|it| Some((it, *listed.get(&it.labels)?))));
+        let recorded = open.iter().flat_map(|message| &message.alerts);
+        let known = Vec::from_iter(
+            recorded.filter_map(|recorded| Some((recorded, *listed.get(&recorded.labels)?))),
+        );
         let needs_stand_in =
             report.left_out_firing() > 0 && !report.newest_first().any(Alert::is_firing);
         let stand_in = known
@@ -222,13 +233,13 @@ impl<'a> Comparison<'a> {
             .or(report.newest_first().next());
         let replicas = known
             .iter()
-            .filter(|(it, alert)| it.start == alert.firing.start)
-            .map(|(it, _)| it.sender);
+            .filter(|(recorded, alert)| recorded.start == alert.firing.start)
+            .map(|(recorded, _)| recorded.sender);
         Comparison {
             report,
             stand_in: stand_in
                 .filter(|_| needs_stand_in)
-                .map(|it| &it.firing.labels),
+                .map(|alert| &alert.firing.labels),
             senders: replicas.chain([report.sender]).collect(),
             listed,
         }

@@ -28,14 +28,14 @@ impl Incident<'_> {
     ) -> Result<(), HttpError> {
         let recorded = open
             .iter()
-            .filter(|it| it.urgency != Some(Urgency::Resolved))
-            .flat_map(|it| &it.alerts);
-        let recorded: HashSet<_> = recorded.map(|it| it.labels.clone()).collect();
+            .filter(|message| message.urgency != Some(Urgency::Resolved))
+            .flat_map(|message| &message.alerts);
+        let recorded: HashSet<_> = recorded.map(|alert| alert.labels.clone()).collect();
         let mut unknown = Vec::from_iter(
             self.report
                 .newest_first()
                 .rev()
-                .filter(|it| !recorded.contains(&it.firing.labels)),
+                .filter(|alert| !recorded.contains(&alert.firing.labels)),
         );
         let mut searched = unknown.clone();
         if searched.len() > SEARCHED_MAX {
@@ -48,11 +48,13 @@ impl Incident<'_> {
                 .await?;
             found.extend(message.map(|nonce| (alert, nonce)));
         }
-        unknown.retain(|it| it.is_firing() && found.iter().all(|(owner, _)| owner.id != it.id));
+        unknown.retain(|alert| {
+            alert.is_firing() && found.iter().all(|(owner, _)| owner.id != alert.id)
+        });
         let first = open.len();
         for (place, (owner, nonce)) in found.into_iter().enumerate() {
             // In doubt, an alert pages once more. One that does not page has stood in the message of any newer alert.
-            let pages = |it: &Alert| self.hook.paged.pages_for(it);
+            let pages = |alert: &Alert| self.hook.paged.pages_for(alert);
             let is_paging = owner.is_firing() && pages(owner);
             let urgency = if is_paging {
                 self.hook.urgency(&nonce).await
@@ -63,10 +65,10 @@ impl Incident<'_> {
                 && place < EXAMINED_MAX
                 && !unknown.is_empty()
                 && self.has_paged_for_all(owner).await?;
-            let others = unknown.extract_if(.., |it| {
-                has_paged || (owner.is_firing() && !pages(it) && it.order() < owner.order())
+            let others = unknown.extract_if(.., |alert| {
+                has_paged || (owner.is_firing() && !pages(alert) && alert.order() < owner.order())
             });
-            let alerts = Vec::from_iter(others.chain([owner]).map(|it| it.firing.clone()));
+            let alerts = Vec::from_iter(others.chain([owner]).map(|alert| alert.firing.clone()));
             if owner.is_firing() {
                 self.record(&nonce, alerts.clone(), true).await?;
             }
@@ -96,8 +98,8 @@ impl Incident<'_> {
 
     /// Returns the nonce for the edit that ends a message.
     pub(super) fn end_nonce(&self, message: &AlertMessage) -> Nonce {
-        let own: HashSet<_> = message.alerts.iter().map(|it| &it.labels).collect();
-        match self.owner_of(&message.nonce, |it| own.contains(&it.firing.labels)) {
+        let own: HashSet<_> = message.alerts.iter().map(|alert| &alert.labels).collect();
+        match self.owner_of(&message.nonce, |alert| own.contains(&alert.firing.labels)) {
             Some((alert, number)) => self.numbered(b"end", alert, number),
             None => self.end_without_owner(&message.nonce),
         }
@@ -109,8 +111,13 @@ impl Incident<'_> {
         message: &Nonce,
         text: &str,
     ) -> Result<(), HttpError> {
-        let pages = |it: &Alert| it.is_firing() && self.hook.paged.pages_for(it);
-        if self.report.newest_first().filter(|it| pages(it)).count() > 1
+        let pages = |alert: &Alert| alert.is_firing() && self.hook.paged.pages_for(alert);
+        if self
+            .report
+            .newest_first()
+            .filter(|alert| pages(alert))
+            .count()
+            > 1
             && let Some((owner, _)) = self.owner_of(message, pages)
         {
             self.hook
@@ -131,7 +138,7 @@ impl Incident<'_> {
             return Ok(None);
         };
         let message = self.numbered(b"message", alert, number);
-        let is_skipped = known.iter().any(|it| it.nonce == message)
+        let is_skipped = known.iter().any(|other| other.nonce == message)
             || (examines
                 && alert.is_firing()
                 && self
@@ -178,7 +185,7 @@ impl Incident<'_> {
 
     /// Returns the alert from which the message has its nonce, and the message's number.
     fn owner_of(&self, message: &Nonce, may_be: impl Fn(&Alert) -> bool) -> Option<(&Alert, u32)> {
-        let alerts = Vec::from_iter(self.report.newest_first().filter(|it| may_be(it)));
+        let alerts = Vec::from_iter(self.report.newest_first().filter(|alert| may_be(alert)));
         let mut all = (0..RELEASED_NUMBERS)
             .flat_map(|number| alerts.iter().map(move |alert| (*alert, number)));
         all.find(|(alert, number)| self.numbered(b"message", alert, *number) == *message)
@@ -201,7 +208,7 @@ impl Incident<'_> {
         let paging = self
             .report
             .newest_first()
-            .filter(|it| counts(it) && self.hook.paged.pages_for(it));
+            .filter(|alert| counts(alert) && self.hook.paged.pages_for(alert));
         let mut ids = Vec::from_iter(paging.map(|alert| *alert.id.as_bytes()));
         ids.sort_unstable();
         self.hook.nonce(&[

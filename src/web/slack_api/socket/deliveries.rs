@@ -126,7 +126,7 @@ impl Deliveries {
         let at = self
             .unconfirmed
             .iter()
-            .rposition(|it| it.queued.envelope.id == id);
+            .rposition(|sent| sent.queued.envelope.id == id);
         if let Some(mut envelope) = at.and_then(|at| self.remove(at)) {
             envelope.is_confirmed = true;
             self.unreported.extend(envelope.delivery());
@@ -139,7 +139,7 @@ impl Deliveries {
 
     /// Returns when the app was last sent an event that it has not confirmed.
     pub(super) fn last_unconfirmed_at(&self) -> Option<Instant> {
-        self.unconfirmed.iter().map(|it| it.at).max()
+        self.unconfirmed.iter().map(|sent| sent.at).max()
     }
 
     /// Returns the position up to which no event has to come again.
@@ -147,9 +147,9 @@ impl Deliveries {
         let oldest = self
             .unconfirmed
             .front()
-            .map(|it| &it.queued)
+            .map(|sent| &sent.queued)
             .or(self.unsent.front());
-        VersionVector::clone(oldest.map_or(&self.since, |it| &it.before))
+        VersionVector::clone(oldest.map_or(&self.since, |queued| &queued.before))
     }
 
     /// Returns the next deliveries to report. They stay until [`Deliveries::note_reported`], because a request can fail.
@@ -174,9 +174,9 @@ impl Deliveries {
         let mut open = self
             .unconfirmed
             .iter_mut()
-            .map(|it| &mut it.queued)
+            .map(|sent| &mut sent.queued)
             .chain(&mut self.unsent);
-        match open.find(|it| it.envelope.id == copy.id) {
+        match open.find(|queued| queued.envelope.id == copy.id) {
             Some(queued) => queued.envelope.position = copy.position,
             None => {
                 copy.is_confirmed = true;
@@ -188,10 +188,13 @@ impl Deliveries {
     fn next_retry(&mut self, now: Instant) -> Option<String> {
         self.next_retry.filter(|at| *at <= now)?;
         self.unconfirmed
-            .retain(|it| now < it.retry_at || !it.queued.envelope.payload.is_empty());
-        let due = self.unconfirmed.iter().position(|it| it.retry_at <= now);
+            .retain(|sent| now < sent.retry_at || !sent.queued.envelope.payload.is_empty());
+        let due = self
+            .unconfirmed
+            .iter()
+            .position(|sent| sent.retry_at <= now);
         if due.is_none() {
-            self.next_retry = self.unconfirmed.iter().map(|it| it.retry_at).min();
+            self.next_retry = self.unconfirmed.iter().map(|sent| sent.retry_at).min();
         }
         Some(self.attempt(due?, now))
     }

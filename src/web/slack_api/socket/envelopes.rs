@@ -133,12 +133,12 @@ fn wrap(bot: &Bot, id: String, event: &AppEvent, shown: &Value) -> Envelope {
         "event": shown,
         "authorizations": [authorization],
     });
-    let earlier = event.deliveries.iter().find(|it| it.id == id);
+    let earlier = event.deliveries.iter().find(|delivery| delivery.id == id);
     Envelope {
         id,
         payload: payload.to_string(),
         position: event.position.clone(),
-        attempts: earlier.map_or(0, |it| it.attempts),
-        is_confirmed: earlier.is_some_and(|it| it.confirmed),
+        attempts: earlier.map_or(0, |delivery| delivery.attempts),
+        is_confirmed: earlier.is_some_and(|delivery| delivery.confirmed),
     }
 }

@@ -198,7 +198,11 @@ async fn read(socket: &mut WebSocket, turn: &Turn) -> Option<Message> {
     struct Confirmation {
         envelope_id: String,
     }
-    let message = socket.next().await?.ok().filter(|it| !it.is_close())?;
+    let message = socket
+        .next()
+        .await?
+        .ok()
+        .filter(|message| !message.is_close())?;
     if let Message::Text(text) = &message
         && let Ok(Confirmation { envelope_id }) = serde_json::from_str(text)
     {

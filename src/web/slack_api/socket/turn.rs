@@ -42,7 +42,7 @@ impl Turn {
         let _ = self
             .state
             .subscribe()
-            .wait_for(|it| *it == TurnState::Active)
+            .wait_for(|state| *state == TurnState::Active)
             .await;
     }
 

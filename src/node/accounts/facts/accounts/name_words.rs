@@ -22,7 +22,7 @@ impl Accounts {
     pub(in crate::accounts::facts) fn index_names(&mut self, uid: &Uid) {
         let name = self
             .get(uid)
-            .and_then(|it| it.name.as_ref())
+            .and_then(|account| account.name.as_ref())
             .or_else(|| Some(&self.imported.get(uid)?.name));
         let names = name
             .map(|name| searchable(&format!("{name}\n{}", self.full_name(uid))).into_boxed_str());
@@ -41,7 +41,7 @@ impl Accounts {
     }
 
     pub(in crate::accounts::facts) fn index_all_names(&mut self) {
-        let imported = self.imported.iter().map(|it| &it.uid);
+        let imported = self.imported.iter().map(|person| &person.uid);
         let all = self
             .users
             .keys()

@@ -40,7 +40,9 @@ impl Facts {
     pub(in crate::accounts) fn decided_here(&mut self) -> Arc<DecidedHere> {
         for fact in &self.all[self.decided_here.fact_count..] {
             let decided = Arc::make_mut(&mut self.decided_here);
-            fact.changes.iter().for_each(|it| decided.add(fact, it));
+            fact.changes
+                .iter()
+                .for_each(|change| decided.add(fact, change));
             decided.fact_count += 1;
         }
         Arc::clone(&self.decided_here)

@@ -20,14 +20,15 @@ impl Facts {
             let subject = Subject::Urgent(id.clone());
             let mut decisions = state.history.counted(&subject).iter();
             let is_over = urgent.is_resolved()
-                && decisions.all(|it| it.fact.ts < before && it.fact.changes.len() == 1);
+                && decisions
+                    .all(|decision| decision.fact.ts < before && decision.fact.changes.len() == 1);
             if is_over {
                 unloaded.extend(
                     state
                         .history
                         .remove(&subject)
                         .into_iter()
-                        .map(|it| (id.clone(), it.fact)),
+                        .map(|decision| (id.clone(), decision.fact)),
                 );
             }
             !is_over

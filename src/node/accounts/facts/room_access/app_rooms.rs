@@ -24,10 +24,10 @@ impl AppAccount {
             }
             let removals = removals.entry(room.clone()).or_default();
             if !on {
-                self.rooms.retain(|it| *it != room);
+                self.rooms.retain(|other| *other != room);
                 removals.push(&decision.fact);
             } else if !self.rooms.contains(&room)
-                && removals.iter().all(|it| decision.fact.knew(it))
+                && removals.iter().all(|removal| decision.fact.knew(removal))
             {
                 self.rooms.push(room.clone());
                 self.rooms_added_at.insert(room, decision.fact.ts);

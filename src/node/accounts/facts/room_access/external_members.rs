@@ -48,7 +48,7 @@ impl External {
         }
         let limits = latest(status.iter().copied())
             .into_iter()
-            .filter_map(|it| Some((end_date_in(it.change())?, &*it.fact)));
+            .filter_map(|decision| Some((end_date_in(decision.change())?, &*decision.fact)));
         let (until, fact) = match status.is_empty() {
             true => void_entry()
                 .map(|fact| (fact.changes.iter().find_map(end_date_in).flatten(), fact))?,
@@ -58,10 +58,10 @@ impl External {
         let unbroken = status
             .iter()
             .rev()
-            .take_while(|it| end_date_in(it.change()).is_some());
-        let adds = |it: &&Decision| {
+            .take_while(|decision| end_date_in(decision.change()).is_some());
+        let adds = |decision: &&Decision| {
             matches!(
-                it.change().extension(),
+                decision.change().extension(),
                 Some(ExtensionChange::ExternalRoom { on: true, .. })
             )
         };
@@ -69,7 +69,7 @@ impl External {
         Some(External {
             rooms: by_room.into_keys().collect(),
             until,
-            since: unbroken.last().map_or(fact.ts, |it| it.fact.ts),
+            since: unbroken.last().map_or(fact.ts, |decision| decision.fact.ts),
             is_removal_stored: false,
             is_marked_as_ended: removes(fact),
             is_implied: status.is_empty(),
@@ -138,9 +138,9 @@ impl Accounts {
     pub(crate) fn is_shared_with_externals(&self, room: &RoomName, now: Ts) -> bool {
         let mut invitations = self
             .unspent_tickets(now)
-            .filter_map(|(_, it)| it.external_terms());
+            .filter_map(|(_, ticket)| ticket.external_terms());
         self.externals()
-            .any(|(uid, it)| it.rooms.contains(room) && !self.erased.contains(uid))
+            .any(|(uid, external)| external.rooms.contains(room) && !self.erased.contains(uid))
             || invitations.any(|terms| terms.rooms.contains(room))
     }
 
@@ -150,7 +150,9 @@ impl Accounts {
         let mut changes = self.endings(Occasion::Ban, uid, None, now);
         changes.retain(|change| matches!(change, Change::TicketRevoked { .. }));
         let demotion = |room: &RoomName| {
-            self.rooms.get(room).filter(|it| it.is_manager(uid))?;
+            self.rooms
+                .get(room)
+                .filter(|private_room| private_room.is_manager(uid))?;
             let (label, role) = (self.rooms.label_of(room, uid)?.clone(), RoomRole::Member);
             Some(Change::RoomRole {
                 room: room.clone(),
@@ -193,7 +195,10 @@ impl Accounts {
         &'a self,
         uid: &'a Uid,
     ) -> impl Iterator<Item = &'a RoomName> {
-        let open = self.external(uid).into_iter().flat_map(|it| &it.rooms);
+        let open = self
+            .external(uid)
+            .into_iter()
+            .flat_map(|external| &external.rooms);
         let open = open.filter(|room| !self.rooms.is_private(room));
         open.chain(
             self.rooms

@@ -48,7 +48,11 @@ impl RoomNames {
         let archives =
             |change| matches!(change, Some(ExtensionChange::RoomArchived { on: true, .. }));
         let latest = latest(decisions.additions.iter());
-        match !latest.is_empty() && latest.iter().all(|it| archives(it.change().extension())) {
+        match !latest.is_empty()
+            && latest
+                .iter()
+                .all(|decision| archives(decision.change().extension()))
+        {
             true => self.archived.insert(room.clone()),
             false => self.archived.remove(room),
         };
@@ -117,7 +121,8 @@ impl RoomNames {
         let bytes = hash.as_bytes().first_chunk().copied().unwrap_or_default();
         let first = 1_000_000 + u32::from_le_bytes(bytes) % 9_000_000;
         let mut names = (first..).map(|number| name.numbered(number));
-        let free = names.find(|it| self.holder(it).is_none_or(|holder| holder == room));
+        let free =
+            names.find(|candidate| self.holder(candidate).is_none_or(|holder| holder == room));
         free.unwrap_or_else(|| name.clone())
     }
 }

@@ -13,10 +13,10 @@ impl Accounts {
     /// Decides whether the newest opening counts. If not, the guests who were kept before it stay.
     pub(in crate::accounts::facts) fn judge_opening(&mut self, history: &History) {
         let Some(opening) = &self.opening else { return };
-        let admits_meanwhile = |it: &Decision| {
-            it.fact.is_concurrent_with(opening)
-                && (end_date_in(it.change()).is_some()
-                    || matches!(it.change(), Change::Removed { removed: false, .. }))
+        let admits_meanwhile = |decision: &Decision| {
+            decision.fact.is_concurrent_with(opening)
+                && (end_date_in(decision.change()).is_some()
+                    || matches!(decision.change(), Change::Removed { removed: false, .. }))
         };
         // Further external members may have joined since, so it does not matter which of them is left.
         let is_overruled = self.externals().any(|(uid, _)| !self.is_banned(uid))
@@ -26,17 +26,18 @@ impl Accounts {
                     .iter()
                     .any(admits_meanwhile)
             });
-        let kept = history
-            .counted(&Subject::Access)
-            .iter()
-            .rev()
-            .find_map(|it| match it.change() {
-                Change::Access {
-                    access: Access::Closed,
-                    kept,
-                } if is_overruled => Some(kept),
-                _ => None,
-            });
+        let kept =
+            history
+                .counted(&Subject::Access)
+                .iter()
+                .rev()
+                .find_map(|decision| match decision.change() {
+                    Change::Access {
+                        access: Access::Closed,
+                        kept,
+                    } if is_overruled => Some(kept),
+                    _ => None,
+                });
         self.kept = kept.into_iter().flatten().cloned().collect();
         self.access = if is_overruled {
             Access::Closed

@@ -48,7 +48,7 @@ impl Accounts {
         self.is_external(uid)
             && self
                 .get(uid)
-                .is_some_and(|it| it.removed && !it.has_ban && !it.has_lapsed)
+                .is_some_and(|account| account.removed && !account.has_ban && !account.has_lapsed)
     }
 }
 
@@ -60,7 +60,7 @@ impl Facts {
         let before = std::mem::replace(&mut accounts.time, now);
         let changed = accounts
             .externals()
-            .filter(|(_, it)| it.has_expired(before) != it.has_expired(now));
+            .filter(|(_, external)| external.has_expired(before) != external.has_expired(now));
         let users = BTreeSet::from_iter(changed.map(|(uid, _)| uid.clone()));
         accounts.update(
             &self.state.history,

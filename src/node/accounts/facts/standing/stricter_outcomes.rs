@@ -101,7 +101,7 @@ impl Facts {
         let closing = winner(history.counted(&Subject::Access).iter().collect());
         let closing = closing
             .filter(|_| accounts.opening.is_none())
-            .map(|it| &*it.fact);
+            .map(|decision| &*decision.fact);
         let dead_tickets = accounts
             .tickets_to_revoke(closing, now)
             .into_iter()

@@ -21,12 +21,11 @@ pub(in crate::accounts::facts) fn void_entry<'a>(
     let own = history.counted(&Subject::User(uid.clone()));
     let passwords = || {
         own.iter()
-            .filter(|it| matches!(it.change(), Change::Password { .. }))
+            .filter(|decision| matches!(decision.change(), Change::Password { .. }))
     };
-    let is_appointment =
-        |it: &Decision| matches!(it.change(), Change::Rank { rank, .. } if *rank > Rank::Member);
+    let is_appointment = |decision: &Decision| matches!(decision.change(), Change::Rank { rank, .. } if *rank > Rank::Member);
     let follows_from_entry =
-        passwords().next().is_some() && passwords().all(|it| it.fact.knew(entry));
+        passwords().next().is_some() && passwords().all(|password| password.fact.knew(entry));
     if !follows_from_entry
         || own.iter().any(is_appointment)
         || is_injected(InjectedFault::ForgetsVoidEntries)
@@ -37,16 +36,22 @@ pub(in crate::accounts::facts) fn void_entry<'a>(
     let was_opened_after = |fact: &Fact| {
         access
             .iter()
-            .any(|it| kept_by(it).is_none() && it.fact.knew(fact))
+            .any(|decision| kept_by(decision).is_none() && decision.fact.knew(fact))
     };
     // A reset link gives an account back as it was. So it lets in a full member, but promotes no external one.
-    if entry.changes.iter().any(|it| end_date_in(it).is_some()) {
+    if entry
+        .changes
+        .iter()
+        .any(|change| end_date_in(change).is_some())
+    {
         return (!was_opened_after(entry)).then_some(entry);
     }
-    let needed_invitation = access
-        .iter()
-        .any(|it| kept_by(it).is_some() && !it.fact.knew(entry) && !was_opened_after(&it.fact));
-    let was_let_in = passwords().any(|it| admits(&it.fact))
+    let needed_invitation = access.iter().any(|decision| {
+        kept_by(decision).is_some()
+            && !decision.fact.knew(entry)
+            && !was_opened_after(&decision.fact)
+    });
+    let was_let_in = passwords().any(|password| admits(&password.fact))
         || access
             .iter()
             .filter_map(kept_by)
@@ -67,5 +72,5 @@ fn admits(fact: &Fact) -> bool {
         || fact
             .changes
             .iter()
-            .any(|it| matches!(it, Change::TicketUsed { .. }))
+            .any(|change| matches!(change, Change::TicketUsed { .. }))
 }

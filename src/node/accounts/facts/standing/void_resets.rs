@@ -24,7 +24,7 @@ impl VoidReset<'_> {
     /// Returns whether the fact was made where the link's user was still signed in.
     fn covers(&self, fact: &Fact) -> bool {
         let mut endings = self.demotions.iter().chain(&self.settlements);
-        fact.knew(self.fact) && !endings.any(|it| fact.knew(it))
+        fact.knew(self.fact) && !endings.any(|ending| fact.knew(ending))
     }
 }
 
@@ -35,10 +35,10 @@ impl Facts {
             .accounts()
             .void()
             .iter()
-            .filter_map(|it| self.void_reset(it));
+            .filter_map(|fact| self.void_reset(fact));
         resets
-            .filter(move |it| self.has_left_credential(it, now))
-            .map(move |it| (it.uid, self.locking(&it, now)))
+            .filter(move |reset| self.has_left_credential(reset, now))
+            .map(move |reset| (reset.uid, self.locking(&reset, now)))
     }
 
     fn void_reset<'a>(&'a self, fact: &'a Fact) -> Option<VoidReset<'a>> {
@@ -47,27 +47,32 @@ impl Facts {
         let (id, uid) = used_ticket(fact)?;
         let passwords = about(uid)
             .iter()
-            .filter(|it| matches!(it.change(), Change::Password { .. }))
-            .map(|it| &*it.fact);
-        passwords.clone().find(|it| fact.knew(it))?;
+            .filter(|decision| matches!(decision.change(), Change::Password { .. }))
+            .map(|decision| &*decision.fact);
+        passwords.clone().find(|password| fact.knew(password))?;
         let creates_link =
-            |it: &Change| matches!(it, Change::Ticket { id: made, .. } if made == id);
-        let link = void.iter().find(|it| it.changes.iter().any(creates_link))?;
+            |change: &Change| matches!(change, Change::Ticket { id: made, .. } if made == id);
+        let link = void
+            .iter()
+            .find(|candidate| candidate.changes.iter().any(creates_link))?;
         // The link's creator may have got their role from somebody who was demoted.
-        let causes = void.iter().filter(|it| link.knew(it)).chain([link]);
+        let causes = void.iter().filter(|cause| link.knew(cause)).chain([link]);
         let demotions = causes
-            .filter_map(|it| author_of(it))
+            .filter_map(|cause| author_of(cause))
             .flat_map(about)
-            .filter(|it| {
-                matches!(it.change(), Change::Rank { .. } | Change::Removed { .. })
-                    && it.fact.is_concurrent_with(link)
+            .filter(|decision| {
+                matches!(
+                    decision.change(),
+                    Change::Rank { .. } | Change::Removed { .. }
+                ) && decision.fact.is_concurrent_with(link)
             });
-        let settles =
-            |it: &&Fact| it.knew(fact) && (it.by == Author::Machine || used_ticket(it).is_some());
+        let settles = |later: &&Fact| {
+            later.knew(fact) && (later.by == Author::Machine || used_ticket(later).is_some())
+        };
         Some(VoidReset {
             uid,
             fact,
-            demotions: demotions.map(|it| &*it.fact).collect(),
+            demotions: demotions.map(|demotion| &*demotion.fact).collect(),
             settlements: passwords.filter(settles).collect(),
         })
     }
@@ -81,13 +86,13 @@ impl Facts {
                     .tickets
                     .get(id)
                     .into_iter()
-                    .flat_map(|it| it.uses());
+                    .flat_map(|ticket| ticket.uses());
                 accounts.ticket(id, now).is_some() || uses.any(|(_, used)| !reset.covers(used))
             }
             Change::App { uid: app, .. } => accounts.is_bot(app),
             _ => match change.extension() {
-                Some(ExtensionChange::SignOn(it)) => {
-                    it.links && accounts.sign_on_links(uid).any(|link| link.by_password)
+                Some(ExtensionChange::SignOn(sign_on)) => {
+                    sign_on.links && accounts.sign_on_links(uid).any(|link| link.by_password)
                 }
                 Some(ExtensionChange::SecondFactor { .. }) => self.has_factor_from(reset),
                 Some(ExtensionChange::AppRoom {
@@ -103,19 +108,22 @@ impl Facts {
             [Subject::SignOns, Subject::SecondFactor].map(|subject| subject(uid.clone()));
         let by_nodes = subjects
             .iter()
-            .flat_map(|it| self.state.history.counted(it))
-            .map(|it| &it.fact);
+            .flat_map(|subject| self.state.history.counted(subject))
+            .map(|decision| &decision.fact);
         self.made_by(uid).iter().chain(by_nodes).any(|fact| {
             reset.covers(fact)
                 && used_ticket(fact).is_none()
-                && !reset.settlements.iter().any(|it| it.knew(fact))
+                && !reset
+                    .settlements
+                    .iter()
+                    .any(|settlement| settlement.knew(fact))
                 && fact.changes.iter().any(still_works)
         })
     }
 
     fn has_factor_from(&self, reset: &VoidReset<'_>) -> bool {
         let factor = self.accounts().second_factor(reset.uid);
-        factor.is_some_and(|it| reset.covers(&it.made.fact))
+        factor.is_some_and(|factor| reset.covers(&factor.made.fact))
     }
 
     /// Returns the changes that revoke all credentials of the account. No password has an empty hash.

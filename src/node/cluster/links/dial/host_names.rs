@@ -45,7 +45,7 @@ pub(in crate::cluster::links) async fn look_up_regularly(shared: Arc<LinksState>
 async fn look_up(name: &str) -> io::Result<BTreeSet<String>> {
     let found = resolve_address(name).await?;
     let addresses = found.addresses.iter().take(ADDRESSES_MAX);
-    Ok(addresses.map(|it| it.to_string()).collect())
+    Ok(addresses.map(|address| address.to_string()).collect())
 }
 
 impl LinksState {
@@ -61,11 +61,13 @@ impl LinksState {
             waiting.extend(
                 addresses
                     .iter()
-                    .filter(|it| !book.entries.contains_key(*it))
+                    .filter(|address| !book.entries.contains_key(*address))
                     .cloned(),
             );
             book.set_addresses(name, addresses, is_alone);
-            waiting.retain(|it| book.entries.contains_key(it) || book.names.contains_key(it));
+            waiting.retain(|address| {
+                book.entries.contains_key(address) || book.names.contains_key(address)
+            });
         });
     }
 }
@@ -81,7 +83,7 @@ impl AddressBook {
             // The address may be that of a load balancer, which picks another node next time.
             self.entries
                 .entry(address.clone())
-                .and_modify(|it| it.is_in_doubt = is_alone);
+                .and_modify(|entry| entry.is_in_doubt = is_alone);
         }
         self.names.insert(name.to_owned(), addresses);
         let is_gone = |address: &String, entry: &mut DialEntry| {
@@ -98,7 +100,8 @@ impl AddressBook {
     pub(super) fn unreached_names(&self) -> impl Iterator<Item = (&String, &BTreeSet<String>)> {
         let is_reached = |address: &String| {
             let entry = self.entries.get(address);
-            entry.is_some_and(|it| it.is_accepting && it.identity != PeerIdentity::ThisNode)
+            entry
+                .is_some_and(|entry| entry.is_accepting && entry.identity != PeerIdentity::ThisNode)
         };
         self.names
             .iter()
@@ -109,7 +112,7 @@ impl AddressBook {
         let is_own = |address: &String| {
             self.entries
                 .get(address)
-                .is_some_and(|it| it.identity == PeerIdentity::ThisNode)
+                .is_some_and(|entry| entry.identity == PeerIdentity::ThisNode)
         };
         let place = |(name, all): (&String, &BTreeSet<String>)| match all.iter().any(is_own) {
             true => format!("another node than itself at {name}"),

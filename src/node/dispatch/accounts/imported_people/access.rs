@@ -72,7 +72,9 @@ struct Plan<'a> {
 
 impl Lists {
     pub(super) async fn read(shared: &Shared) -> Lists {
-        let imported = shared.accounts.look(|it| Arc::clone(&it.imported));
+        let imported = shared
+            .accounts
+            .look(|accounts| Arc::clone(&accounts.imported));
         // The check asks the other nodes, so a chat without guests does without it.
         let has_guests = imported.has_guests();
         Lists {
@@ -90,17 +92,20 @@ impl Lists {
             people.map(holder).collect()
         };
         let listed = self.imported.rooms_of(&holder.people);
-        let listed = listed.map(|it| Place {
-            room: self.imported.shown_room(&it.state.room).clone(),
-            label: it.state.name.clone(),
-            access: it.state.access,
-            people: match it.state.access {
-                ImportedAccess::Conversation => holders(&mut it.members.iter()),
-                _ => holders(&mut it.state.moderators.iter()),
+        let listed = listed.map(|listed| Place {
+            room: self.imported.shown_room(&listed.state.room).clone(),
+            label: listed.state.name.clone(),
+            access: listed.state.access,
+            people: match listed.state.access {
+                ImportedAccess::Conversation => holders(&mut listed.members.iter()),
+                _ => holders(&mut listed.state.moderators.iter()),
             },
         });
         // Our own exports have no lists, and versions up to 0.3.0 recorded none.
-        let people = holder.people.iter().filter_map(|it| self.imported.get(it));
+        let people = holder
+            .people
+            .iter()
+            .filter_map(|person| self.imported.get(person));
         let unlisted = people.flat_map(|person| &person.rooms);
         let unlisted = unlisted.filter(|(room, _)| self.imported.room(room.as_str()).is_none());
         let unlisted = unlisted.map(|(room, label)| Place {
@@ -116,7 +121,9 @@ impl Lists {
     }
 
     pub(super) fn is_listed_as_open(&self, room: &RoomName) -> bool {
-        self.imported.rooms().any(|it| it.state.room == *room)
+        self.imported
+            .rooms()
+            .any(|listed| listed.state.room == *room)
     }
 }
 
@@ -124,7 +131,7 @@ impl Holder {
     pub(super) fn of(shared: &Shared, uid: &Uid) -> Holder {
         Holder {
             uid: uid.clone(),
-            people: shared.accounts.look(|it| it.with_claimed(uid)),
+            people: shared.accounts.look(|accounts| accounts.with_claimed(uid)),
             has_arrived: true,
             gives_back: None,
         }
@@ -186,7 +193,10 @@ impl Plan<'_> {
             let is_member = accounts.may_see(&place.room, &holder.uid);
             match place.access {
                 ImportedAccess::Private if holder.has_arrived || is_member => {
-                    place.people.iter().for_each(|it| self.enter(place, it));
+                    place
+                        .people
+                        .iter()
+                        .for_each(|person| self.enter(place, person));
                     self.enter(place, &holder.uid);
                 }
                 ImportedAccess::Conversation if holder.has_arrived => self.converse(place),
@@ -201,14 +211,14 @@ impl Plan<'_> {
             .holder
             .gives_back
             .as_ref()
-            .and_then(|it| imported.get(it));
+            .and_then(|person| imported.get(person));
         for room in accounts.rooms.rooms_of(uid) {
             let was_given_back =
-                given_back.is_some_and(|it| it.rooms.iter().any(|it| it.0 == *room));
+                given_back.is_some_and(|person| person.rooms.iter().any(|place| place.0 == *room));
             let is_member = accounts
                 .rooms
                 .get(room)
-                .is_some_and(|it| it.member(uid).is_some());
+                .is_some_and(|private| private.member(uid).is_some());
             let label = accounts.rooms.label_of(room, uid);
             let Some(label) = label.filter(|_| is_member && !room.is_of_conversation()) else {
                 continue;
@@ -245,12 +255,16 @@ impl Plan<'_> {
             false => RoomRole::Member,
         };
         let private = accounts.rooms.get(room);
-        let is_settled = private.and_then(|it| it.member(uid)).is_some_and(|member| {
-            // Without a moderator from the list, the longest member is one, whatever their role.
-            member.has_manager_role == (role == RoomRole::Manager) || place.people.is_empty()
-        });
+        let is_settled = private
+            .and_then(|private| private.member(uid))
+            .is_some_and(|member| {
+                // Without a moderator from the list, the longest member is one, whatever their role.
+                member.has_manager_role == (role == RoomRole::Manager) || place.people.is_empty()
+            });
         if !is_settled && self.lists.decided.is_open_to_imports(room, uid) {
-            let wanted = private.and_then(|it| it.name()).unwrap_or(&place.label);
+            let wanted = private
+                .and_then(|private| private.name())
+                .unwrap_or(&place.label);
             self.give_role(room, uid, role, wanted);
         }
     }
@@ -261,7 +275,7 @@ impl Plan<'_> {
         for uid in &place.people {
             if self.accounts.rooms.label_of(room, uid).is_none() {
                 let others = place.people.iter().filter(|other| *other != uid);
-                let wanted = conversations::label(others.map(|it| self.name_of(it)));
+                let wanted = conversations::label(others.map(|other| self.name_of(other)));
                 self.give_role(room, uid, RoomRole::Member, &wanted);
                 let key = RoomKey::Room(room.clone());
                 self.rows.extend([
@@ -278,12 +292,15 @@ impl Plan<'_> {
         let (accounts, lists, holder) = (self.accounts, self.lists, self.holder);
         let (uid, external) = (&holder.uid, accounts.external(&holder.uid));
         let is_guest = holder.people.contains(uid) && self.is_imported_guest(uid);
-        let until = lists.imported.profile(uid).and_then(|it| it.until);
+        let until = lists
+            .imported
+            .profile(uid)
+            .and_then(|profile| profile.until);
         if !lists.decided.status.contains(uid) {
             if let Some(external) = external.filter(|_| !is_guest) {
                 return self.changes.extend(external.ending(uid));
             }
-            if until.is_some() && external.is_some_and(|it| it.until != until) {
+            if until.is_some() && external.is_some_and(|external| external.until != until) {
                 self.changes.push(
                     ExtensionChange::External {
                         uid: uid.clone(),
@@ -318,14 +335,23 @@ impl Plan<'_> {
         } else if external.is_none() {
             return;
         }
-        let seen = external.map(|it| it.rooms.clone()).unwrap_or_default();
-        let open = places.iter().filter(|it| it.access == ImportedAccess::Open);
-        let new = open.map(|it| &it.room).filter(|room| !seen.contains(room));
+        let seen = external
+            .map(|external| external.rooms.clone())
+            .unwrap_or_default();
+        let open = places
+            .iter()
+            .filter(|place| place.access == ImportedAccess::Open);
+        let new = open
+            .map(|place| &place.room)
+            .filter(|room| !seen.contains(room));
         let new = new.filter(|room| !accounts.rooms.is_private(room));
         let lost = seen
             .iter()
             .filter(|room| !listed.contains(room) && lists.is_listed_as_open(room));
-        for (room, on) in new.map(|it| (it, true)).chain(lost.map(|it| (it, false))) {
+        for (room, on) in new
+            .map(|room| (room, true))
+            .chain(lost.map(|room| (room, false)))
+        {
             if lists.decided.is_open_to_imports(room, uid) {
                 let (uid, room) = (uid.clone(), room.clone());
                 if !on && holder.has_arrived {
@@ -368,11 +394,14 @@ impl Plan<'_> {
     }
 
     fn is_imported_guest(&self, uid: &Uid) -> bool {
-        self.lists.imported.profile(uid).is_some_and(|it| it.guest)
+        self.lists
+            .imported
+            .profile(uid)
+            .is_some_and(|profile| profile.guest)
     }
 
     fn name_of(&self, uid: &Uid) -> String {
-        let imported = || self.lists.imported.get(uid).map(|it| &it.name);
+        let imported = || self.lists.imported.get(uid).map(|person| &person.name);
         let name = self.people.name(uid).or_else(imported);
         name.map_or_else(|| format!("={uid}"), ToString::to_string)
     }

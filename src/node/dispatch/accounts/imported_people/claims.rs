@@ -75,7 +75,7 @@ pub(in crate::dispatch::accounts) async fn prepare_sign_on(
 pub(super) fn introduce_expected(shared: &Shared) {
     let expected = shared
         .accounts
-        .look(|it| Vec::from_iter(it.expected_people().cloned()));
+        .look(|accounts| Vec::from_iter(accounts.expected_people().cloned()));
     expected.iter().for_each(|uid| introduce(shared, uid));
 }
 
@@ -87,7 +87,9 @@ pub(in crate::dispatch::accounts) async fn hand_over(
     why: &str,
 ) -> Result<(), Refusal> {
     if shared.accounts.gate.required() >= FOR_ROOM_ACCESS.version {
-        let continued = shared.accounts.look(|it| conversations_of(it, person));
+        let continued = shared
+            .accounts
+            .look(|accounts| conversations_of(accounts, person));
         for changes in continued.chunks(CONVERSATIONS_PER_FACT) {
             shared.decide(Author::Machine, "", changes.to_vec()).await?;
         }
@@ -132,15 +134,21 @@ pub(crate) async fn undo_claim(
         });
     };
     let (by_code, owner_name) = (owner == uid, shared.named_user(&owner).name);
-    if by_code && shared.accounts.look(|it| it.rank(&uid)) == Rank::Owner {
+    if by_code && shared.accounts.look(|accounts| accounts.rank(&uid)) == Rank::Owner {
         let message = format!(
             "{owner_name} is an owner: change their role first, with chat user role {owner_name} member"
         );
         return Err(forbidden(message));
     }
-    let other = shared
-        .accounts
-        .look(|it| Some(it.imported.get(it.with_claimed(&uid).get(1)?)?.name.clone()));
+    let other = shared.accounts.look(|accounts| {
+        Some(
+            accounts
+                .imported
+                .get(accounts.with_claimed(&uid).get(1)?)?
+                .name
+                .clone(),
+        )
+    });
     if let Some(other) = other.filter(|_| by_code) {
         return Err(forbidden(format!(
             "{owner_name} also has the history of {other}, which would go to the next owner: first use chat import claim {other} --undo"
@@ -154,7 +162,7 @@ pub(crate) async fn undo_claim(
     if by_code {
         let mut changes = shared
             .accounts
-            .look(|it| account_endings(it, &uid, shared.now()));
+            .look(|accounts| account_endings(accounts, &uid, shared.now()));
         changes.push(undone);
         shared.decide(Author::Machine, "", changes).await?;
     } else {
@@ -174,8 +182,10 @@ async fn take_back(
     undone: Change,
 ) -> Result<(), Refusal> {
     let (lists, mut holder) = (Lists::read(shared).await, Holder::of(shared, owner));
-    let before = shared.accounts.look(|it| lists.places(it, &holder));
-    holder.people.retain(|it| it != person);
+    let before = shared
+        .accounts
+        .look(|accounts| lists.places(accounts, &holder));
+    holder.people.retain(|other| other != person);
     holder.gives_back = Some(person.clone());
     // The rooms come first, so that the operator can repeat an undo that was interrupted.
     access::settle(shared, &lists, &holder).await?;
@@ -191,7 +201,7 @@ async fn take_back(
     let lists = Lists::read(shared).await;
     for place in before
         .iter()
-        .filter(|it| it.access == ImportedAccess::Conversation)
+        .filter(|place| place.access == ImportedAccess::Conversation)
     {
         if lists.imported.earlier_rooms(&place.room).is_empty() {
             close_if_empty(shared, &place.room, &place.people).await?;
@@ -269,14 +279,17 @@ async fn close_if_empty(
 /// Lets the name lead to a person who is expected, so that colleagues see their conversations under it.
 fn introduce(shared: &Shared, uid: &Uid) {
     let record = shared.people().names.introduction(uid, shared.now());
-    record.into_iter().for_each(|it| shared.learn_of(it));
+    record
+        .into_iter()
+        .for_each(|record| shared.learn_of(record));
 }
 
 /// Returns the changes by which the conversations with an unclaimed person go on with the owner.
 fn conversations_of(accounts: &Accounts, person: &Uid) -> Vec<Change> {
     let rooms = accounts.rooms.rooms_of(person);
-    let new =
-        rooms.filter(|it| it.is_of_conversation() && accounts.imported.room(it.as_str()).is_none());
+    let new = rooms.filter(|room| {
+        room.is_of_conversation() && accounts.imported.room(room.as_str()).is_none()
+    });
     let changes = new.filter_map(|room| {
         let members = accounts.rooms.get(room)?.members();
         let listed = ImportedRoom {
@@ -300,7 +313,7 @@ fn code_endings(shared: &Shared, person: &Uid) -> Vec<Change> {
     shared.accounts.look(|accounts| {
         let codes = accounts
             .tickets(now)
-            .filter(|(_, it)| it.user() == Some(person));
+            .filter(|(_, ticket)| ticket.user() == Some(person));
         codes
             .map(|(id, _)| Change::TicketRevoked { id: id.clone() })
             .collect()
@@ -340,7 +353,7 @@ pub(crate) fn find_imported(shared: &Shared, wanted: &UserRef) -> Result<Importe
             accounts
                 .imported
                 .iter()
-                .filter(|it| it.name.key() == key)
+                .filter(|person| person.name.key() == key)
                 .cloned()
                 .collect()
         }

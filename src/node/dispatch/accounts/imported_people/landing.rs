@@ -96,14 +96,19 @@ pub(super) async fn land(
 pub(in crate::dispatch::accounts) fn first_channel(shared: &Shared, uid: &Uid) -> Option<RoomRef> {
     let room = shared.accounts.look(|accounts| {
         let all = accounts.imported.rooms().filter(|_| accounts.is_guest(uid));
-        let own = all.filter(|it| {
-            let room = &it.state.room;
-            it.state.access == ImportedAccess::Open
-                && it.members.contains(uid)
+        let own = all.filter(|listed| {
+            let room = &listed.state.room;
+            listed.state.access == ImportedAccess::Open
+                && listed.members.contains(uid)
                 && accounts.may_see(room, uid)
                 && !accounts.room_names.is_archived(room)
         });
-        Some(own.max_by_key(|it| it.members.len())?.state.room.clone())
+        Some(
+            own.max_by_key(|listed| listed.members.len())?
+                .state
+                .room
+                .clone(),
+        )
     })?;
     shared.access().room_ref(&room, uid)
 }
@@ -114,7 +119,9 @@ async fn read_entries(
     lists: &Lists,
     holder: &Holder,
 ) -> Result<(Vec<Entry>, usize), StoreError> {
-    let places = shared.accounts.look(|it| lists.places(it, holder));
+    let places = shared
+        .accounts
+        .look(|accounts| lists.places(accounts, holder));
     let listed: HashSet<&RoomName> = places.iter().map(|place| &place.room).collect();
     let uid = holder.uid.clone();
     let visited = shared

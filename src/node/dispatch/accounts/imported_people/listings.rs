@@ -38,7 +38,10 @@ pub(super) struct Batch<'a> {
 pub(crate) fn find_rooms(shared: &Shared, channels: &[(String, RoomName)]) -> Vec<FoundRoom> {
     shared.accounts.look(|accounts| {
         let found = |(id, name): &(String, RoomName)| {
-            let earlier = accounts.imported.room(id).map(|it| it.state.room.clone());
+            let earlier = accounts
+                .imported
+                .room(id)
+                .map(|listed| listed.state.room.clone());
             let named = accounts.room_names.log_name(name).clone();
             let shown = accounts
                 .room_names
@@ -58,7 +61,9 @@ pub(crate) fn find_rooms(shared: &Shared, channels: &[(String, RoomName)]) -> Ve
 /// something else depends on the room.
 pub(crate) fn closable_rooms(shared: &Shared, channels: &[(Uid, Ts)]) -> Vec<Option<RoomName>> {
     let (imported, decided) = (
-        shared.accounts.look(|it| Arc::clone(&it.imported)),
+        shared
+            .accounts
+            .look(|accounts| Arc::clone(&accounts.imported)),
         shared.accounts.decided_here(),
     );
     let closable = |(id, as_of): &(Uid, Ts)| {
@@ -79,10 +84,10 @@ pub(crate) fn closable_rooms(shared: &Shared, channels: &[(Uid, Ts)]) -> Vec<Opt
 
 /// Returns whether the room is there for this channel alone.
 fn is_sole(imported: &ImportedPeople, state: &ImportedRoom) -> bool {
-    let mut others = imported.rooms().filter(|it| it.state.id != state.id);
+    let mut others = imported.rooms().filter(|other| other.state.id != state.id);
     state.is_own
         && state.room.as_str() != FIRST_ROOM
-        && others.all(|it| it.state.room != state.room)
+        && others.all(|other| other.state.room != state.room)
 }
 
 /// Returns the changes that bring those of the rooms into use again that only imports have archived.
@@ -90,7 +95,7 @@ pub(crate) fn archived_by_imports(shared: &Shared, rooms: &[RoomName]) -> Vec<Ch
     let decided = shared.accounts.decided_here();
     let rooms = rooms
         .iter()
-        .filter(|it| shared.access().is_archived(it) && !decided.archived.contains(it));
+        .filter(|room| shared.access().is_archived(room) && !decided.archived.contains(room));
     let change = |room: &RoomName| ExtensionChange::RoomArchived {
         room: room.clone(),
         on: false,
@@ -164,7 +169,7 @@ impl Batch<'_> {
         }
         if known
             .as_ref()
-            .is_some_and(|it| it.state.as_of > listing.as_of)
+            .is_some_and(|known| known.state.as_of > listing.as_of)
         {
             self.note_outdated();
             return Ok(Vec::new());
@@ -172,7 +177,7 @@ impl Batch<'_> {
 
         let recorded = known
             .as_ref()
-            .map(|it| it.members.clone())
+            .map(|known| known.members.clone())
             .unwrap_or_default();
         let (before, label) = unlisted.unwrap_or_else(|| (recorded.clone(), listing.name.clone()));
         let members = listing.members.clone().unwrap_or_else(|| before.clone());
@@ -188,12 +193,14 @@ impl Batch<'_> {
         let mut state = ImportedRoom {
             id: listing.id.clone(),
             room: listing.room.clone(),
-            name: known.as_ref().map_or(label, |it| it.state.name.clone()),
+            name: known
+                .as_ref()
+                .map_or(label, |known| known.state.name.clone()),
             access: self
                 .access(
                     &listing,
                     members.len(),
-                    known.as_ref().map(|it| it.state.access),
+                    known.as_ref().map(|known| known.state.access),
                 )
                 .await,
             as_of: listing.as_of,
@@ -201,7 +208,7 @@ impl Batch<'_> {
             moderators: listing
                 .moderators
                 .iter()
-                .filter(|it| members.contains(*it))
+                .filter(|moderator| members.contains(*moderator))
                 .cloned()
                 .collect(),
             joined: Vec::new(),
@@ -215,7 +222,7 @@ impl Batch<'_> {
         if known.is_some() && state.access == ImportedAccess::Private {
             self.list_additions(&state, members.difference(&recorded));
         }
-        if known.is_some_and(|it| it.state == state) && recorded == members {
+        if known.is_some_and(|known| known.state == state) && recorded == members {
             return Ok(Vec::new());
         }
         let joined = Vec::from_iter(members.difference(&recorded).cloned());
@@ -249,7 +256,7 @@ impl Batch<'_> {
         let (decided, room) = (&self.lists.decided, &listing.room);
         let has_changed = [&decided.rooms, &decided.renamed, &decided.archived]
             .iter()
-            .any(|it| it.contains(room));
+            .any(|rooms| rooms.contains(room));
         let is_conversation = match before {
             Some(ImportedAccess::Conversation) => true,
             _ if has_changed => {
@@ -286,7 +293,10 @@ impl Batch<'_> {
             shared.access().open_name(room)
         };
         // The first member of a private room gets the name from the list.
-        let is_unused = private && shared.accounts.look(|it| it.rooms.get(room).is_none());
+        let is_unused = private
+            && shared
+                .accounts
+                .look(|accounts| accounts.rooms.get(room).is_none());
         if from == *name
             || is_unused
             || !is_sole(&self.lists.imported, state)
@@ -295,9 +305,9 @@ impl Batch<'_> {
             state.name = name.clone();
             return Ok(());
         }
-        let names = shared
-            .accounts
-            .look(|it| Vec::from_iter(it.room_names.all_names(room).into_iter().cloned()));
+        let names = shared.accounts.look(|accounts| {
+            Vec::from_iter(accounts.room_names.all_names(room).into_iter().cloned())
+        });
         let is_free = private
             || names.contains(name)
             || gained.contains(name)
@@ -381,7 +391,7 @@ impl Batch<'_> {
             self.lists
                 .imported
                 .get(uid)
-                .map_or_else(|| format!("={uid}"), |it| it.name.to_string())
+                .map_or_else(|| format!("={uid}"), |person| person.name.to_string())
         };
         let names = Vec::from_iter(joined.map(name));
         if !names.is_empty() {
@@ -407,7 +417,7 @@ impl Batch<'_> {
             let staying = HashSet::<Uid>::from_iter(
                 members
                     .iter()
-                    .map(|it| self.shared.people().names.holder(it).clone()),
+                    .map(|member| self.shared.people().names.holder(member).clone()),
             );
             for uid in self.shared.open_room_members(&room).await? {
                 if !staying.contains(&uid) {

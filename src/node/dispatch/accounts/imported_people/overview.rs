@@ -25,10 +25,11 @@ pub(crate) fn imported_people(shared: &Shared) -> Vec<ImportedPersonInfo> {
                 name: person.name.clone(),
                 claimed_by: owner.and_then(|owner| people.name(&owner).cloned()),
                 imported_at: import_times.get(uid).copied().unwrap_or(Ts(0)),
-                full_name: profile.and_then(|it| it.full_name.clone()),
-                email: profile.and_then(|it| it.email.clone()),
-                guest: profile.is_some_and(|it| it.guest),
-                inactive: profile.is_some_and(|it| it.inactive) || accounts.is_removed(uid),
+                full_name: profile.and_then(|profile| profile.full_name.clone()),
+                email: profile.and_then(|profile| profile.email.clone()),
+                guest: profile.is_some_and(|profile| profile.guest),
+                inactive: profile.is_some_and(|profile| profile.inactive)
+                    || accounts.is_removed(uid),
                 has_code: is_unclaimed && with_code.contains(uid),
                 is_name_taken: is_unclaimed && accounts.holder(&person.name.key()).is_some(),
                 namesake: joined.namesake(person).filter(|_| is_unclaimed),
@@ -49,9 +50,9 @@ pub(in crate::dispatch::accounts) async fn person_with_address(
     let (person, is_guest) = shared.accounts.look(|accounts| {
         let imported = &accounts.imported;
         let mut all = imported.iter().filter_map(|person| {
-            let profile = imported.profile(&person.uid).filter(|it| !it.inactive)?;
-            let is_it = profile.email.as_ref()?.eq_ignore_ascii_case(address);
-            (is_it && owner(accounts, &person.uid).is_none()).then_some((person, profile.guest))
+            let profile = imported.profile(&person.uid).filter(|profile| !profile.inactive)?;
+            let has_address = profile.email.as_ref()?.eq_ignore_ascii_case(address);
+            (has_address && owner(accounts, &person.uid).is_none()).then_some((person, profile.guest))
         });
         let (person, is_guest) = all.next()?; let is_barred = all.next().is_some() || imported.is_disputed(&person.uid) || accounts.is_removed(&person.uid);
         if is_barred {
@@ -110,9 +111,9 @@ impl<'a> Joined<'a> {
             let people = accounts.with_claimed(uid);
             people
                 .iter()
-                .any(|it| accounts.imported.profile(it).is_some())
+                .any(|person| accounts.imported.profile(person).is_some())
         };
-        let members: HashSet<&Uid> = accounts.members().filter(|it| !has_claimed(it)).collect();
+        let members: HashSet<&Uid> = accounts.members().filter(|uid| !has_claimed(uid)).collect();
         let mut by_full_name = HashMap::<_, Vec<_>>::new();
         for uid in &members {
             let full_name = fold_name(&accounts.full_name(uid));
@@ -139,14 +140,14 @@ impl<'a> Joined<'a> {
         };
         let by_name = self.accounts.holder(&person.name.key());
         let member = by_name
-            .filter(|it| self.members.contains(it))
+            .filter(|uid| self.members.contains(uid))
             .or_else(by_full_name)?;
         // People choose their own names, so an outsider must not get an employee's rooms by one.
         let was_guest = self
             .accounts
             .imported
             .profile(&person.uid)
-            .is_some_and(|it| it.guest);
+            .is_some_and(|profile| profile.guest);
         if self.accounts.is_external(member) && !was_guest {
             return None;
         }

@@ -54,7 +54,9 @@ impl ImportedLists {
     ) -> Result<ImportCounts, Refusal> {
         shared.check_facts_possible()?;
         let (mut counts, mut changes) = (ImportCounts::default(), Vec::new());
-        let imported = shared.accounts.look(|it| Arc::clone(&it.imported));
+        let imported = shared
+            .accounts
+            .look(|accounts| Arc::clone(&accounts.imported));
         for mut person in people {
             self.people.insert(person.uid.clone());
             if let Some((room, _)) = person
@@ -105,7 +107,7 @@ impl ImportedLists {
                     let former = accounts
                         .imported
                         .names_of(&new.uid)
-                        .filter(|it| **it != new.name);
+                        .filter(|name| **name != new.name);
                     Arc::make_mut(&mut self.former_names).extend(former.map(ToString::to_string));
                     if known.name != new.name {
                         self.report
@@ -116,7 +118,7 @@ impl ImportedLists {
                     new.guest |= known.guest;
                 }
                 let is_news = known.is_none_or(|known| known != new && !self.is_outdated);
-                if is_news && new.inactive && known.is_some_and(|it| !it.inactive) {
+                if is_news && new.inactive && known.is_some_and(|profile| !profile.inactive) {
                     let (name, links) = (&new.name, unused_links.len());
                     if owner(accounts, &new.uid).is_some() {
                         self.report.notes.push(format!(
@@ -128,7 +130,7 @@ impl ImportedLists {
                         };
                         let theirs = accounts
                             .tickets(now)
-                            .filter(|(_, it)| it.purpose == purpose);
+                            .filter(|(_, ticket)| ticket.purpose == purpose);
                         unused_links
                             .extend(theirs.map(|(id, _)| Change::TicketRevoked { id: id.clone() }));
                     }
@@ -165,11 +167,13 @@ impl ImportedLists {
         dry_run: bool,
     ) -> Result<bool, Refusal> {
         let (began, lists) = (Instant::now(), self.lists(shared, dry_run).await);
-        let former = shared.accounts.look(|it| Arc::clone(it.former_users()));
+        let former = shared
+            .accounts
+            .look(|accounts| Arc::clone(accounts.former_users()));
         let mut waiting = self.waiting.take().unwrap_or_else(|| {
             let people = lists.imported.iter();
             people
-                .map(|it| lists.imported.holder(&it.uid, &former).clone())
+                .map(|person| lists.imported.holder(&person.uid, &former).clone())
                 .collect()
         });
         let with_code = people_with_code(shared);
@@ -177,9 +181,9 @@ impl ImportedLists {
             let mut holder = Holder::of(shared, &uid);
             holder.has_arrived = has_arrived(shared, &lists, &with_code, &uid);
             let has_roles = || {
-                shared
-                    .accounts
-                    .look(|it| it.rooms.rooms_of(&uid).next().is_some() || it.is_external(&uid))
+                shared.accounts.look(|accounts| {
+                    accounts.rooms.rooms_of(&uid).next().is_some() || accounts.is_external(&uid)
+                })
             };
             let outcome = match has_messages {
                 false if holder.has_arrived || has_roles() => {
@@ -252,7 +256,9 @@ impl ImportedLists {
     async fn lists(&self, shared: &Shared, dry_run: bool) -> Lists {
         let mut lists = Lists::read(shared).await;
         if dry_run {
-            let former = shared.accounts.look(|it| Arc::clone(it.former_users()));
+            let former = shared
+                .accounts
+                .look(|accounts| Arc::clone(accounts.former_users()));
             lists.imported = Arc::new(lists.imported.with(&self.unstored, &former));
             lists.allows_externals = shared.check_external_possible().await.is_ok();
             lists.dry_run = true;
@@ -264,8 +270,10 @@ impl ImportedLists {
         let profiles = lists
             .imported
             .iter()
-            .filter_map(|it| lists.imported.profile(&it.uid));
-        let guests = profiles.filter(|it| it.guest && !it.inactive).count();
+            .filter_map(|person| lists.imported.profile(&person.uid));
+        let guests = profiles
+            .filter(|profile| profile.guest && !profile.inactive)
+            .count();
         if guests > 0
             && let Err(refusal) = shared.check_external_possible().await
         {
@@ -307,5 +315,5 @@ pub(super) fn has_arrived(
 ) -> bool {
     lists.imported.get(holder).is_none()
         || with_code.contains(holder)
-        || !shared.accounts.look(|it| it.is_guest(holder))
+        || !shared.accounts.look(|accounts| accounts.is_guest(holder))
 }

@@ -85,7 +85,10 @@ impl Batch<'_> {
             self.run.report.archived += 1;
         }
         let key = RoomKey::Room(room.clone());
-        let held = shared.store.read(move |it| it.message_count(&key)).await?;
+        let held = shared
+            .store
+            .read(move |reader| reader.message_count(&key))
+            .await?;
         if let rest @ 1.. = held.saturating_sub(other.messages) {
             return Ok(format!(
                 "is archived, with the messages that these files lack ({rest}): name the earlier exports too"
@@ -106,7 +109,7 @@ impl Batch<'_> {
 fn obstacle(shared: &Shared, from: &RoomName, to: &RoomName) -> Option<&'static str> {
     let days = |room| {
         let accounts = &shared.accounts;
-        accounts.look(|it| it.retention.of(Some(room)).map(|limit| limit.days))
+        accounts.look(|accounts| accounts.retention.of(Some(room)).map(|limit| limit.days))
     };
     if shared.access().is_private(from) || shared.access().is_private(to) {
         Some("its other room has other readers")
@@ -127,11 +130,11 @@ async fn is_used(shared: &Shared, decided: &DecidedHere, room: &RoomName) -> Res
         return Ok(!shared.access().is_archived(room));
     }
     let key = RoomKey::Room(room.clone());
-    let is_written = shared.store.read(move |it| {
-        let has_own_topic = it
+    let is_written = shared.store.read(move |reader| {
+        let has_own_topic = reader
             .topic(&key)?
-            .is_some_and(|it| !it.place.origin.is_of_import());
-        Ok(has_own_topic || it.writers(&key)? == Writers::People)
+            .is_some_and(|topic| !topic.place.origin.is_of_import());
+        Ok(has_own_topic || reader.writers(&key)? == Writers::People)
     });
     Ok(is_set_up || is_written.await?)
 }

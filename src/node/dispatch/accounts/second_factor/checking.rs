@@ -34,9 +34,9 @@ pub(in crate::dispatch) async fn at_sign_in(
     name: &UserName,
     exchange: &CodeExchange,
 ) -> Result<Vec<Change>, Refusal> {
-    let must_set_up = shared
-        .accounts
-        .look(|it| it.second_factors.is_required && it.second_factor(uid).is_none());
+    let must_set_up = shared.accounts.look(|accounts| {
+        accounts.second_factors.is_required && accounts.second_factor(uid).is_none()
+    });
     if !must_set_up {
         return check(shared, uid, exchange).await.map(|()| Vec::new());
     }
@@ -58,7 +58,10 @@ pub(in crate::dispatch) async fn check(
     uid: &Uid,
     exchange: &CodeExchange,
 ) -> Result<(), Refusal> {
-    let Some(factor) = shared.accounts.look(|it| it.second_factor(uid).cloned()) else {
+    let Some(factor) = shared
+        .accounts
+        .look(|accounts| accounts.second_factor(uid).cloned())
+    else {
         return Ok(());
     };
     let checked = match exchange.take_code() {
@@ -70,7 +73,7 @@ pub(in crate::dispatch) async fn check(
     };
     if checked
         .as_ref()
-        .is_err_and(|it| it.code == ErrorCode::BadPassword)
+        .is_err_and(|refusal| refusal.code == ErrorCode::BadPassword)
     {
         exchange.ask(None);
     }
@@ -90,7 +93,9 @@ async fn spend(
         let message = format!("too many wrong codes; try again in {seconds} s");
         return Err(Refusal { message, ..limit });
     }
-    let key = shared.accounts.look(|it| it.secrets.seed_key(&factor.made));
+    let key = shared
+        .accounts
+        .look(|accounts| accounts.secrets.seed_key(&factor.made));
     let code = key.and_then(|key| totp::find_step(&key, &factor.salt, typed, shared.now()));
     let Some(code) =
         code.or_else(|| totp::find_recovery_code(&factor.salt, &factor.recovery, typed))
@@ -135,7 +140,7 @@ async fn is_first_use(shared: &Shared, uid: &Uid, code: &UsedCode, fact: &Fact) 
     shared.accounts.look(|accounts| {
         let first = accounts
             .second_factor(uid)
-            .and_then(|it| it.first_use(code));
+            .and_then(|factor| factor.first_use(code));
         first.is_some_and(|first| first.position() == fact.position())
     })
 }

@@ -55,11 +55,14 @@ pub(in crate::dispatch) async fn change(
         Some(FactorAction::Begin) => {
             check_lacks_factor(shared, uid)?;
             shared.check_versions(FOR_SECOND_FACTOR, FEATURE).await?;
-            let name = shared.accounts.look(|it| it.name_of(uid));
+            let name = shared.accounts.look(|accounts| accounts.name_of(uid));
             setup = Some(checking::new_setup(shared, &name)?);
         }
         Some(FactorAction::On) => turn_on(context, request, from).await?,
-        Some(FactorAction::Off) if shared.accounts.look(|it| it.second_factor(uid).is_none()) => {}
+        Some(FactorAction::Off)
+            if shared
+                .accounts
+                .look(|accounts| accounts.second_factor(uid).is_none()) => {}
         Some(FactorAction::Off) => {
             let Hidden(code) = request.code.ok_or_else(|| missing("code"))?;
             check(shared, uid, &CodeExchange::with(code, None)).await?;
@@ -76,7 +79,7 @@ pub(in crate::dispatch) async fn change(
         let factor = accounts.second_factor(uid);
         FactorStatus {
             on: factor.is_some(),
-            recovery_codes_left: factor.map_or(0, |it| it.recovery_codes_left() as u32),
+            recovery_codes_left: factor.map_or(0, |factor| factor.recovery_codes_left() as u32),
             due: accounts.is_second_factor_due(uid),
             has_password: accounts.has_chosen_password(uid),
             setup,
@@ -103,7 +106,10 @@ async fn turn_on(
         _ => refusal,
     };
     let mut changes = checking::enrolment(shared, uid, &id, &code).map_err(of_code)?;
-    if shared.accounts.look(|it| it.has_chosen_password(uid)) {
+    if shared
+        .accounts
+        .look(|accounts| accounts.has_chosen_password(uid))
+    {
         let Hidden(password) = request.password.ok_or_else(|| missing("password"))?;
         context
             .check_current_password(Password::parse(&password)?, from)
@@ -112,7 +118,10 @@ async fn turn_on(
     shared.require_versions(FOR_SECOND_FACTOR, FEATURE).await?;
     let alone = shared.redeeming.lock().await;
     check_lacks_factor(shared, uid)?;
-    if shared.accounts.look(|it| it.second_factor(uid).is_some()) {
+    if shared
+        .accounts
+        .look(|accounts| accounts.second_factor(uid).is_some())
+    {
         changes.insert(0, removal(uid));
     }
     shared
@@ -134,10 +143,9 @@ pub(super) async fn tell(shared: &Shared, uid: &Uid, notice: &str) {
 
 /// A factor whose seed has ended can be replaced.
 fn check_lacks_factor(shared: &Shared, uid: &Uid) -> Result<(), Refusal> {
-    match shared
-        .accounts
-        .look(|it| it.second_factor(uid).is_some() && !it.is_second_factor_due(uid))
-    {
+    match shared.accounts.look(|accounts| {
+        accounts.second_factor(uid).is_some() && !accounts.is_second_factor_due(uid)
+    }) {
         true => Err(forbidden(format!(
             "{FEATURE} is on already; for another phone, turn it off first"
         ))),
@@ -165,7 +173,7 @@ pub(in crate::dispatch) async fn policy(
     Ok(shared.accounts.look(|accounts| {
         let members = accounts
             .users()
-            .filter(|(_, it)| !it.removed)
+            .filter(|(_, account)| !account.removed)
             .map(|(uid, _)| uid);
         let (with, others): (Vec<_>, Vec<_>) = members.partition(|uid| {
             accounts.second_factor(uid).is_some() && !accounts.is_second_factor_due(uid)
@@ -194,7 +202,10 @@ async fn reset_factor(shared: &Shared, actor: &Actor, user: &UserRef) -> Result<
         )));
     }
     let (uid, name) = find_user(shared, user)?;
-    if shared.accounts.look(|it| it.second_factor(&uid).is_none()) {
+    if shared
+        .accounts
+        .look(|accounts| accounts.second_factor(&uid).is_none())
+    {
         return Err(forbidden(format!("{name} has no {FEATURE}")));
     }
     end_access(shared, Author::Machine, vec![removal(&uid)]).await?;
@@ -204,7 +215,11 @@ async fn reset_factor(shared: &Shared, actor: &Actor, user: &UserRef) -> Result<
 
 async fn set_required(shared: &Shared, actor: &Actor, on: bool) -> Result<(), Refusal> {
     actor.require(Rank::Owner, "require two-factor authentication")?;
-    if on == shared.accounts.look(|it| it.second_factors.is_required) {
+    if on
+        == shared
+            .accounts
+            .look(|accounts| accounts.second_factors.is_required)
+    {
         return Ok(());
     }
     shared.require_versions(FOR_SECOND_FACTOR, FEATURE).await?;

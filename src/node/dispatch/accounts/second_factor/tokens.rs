@@ -17,7 +17,7 @@ pub(in crate::dispatch) fn issue_token(
     user: &UserRecord,
     sign_in: DeviceSignIn,
 ) -> String {
-    let rank = shared.accounts.look(|it| it.rank(&user.uid));
+    let rank = shared.accounts.look(|accounts| accounts.rank(&user.uid));
     tokens.sign(user, shared.now(), sign_in, known(shared, &user.uid), rank)
 }
 
@@ -48,5 +48,7 @@ pub(in crate::dispatch) fn check_token(
 
 /// Returns what this node knows of the user's second factors.
 pub(in crate::dispatch) fn known(shared: &Shared, uid: &Uid) -> KnownFactor {
-    shared.accounts.look(|it| it.second_factors.known(uid))
+    shared
+        .accounts
+        .look(|accounts| accounts.second_factors.known(uid))
 }

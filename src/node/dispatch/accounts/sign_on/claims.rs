@@ -72,10 +72,9 @@ pub(super) async fn verify(
             let (name, password) = (UserName::parse(name)?, Password::parse(password)?);
             let member = check_password(shared, name, password, from).await?;
             let (uid, password_at) = (member.uid, member.password_at);
-            if shared
-                .accounts
-                .look(|it| it.second_factors.is_required && it.second_factor(&uid).is_none())
-            {
+            if shared.accounts.look(|accounts| {
+                accounts.second_factors.is_required && accounts.second_factor(&uid).is_none()
+            }) {
                 let message = "this chat requires two-factor authentication: sign in with your password and \
                     set it up first, then link the account";
                 return Err(Refusal::new(ErrorCode::Forbidden, message));
@@ -85,7 +84,8 @@ pub(super) async fn verify(
         }
         SignOnChoice::Guest { token } => guest_of(shared, token)?,
         SignOnChoice::Name { name } => {
-            let uid = imported.map_or_else(|| uid_of_new(shared, request), |it| it.uid.clone());
+            let uid =
+                imported.map_or_else(|| uid_of_new(shared, request), |person| person.uid.clone());
             (uid, UserName::parse(name)?)
         }
     };
@@ -98,7 +98,10 @@ pub(super) async fn verify(
 fn guest_of(shared: &Shared, token: &str) -> Result<(Uid, UserName), Refusal> {
     let last_seen = |uid: &Uid| shared.people().names.last_seen(uid);
     let user = shared.tokens.check(token, shared.now(), last_seen)?;
-    if !shared.accounts.look(|it| it.is_guest(&user.uid)) {
+    if !shared
+        .accounts
+        .look(|accounts| accounts.is_guest(&user.uid))
+    {
         let message = "this token is a member's: give that member's name and password";
         return Err(Refusal::new(ErrorCode::BadToken, message));
     }

@@ -86,7 +86,7 @@ pub(super) fn decide(
     // An external member has no rank.
     let stays_external = accounts
         .external(uid)
-        .is_some_and(|it| !it.is_by_sign_on || request.external.is_none());
+        .is_some_and(|existing| !existing.is_by_sign_on || request.external.is_none());
     let admin = if stays_external || request.external == Some(true) {
         Some(false)
     } else {

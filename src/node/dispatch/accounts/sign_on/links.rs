@@ -29,7 +29,9 @@ pub(super) async fn remove_lapsed(shared: &Shared, issuer: &str) {
         && let Some(now) = shared.expiry_time()
     {
         let revision = shared.accounts.revision();
-        let mut users = shared.accounts.look(|it| it.lapsing(issuer, now));
+        let mut users = shared
+            .accounts
+            .look(|accounts| accounts.lapsing(issuer, now));
         if users.is_empty() {
             return;
         }
@@ -90,7 +92,10 @@ pub(crate) fn sign_on_links(shared: &Shared) -> Vec<SignOnInfo> {
 /// `no_such_user`, `forbidden`, `unavailable`.
 pub(crate) async fn unlink(shared: &Shared, user: &UserRef) -> Result<(), Refusal> {
     let (uid, name) = find_user(shared, user)?;
-    if shared.accounts.look(|it| it.lasting_link(&uid).is_none()) {
+    if shared
+        .accounts
+        .look(|accounts| accounts.lasting_link(&uid).is_none())
+    {
         return Err(forbidden(format!(
             "{name} does not use single sign-on; chat signon lists who does"
         )));
@@ -121,7 +126,9 @@ pub(crate) async fn move_issuer(
         )));
     }
     let _alone = shared.redeeming.lock().await;
-    let (changes, skipped) = shared.accounts.look(|it| moved_links(it, from, to));
+    let (changes, skipped) = shared
+        .accounts
+        .look(|accounts| moved_links(accounts, from, to));
     if changes.is_empty() && skipped.is_empty() {
         return Err(forbidden(format!(
             "nobody signs on at {from}; chat signon lists the issuers"
@@ -149,10 +156,10 @@ fn moved_links(accounts: &Accounts, from: &str, to: &str) -> (Vec<Change>, Vec<S
     let at = |issuer| {
         accounts
             .all_sign_on_links()
-            .filter(move |(_, it)| is_same_issuer(&it.issuer, issuer))
+            .filter(move |(_, link)| is_same_issuer(&link.issuer, issuer))
     };
     let (members, subjects): (HashSet<_>, HashSet<_>) =
-        at(to).map(|(uid, it)| (uid, &it.subject)).unzip();
+        at(to).map(|(uid, link)| (uid, &link.subject)).unzip();
     let spelling = accounts.known_issuer(to, "");
     for (uid, link) in at(from) {
         let issuer = spelling.clone();

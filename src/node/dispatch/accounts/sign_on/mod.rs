@@ -44,7 +44,7 @@ pub(crate) async fn sign_on(
     shared.check_facts_possible()?;
     let issuer = shared
         .accounts
-        .look(|it| it.known_issuer(&request.issuer, &request.subject));
+        .look(|accounts| accounts.known_issuer(&request.issuer, &request.subject));
     let request = &SignOn {
         issuer,
         ..request.clone()
@@ -168,7 +168,10 @@ fn issue_token(shared: &Shared, request: &SignOn, uid: &Uid) -> Result<String, R
             at: accounts.next_sign_in(uid, now),
             password_at: Ts(accounts.password_at(uid).0 + after),
         };
-        (accounts.get(uid).and_then(|it| it.name.clone()), sign_in)
+        (
+            accounts.get(uid).and_then(|account| account.name.clone()),
+            sign_in,
+        )
     });
     let name =
         name.ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "this account no longer exists"))?;

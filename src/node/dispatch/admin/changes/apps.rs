@@ -16,26 +16,31 @@ use crate::dispatch::apps;
 const CHANGING_ROOMS: &str = "changing an app's rooms without a new token";
 
 /// Returns `None` also for a revoked app.
-fn find(it: &Attempt<'_>, name: &UserName) -> Result<Option<(Uid, AppAccount)>, Refusal> {
-    let uid = apps::find_app(it.admin.shared, it.admin.actor, name)?;
+fn find(attempt: &Attempt<'_>, name: &UserName) -> Result<Option<(Uid, AppAccount)>, Refusal> {
+    let uid = apps::find_app(attempt.admin.shared, attempt.admin.actor, name)?;
     Ok(uid.and_then(|uid| {
-        it.admin
+        attempt
+            .admin
             .shared
             .accounts
-            .look(|it| it.app_account(&uid).cloned())
+            .look(|accounts| accounts.app_account(&uid).cloned())
             .filter(AppAccount::has_token)
             .map(|app| (uid, app))
     }))
 }
 
-pub(super) fn existing(it: &Attempt<'_>, name: &UserName) -> Result<(Uid, AppAccount), Refusal> {
-    find(it, name)?.ok_or_else(|| invalid(format!("there is no app or incoming webhook {name}")))
+pub(super) fn existing(
+    attempt: &Attempt<'_>,
+    name: &UserName,
+) -> Result<(Uid, AppAccount), Refusal> {
+    find(attempt, name)?
+        .ok_or_else(|| invalid(format!("there is no app or incoming webhook {name}")))
 }
 
-async fn find_rooms(it: &Attempt<'_>, typed: &[String]) -> Result<Vec<RoomName>, Refusal> {
+async fn find_rooms(attempt: &Attempt<'_>, typed: &[String]) -> Result<Vec<RoomName>, Refusal> {
     let mut rooms = Vec::new();
     for room in parse_rooms(typed)? {
-        let name = apps::find_room(it.admin.shared, it.admin.actor, &room).await?;
+        let name = apps::find_room(attempt.admin.shared, attempt.admin.actor, &room).await?;
         rooms.extend((!rooms.contains(&name)).then_some(name));
     }
     Ok(rooms)
@@ -50,29 +55,29 @@ fn kind_of(app: &AppAccount) -> AppKind {
 }
 
 pub(super) async fn create(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     name: UserName,
     rooms: &[String],
     kind: AppKind,
 ) -> Outcome {
-    let Admin { shared, actor, .. } = it.admin;
-    it.require_secure()?;
-    let found = find_rooms(it, rooms).await?;
+    let Admin { shared, actor, .. } = attempt.admin;
+    attempt.require_secure()?;
+    let found = find_rooms(attempt, rooms).await?;
     if found.is_empty() {
         return Err(invalid(format!("name at least one room for {name}")).into());
     }
     let (read, listed) = (kind == AppKind::Bot, rooms.join(", "));
     let rights = if read { "read and post in" } else { "post to" };
-    let (before, first) = (find(it, &name)?, &rooms[0]);
+    let (before, first) = (find(attempt, &name)?, &rooms[0]);
     if let Some((uid, app)) = &before {
         apps::check_keeps_hidden_rooms(shared, actor, uid, &found)?;
         apps::check_may_take_over(shared, actor, uid, &name).await?;
-        it.confirm_severe(&format!("Replace {name}"), &format!(
+        attempt.confirm_severe(&format!("Replace {name}"), &format!(
             "{name} was created by {}. Its current token and URL will stop working, so its sender needs the new ones.\n\
              The new token will be yours, and will {rights} {listed} only. Its URL will post to {first}.",
-            it.admin.creator(app.maker.as_ref())))?;
+            attempt.admin.creator(app.maker.as_ref())))?;
     } else if read {
-        it.confirm(
+        attempt.confirm(
             "Create bot",
             &format!(
                 "Whoever has the token of {name} can read {listed}, with all earlier messages."
@@ -110,25 +115,28 @@ pub(super) async fn create(
     Ok(report)
 }
 
-pub(super) async fn replace(it: &Attempt<'_>, name: UserName) -> Outcome {
-    let (_, app) = existing(it, &name)?;
-    let rooms = it.admin.room_labels(&app.rooms);
+pub(super) async fn replace(attempt: &Attempt<'_>, name: UserName) -> Outcome {
+    let (_, app) = existing(attempt, &name)?;
+    let rooms = attempt.admin.room_labels(&app.rooms);
     if rooms.is_empty() {
         return Err(invalid(format!("you are in none of the rooms of {name}. Revoke it, and let a member of its room create another")).into());
     }
-    create(it, name, &rooms, kind_of(&app)).await
+    create(attempt, name, &rooms, kind_of(&app)).await
 }
 
 /// Only the creator adds a room without a new token. Otherwise whoever holds the old token would get a room that somebody
 /// else can see.
 pub(super) async fn change_rooms(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     name: UserName,
     add: &[String],
     remove: &[String],
 ) -> Outcome {
-    let (Admin { shared, actor, .. }, (uid, app)) = (it.admin, existing(it, &name)?);
-    let (mut added, mut removed) = (find_rooms(it, add).await?, find_rooms(it, remove).await?);
+    let (Admin { shared, actor, .. }, (uid, app)) = (attempt.admin, existing(attempt, &name)?);
+    let (mut added, mut removed) = (
+        find_rooms(attempt, add).await?,
+        find_rooms(attempt, remove).await?,
+    );
     if added.iter().any(|room| removed.contains(room)) {
         return Err(invalid("a room cannot be both added and removed").into());
     }
@@ -141,11 +149,11 @@ pub(super) async fn change_rooms(
             .filter(|room| !removed.contains(room))
             .cloned(),
     );
-    let labels = it.admin.room_labels(&rooms);
+    let labels = attempt.admin.room_labels(&rooms);
     if rooms == app.rooms {
         return Ok(unchanged(format!(
             "the rooms of {name} are {}",
-            it.admin.app_rooms(&rooms).join(", ")
+            attempt.admin.app_rooms(&rooms).join(", ")
         )));
     }
     if labels.is_empty() || rooms.len() > APP_ROOMS_MAX {
@@ -155,9 +163,9 @@ pub(super) async fn change_rooms(
         .into());
     }
     if !added.is_empty() && app.maker.as_ref() != actor.uid() {
-        return create(it, name, &labels, kind_of(&app)).await;
+        return create(attempt, name, &labels, kind_of(&app)).await;
     }
-    check_versions(it).await?;
+    check_versions(attempt).await?;
     let gain = if app.read {
         "read these rooms, with all earlier messages"
     } else {
@@ -166,24 +174,24 @@ pub(super) async fn change_rooms(
     let mut effects = format!("{name} keeps its token.");
     effects += &line_with(
         &format!("Its token will also {gain}"),
-        &it.admin.room_labels(&added),
+        &attempt.admin.room_labels(&added),
     );
-    effects += &line_with("It will lose", &it.admin.room_labels(&removed));
+    effects += &line_with("It will lose", &attempt.admin.room_labels(&removed));
     if app.rooms.first() != rooms.first() {
         effects += "\nIts webhook URL will post to the first of the remaining rooms.";
     } else if !app.read && !added.is_empty() {
         effects +=
             "\nIts webhook URL keeps posting to the same room. To move it, also remove that room.";
     }
-    effects += &it.downgrade_line(FOR_APP_ROOMS);
-    it.confirm("Change rooms", &effects)?;
+    effects += &attempt.downgrade_line(FOR_APP_ROOMS);
+    attempt.confirm("Change rooms", &effects)?;
     shared
         .require_versions(FOR_APP_ROOMS, CHANGING_ROOMS)
         .await?;
     let changes = added
         .iter()
-        .map(|it| (it, true))
-        .chain(removed.iter().map(|it| (it, false)));
+        .map(|room| (room, true))
+        .chain(removed.iter().map(|room| (room, false)));
     shared
         .decide(
             apps::author(actor),
@@ -196,13 +204,13 @@ pub(super) async fn change_rooms(
     let nodes = moderation::wait_for_confirmations(shared).await;
     Ok(report(format!(
         "The rooms of {name} are {} now. Its token stays the same.{}",
-        it.admin.app_rooms(&rooms).join(", "),
+        attempt.admin.app_rooms(&rooms).join(", "),
         unconfirmed_line(&nodes)
     )))
 }
 
-async fn check_versions(it: &Attempt<'_>) -> Result<(), Refusal> {
-    let shared = it.admin.shared;
+async fn check_versions(attempt: &Attempt<'_>) -> Result<(), Refusal> {
+    let shared = attempt.admin.shared;
     if let Err(mut refusal) = shared.check_versions(FOR_APP_ROOMS, CHANGING_ROOMS).await {
         refusal.message += ". Until then, create the app again with its new rooms";
         return Err(refusal);
@@ -210,25 +218,31 @@ async fn check_versions(it: &Attempt<'_>) -> Result<(), Refusal> {
     Ok(())
 }
 
-pub(super) async fn revoke(it: &Attempt<'_>, name: &UserName) -> Outcome {
-    let Admin { shared, actor, .. } = it.admin;
-    let is_outgoing = it.admin.require_administrator().is_ok()
-        && shared
-            .accounts
-            .look(|it| it.forwards.iter().any(|it| it.0.key() == name.key()));
+pub(super) async fn revoke(attempt: &Attempt<'_>, name: &UserName) -> Outcome {
+    let Admin { shared, actor, .. } = attempt.admin;
+    let is_outgoing = attempt.admin.require_administrator().is_ok()
+        && shared.accounts.look(|accounts| {
+            accounts
+                .forwards
+                .iter()
+                .any(|forward| forward.0.key() == name.key())
+        });
     let outgoing = format!(
         "{name} is an outgoing webhook, which the operator revokes with `chat app revoke {name} --outgoing`"
     );
-    match find(it, name)? {
-        Some(_) => it.confirm(
+    match find(attempt, name)? {
+        Some(_) => attempt.confirm(
             &format!("Revoke {name}"),
             &format!("The token and the URL of {name} will stop working. Its messages stay."),
         )?,
         None if is_outgoing => return Err(invalid(outgoing).into()),
         None => {}
     }
-    let is_expected = find(it, name)?
-        .is_some_and(|(uid, _)| shared.accounts.look(|it| it.heartbeats.contains_key(&uid)));
+    let is_expected = find(attempt, name)?.is_some_and(|(uid, _)| {
+        shared
+            .accounts
+            .look(|accounts| accounts.heartbeats.contains_key(&uid))
+    });
     apps::revoke(shared, actor, name).await?;
     let mut report = report(format!("The token of {name} is revoked."));
     report.lines.extend(is_expected.then(|| format!("Its heartbeat is still expected. An administrator ends that with `chat app expect {name} off`.")));

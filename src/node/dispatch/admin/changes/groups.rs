@@ -8,14 +8,22 @@ use super::{Attempt, Outcome, invalid, report};
 use crate::dispatch::admin::lists::find_group;
 use crate::dispatch::groups;
 
-pub(super) async fn set(it: &Attempt<'_>, name: &str, members: &[String]) -> Outcome {
-    groups::check_not_rotating(it.admin.shared, name)?;
-    let members = Vec::from_iter(it.find_people(members)?.into_iter().map(|it| it.0));
-    if let Ok(group) = find_group(it.admin, name)
+pub(super) async fn set(attempt: &Attempt<'_>, name: &str, members: &[String]) -> Outcome {
+    groups::check_not_rotating(attempt.admin.shared, name)?;
+    let members = Vec::from_iter(
+        attempt
+            .find_people(members)?
+            .into_iter()
+            .map(|person| person.0),
+    );
+    if let Ok(group) = find_group(attempt.admin, name)
         && !members.is_empty()
-        && group.members.iter().any(|it| !members.contains(&it.uid))
+        && group
+            .members
+            .iter()
+            .any(|member| !members.contains(&member.uid))
     {
-        it.confirm(
+        attempt.confirm(
             "Replace members",
             &format!(
                 "@{} exists already. This replaces its members: {}.",
@@ -24,33 +32,33 @@ pub(super) async fn set(it: &Attempt<'_>, name: &str, members: &[String]) -> Out
             ),
         )?;
     }
-    store(it, name, members).await
+    store(attempt, name, members).await
 }
 
 pub(super) async fn change(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     name: &str,
     add: &[String],
     remove: &[String],
 ) -> Outcome {
-    groups::check_not_rotating(it.admin.shared, name)?;
-    let (added, removed) = (it.find_people(add)?, it.find_people(remove)?);
+    groups::check_not_rotating(attempt.admin.shared, name)?;
+    let (added, removed) = (attempt.find_people(add)?, attempt.find_people(remove)?);
     // Without this lock, two changes of one group could overwrite each other.
-    let _alone = it.admin.shared.redeeming.lock().await;
-    let present = find_group(it.admin, name)?
+    let _alone = attempt.admin.shared.redeeming.lock().await;
+    let present = find_group(attempt.admin, name)?
         .members
         .into_iter()
-        .map(|it| it.uid);
+        .map(|member| member.uid);
     let members = present
-        .chain(added.into_iter().map(|it| it.0))
-        .filter(|uid| removed.iter().all(|it| it.0 != *uid));
-    store(it, name, members.collect()).await
+        .chain(added.into_iter().map(|person| person.0))
+        .filter(|uid| removed.iter().all(|person| person.0 != *uid));
+    store(attempt, name, members.collect()).await
 }
 
-pub(super) async fn delete(it: &Attempt<'_>, name: &str) -> Outcome {
-    groups::check_not_rotating(it.admin.shared, name)?;
-    let group = find_group(it.admin, name)?;
-    it.confirm(
+pub(super) async fn delete(attempt: &Attempt<'_>, name: &str) -> Outcome {
+    groups::check_not_rotating(attempt.admin.shared, name)?;
+    let group = find_group(attempt.admin, name)?;
+    attempt.confirm(
         "Delete group",
         &format!(
             "Messages and alerts with @{} will notify nobody. Its members are: {}.",
@@ -58,11 +66,11 @@ pub(super) async fn delete(it: &Attempt<'_>, name: &str) -> Outcome {
             names(&group)
         ),
     )?;
-    groups::set(it.admin.shared, it.admin.actor, &group.name, &[]).await?;
+    groups::set(attempt.admin.shared, attempt.admin.actor, &group.name, &[]).await?;
     Ok(report(format!("Deleted the group @{}.", group.name)))
 }
 
-async fn store(it: &Attempt<'_>, name: &str, mut members: Vec<Uid>) -> Outcome {
+async fn store(attempt: &Attempt<'_>, name: &str, mut members: Vec<Uid>) -> Outcome {
     if members.is_empty() {
         return Err(
             invalid("a group needs at least one member. To get rid of a group, delete it").into(),
@@ -71,13 +79,13 @@ async fn store(it: &Attempt<'_>, name: &str, mut members: Vec<Uid>) -> Outcome {
     members.sort_unstable();
     members.dedup();
     let stored = groups::set(
-        it.admin.shared,
-        it.admin.actor,
+        attempt.admin.shared,
+        attempt.admin.actor,
         name.trim(),
         &Vec::from_iter(members.into_iter().map(UserRef::Uid)),
     )
     .await?;
-    let group = find_group(it.admin, name)?;
+    let group = find_group(attempt.admin, name)?;
     Ok(report(format!(
         "@{} notifies {}.\n{}",
         group.name,
@@ -87,5 +95,5 @@ async fn store(it: &Attempt<'_>, name: &str, mut members: Vec<Uid>) -> Outcome {
 }
 
 fn names(group: &Group) -> String {
-    Vec::from_iter(group.members.iter().map(|it| it.name.as_str())).join(", ")
+    Vec::from_iter(group.members.iter().map(|member| member.name.as_str())).join(", ")
 }

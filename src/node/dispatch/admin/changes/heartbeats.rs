@@ -16,15 +16,15 @@ use crate::dispatch::groups::{MEMBERS_MAX, device_warnings};
 const FEATURE: &str = "a heartbeat";
 
 pub(super) async fn expect(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     name: &UserName,
     every: &str,
     urgent: &str,
 ) -> Outcome {
     if every.trim() == "off" {
-        return stop(it, name).await;
+        return stop(attempt, name).await;
     }
-    let (shared, (uid, app)) = (it.admin.shared, existing(it, name)?);
+    let (shared, (uid, app)) = (attempt.admin.shared, existing(attempt, name)?);
     let every_s = parse_seconds(every).ok_or_else(|| {
         invalid(format!(
             "cannot read the time {every}. Write one such as 5m or 25h, or off"
@@ -36,15 +36,17 @@ pub(super) async fn expect(
             .cloned()
             .ok_or_else(|| invalid(format!("{name} has no room")))?,
     );
-    let before = shared.accounts.look(|it| it.heartbeats.get(&uid).cloned());
+    let before = shared
+        .accounts
+        .look(|accounts| accounts.heartbeats.get(&uid).cloned());
     let mut names = Vec::from_iter(
         urgent
             .split([',', ' ', '@'])
-            .filter(|it| !it.is_empty())
+            .filter(|word| !word.is_empty())
             .map(str::to_owned),
     );
     if names.is_empty() {
-        names.extend(before.iter().flat_map(|old| it.admin.paged_names(old)));
+        names.extend(before.iter().flat_map(|old| attempt.admin.paged_names(old)));
     }
     if !(1..=MEMBERS_MAX).contains(&names.len()) {
         return Err(invalid(format!(
@@ -55,7 +57,7 @@ pub(super) async fn expect(
     let paged = |names: &[String]| {
         shared.first_paged(&shared.addressees(names.to_vec()), &room, &ALARMS_APP)
     };
-    if let Some([wrong]) = names.chunks(1).find(|it| paged(it).is_empty()) {
+    if let Some([wrong]) = names.chunks(1).find(|chunk| paged(chunk).is_empty()) {
         return Err(invalid(format!(
             "no person or group named {wrong} can read the room of {name}"
         ))
@@ -88,22 +90,25 @@ pub(super) async fn expect(
         "A heartbeat is a POST to its webhook URL, followed by /alive.".to_owned(),
     ];
     lines.extend(device_warnings(shared, &paged(&names)));
-    let effects = lines.join("\n") + &it.downgrade_line(FOR_ON_CALL);
-    it.confirm("Expect heartbeats", &effects)?;
+    let effects = lines.join("\n") + &attempt.downgrade_line(FOR_ON_CALL);
+    attempt.confirm("Expect heartbeats", &effects)?;
     shared.require_versions(FOR_ON_CALL, FEATURE).await?;
     shared.mark_as_paged(&expected.groups).await?;
-    store(it, uid, Some(expected), effects).await
+    store(attempt, uid, Some(expected), effects).await
 }
 
 /// Also finds a revoked app.
-async fn stop(it: &Attempt<'_>, name: &UserName) -> Outcome {
-    let shared = it.admin.shared;
-    let app = find_app(shared, it.admin.actor, name)?
+async fn stop(attempt: &Attempt<'_>, name: &UserName) -> Outcome {
+    let shared = attempt.admin.shared;
+    let app = find_app(shared, attempt.admin.actor, name)?
         .ok_or_else(|| invalid(format!("there is no app or incoming webhook {name}")))?;
-    match shared.accounts.look(|it| it.heartbeats.contains_key(&app)) {
+    match shared
+        .accounts
+        .look(|accounts| accounts.heartbeats.contains_key(&app))
+    {
         true => {
             store(
-                it,
+                attempt,
                 app,
                 None,
                 format!("Heartbeats of {name} are no longer expected."),
@@ -115,17 +120,17 @@ async fn stop(it: &Attempt<'_>, name: &UserName) -> Outcome {
 }
 
 async fn store(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     app: Uid,
     expectation: Option<Expectation>,
     result: String,
 ) -> Outcome {
     let (shared, change) = (
-        it.admin.shared,
+        attempt.admin.shared,
         ExtensionChange::HeartbeatExpected { app, expectation },
     );
     shared
-        .decide(it.admin.actor.author(), "", vec![change.into_change()])
+        .decide(attempt.admin.actor.author(), "", vec![change.into_change()])
         .await?;
     Ok(report(
         result + &unconfirmed_line(&wait_for_confirmations(shared).await),

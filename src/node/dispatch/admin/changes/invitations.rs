@@ -42,10 +42,10 @@ fn limits(days: &str, uses: &str) -> Result<(u32, u32, String), Refusal> {
     ))
 }
 
-fn created(it: &Attempt<'_>, ticket: TicketInfo) -> ChangeReport {
+fn created(attempt: &Attempt<'_>, ticket: TicketInfo) -> ChangeReport {
     let (id, expires) = (
         ticket.id.unwrap_or_default(),
-        it.admin.format_time(ticket.expires),
+        attempt.admin.format_time(ticket.expires),
     );
     with_link(
         format!(
@@ -56,10 +56,15 @@ fn created(it: &Attempt<'_>, ticket: TicketInfo) -> ChangeReport {
     )
 }
 
-pub(super) async fn invite(it: &Attempt<'_>, typed: &[String], days: &str, uses: &str) -> Outcome {
+pub(super) async fn invite(
+    attempt: &Attempt<'_>,
+    typed: &[String],
+    days: &str,
+    uses: &str,
+) -> Outcome {
     let (Admin { shared, actor, .. }, (days, uses, offer), mut rooms) =
-        (it.admin, limits(days, uses)?, Vec::new());
-    it.require_secure()?;
+        (attempt.admin, limits(days, uses)?, Vec::new());
+    attempt.require_secure()?;
     for room in parse_rooms(typed)? {
         let RoomRef::Room(name) = &room else {
             return Err(invalid(format!(
@@ -73,12 +78,12 @@ pub(super) async fn invite(it: &Attempt<'_>, typed: &[String], days: &str, uses:
         }
         rooms.push(name.clone());
     }
-    it.confirm(
+    attempt.confirm(
         "Create invitation",
         &format!("{offer}. Members can read all public rooms, with their whole history."),
     )?;
     Ok(created(
-        it,
+        attempt,
         tickets::make_with_terms(
             shared,
             actor,
@@ -94,18 +99,18 @@ pub(super) async fn invite(it: &Attempt<'_>, typed: &[String], days: &str, uses:
 }
 
 pub(super) async fn invite_external(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     typed: &[String],
     until: &str,
     days: &str,
     uses: &str,
 ) -> Outcome {
-    let (Admin { shared, actor, .. }, (days, uses, offer)) = (it.admin, limits(days, uses)?);
+    let (Admin { shared, actor, .. }, (days, uses, offer)) = (attempt.admin, limits(days, uses)?);
     let (rooms, until) = (
         parse_rooms(typed)?,
-        it.last_day(until)?.filter(|it| it.0 > 0),
+        attempt.last_day(until)?.filter(|last_day| last_day.0 > 0),
     );
-    it.require_secure()?;
+    attempt.require_secure()?;
     shared.check_external_possible().await?;
     if external_members::find_rooms(shared, actor, &rooms)
         .await?
@@ -113,27 +118,27 @@ pub(super) async fn invite_external(
     {
         return Err(invalid("name at least one room that the external member may see").into());
     }
-    it.confirm(
+    attempt.confirm(
         "Create invitation",
         &format!(
             "{offer}. They will see only {}, with all earlier messages, {}.",
             typed.join(", "),
-            it.access_period(until)
+            attempt.access_period(until)
         ),
     )?;
     Ok(created(
-        it,
+        attempt,
         external_members::invite(shared, actor, &rooms, Some(days), Some(uses), until)
             .await?
             .ticket,
     ))
 }
 
-pub(super) async fn team_link(it: &Attempt<'_>, replaces: bool) -> Outcome {
-    let Admin { shared, actor, .. } = it.admin;
-    it.require_secure()?;
+pub(super) async fn team_link(attempt: &Attempt<'_>, replaces: bool) -> Outcome {
+    let Admin { shared, actor, .. } = attempt.admin;
+    attempt.require_secure()?;
     if team::valid_invitations(shared).is_empty() {
-        it.confirm(
+        attempt.confirm(
             "Create team link",
             &format!(
                 "For {} days, everybody who has the link can join, and read all public rooms.",
@@ -141,7 +146,7 @@ pub(super) async fn team_link(it: &Attempt<'_>, replaces: bool) -> Outcome {
             ),
         )?;
     } else if replaces {
-        it.confirm(
+        attempt.confirm(
             "Replace team link",
             "The current link will stop working. People who have joined stay.",
         )?;
@@ -158,7 +163,7 @@ pub(super) async fn team_link(it: &Attempt<'_>, replaces: bool) -> Outcome {
     .await?;
     let expires = link
         .expires
-        .map(|time| it.admin.format_time(time))
+        .map(|time| attempt.admin.format_time(time))
         .unwrap_or_default();
     Ok(with_link(
         format!("Everybody who has the team link can join, until {expires}."),
@@ -167,12 +172,12 @@ pub(super) async fn team_link(it: &Attempt<'_>, replaces: bool) -> Outcome {
     ))
 }
 
-pub(super) async fn revoke(it: &Attempt<'_>, id: String) -> Outcome {
-    let described = describe_invitation(it.admin, &id)?;
-    it.confirm(
+pub(super) async fn revoke(attempt: &Attempt<'_>, id: String) -> Outcome {
+    let described = describe_invitation(attempt.admin, &id)?;
+    attempt.confirm(
         "Revoke invitation",
         &format!("The invitation {described} will stop working. People who have used it stay."),
     )?;
-    tickets::list(it.admin.shared, it.admin.actor, Some(id)).await?;
+    tickets::list(attempt.admin.shared, attempt.admin.actor, Some(id)).await?;
     Ok(report(format!("Revoked the invitation {described}.")))
 }

@@ -72,7 +72,7 @@ impl Admin<'_> {
         if values
             .0
             .values()
-            .any(|it| matches!(it, FormValue::Names(names) if names.len() > NAMES_MAX))
+            .any(|value| matches!(value, FormValue::Names(names) if names.len() > NAMES_MAX))
         {
             return Err(invalid(format!("a change takes at most {NAMES_MAX} names")));
         }
@@ -123,54 +123,54 @@ impl Admin<'_> {
 }
 
 #[rustfmt::skip]
-async fn run(it: &Attempt<'_>, action: Action) -> Outcome {
+async fn run(attempt: &Attempt<'_>, action: Action) -> Outcome {
     match action {
-        Action::SetRole { user, role } => roles::set_role(it, it.target(&user)?, role).await,
-        Action::SetExternal { user, add, remove, until } => roles::set_external(it, it.target(&user)?, &add, &remove, &until).await,
-        Action::RenameUser { user, name, free_old_name } => people::rename(it, it.target(&user)?, &name, free_old_name).await,
-        Action::Ban { user, reason } => people::ban(it, it.target(&user)?, &reason).await,
-        Action::Unban { user } => people::unban(it, it.target(&user)?).await,
-        Action::Erase { user } => people::erase(it, it.target(&user)?).await,
-        Action::Silence { user, minutes, reason } => people::silence(it, it.target(&user)?, &minutes, &reason).await,
-        Action::ResetPassword { user } => people::reset_password(it, it.target(&user)?).await,
-        Action::ResetTwoFactor { user } => people::reset_two_factor(it, it.target(&user)?).await,
-        Action::SignOut { user } => people::sign_out(it, it.target(&user)?).await,
+        Action::SetRole { user, role } => roles::set_role(attempt, attempt.target(&user)?, role).await,
+        Action::SetExternal { user, add, remove, until } => roles::set_external(attempt, attempt.target(&user)?, &add, &remove, &until).await,
+        Action::RenameUser { user, name, free_old_name } => people::rename(attempt, attempt.target(&user)?, &name, free_old_name).await,
+        Action::Ban { user, reason } => people::ban(attempt, attempt.target(&user)?, &reason).await,
+        Action::Unban { user } => people::unban(attempt, attempt.target(&user)?).await,
+        Action::Erase { user } => people::erase(attempt, attempt.target(&user)?).await,
+        Action::Silence { user, minutes, reason } => people::silence(attempt, attempt.target(&user)?, &minutes, &reason).await,
+        Action::ResetPassword { user } => people::reset_password(attempt, attempt.target(&user)?).await,
+        Action::ResetTwoFactor { user } => people::reset_two_factor(attempt, attempt.target(&user)?).await,
+        Action::SignOut { user } => people::sign_out(attempt, attempt.target(&user)?).await,
 
-        Action::Invite { rooms, days, uses } => invitations::invite(it, &rooms, &days, &uses).await,
-        Action::InviteExternal { rooms, until, days, uses } => invitations::invite_external(it, &rooms, &until, &days, &uses).await,
-        Action::InviteTeam { replace } => invitations::team_link(it, replace).await,
-        Action::RevokeInvitation { id } => invitations::revoke(it, id).await,
+        Action::Invite { rooms, days, uses } => invitations::invite(attempt, &rooms, &days, &uses).await,
+        Action::InviteExternal { rooms, until, days, uses } => invitations::invite_external(attempt, &rooms, &until, &days, &uses).await,
+        Action::InviteTeam { replace } => invitations::team_link(attempt, replace).await,
+        Action::RevokeInvitation { id } => invitations::revoke(attempt, id).await,
 
-        Action::CreateRoom { room } => rooms::create(it, parse_room(&room)?).await,
-        Action::RenameRoom { room, name } => rooms::rename(it, &parse_room(&room)?, &name).await,
-        Action::ArchiveRoom { room } => rooms::archive(it, &parse_room(&room)?).await,
-        Action::UnarchiveRoom { room } => rooms::unarchive(it, &parse_room(&room)?).await,
-        Action::ChangeMembers { room, add, remove } => rooms::change_members(it, &parse_room(&room)?, &add, &remove).await,
-        Action::SetRoomRetention { room, days, now } => team::set_retention(it, Some(&parse_room(&room)?), &days, now).await,
+        Action::CreateRoom { room } => rooms::create(attempt, parse_room(&room)?).await,
+        Action::RenameRoom { room, name } => rooms::rename(attempt, &parse_room(&room)?, &name).await,
+        Action::ArchiveRoom { room } => rooms::archive(attempt, &parse_room(&room)?).await,
+        Action::UnarchiveRoom { room } => rooms::unarchive(attempt, &parse_room(&room)?).await,
+        Action::ChangeMembers { room, add, remove } => rooms::change_members(attempt, &parse_room(&room)?, &add, &remove).await,
+        Action::SetRoomRetention { room, days, now } => team::set_retention(attempt, Some(&parse_room(&room)?), &days, now).await,
 
-        Action::SetGroup { name, members } => groups::set(it, &name, &members).await,
-        Action::ChangeGroup { name, add, remove } => groups::change(it, &name, &add, &remove).await,
-        Action::DeleteGroup { name } => groups::delete(it, &name).await,
+        Action::SetGroup { name, members } => groups::set(attempt, &name, &members).await,
+        Action::ChangeGroup { name, add, remove } => groups::change(attempt, &name, &add, &remove).await,
+        Action::DeleteGroup { name } => groups::delete(attempt, &name).await,
         Action::RotateGroup { name, people, every, from, zone, escalate } => {
-            rotations::rotate(it, &name, &people, &rotations::Options { every, from, zone, escalate }).await
+            rotations::rotate(attempt, &name, &people, &rotations::Options { every, from, zone, escalate }).await
         }
-        Action::StopRotation { name } => rotations::stop(it, &name).await,
-        Action::Cover { name, person, from, until } => rotations::cover(it, &name, &person, &from, &until).await,
-        Action::Uncover { name, number } => rotations::uncover(it, &name, &number).await,
+        Action::StopRotation { name } => rotations::stop(attempt, &name).await,
+        Action::Cover { name, person, from, until } => rotations::cover(attempt, &name, &person, &from, &until).await,
+        Action::Uncover { name, number } => rotations::uncover(attempt, &name, &number).await,
 
-        Action::CreateApp { name, rooms, kind } => apps::create(it, UserName::parse(name.trim())?, &rooms, kind).await,
-        Action::ReplaceToken { name } => apps::replace(it, UserName::parse(&name)?).await,
-        Action::ChangeAppRooms { name, add, remove } => apps::change_rooms(it, UserName::parse(&name)?, &add, &remove).await,
-        Action::RevokeApp { name } => apps::revoke(it, &UserName::parse(&name)?).await,
-        Action::ExpectHeartbeat { name, every, urgent } => heartbeats::expect(it, &UserName::parse(&name)?, &every, &urgent).await,
+        Action::CreateApp { name, rooms, kind } => apps::create(attempt, UserName::parse(name.trim())?, &rooms, kind).await,
+        Action::ReplaceToken { name } => apps::replace(attempt, UserName::parse(&name)?).await,
+        Action::ChangeAppRooms { name, add, remove } => apps::change_rooms(attempt, UserName::parse(&name)?, &add, &remove).await,
+        Action::RevokeApp { name } => apps::revoke(attempt, &UserName::parse(&name)?).await,
+        Action::ExpectHeartbeat { name, every, urgent } => heartbeats::expect(attempt, &UserName::parse(&name)?, &every, &urgent).await,
 
-        Action::SetTeamName { name } => team::set_name(it, name).await,
-        Action::SetTeamRooms { rooms } => team::set_rooms(it, &rooms).await,
-        Action::SetTeamRetention { days, now } => team::set_retention(it, None, &days, now).await,
-        Action::OpenChat {} => team::open(it).await,
-        Action::MakeInviteOnly { keep } => team::make_invite_only(it, &keep).await,
-        Action::AllowOfflineCopies { on } => team::allow_offline_copies(it, on).await,
-        Action::RequireTwoFactor { on } => team::require_two_factor(it, on).await,
+        Action::SetTeamName { name } => team::set_name(attempt, name).await,
+        Action::SetTeamRooms { rooms } => team::set_rooms(attempt, &rooms).await,
+        Action::SetTeamRetention { days, now } => team::set_retention(attempt, None, &days, now).await,
+        Action::OpenChat {} => team::open(attempt).await,
+        Action::MakeInviteOnly { keep } => team::make_invite_only(attempt, &keep).await,
+        Action::AllowOfflineCopies { on } => team::allow_offline_copies(attempt, on).await,
+        Action::RequireTwoFactor { on } => team::require_two_factor(attempt, on).await,
     }
 }
 
@@ -202,7 +202,11 @@ impl Attempt<'_> {
 
     fn target(&self, user: &str) -> Result<Target, Refusal> {
         let (uid, name) = self.admin.find_user(user)?;
-        let rank = self.admin.shared.accounts.look(|it| it.rank(&uid));
+        let rank = self
+            .admin
+            .shared
+            .accounts
+            .look(|accounts| accounts.rank(&uid));
         self.admin.actor.require_above(rank, name.as_str())?;
         Ok(Target { uid, name, rank })
     }
@@ -210,7 +214,7 @@ impl Attempt<'_> {
     fn find_people(&self, typed: &[String]) -> Result<Vec<(Uid, UserName)>, Refusal> {
         typed
             .iter()
-            .map(|it| find_person(self.admin.shared, &UserRef::parse(it)?))
+            .map(|name| find_person(self.admin.shared, &UserRef::parse(name)?))
             .collect()
     }
 
@@ -250,9 +254,9 @@ impl Attempt<'_> {
     }
 
     fn access_period(&self, until: Option<Ts>) -> String {
-        until.filter(|it| it.0 > 0).map_or_else(
+        until.filter(|until| until.0 > 0).map_or_else(
             || "without an end date".to_owned(),
-            |it| format!("until the end of {}", self.admin.format_day(it)),
+            |until| format!("until the end of {}", self.admin.format_day(until)),
         )
     }
 }
@@ -304,12 +308,12 @@ fn line_with(introduction: &str, names: &[String]) -> String {
 fn unconfirmed_line(nodes: &[UnconfirmedNode]) -> String {
     line_with(
         "These nodes have not confirmed the change, so it may not apply there until they reconnect",
-        &Vec::from_iter(nodes.iter().map(|it| it.name.clone())),
+        &Vec::from_iter(nodes.iter().map(|node| node.name.clone())),
     )
 }
 
 fn parse_rooms(typed: &[String]) -> Result<Vec<RoomRef>, Refusal> {
-    typed.iter().map(|it| parse_room(it)).collect()
+    typed.iter().map(|room| parse_room(room)).collect()
 }
 
 fn parse_number(
@@ -317,7 +321,11 @@ fn parse_number(
     what: &str,
     range: std::ops::RangeInclusive<u32>,
 ) -> Result<u32, Refusal> {
-    let number = typed.trim().parse().ok().filter(|it| range.contains(it));
+    let number = typed
+        .trim()
+        .parse()
+        .ok()
+        .filter(|number| range.contains(number));
     number.ok_or_else(|| {
         invalid(format!(
             "{what} must be a number from {} to {}",

@@ -19,13 +19,13 @@ use crate::dispatch::accounts::{
 };
 
 pub(super) async fn rename(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     target: Target,
     typed: &str,
     frees_old_name: bool,
 ) -> Outcome {
     let (Admin { shared, actor, .. }, old, new) =
-        (it.admin, &target.name, UserName::parse(typed.trim())?);
+        (attempt.admin, &target.name, UserName::parse(typed.trim())?);
     if new == *old {
         return Ok(unchanged(format!("{old} has that name already")));
     }
@@ -45,13 +45,16 @@ fn is_banned(accounts: &Accounts, uid: &Uid) -> bool {
     accounts.is_banned(uid) && !accounts.has_only_expired(uid)
 }
 
-pub(super) async fn ban(it: &Attempt<'_>, target: Target, reason: &str) -> Outcome {
+pub(super) async fn ban(attempt: &Attempt<'_>, target: Target, reason: &str) -> Outcome {
     let (Admin { shared, actor, .. }, name, reason) =
-        (it.admin, &target.name, parse_reason(reason)?);
-    if shared.accounts.look(|it| is_banned(it, &target.uid)) {
+        (attempt.admin, &target.name, parse_reason(reason)?);
+    if shared
+        .accounts
+        .look(|accounts| is_banned(accounts, &target.uid))
+    {
         return Ok(unchanged(format!("{name} is banned already")));
     }
-    it.confirm(
+    attempt.confirm(
         &format!("Ban {name}"),
         &format!(
             "{name} will be signed out everywhere, and cannot sign in again. Their messages stay.\n\
@@ -66,25 +69,25 @@ pub(super) async fn ban(it: &Attempt<'_>, target: Target, reason: &str) -> Outco
     text += &line_with("These apps of theirs have stopped", &banned.stopped_apps);
     text += &line_with("These groups notify nobody now", &banned.emptied_groups);
     text += &unconfirmed_line(&banned.nodes);
-    Ok(after_removal(it, &target, text, banned.invitations))
+    Ok(after_removal(attempt, &target, text, banned.invitations))
 }
 
 /// Adds what the person could still use, and the forms that replace it.
 fn after_removal(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     target: &Target,
     mut text: String,
     invitations: EndedInvitations,
 ) -> ChangeReport {
     let (mut webhooks, mut tokens) = (Vec::new(), Vec::new());
-    it.admin.shared.accounts.look(|it| {
-        for (uid, app) in it
+    attempt.admin.shared.accounts.look(|accounts| {
+        for (uid, app) in accounts
             .apps_made_by(&target.uid)
-            .filter(|(uid, app)| it.has_working_token(uid, app))
+            .filter(|(uid, app)| accounts.has_working_token(uid, app))
         {
-            match it.why_stopped(uid, app) {
-                None => webhooks.push(it.name_of(uid)),
-                Some(_) => tokens.push(it.name_of(uid)),
+            match accounts.why_stopped(uid, app) {
+                None => webhooks.push(accounts.name_of(uid)),
+                Some(_) => tokens.push(accounts.name_of(uid)),
             }
         }
     });
@@ -96,7 +99,7 @@ fn after_removal(
         "These webhooks still work. Replace them, because their creator knows the URLs",
         &webhooks,
     );
-    text += last_owner_line(it, target);
+    text += last_owner_line(attempt, target);
     let mut report = with_revoked(text, invitations);
     report.actions.extend(
         webhooks
@@ -106,8 +109,8 @@ fn after_removal(
     report
 }
 
-pub(super) fn last_owner_line(it: &Attempt<'_>, target: &Target) -> &'static str {
-    match target.rank == Rank::Owner && !it.admin.shared.accounts.look(Accounts::has_owner) {
+pub(super) fn last_owner_line(attempt: &Attempt<'_>, target: &Target) -> &'static str {
+    match target.rank == Rank::Owner && !attempt.admin.shared.accounts.look(Accounts::has_owner) {
         true => {
             "\nThe chat has no owner now, so nobody gets its alarms. Appoint one with `chat user role NAME owner`."
         }
@@ -135,12 +138,15 @@ pub(super) fn with_revoked(text: String, invitations: EndedInvitations) -> Chang
     report
 }
 
-pub(super) async fn unban(it: &Attempt<'_>, target: Target) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (it.admin, &target.name);
-    if !shared.accounts.look(|it| it.is_removed(&target.uid)) {
+pub(super) async fn unban(attempt: &Attempt<'_>, target: Target) -> Outcome {
+    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
+    if !shared
+        .accounts
+        .look(|accounts| accounts.is_removed(&target.uid))
+    {
         return Ok(unchanged(format!("{name} is not banned")));
     }
-    it.confirm(
+    attempt.confirm(
         &format!("Unban {name}"),
         &format!("{name} will get their access back, with their role, devices and apps."),
     )?;
@@ -151,9 +157,9 @@ pub(super) async fn unban(it: &Attempt<'_>, target: Target) -> Outcome {
     )))
 }
 
-pub(super) async fn erase(it: &Attempt<'_>, target: Target) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (it.admin, &target.name);
-    let erased = erasing::erase(shared, actor, &target.user(), it.is_confirmed).await?;
+pub(super) async fn erase(attempt: &Attempt<'_>, target: Target) -> Outcome {
+    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
+    let erased = erasing::erase(shared, actor, &target.user(), attempt.is_confirmed).await?;
     let what = format!(
         "{}, {} and {}",
         counted(erased.messages, "message"),
@@ -161,13 +167,13 @@ pub(super) async fn erase(it: &Attempt<'_>, target: Target) -> Outcome {
         counted(erased.devices, "device")
     );
     let others = line_with("That includes their previous accounts", &erased.former);
-    it.confirm_severe(&format!("Erase {name}"), &format!("{name} will be banned, and their {what} will be erased on all nodes. This cannot be undone.{others}"))?;
+    attempt.confirm_severe(&format!("Erase {name}"), &format!("{name} will be banned, and their {what} will be erased on all nodes. This cannot be undone.{others}"))?;
     let text = format!(
         "Banned {name}, and erased {what}.{others}{}",
         unconfirmed_line(&erased.nodes)
     );
     Ok(after_removal(
-        it,
+        attempt,
         &target,
         text,
         erased.invitations.unwrap_or_default(),
@@ -175,12 +181,12 @@ pub(super) async fn erase(it: &Attempt<'_>, target: Target) -> Outcome {
 }
 
 pub(super) async fn silence(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     target: Target,
     minutes: &str,
     reason: &str,
 ) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (it.admin, &target.name);
+    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
     let (minutes, now) = (
         parse_number(minutes, "the minutes", 0..=MUTE_MINUTES_MAX)?,
         shared.now(),
@@ -188,12 +194,12 @@ pub(super) async fn silence(
     if minutes == 0
         && !shared
             .accounts
-            .look(|it| it.is_muted_in(&target.uid, None, now))
+            .look(|accounts| accounts.is_muted_in(&target.uid, None, now))
     {
         return Ok(unchanged(format!("{name} is not silenced")));
     }
     if minutes == 0 {
-        it.confirm(
+        attempt.confirm(
             &format!("Let {name} write"),
             &format!("{name} will be able to write again."),
         )?;
@@ -216,11 +222,11 @@ pub(super) async fn silence(
     }))
 }
 
-pub(super) async fn reset_password(it: &Attempt<'_>, target: Target) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (it.admin, &target.name);
-    it.require_secure()?;
+pub(super) async fn reset_password(attempt: &Attempt<'_>, target: Target) -> Outcome {
+    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
+    attempt.require_secure()?;
     moderation::check_not_removed(shared, &target.uid, name)?;
-    it.confirm("Create reset link", &format!("Whoever opens the link chooses a new password, and signs in as {name}. That signs out their other devices."))?;
+    attempt.confirm("Create reset link", &format!("Whoever opens the link chooses a new password, and signs in as {name}. That signs out their other devices."))?;
     let link = tickets::make_with_terms(
         shared,
         actor,
@@ -233,25 +239,25 @@ pub(super) async fn reset_password(it: &Attempt<'_>, target: Target) -> Outcome 
     Ok(with_link(
         format!(
             "Send this to {name}, and to nobody else. It works once, until {}.",
-            it.admin.format_time(link.expires)
+            attempt.admin.format_time(link.expires)
         ),
         link.ticket,
         link.url,
     ))
 }
 
-pub(super) async fn reset_two_factor(it: &Attempt<'_>, target: Target) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (it.admin, &target.name);
-    if it.admin.is_operator() {
+pub(super) async fn reset_two_factor(attempt: &Attempt<'_>, target: Target) -> Outcome {
+    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
+    if attempt.admin.is_operator() {
         if shared
             .accounts
-            .look(|it| it.second_factor(&target.uid).is_none())
+            .look(|accounts| accounts.second_factor(&target.uid).is_none())
         {
             return Ok(unchanged(format!(
                 "{name} has no two-factor authentication"
             )));
         }
-        it.confirm("Reset two-factor authentication", &format!("The authenticator app and the recovery codes of {name} will stop working. Their password alone will let them in."))?;
+        attempt.confirm("Reset two-factor authentication", &format!("The authenticator app and the recovery codes of {name} will stop working. Their password alone will let them in."))?;
     }
     second_factor::policy(shared, actor, None, Some(target.user())).await?;
     Ok(report(format!(
@@ -259,13 +265,13 @@ pub(super) async fn reset_two_factor(it: &Attempt<'_>, target: Target) -> Outcom
     )))
 }
 
-pub(super) async fn sign_out(it: &Attempt<'_>, Target { uid, name, rank }: Target) -> Outcome {
-    let Admin { shared, actor, .. } = it.admin;
+pub(super) async fn sign_out(attempt: &Attempt<'_>, Target { uid, name, rank }: Target) -> Outcome {
+    let Admin { shared, actor, .. } = attempt.admin;
     if rank == Rank::Guest {
         return Err(invalid(format!("{name} has no password, and could not sign in again. Ban a guest, or revoke an app, instead")).into());
     }
     shared.check_facts_possible()?;
-    it.confirm(&format!("Sign out {name}"), &format!("{name} will be signed out on all devices, and can sign in again. Their SSH keys and the invitations that they created will be revoked."))?;
+    attempt.confirm(&format!("Sign out {name}"), &format!("{name} will be signed out on all devices, and can sign in again. Their SSH keys and the invitations that they created will be revoked."))?;
     let mut changes = devices::signing_out(shared, &uid, None).await?;
     changes.push(ExtensionChange::SignedOutByAdministrator { uid }.into_change());
     shared.decide(actor.author(), "", changes).await?;

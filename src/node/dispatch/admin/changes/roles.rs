@@ -8,11 +8,11 @@ use super::{Admin, Attempt, Outcome, Target, invalid, line_with, parse_rooms, re
 use crate::dispatch::accounts::{external_members, moderation};
 use crate::dispatch::actor::forbidden;
 
-pub(super) async fn set_role(it: &Attempt<'_>, target: Target, role: Rank) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (it.admin, &target.name);
+pub(super) async fn set_role(attempt: &Attempt<'_>, target: Target, role: Rank) -> Outcome {
+    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
     let is_external = shared.access().is_external(&target.uid);
     if is_external && role == Rank::Member {
-        it.confirm("Make full member", &format!("{name} will be able to read all public rooms and see everybody, without an end date."))?;
+        attempt.confirm("Make full member", &format!("{name} will be able to read all public rooms and see everybody, without an end date."))?;
         external_members::set(
             shared,
             actor,
@@ -50,8 +50,8 @@ pub(super) async fn set_role(it: &Attempt<'_>, target: Target, role: Rank) -> Ou
         return Err(forbidden(format!("{name} has no password, and a role needs one. They can set one, or you can send them a password reset link")).into());
     }
     // `set_rank` rejects the other cases, which so need no question.
-    if !is_external && (role < Rank::Owner || it.admin.is_operator()) {
-        it.confirm(
+    if !is_external && (role < Rank::Owner || attempt.admin.is_operator()) {
+        attempt.confirm(
             &format!("Make {name} {title}"),
             &format!("{name} will be {title}. {effect}"),
         )?;
@@ -59,27 +59,32 @@ pub(super) async fn set_role(it: &Attempt<'_>, target: Target, role: Rank) -> Ou
     moderation::set_rank(shared, actor, &target.user(), role).await?;
     Ok(report(format!(
         "{name} is {title} now.{}",
-        last_owner_line(it, &target)
+        last_owner_line(attempt, &target)
     )))
 }
 
 pub(super) async fn set_external(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     target: Target,
     add: &[String],
     remove: &[String],
     until: &str,
 ) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (it.admin, &target.name);
-    let (until, added, removed) = (it.last_day(until)?, parse_rooms(add)?, parse_rooms(remove)?);
+    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
+    let (until, added, removed) = (
+        attempt.last_day(until)?,
+        parse_rooms(add)?,
+        parse_rooms(remove)?,
+    );
     let (_, _, before) = external_members::find_member(shared, actor, &target.user())?;
     shared.check_external_possible().await?;
     let rooms = external_members::find_rooms(shared, actor, &added).await?;
-    let period = it.access_period(until.or(before.as_ref().and_then(|it| it.until)));
+    let period =
+        attempt.access_period(until.or(before.as_ref().and_then(|external| external.until)));
     let gains = line_with("They will see these rooms, with all earlier messages", add);
     match before {
         None if add.is_empty() && until.is_none() => return Err(invalid(format!("{name} is a full member. To make them external, add the rooms that they keep")).into()),
-        None => it.confirm("Make external", &format!(
+        None => attempt.confirm("Make external", &format!(
             "{name} will be an external member, {period}.{gains}\n\
              They will lose all other public rooms, also the lobby, and stop moderating private rooms.\n\
              Invitations that they have used or seen will be revoked, and their apps may stop."))?,
@@ -87,7 +92,7 @@ pub(super) async fn set_external(
             let losses = line_with("They will lose these rooms, and their invitation to them will be revoked", remove);
 let moves_end = until.is_some_and(|new| new.0 != before.until.map_or(0, |old| old.0));
 if moves_end || !removed.is_empty() || rooms.iter().any(|room| shared.access().visible_channel(room, &target.uid).is_none()) {
-                it.confirm("Change access", &format!("{name} will have access {period}.{gains}{losses}"))?;
+                attempt.confirm("Change access", &format!("{name} will have access {period}.{gains}{losses}"))?;
             }
         }
     }

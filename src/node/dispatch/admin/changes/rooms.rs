@@ -15,16 +15,16 @@ fn needs_account() -> Refusal {
     forbidden("only its moderators manage a private room. Do this in a client, or with --chat after `chat login`".to_owned())
 }
 
-pub(super) async fn create(it: &Attempt<'_>, room: RoomRef) -> Outcome {
+pub(super) async fn create(attempt: &Attempt<'_>, room: RoomRef) -> Outcome {
     let Admin {
         shared,
         actor,
         session,
         ..
-    } = it.admin;
+    } = attempt.admin;
     if room_states::existing_room(shared, actor, &room)
         .await
-        .is_ok_and(|found| it.admin.room_label(&found).is_some())
+        .is_ok_and(|found| attempt.admin.room_label(&found).is_some())
     {
         return Ok(unchanged(format!("the room {room} exists already")));
     }
@@ -33,13 +33,13 @@ pub(super) async fn create(it: &Attempt<'_>, room: RoomRef) -> Outcome {
             private_rooms::make(session.ok_or_else(needs_account)?, label).await?
         }
         RoomRef::Room(name) => {
-            it.admin.require_full_member("create rooms here")?;
+            attempt.admin.require_full_member("create rooms here")?;
             let name = shared.access().log_name(name);
             if shared.access().is_private(&name) {
                 return Err(invalid(format!("the name {room} is taken")).into());
             }
             // A member's room is like one that they have joined: it is removed if it stays empty.
-            if it.admin.require_administrator().is_ok() {
+            if attempt.admin.require_administrator().is_ok() {
                 shared
                     .decide(
                         actor.author(),
@@ -60,12 +60,13 @@ pub(super) async fn create(it: &Attempt<'_>, room: RoomRef) -> Outcome {
     }
     Ok(report(format!(
         "Created the room {}.",
-        it.admin.room_label(&name).unwrap_or_default()
+        attempt.admin.room_label(&name).unwrap_or_default()
     )))
 }
 
-pub(super) async fn rename(it: &Attempt<'_>, room: &RoomRef, name: &str) -> Outcome {
-    let state = room_states::rename(it.admin.shared, it.admin.actor, room, name.trim()).await?;
+pub(super) async fn rename(attempt: &Attempt<'_>, room: &RoomRef, name: &str) -> Outcome {
+    let state =
+        room_states::rename(attempt.admin.shared, attempt.admin.actor, room, name.trim()).await?;
     Ok(report(format!(
         "The room is named {} now.{}",
         state.room,
@@ -76,8 +77,8 @@ pub(super) async fn rename(it: &Attempt<'_>, room: &RoomRef, name: &str) -> Outc
     )))
 }
 
-pub(super) async fn archive(it: &Attempt<'_>, room: &RoomRef) -> Outcome {
-    let Admin { shared, actor, .. } = it.admin;
+pub(super) async fn archive(attempt: &Attempt<'_>, room: &RoomRef) -> Outcome {
+    let Admin { shared, actor, .. } = attempt.admin;
     let (name, _) = room_states::room_to_change(shared, actor, room, "archive").await?;
     if shared.access().is_archived(&name) {
         return Ok(unchanged(format!("{room} is archived already")));
@@ -87,7 +88,7 @@ pub(super) async fn archive(it: &Attempt<'_>, room: &RoomRef) -> Outcome {
         "{room} will be read-only, and hidden from the lists of rooms.{}",
         line_with("These apps and webhooks will stop there", &webhooks)
     );
-    it.ask(&format!("Archive {room}"), &effects, !webhooks.is_empty())?;
+    attempt.ask(&format!("Archive {room}"), &effects, !webhooks.is_empty())?;
     room_states::archive(shared, actor, room, true, true).await?;
     Ok(report(format!(
         "Archived {room}.{}",
@@ -95,8 +96,8 @@ pub(super) async fn archive(it: &Attempt<'_>, room: &RoomRef) -> Outcome {
     )))
 }
 
-pub(super) async fn unarchive(it: &Attempt<'_>, room: &RoomRef) -> Outcome {
-    let Admin { shared, actor, .. } = it.admin;
+pub(super) async fn unarchive(attempt: &Attempt<'_>, room: &RoomRef) -> Outcome {
+    let Admin { shared, actor, .. } = attempt.admin;
     let (name, _) = room_states::room_to_change(shared, actor, room, "unarchive").await?;
     if !shared.access().is_archived(&name) {
         return Ok(unchanged(format!("{room} is not archived")));
@@ -105,7 +106,7 @@ pub(super) async fn unarchive(it: &Attempt<'_>, room: &RoomRef) -> Outcome {
         "These apps and webhooks will work there again",
         &room_states::webhooks_of(shared, &name),
     );
-    it.confirm(
+    attempt.confirm(
         &format!("Unarchive {room}"),
         &format!("People will be able to write in {room} again.{webhooks}"),
     )?;
@@ -114,16 +115,16 @@ pub(super) async fn unarchive(it: &Attempt<'_>, room: &RoomRef) -> Outcome {
 }
 
 pub(super) async fn change_members(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     room: &RoomRef,
     add: &[String],
     remove: &[String],
 ) -> Outcome {
-    let Admin { shared, actor, .. } = it.admin;
+    let Admin { shared, actor, .. } = attempt.admin;
     let name = room_states::existing_room(shared, actor, room).await?;
     room_states::author(shared, actor, &name, "change the members of")?;
-    it.admin.room_label(&name).ok_or_else(needs_account)?;
-    let (added, removed) = (it.find_people(add)?, it.find_people(remove)?);
+    attempt.admin.room_label(&name).ok_or_else(needs_account)?;
+    let (added, removed) = (attempt.find_people(add)?, attempt.find_people(remove)?);
     for (uid, _) in &added {
         find_recipient(shared, &UserRef::Uid(uid.clone()))?;
     }
@@ -138,7 +139,7 @@ pub(super) async fn change_members(
             people
                 .iter()
                 .filter(|(uid, _)| shared.access().visible_channel(&name, uid).is_some() == sees)
-                .map(|it| it.1.to_string()),
+                .map(|person| person.1.to_string()),
         )
     };
     let effects = line_with(
@@ -149,15 +150,15 @@ pub(super) async fn change_members(
         &with_access(&removed, true),
     );
     if !effects.is_empty() {
-        it.confirm("Change members", effects.trim_start())?;
+        attempt.confirm("Change members", effects.trim_start())?;
     }
     let mut done = Vec::new();
     for ((uid, person), on) in added
         .into_iter()
-        .map(|it| (it, true))
-        .chain(removed.into_iter().map(|it| (it, false)))
+        .map(|person| (person, true))
+        .chain(removed.into_iter().map(|person| (person, false)))
     {
-        if let Err(mut refusal) = set_member(it, (room, &name), uid, on).await {
+        if let Err(mut refusal) = set_member(attempt, (room, &name), uid, on).await {
             refusal.message = format!(
                 "{} Stopped at {person}: {}",
                 done.join(" "),
@@ -180,7 +181,7 @@ pub(super) async fn change_members(
 }
 
 async fn set_member(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     (room, name): (&RoomRef, &RoomName),
     uid: Uid,
     on: bool,
@@ -193,7 +194,7 @@ async fn set_member(
             ..
         },
         user,
-    ) = (it.admin, UserRef::Uid(uid.clone()));
+    ) = (attempt.admin, UserRef::Uid(uid.clone()));
     if on && shared.access().visible_channel(name, &uid).is_some() {
         if let Some(own) = actor.uid() {
             shared
@@ -206,7 +207,7 @@ async fn set_member(
             .await
             .map(drop)
     } else {
-        let [add, remove] = [on, !on].map(|it| it.then(|| vec![room.clone()]));
+        let [add, remove] = [on, !on].map(|is_listed| is_listed.then(|| vec![room.clone()]));
         external_members::set(
             shared,
             actor,

@@ -43,20 +43,20 @@ pub(super) struct Options {
 }
 
 pub(super) async fn rotate(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     name: &str,
     people: &[String],
     options: &Options,
 ) -> Outcome {
     let (shared, now, people) = (
-        it.admin.shared,
-        it.admin.shared.now(),
-        find_list(it, people)?,
+        attempt.admin.shared,
+        attempt.admin.shared.now(),
+        find_list(attempt, people)?,
     );
-    let (name, members) = match find_group(it.admin, name) {
+    let (name, members) = match find_group(attempt.admin, name) {
         Ok(group) => (
             group.name,
-            Vec::from_iter(group.members.into_iter().map(|it| it.uid)),
+            Vec::from_iter(group.members.into_iter().map(|member| member.uid)),
         ),
         Err(_) => {
             let name = UserName::parse(name.trim().trim_start_matches('@'))?.to_string();
@@ -67,12 +67,12 @@ pub(super) async fn rotate(
     let mut schedule = shared.schedule(&name);
     let planned = schedule
         .rotation()
-        .filter(|it| it.start > now && schedule.rotation_at(now).is_some());
+        .filter(|rotation| rotation.start > now && schedule.rotation_at(now).is_some());
     if let Some(planned) = planned.filter(|_| options.from.trim().is_empty()) {
         let start = schedule.format_time(planned.start);
         return Err(invalid(format!("another rotation is planned for {start}. Give the time of the first shift (--from), which replaces that plan")).into());
     }
-    let rotation = new_rotation(it, &schedule, people, members, options)?;
+    let rotation = new_rotation(attempt, &schedule, people, members, options)?;
     let is_same = schedule.rotation() == Some(&rotation);
     schedule.apply(now, ScheduleEdit::Rotate(rotation.clone()));
     let group = Rotating {
@@ -108,17 +108,18 @@ pub(super) async fn rotate(
     let of_others = group
         .schedule
         .covers_after(now)
-        .filter(|(_, it)| !group.rotation.people.contains(&it.uid));
-    lines.extend(
-        of_others.map(|(number, it)| {
-            format!("{} keeps cover {number}", shared.named_user(&it.uid).name)
-        }),
-    );
-    let effects = lines.join("\n") + &it.downgrade_line(FOR_ON_CALL);
-    it.confirm("Rotate", &effects)?;
+        .filter(|(_, cover)| !group.rotation.people.contains(&cover.uid));
+    lines.extend(of_others.map(|(number, cover)| {
+        format!(
+            "{} keeps cover {number}",
+            shared.named_user(&cover.uid).name
+        )
+    }));
+    let effects = lines.join("\n") + &attempt.downgrade_line(FOR_ON_CALL);
+    attempt.confirm("Rotate", &effects)?;
     shared.require_versions(FOR_ON_CALL, FEATURE).await?;
     store(
-        it,
+        attempt,
         &group.name,
         ScheduleEdit::Rotate(group.rotation),
         effects,
@@ -126,7 +127,7 @@ pub(super) async fn rotate(
     .await
 }
 
-fn find_list(it: &Attempt<'_>, typed: &[String]) -> Result<Vec<Uid>, Refusal> {
+fn find_list(attempt: &Attempt<'_>, typed: &[String]) -> Result<Vec<Uid>, Refusal> {
     if !(1..=MEMBERS_MAX).contains(&typed.len()) {
         return Err(invalid(format!(
             "a rotation needs 1 to {MEMBERS_MAX} people"
@@ -134,7 +135,7 @@ fn find_list(it: &Attempt<'_>, typed: &[String]) -> Result<Vec<Uid>, Refusal> {
     }
     let mut people = Vec::new();
     for name in typed {
-        match find_member(it, name)? {
+        match find_member(attempt, name)? {
             uid if people.contains(&uid) => {
                 return Err(invalid(format!("{name} is in the list twice")));
             }
@@ -144,25 +145,25 @@ fn find_list(it: &Attempt<'_>, typed: &[String]) -> Result<Vec<Uid>, Refusal> {
     Ok(people)
 }
 
-fn find_member(it: &Attempt<'_>, typed: &str) -> Result<Uid, Refusal> {
+fn find_member(attempt: &Attempt<'_>, typed: &str) -> Result<Uid, Refusal> {
     find_recipient(
-        it.admin.shared,
+        attempt.admin.shared,
         &UserRef::parse(typed.trim().trim_start_matches('@'))?,
     )
 }
 
 fn new_rotation(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     schedule: &Schedule,
     people: Vec<Uid>,
     members: Vec<Uid>,
     typed: &Options,
 ) -> Result<Rotation, Refusal> {
-    let (old, now) = (schedule.rotation(), it.admin.shared.now());
+    let (old, now) = (schedule.rotation(), attempt.admin.shared.now());
     let days = match typed.every.trim() {
-        "" => old.map_or(DAYS_DEFAULT, |it| it.days),
+        "" => old.map_or(DAYS_DEFAULT, |rotation| rotation.days),
         every => parse_seconds(every)
-            .filter(|it| it.is_multiple_of(DAY_S) && it / DAY_S <= DAYS_MAX)
+            .filter(|seconds| seconds.is_multiple_of(DAY_S) && seconds / DAY_S <= DAYS_MAX)
             .ok_or_else(|| {
                 invalid(format!(
                     "a shift lasts 1 to {DAYS_MAX} whole days, such as 1d or 7d, and not {every}"
@@ -171,18 +172,22 @@ fn new_rotation(
             / DAY_S,
     };
     let escalate_s = match typed.escalate.trim() {
-        "" => old.map_or(Some(ESCALATE_DEFAULT_S), |it| it.escalate_s),
+        "" => old.map_or(Some(ESCALATE_DEFAULT_S), |rotation| rotation.escalate_s),
         "off" => None,
-        wait => Some(parse_seconds(wait).filter(|it| *it < 3600).ok_or_else(|| {
-            invalid(format!(
-                "escalation takes a time under an hour, such as 10m, or off, and not {wait}"
-            ))
-        })?),
+        wait => Some(
+            parse_seconds(wait)
+                .filter(|seconds| *seconds < 3600)
+                .ok_or_else(|| {
+                    invalid(format!(
+                        "escalation takes a time under an hour, such as 10m, or off, and not {wait}"
+                    ))
+                })?,
+        ),
     };
     let zone = match typed.zone.trim() {
         "" => old
-            .map(|it| it.zone.as_str())
-            .or(it.admin.zone.iana_name())
+            .map(|rotation| rotation.zone.as_str())
+            .or(attempt.admin.zone.iana_name())
             .ok_or_else(|| invalid("name the time zone, such as Europe/Berlin"))?,
         zone => zone,
     };
@@ -190,7 +195,7 @@ fn new_rotation(
     let kept = old.filter(|_| typed.from.trim().is_empty());
     let present = schedule
         .period_at(now)
-        .filter(|_| kept.is_some_and(|it| it.start <= now));
+        .filter(|_| kept.is_some_and(|rotation| rotation.start <= now));
     let from = match (kept, present) {
         // With another length, the handovers count from the present shift.
         (Some(old), Some(present)) if old.days != days => present.local_start,
@@ -209,7 +214,7 @@ fn new_rotation(
         from: from.to_string(),
         start: zone
             .to_timestamp(from)
-            .map_or(now, |it| Ts(it.as_microsecond())),
+            .map_or(now, |timestamp| Ts(timestamp.as_microsecond())),
         zone: zone.iana_name().unwrap_or("UTC").to_owned(),
         escalate_s,
         members_before,
@@ -225,21 +230,27 @@ fn new_rotation(
 /// Returns the wall-clock time of the first shift. A time that daylight saving skips on that day stays as it was typed.
 fn local_start(typed: &str, zone: &TimeZone, now: Ts) -> Result<DateTime, Refusal> {
     let start = parse_moment(typed, zone, Ts(now.0 - now.0 % 60_000_000))?;
-    let as_typed = typed.parse().ok().filter(|it| {
-        zone.to_timestamp(*it)
-            .is_ok_and(|it| it.as_microsecond() == start.0)
+    let as_typed = typed.parse().ok().filter(|local| {
+        zone.to_timestamp(*local)
+            .is_ok_and(|timestamp| timestamp.as_microsecond() == start.0)
     });
     Ok(as_typed
-        .or(start.in_zone(zone).map(|it| it.datetime()))
+        .or(start.in_zone(zone).map(|zoned| zoned.datetime()))
         .unwrap_or_default())
 }
 
-pub(super) async fn stop(it: &Attempt<'_>, name: &str) -> Outcome {
-    let group = find_group(it.admin, name)?;
-    if it.admin.shared.schedule(&group.name).rotation().is_none() {
+pub(super) async fn stop(attempt: &Attempt<'_>, name: &str) -> Outcome {
+    let group = find_group(attempt.admin, name)?;
+    if attempt
+        .admin
+        .shared
+        .schedule(&group.name)
+        .rotation()
+        .is_none()
+    {
         return Ok(unchanged(format!("@{} has no rotation", group.name)));
     }
-    it.confirm(
+    attempt.confirm(
         "Stop rotation",
         &format!(
             "The handovers, covers and escalation will end. The group keeps its members: {}",
@@ -247,7 +258,7 @@ pub(super) async fn stop(it: &Attempt<'_>, name: &str) -> Outcome {
         ),
     )?;
     store(
-        it,
+        attempt,
         &group.name,
         ScheduleEdit::Stop,
         format!("Stopped the rotation. {}", group.line()),
@@ -256,14 +267,18 @@ pub(super) async fn stop(it: &Attempt<'_>, name: &str) -> Outcome {
 }
 
 pub(super) async fn cover(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     name: &str,
     person: &str,
     from: &str,
     until: &str,
 ) -> Outcome {
-    let (group, shared, now) = (coverable(it, name)?, it.admin.shared, it.admin.shared.now());
-    let (uid, from) = (find_member(it, person)?, group.parse_time(from, now)?);
+    let (group, shared, now) = (
+        coverable(attempt, name)?,
+        attempt.admin.shared,
+        attempt.admin.shared.now(),
+    );
+    let (uid, from) = (find_member(attempt, person)?, group.parse_time(from, now)?);
     if from.0 < now.0 - DAY_US {
         return Err(invalid(format!(
             "{} is in the past",
@@ -271,7 +286,7 @@ pub(super) async fn cover(
         ))
         .into());
     }
-    if shared.accounts.look(|it| it.is_removed(&uid)) {
+    if shared.accounts.look(|accounts| accounts.is_removed(&uid)) {
         return Err(invalid(format!(
             "the sign-on of {person} has expired, so no page would reach them"
         ))
@@ -290,7 +305,7 @@ pub(super) async fn cover(
         )?,
     };
     let from = from.max(now);
-    let [start, end] = [from, until].map(|it| group.schedule.format_time(it));
+    let [start, end] = [from, until].map(|time| group.schedule.format_time(time));
     if until <= from || until.0 - from.0 > i64::from(DAYS_MAX + 1) * DAY_US {
         return Err(invalid(format!(
             "a cover from {start} cannot end on {end}: it has to end later, and within a year"
@@ -306,9 +321,9 @@ pub(super) async fn cover(
         group.name
     )];
     lines.extend(device_warnings(shared, std::slice::from_ref(&uid)));
-    it.confirm("Cover", &lines.join("\n"))?;
+    attempt.confirm("Cover", &lines.join("\n"))?;
     store(
-        it,
+        attempt,
         &group.name,
         ScheduleEdit::Cover { uid, from, until },
         lines.join("\n"),
@@ -316,12 +331,12 @@ pub(super) async fn cover(
     .await
 }
 
-pub(super) async fn uncover(it: &Attempt<'_>, name: &str, number: &str) -> Outcome {
-    let (group, shared) = (coverable(it, name)?, it.admin.shared);
+pub(super) async fn uncover(attempt: &Attempt<'_>, name: &str, number: &str) -> Outcome {
+    let (group, shared) = (coverable(attempt, name)?, attempt.admin.shared);
     let found = group
         .schedule
         .covers_after(shared.now())
-        .find(|(it, _)| number.trim().parse() == Ok(*it));
+        .find(|(candidate, _)| number.trim().parse() == Ok(*candidate));
     let (number, cover) = found.ok_or_else(|| {
         invalid(format!("@{0} has no current or planned cover {number}. `chat group shifts {0}` lists the covers", group.name))
     })?;
@@ -330,7 +345,7 @@ pub(super) async fn uncover(it: &Attempt<'_>, name: &str, number: &str) -> Outco
         shared.named_user(&cover.uid).name,
         group.name
     );
-    it.confirm(
+    attempt.confirm(
         "Remove cover",
         &format!(
             "This removes {which}, which lasts until {}.",
@@ -341,27 +356,30 @@ pub(super) async fn uncover(it: &Attempt<'_>, name: &str, number: &str) -> Outco
         uid: cover.uid.clone(),
         created: cover.created,
     };
-    store(it, &group.name, edit, format!("Removed {which}.")).await
+    store(attempt, &group.name, edit, format!("Removed {which}.")).await
 }
 
-fn coverable(it: &Attempt<'_>, name: &str) -> Result<Rotating, Refusal> {
+fn coverable(attempt: &Attempt<'_>, name: &str) -> Result<Rotating, Refusal> {
     let (group, day_ago) = (
-        it.admin.find_rotating(name)?,
-        Ts(it.admin.shared.now().0 - DAY_US),
+        attempt.admin.find_rotating(name)?,
+        Ts(attempt.admin.shared.now().0 - DAY_US),
     );
-    let changes = it.admin.shared.accounts.look(|it| {
-        it.groups
+    let changes = attempt.admin.shared.accounts.look(|accounts| {
+        accounts
+            .groups
             .schedule(&group.name)
             .iter()
-            .filter(|it| it.at > day_ago)
+            .filter(|change| change.at > day_ago)
             .count()
     });
-    let why = match it.admin.may_cover(&group) {
+    let why = match attempt.admin.may_cover(&group) {
         false => format!(
             "only administrators and the people in the rotation of @{} can change its covers",
             group.name
         ),
-        true if changes >= CHANGES_PER_DAY_MAX && it.admin.require_administrator().is_err() => {
+        true if changes >= CHANGES_PER_DAY_MAX
+            && attempt.admin.require_administrator().is_err() =>
+        {
             format!("this schedule has changed {changes} times within a day: ask an administrator")
         }
         true => return Ok(group),
@@ -370,10 +388,15 @@ fn coverable(it: &Attempt<'_>, name: &str) -> Result<Rotating, Refusal> {
 }
 
 /// Stores the change, hands the group over if that is due, and tells the people whose next shift has moved.
-async fn store(it: &Attempt<'_>, group: &str, edit: ScheduleEdit, mut result: String) -> Outcome {
-    let (shared, at) = (it.admin.shared, it.admin.shared.now());
+async fn store(
+    attempt: &Attempt<'_>,
+    group: &str,
+    edit: ScheduleEdit,
+    mut result: String,
+) -> Outcome {
+    let (shared, at) = (attempt.admin.shared, attempt.admin.shared.now());
     let (before, mut changes) = (shared.schedule(group), Vec::new());
-    if let (ScheduleEdit::Rotate(new), Err(_)) = (&edit, find_group(it.admin, group)) {
+    if let (ScheduleEdit::Rotate(new), Err(_)) = (&edit, find_group(attempt.admin, group)) {
         changes.push(ExtensionChange::Group {
             name: group.to_owned(),
             members: new.members_before.clone(),
@@ -388,7 +411,7 @@ async fn store(it: &Attempt<'_>, group: &str, edit: ScheduleEdit, mut result: St
     shared.check_facts_possible()?;
     shared
         .decide(
-            it.admin.actor.author(),
+            attempt.admin.actor.author(),
             "",
             changes
                 .into_iter()
@@ -396,7 +419,7 @@ async fn store(it: &Attempt<'_>, group: &str, edit: ScheduleEdit, mut result: St
                 .collect(),
         )
         .await?;
-    if let Err(error) = tell_moved(it, group, &before, at)
+    if let Err(error) = tell_moved(attempt, group, &before, at)
         .await
         .and(shared.hand_over(group).await)
     {
@@ -412,34 +435,44 @@ async fn store(it: &Attempt<'_>, group: &str, edit: ScheduleEdit, mut result: St
 
 /// It compares each person's next shift, and their covers, which may lie beyond it.
 async fn tell_moved(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     group: &str,
     before: &Schedule,
     now: Ts,
 ) -> Result<(), Refusal> {
-    let (shared, after) = (it.admin.shared, it.admin.shared.schedule(group));
-    let shifts = [before, &after].map(|it| Vec::from_iter(it.shifts(now).take(SEARCHED_SHIFTS)));
+    let (shared, after) = (attempt.admin.shared, attempt.admin.shared.schedule(group));
+    let shifts =
+        [before, &after].map(|schedule| Vec::from_iter(schedule.shifts(now).take(SEARCHED_SHIFTS)));
     let incoming = shared.due_handover(group, &after).unwrap_or_default();
-    let people = BTreeSet::from_iter(shifts.iter().flatten().filter_map(|it| it.person.as_ref()));
+    let people = BTreeSet::from_iter(
+        shifts
+            .iter()
+            .flatten()
+            .filter_map(|shift| shift.person.as_ref()),
+    );
     for uid in people.into_iter().filter(|uid| !incoming.contains(uid)) {
         let [old, new] = shifts.each_ref().map(|all| {
-            let own = all.iter().filter(|it| it.person.as_ref() == Some(uid));
+            let own = all
+                .iter()
+                .filter(|shift| shift.person.as_ref() == Some(uid));
             let next = own
                 .clone()
-                .position(|it| it.from > now && it.cover.is_none())
+                .position(|shift| shift.from > now && shift.cover.is_none())
                 .unwrap_or(usize::MAX);
             let told = own
                 .enumerate()
-                .filter(|(place, it)| *place <= next || it.cover.is_some());
-            Vec::from_iter(told.map(|(_, it)| [it.from.max(now), it.until]))
+                .filter(|(place, shift)| *place <= next || shift.cover.is_some());
+            Vec::from_iter(told.map(|(_, shift)| [shift.from.max(now), shift.until]))
         });
         if old == new {
             continue;
         }
-        let listed = new
-            .iter()
-            .take(2 * PREVIEWED_SHIFTS)
-            .map(|it| format!("\n- {}", it.map(|it| after.format_time(it)).join(" until ")));
+        let listed = new.iter().take(2 * PREVIEWED_SHIFTS).map(|period| {
+            format!(
+                "\n- {}",
+                period.map(|time| after.format_time(time)).join(" until ")
+            )
+        });
         let next = if new.is_empty() {
             "You have no shift now.".to_owned()
         } else {
@@ -447,7 +480,7 @@ async fn tell_moved(
         };
         let text = format!(
             "The schedule of `@{group}` was changed by `{}`. {next}",
-            it.admin.creator(it.admin.actor.uid())
+            attempt.admin.creator(attempt.admin.actor.uid())
         );
         shared
             .tell_member(uid, &format!("schedule {group} {}", now.0), &text)

@@ -15,8 +15,15 @@ use crate::dispatch::retention;
 /// The question names this many guests who have to leave.
 const GUESTS_NAMED_MAX: usize = 20;
 
-pub(super) async fn set_name(it: &Attempt<'_>, name: String) -> Outcome {
-    let team = team::set(it.admin.shared, it.admin.actor, Some(name), None, None).await?;
+pub(super) async fn set_name(attempt: &Attempt<'_>, name: String) -> Outcome {
+    let team = team::set(
+        attempt.admin.shared,
+        attempt.admin.actor,
+        Some(name),
+        None,
+        None,
+    )
+    .await?;
     Ok(report(
         team.name
             .map_or("The team has no name.".to_owned(), |name| {
@@ -25,10 +32,10 @@ pub(super) async fn set_name(it: &Attempt<'_>, name: String) -> Outcome {
     ))
 }
 
-pub(super) async fn set_rooms(it: &Attempt<'_>, rooms: &[String]) -> Outcome {
+pub(super) async fn set_rooms(attempt: &Attempt<'_>, rooms: &[String]) -> Outcome {
     let mut rooms = team::set(
-        it.admin.shared,
-        it.admin.actor,
+        attempt.admin.shared,
+        attempt.admin.actor,
         None,
         Some(parse_rooms(rooms)?),
         None,
@@ -40,12 +47,12 @@ pub(super) async fn set_rooms(it: &Attempt<'_>, rooms: &[String]) -> Outcome {
 }
 
 pub(super) async fn set_retention(
-    it: &Attempt<'_>,
+    attempt: &Attempt<'_>,
     room: Option<&RoomRef>,
     typed: &str,
     now: bool,
 ) -> Outcome {
-    let Admin { shared, actor, .. } = it.admin;
+    let Admin { shared, actor, .. } = attempt.admin;
     let name = match room {
         Some(room) => Some(retention::find_room(shared, actor, room).await?),
         None => None,
@@ -57,11 +64,14 @@ pub(super) async fn set_retention(
             retention::DAYS_MAX
         ))
     })?;
-    let (before, of_chat) = shared.accounts.look(|it| {
-        let own = it.retention.all().find(|(room, _)| *room == name.as_ref());
+    let (before, of_chat) = shared.accounts.look(|accounts| {
+        let own = accounts
+            .retention
+            .all()
+            .find(|(room, _)| *room == name.as_ref());
         (
-            own.map_or((0, true), |(_, it)| (it.days, it.at_once)),
-            it.retention.of(None).map(|it| it.days),
+            own.map_or((0, true), |(_, limit)| (limit.days, limit.at_once)),
+            accounts.retention.of(None).map(|limit| limit.days),
         )
     });
     let place = room.map_or(
@@ -86,7 +96,7 @@ pub(super) async fn set_retention(
         false => "\nDeleting begins in an hour. Until then, a longer retention cancels it.",
     };
     if days > 0 {
-        it.ask("Set retention", &format!("Messages and files in {place} will be deleted when they are {} old. They cannot be restored.{start}", counted(days, "day")), now)?;
+        attempt.ask("Set retention", &format!("Messages and files in {place} will be deleted when they are {} old. They cannot be restored.{start}", counted(days, "day")), now)?;
     }
     retention::set(shared, actor, room, Some(days), now).await?;
     Ok(report(format!("Messages {state}.{start}")))
@@ -116,14 +126,14 @@ fn parse_days(typed: &str) -> Option<u32> {
         .filter(|days| (1..=retention::DAYS_MAX).contains(days))
 }
 
-pub(super) async fn open(it: &Attempt<'_>) -> Outcome {
-    let Admin { shared, actor, .. } = it.admin;
+pub(super) async fn open(attempt: &Attempt<'_>) -> Outcome {
+    let Admin { shared, actor, .. } = attempt.admin;
     actor.require(Rank::Owner, "open the chat")?;
-    if shared.accounts.look(|it| it.access().is_open()) {
+    if shared.accounts.look(|accounts| accounts.access().is_open()) {
         return Ok(unchanged("the chat is open already"));
     }
     external_members::check_none(shared)?;
-    it.confirm_severe("Open the chat", "Everybody who can reach the chat will get in without an invitation, and can read all public rooms with their whole history.")?;
+    attempt.confirm_severe("Open the chat", "Everybody who can reach the chat will get in without an invitation, and can read all public rooms with their whole history.")?;
     moderation::set_access(shared, actor, Access::Open, &[]).await?;
     Ok(report("The chat is open to everybody."))
 }
@@ -131,38 +141,41 @@ pub(super) async fn open(it: &Attempt<'_>) -> Outcome {
 /// The name of a guest who is offline leads nowhere, but the form offers it. Namesakes are written `name=id`.
 pub(super) fn guest_ids(admin: &Admin<'_>, names: &[String]) -> Result<Vec<String>, Refusal> {
     let guests = moderation::guests(admin.shared);
-    let id_of =
-        |typed: &String| match Vec::from_iter(guests.iter().filter(|it| it.name == *typed))[..] {
-            [] => admin
-                .find_user(&typed[typed.find('=').unwrap_or(0)..])
-                .map(|it| it.0),
-            [guest] => Ok(guest.uid.clone()),
-            ref several => {
-                let described = several.iter().map(|it| {
-                    format!(
-                        "{typed}={} (last seen {})",
-                        it.uid,
-                        admin.format_time(it.seen)
-                    )
-                });
-                Err(invalid(format!(
-                    "several guests have that name; choose {}",
-                    Vec::from_iter(described).join(" or ")
-                )))
-            }
-        };
+    let id_of = |typed: &String| match Vec::from_iter(
+        guests.iter().filter(|guest| guest.name == *typed),
+    )[..]
+    {
+        [] => admin
+            .find_user(&typed[typed.find('=').unwrap_or(0)..])
+            .map(|user| user.0),
+        [guest] => Ok(guest.uid.clone()),
+        ref several => {
+            let described = several.iter().map(|guest| {
+                format!(
+                    "{typed}={} (last seen {})",
+                    guest.uid,
+                    admin.format_time(guest.seen)
+                )
+            });
+            Err(invalid(format!(
+                "several guests have that name; choose {}",
+                Vec::from_iter(described).join(" or ")
+            )))
+        }
+    };
     names
         .iter()
         .map(|typed| Ok(format!("={}", id_of(typed)?)))
         .collect()
 }
 
-pub(super) async fn make_invite_only(it: &Attempt<'_>, keep: &[String]) -> Outcome {
-    let Admin { shared, actor, .. } = it.admin;
+pub(super) async fn make_invite_only(attempt: &Attempt<'_>, keep: &[String]) -> Outcome {
+    let Admin { shared, actor, .. } = attempt.admin;
     actor.require(Rank::Owner, "make the chat invite-only")?;
     let guests = moderation::guests(shared);
     let found = keep.iter().map(|id| {
-        it.admin
+        attempt
+            .admin
             .find_user(id)
             .map(|(uid, name)| (uid, name.to_string()))
     });
@@ -170,16 +183,16 @@ pub(super) async fn make_invite_only(it: &Attempt<'_>, keep: &[String]) -> Outco
     if moderation::is_closed_with(shared, &kept) {
         return Ok(unchanged("the chat is invite-only already"));
     }
-    let is_open = shared.accounts.look(|it| it.access().is_open());
+    let is_open = shared.accounts.look(|accounts| accounts.access().is_open());
     let mut leaving = Vec::from_iter(
         guests
             .iter()
-            .filter(|it| is_open && !kept.contains(&it.uid))
-            .map(|it| it.name.clone()),
+            .filter(|guest| is_open && !kept.contains(&guest.uid))
+            .map(|guest| guest.name.clone()),
     );
     let count = counted(leaving.len(), "guest");
     leaving.truncate(GUESTS_NAMED_MAX);
-    it.confirm("Make invite-only", &format!(
+    attempt.confirm("Make invite-only", &format!(
         "People will need a password or an invitation. All current invitations will be revoked.{}{}",
         line_with(&format!("{count} will be signed out"), &leaving), line_with("These guests may stay", &names)))?;
     moderation::set_access(
@@ -198,17 +211,24 @@ pub(super) async fn make_invite_only(it: &Attempt<'_>, keep: &[String]) -> Outco
             "To let a guest back in with their conversations, reset their password.".to_owned(),
         );
     }
-    if shared.accounts.look(|it| it.members().next().is_none()) {
+    if shared
+        .accounts
+        .look(|accounts| accounts.members().next().is_none())
+    {
         report.lines.push("Nobody has an account yet. `chat invitation create --owner` prints a link for the first owner.".to_owned());
     }
     Ok(report)
 }
 
-pub(super) async fn allow_offline_copies(it: &Attempt<'_>, on: bool) -> Outcome {
-    let Admin { shared, actor, .. } = it.admin;
+pub(super) async fn allow_offline_copies(attempt: &Attempt<'_>, on: bool) -> Outcome {
+    let Admin { shared, actor, .. } = attempt.admin;
     actor.require(Rank::Owner, "turn offline copies on or off")?;
     let rule = if on { "on" } else { "off" };
-    if shared.accounts.look(|it| it.team.forbids_offline_copies) != on {
+    if shared
+        .accounts
+        .look(|accounts| accounts.team.forbids_offline_copies)
+        != on
+    {
         return Ok(unchanged(format!("offline copies are {rule} already")));
     }
     let effect = match on {
@@ -217,7 +237,7 @@ pub(super) async fn allow_offline_copies(it: &Attempt<'_>, on: bool) -> Outcome 
             "Each device will delete its stored messages when it next connects. An app that starts during an outage will then show none."
         }
     };
-    it.confirm(&format!("Turn {rule}"), effect)?;
+    attempt.confirm(&format!("Turn {rule}"), effect)?;
     shared.check_facts_possible()?;
     let change = ExtensionChange::OfflineCopies { on }.into_change();
     shared.decide(actor.author(), "", vec![change]).await?;
@@ -227,8 +247,8 @@ pub(super) async fn allow_offline_copies(it: &Attempt<'_>, on: bool) -> Outcome 
     )))
 }
 
-pub(super) async fn require_two_factor(it: &Attempt<'_>, on: bool) -> Outcome {
-    let Admin { shared, actor, .. } = it.admin;
+pub(super) async fn require_two_factor(attempt: &Attempt<'_>, on: bool) -> Outcome {
+    let Admin { shared, actor, .. } = attempt.admin;
     actor.require(Rank::Owner, "require two-factor authentication")?;
     let (before, rule) = (
         second_factor::policy(shared, actor, None, None).await?,
@@ -239,7 +259,7 @@ pub(super) async fn require_two_factor(it: &Attempt<'_>, on: bool) -> Outcome {
             "two-factor authentication is {rule} already"
         )));
     }
-    it.confirm(&format!("Make it {rule}"), &match on {
+    attempt.confirm(&format!("Make it {rule}"), &match on {
         true => format!("Nobody will be able to sign in or join with a password alone. {} without two-factor authentication will stay signed in, and be reminded.", counted(before.without, "member")),
         false => "Members will be able to turn two-factor authentication off, and sign in with a password alone.".to_owned(),
     })?;

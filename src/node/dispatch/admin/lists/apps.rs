@@ -90,19 +90,24 @@ pub(super) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, R
             Err(_) if typed == "operator" => None,
             found => Some(found?.0),
         };
-        all.retain(|it| match &it.kind {
+        all.retain(|entry| match &entry.kind {
             EntryKind::App(_, app) => app.maker == creator,
             EntryKind::Outgoing(_) => creator.is_none(),
         });
     }
-    let keyed = all.into_iter().map(|it| (it.id().to_lowercase(), it));
+    let keyed = all
+        .into_iter()
+        .map(|entry| (entry.id().to_lowercase(), entry));
     // Only a chat that uses heartbeats gets their column.
-    let has_heartbeats = admin.shared.accounts.look(|it| !it.heartbeats.is_empty());
+    let has_heartbeats = admin
+        .shared
+        .accounts
+        .look(|accounts| !accounts.heartbeats.is_empty());
     table.columns.extend(has_heartbeats.then(|| Column {
         key: "heartbeat".to_owned(),
         title: "Heartbeat".to_owned(),
     }));
-    let entries = query.fill(&mut table, keyed.collect(), |it| row(admin, it))?;
+    let entries = query.fill(&mut table, keyed.collect(), |entry| row(admin, entry))?;
     for (row, entry) in table.rows.iter_mut().zip(&entries) {
         row.cells[LAST_MESSAGE_COLUMN] = last_message(admin, entry).await?;
         if has_heartbeats {
@@ -125,17 +130,17 @@ pub(super) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, R
 
 fn entries(admin: &Admin<'_>) -> Vec<Entry> {
     let sees_all = admin.require_administrator().is_ok();
-    admin.shared.accounts.look(|it| {
-        let apps = it.users().filter_map(|(uid, account)| {
+    admin.shared.accounts.look(|accounts| {
+        let apps = accounts.users().filter_map(|(uid, account)| {
             let app = account.app.as_ref().filter(|app| {
                 app.has_token() && (sees_all || app.maker.as_ref() == admin.actor.uid())
             })?;
             Some(Entry {
-                name: it.name_of(uid),
+                name: accounts.name_of(uid),
                 kind: EntryKind::App(uid.clone(), app.clone()),
             })
         });
-        let outgoing = it
+        let outgoing = accounts
             .forwards
             .iter()
             .filter(|_| sees_all)
@@ -164,7 +169,13 @@ fn row(admin: &Admin<'_>, entry: &Entry) -> Row {
     };
     let status = match problem {
         Some(problem) => Cell::warning(problem),
-        None if creator.is_some_and(|uid| admin.shared.accounts.look(|it| it.is_removed(uid))) => {
+        None if creator.is_some_and(|uid| {
+            admin
+                .shared
+                .accounts
+                .look(|accounts| accounts.is_removed(uid))
+        }) =>
+        {
             Cell::warning("works, creator has left")
         }
         None => Cell::text("works"),
@@ -188,17 +199,19 @@ fn app_problem(admin: &Admin<'_>, uid: &Uid, app: &AppAccount) -> Option<&'stati
         admin.room_label(room).is_some() && shared.access().is_archived(room)
     };
     let archived = app.rooms.iter().filter(|room| is_archived(room)).count();
-    shared.accounts.look(|it| match it.why_stopped(uid, app) {
-        _ if it.is_removed(uid) => Some("stopped: banned"),
-        _ if app.rooms.is_empty() => Some("stopped: no rooms"),
-        Some(AppStop::FormerSecret) => Some("stopped: secret was rotated"),
-        Some(AppStop::Maker) if it.has_working_token(uid, app) => Some(PARTLY),
-        Some(AppStop::Maker) => Some("stopped: creator lost access"),
-        None if app.read && !it.is_bot(uid) => Some("stopped: creator's sign-on expired"),
-        None if it.muted_until(uid, None, now).is_some() => Some("stopped: silenced"),
-        None if archived == app.rooms.len() => Some("stopped: room is archived"),
-        None => (archived > 0).then_some(PARTLY),
-    })
+    shared
+        .accounts
+        .look(|accounts| match accounts.why_stopped(uid, app) {
+            _ if accounts.is_removed(uid) => Some("stopped: banned"),
+            _ if app.rooms.is_empty() => Some("stopped: no rooms"),
+            Some(AppStop::FormerSecret) => Some("stopped: secret was rotated"),
+            Some(AppStop::Maker) if accounts.has_working_token(uid, app) => Some(PARTLY),
+            Some(AppStop::Maker) => Some("stopped: creator lost access"),
+            None if app.read && !accounts.is_bot(uid) => Some("stopped: creator's sign-on expired"),
+            None if accounts.muted_until(uid, None, now).is_some() => Some("stopped: silenced"),
+            None if archived == app.rooms.len() => Some("stopped: room is archived"),
+            None => (archived > 0).then_some(PARTLY),
+        })
 }
 
 /// Another node may be the one that posts, so this goes by the chat's alarms.
@@ -211,7 +224,7 @@ fn outgoing_problem(admin: &Admin<'_>, name: &str, to: &Forward) -> Option<&'sta
         () => health
             .alarms
             .iter()
-            .any(|it| it.kind == AlarmKind::WebhookStopped && it.subject == name)
+            .any(|alarm| alarm.kind == AlarmKind::WebhookStopped && alarm.subject == name)
             .then_some("stopped: see the alarm"),
     }
 }
@@ -232,7 +245,7 @@ async fn last_message(admin: &Admin<'_>, entry: &Entry) -> Result<Cell, Refusal>
             let since = admin
                 .shared
                 .accounts
-                .look(|it| it.forwards_set_at.get(&to.id).copied())
+                .look(|accounts| accounts.forwards_set_at.get(&to.id).copied())
                 .unwrap_or_default();
             store
                 .read(move |reader| reader.last_message_for(&name, &to, since))
@@ -252,7 +265,7 @@ async fn heartbeat(admin: &Admin<'_>, entry: &Entry) -> Result<Option<Cell>, Ref
 pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
     let found = entries(admin)
         .into_iter()
-        .find(|it| it.id() == id || it.name.to_lowercase() == id.to_lowercase());
+        .find(|entry| entry.id() == id || entry.name.to_lowercase() == id.to_lowercase());
     let entry = found
         .ok_or_else(|| invalid(format!("there is no app or webhook {id} that you may see")))?;
     let mut row = row(admin, &entry);
@@ -279,8 +292,8 @@ pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
             item.actions = forms(admin, uid, app, &entry.name);
         }
         EntryKind::Outgoing(to) => {
-            let origin =
-                Destination::parse(&to.url, &[]).map(|it| it.url.origin().ascii_serialization());
+            let origin = Destination::parse(&to.url, &[])
+                .map(|destination| destination.url.origin().ascii_serialization());
             item.add(
                 "posts_to",
                 "Posts to",
@@ -324,7 +337,11 @@ fn forms(admin: &Admin<'_>, uid: &Uid, app: &AppAccount, name: &str) -> Vec<Form
         ),
         Form::new("Revoke", &Action::RevokeApp { name: name() }),
     ];
-    if admin.require_administrator().is_ok() && admin.shared.accounts.look(|it| it.is_removed(uid))
+    if admin.require_administrator().is_ok()
+        && admin
+            .shared
+            .accounts
+            .look(|accounts| accounts.is_removed(uid))
     {
         forms.push(Form::new(
             "Unban",

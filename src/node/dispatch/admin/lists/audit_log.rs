@@ -39,9 +39,9 @@ pub(super) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
     }
     let person = query
         .take("person")
-        .map(|it| admin.find_user(&it))
+        .map(|name| admin.find_user(&name))
         .transpose()?
-        .map(|it| it.1.to_string());
+        .map(|user| user.1.to_string());
     let day = |typed: String| {
         parse_time(&typed, &admin.zone, admin.shared.now())
             .ok_or_else(|| invalid(format!("{typed} is not a date such as 2027-03-31")))
@@ -51,21 +51,22 @@ pub(super) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
         .take("until")
         .map(day)
         .transpose()?
-        .and_then(|it| parse_end_date(&admin.format_day(it), &admin.zone));
+        .and_then(|time| parse_end_date(&admin.format_day(time), &admin.zone));
     let after = query
         .after
         .as_ref()
-        .map(|it| {
-            it.parse()
+        .map(|cursor| {
+            cursor
+                .parse()
                 .map_err(|_| Refusal::field("after", "is not from this list"))
         })
         .transpose()?;
-    let before = after.or(last_second.map(|it| it.0 + 1_000_000)).map(Ts);
+    let before = after.or(last_second.map(|time| time.0 + 1_000_000)).map(Ts);
     let filter = query.filter(&table)?;
-    let matches = |it: &AuditRecord| {
-        Some(it.ts) >= since
-            && person.as_ref().is_none_or(|name| concerns(it, name))
-            && filter.matches(&row(it))
+    let matches = |record: &AuditRecord| {
+        Some(record.ts) >= since
+            && person.as_ref().is_none_or(|name| concerns(record, name))
+            && filter.matches(&row(record))
     };
     let (entries, more) = audit::page(
         admin.shared,
@@ -78,13 +79,17 @@ pub(super) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
     table.next = entries
         .last()
         .filter(|_| more)
-        .map(|it| it.ts.0.to_string());
+        .map(|record| record.ts.0.to_string());
     table.rows = entries.iter().map(row).collect();
     Ok(table)
 }
 
 fn concerns(entry: &AuditRecord, name: &String) -> bool {
-    entry.by.iter().chain(&entry.user).any(|it| it == name)
+    entry
+        .by
+        .iter()
+        .chain(&entry.user)
+        .any(|other| other == name)
         || match &entry.decision {
             Decision::Joined { inviter: other, .. }
             | Decision::PasswordCodeUsed { creator: other } => other.as_ref() == Some(name),

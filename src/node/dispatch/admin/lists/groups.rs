@@ -36,7 +36,7 @@ pub(super) fn list(admin: &Admin<'_>, query: &Query) -> Result<Table, Refusal> {
             .groups()
             .groups
             .into_iter()
-            .map(|it| (fold_name(&it.name), it))
+            .map(|group| (fold_name(&group.name), group))
             .collect(),
         row,
     )?;
@@ -53,12 +53,16 @@ pub(in crate::dispatch::admin) fn find_group(
         .groups()
         .groups
         .into_iter()
-        .find(|it| fold_name(&it.name) == key);
+        .find(|group| fold_name(&group.name) == key);
     found.ok_or_else(|| invalid(format!("there is no group {name}")))
 }
 
 fn names(group: &Group) -> Vec<String> {
-    group.members.iter().map(|it| it.name.clone()).collect()
+    group
+        .members
+        .iter()
+        .map(|member| member.name.clone())
+        .collect()
 }
 
 fn row(group: &Group) -> Row {
@@ -102,10 +106,12 @@ pub(super) fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
 
 fn rotate_form(admin: &Admin<'_>, group: &Group, old: Option<&Rotation>) -> Form {
     let listed = |old: &Rotation| {
-        let people = old
-            .people
-            .iter()
-            .filter(|uid| !admin.shared.accounts.look(|it| it.is_banned(uid)));
+        let people = old.people.iter().filter(|uid| {
+            !admin
+                .shared
+                .accounts
+                .look(|accounts| accounts.is_banned(uid))
+        });
         people
             .map(|uid| admin.shared.named_user(uid).name)
             .collect()
@@ -113,15 +119,15 @@ fn rotate_form(admin: &Admin<'_>, group: &Group, old: Option<&Rotation>) -> Form
     let action = Action::RotateGroup {
         name: group.name.clone(),
         people: old.map_or_else(|| names(group), listed),
-        every: duration_text(old.map_or(DAYS_DEFAULT, |it| it.days) * DAY_S),
+        every: duration_text(old.map_or(DAYS_DEFAULT, |rotation| rotation.days) * DAY_S),
         from: String::new(),
         zone: old
-            .map(|it| it.zone.as_str())
+            .map(|rotation| rotation.zone.as_str())
             .or(admin.zone.iana_name())
             .unwrap_or_default()
             .to_owned(),
         escalate: old
-            .map_or(Some(ESCALATE_DEFAULT_S), |it| it.escalate_s)
+            .map_or(Some(ESCALATE_DEFAULT_S), |rotation| rotation.escalate_s)
             .map_or("off".to_owned(), duration_text),
     };
     let start = match old {

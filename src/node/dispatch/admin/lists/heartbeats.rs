@@ -15,13 +15,16 @@ pub(super) async fn describe(admin: &Admin<'_>, app: &Uid) -> Result<Option<Cell
     let (shared, register) = (admin.shared, Register::last_beat(app));
     let last = shared
         .store
-        .read(move |it| it.or_empty(it.register(&register)))
+        .read(move |reader| reader.or_empty(reader.register(&register)))
         .await?
         .time();
     let seconds_since = |time_us: i64| (shared.now().0 - time_us).max(0).unsigned_abs() / 1_000_000;
     let heard = (last.0 > 0).then(|| format!("last heard {} ago", duration(seconds_since(last.0))));
-    let Some(expected) = shared.accounts.look(|it| it.heartbeats.get(app).cloned()) else {
-        return Ok(heard.map(|it| Cell::text(it + ", not expected")));
+    let Some(expected) = shared
+        .accounts
+        .look(|accounts| accounts.heartbeats.get(app).cloned())
+    else {
+        return Ok(heard.map(|text| Cell::text(text + ", not expected")));
     };
     let text = format!(
         "{}, expected every {}",
@@ -42,9 +45,14 @@ pub(super) fn form(admin: &Admin<'_>, app: &Uid, name: String) -> Form {
     let expected = admin
         .shared
         .accounts
-        .look(|it| it.heartbeats.get(app).cloned());
+        .look(|accounts| accounts.heartbeats.get(app).cloned());
     let (every, urgent) = expected
-        .map(|it| (duration_text(it.every_s), admin.paged_names(&it).join(", ")))
+        .map(|expectation| {
+            (
+                duration_text(expectation.every_s),
+                admin.paged_names(&expectation).join(", "),
+            )
+        })
         .unwrap_or_default();
     Form::new(
         "Expect heartbeats",

@@ -46,14 +46,14 @@ pub(super) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
     }
     let newest_first = listed_tickets(admin.shared, admin.actor)
         .into_iter()
-        .map(|it| {
+        .map(|listed| {
             (
                 format!(
                     "{:020} {}",
-                    i64::MAX.abs_diff(it.1.created_at().0),
-                    short_id(&it.0)
+                    i64::MAX.abs_diff(listed.1.created_at().0),
+                    short_id(&listed.0)
                 ),
-                it,
+                listed,
             )
         });
     query.fill(&mut table, newest_first.collect(), |(id, ticket)| {
@@ -102,7 +102,10 @@ pub(super) fn forms() -> Vec<Form> {
 }
 
 fn is_team_link(admin: &Admin<'_>, id: &TicketId) -> bool {
-    admin.shared.accounts.look(|it| it.team.has_invitation(id))
+    admin
+        .shared
+        .accounts
+        .look(|accounts| accounts.team.has_invitation(id))
 }
 
 fn kind_and_rooms(admin: &Admin<'_>, id: &TicketId, ticket: &Ticket) -> (String, Vec<String>) {
@@ -116,7 +119,11 @@ fn kind_and_rooms(admin: &Admin<'_>, id: &TicketId, ticket: &Ticket) -> (String,
             format!("password reset of {}", shared.named_user(uid).name),
             Vec::new(),
         ),
-        (_, Some(terms)) if shared.accounts.look(|it| it.ticket(id, now).is_none()) => {
+        (_, Some(terms))
+            if shared
+                .accounts
+                .look(|accounts| accounts.ticket(id, now).is_none()) =>
+        {
             ("external, paused".to_owned(), terms.rooms)
         }
         (_, Some(terms)) => ("external".to_owned(), terms.rooms),
@@ -162,7 +169,7 @@ fn row(admin: &Admin<'_>, id: &TicketId, ticket: &Ticket) -> Row {
             Cell::Count(ticket.uses_left.into()),
             Cell::Text(creator),
             Cell::time(ticket.expires),
-            Cell::time(ticket.external_terms().and_then(|it| it.until)),
+            Cell::time(ticket.external_terms().and_then(|terms| terms.until)),
         ],
     }
 }

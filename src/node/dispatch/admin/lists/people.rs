@@ -68,17 +68,19 @@ pub(super) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, R
 
 fn everybody(admin: &Admin<'_>) -> BTreeMap<Uid, String> {
     let shared = admin.shared;
-    let (mut all, banned) = shared.accounts.look(|it| {
-        let unclaimed = it
+    let (mut all, banned) = shared.accounts.look(|accounts| {
+        let unclaimed = accounts
             .imported
             .iter()
-            .filter(|person| is_unclaimed(it, &person.uid));
-        let banned = it
+            .filter(|person| is_unclaimed(accounts, &person.uid));
+        let banned = accounts
             .users()
-            .filter(|(uid, account)| account.removed && it.is_guest(uid));
+            .filter(|(uid, account)| account.removed && accounts.is_guest(uid));
         (
-            BTreeMap::from_iter(unclaimed.map(|it| (it.uid.clone(), it.name.to_string()))),
-            Vec::from_iter(banned.map(|it| it.0.clone())),
+            BTreeMap::from_iter(
+                unclaimed.map(|person| (person.uid.clone(), person.name.to_string())),
+            ),
+            Vec::from_iter(banned.map(|user| user.0.clone())),
         )
     });
     all.extend(
@@ -87,9 +89,9 @@ fn everybody(admin: &Admin<'_>) -> BTreeMap<Uid, String> {
             .filter_map(|uid| Some((uid.clone(), shared.people().name(&uid)?.to_string()))),
     );
     all.extend(
-        moderation::listed(shared, |it| !it.app)
+        moderation::listed(shared, |account| !account.app)
             .into_iter()
-            .map(|it| (it.uid, it.name)),
+            .map(|person| (person.uid, person.name)),
     );
     all
 }
@@ -108,39 +110,43 @@ fn row(admin: &Admin<'_>, uid: &Uid, name: &str) -> Row {
         .then_some(now)
         .or_else(|| people.names.last_here(uid));
     drop(people);
-    let cells = admin.shared.accounts.look(|it| {
+    let cells = admin.shared.accounts.look(|accounts| {
         let status = match () {
-            () if it.erased.contains(uid) => Cell::warning("erased"),
-            () if it.has_lapsed(uid) => Cell::warning("expired sign-on"),
-            () if it.has_only_expired(uid) => Cell::warning("expired"),
-            () if it.is_removed(uid) => Cell::warning("banned"),
-            () if is_unclaimed(it, uid) => Cell::text("unclaimed"),
-            () if it.is_guest(uid) && it.check_device(uid, DeviceSignIn::default()).is_err() => {
+            () if accounts.erased.contains(uid) => Cell::warning("erased"),
+            () if accounts.has_lapsed(uid) => Cell::warning("expired sign-on"),
+            () if accounts.has_only_expired(uid) => Cell::warning("expired"),
+            () if accounts.is_removed(uid) => Cell::warning("banned"),
+            () if is_unclaimed(accounts, uid) => Cell::text("unclaimed"),
+            () if accounts.is_guest(uid)
+                && accounts.check_device(uid, DeviceSignIn::default()).is_err() =>
+            {
                 Cell::text("locked out")
             }
-            () if it.muted_until(uid, None, now).is_some() => Cell::warning("silenced"),
+            () if accounts.muted_until(uid, None, now).is_some() => Cell::warning("silenced"),
             () => Cell::text("active"),
         };
         let two_factor = match () {
-            () if !it.is_member(uid) => "",
-            () if it.second_factor(uid).is_some() && !it.is_second_factor_due(uid) => "on",
-            () if it.has_chosen_password(uid) => "off",
+            () if !accounts.is_member(uid) => "",
+            () if accounts.second_factor(uid).is_some() && !accounts.is_second_factor_due(uid) => {
+                "on"
+            }
+            () if accounts.has_chosen_password(uid) => "off",
             () => "SSO",
         };
-        let role = if it.is_external(uid) {
+        let role = if accounts.is_external(uid) {
             "external"
         } else {
-            rank_text(it.rank(uid))
+            rank_text(accounts.rank(uid))
         };
-        let until = it.external(uid).and_then(|it| it.until);
+        let until = accounts.external(uid).and_then(|external| external.until);
         vec![
             Cell::text(name),
-            Cell::text(it.full_name(uid)),
+            Cell::text(accounts.full_name(uid)),
             Cell::text(role),
             status,
             Cell::text(two_factor),
             Cell::time(until),
-            Cell::time(seen.filter(|_| !is_unclaimed(it, uid))),
+            Cell::time(seen.filter(|_| !is_unclaimed(accounts, uid))),
         ]
     });
     Row {
@@ -151,22 +157,23 @@ fn row(admin: &Admin<'_>, uid: &Uid, name: &str) -> Row {
 
 pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
     let (shared, (uid, name)) = (admin.shared, admin.find_user(id)?);
-    if shared.accounts.look(|it| it.is_app(&uid)) {
+    if shared.accounts.look(|accounts| accounts.is_app(&uid)) {
         return apps::item(admin, name.as_str())
             .await
             .map_err(|_| invalid(format!("{name} is an app without a token")));
     }
     let mut item = Table::new(COLUMNS).details(name.as_str(), row(admin, &uid, name.as_str()));
-    let rooms = external_members::describe(shared, admin.actor, &uid).map(|it| it.rooms);
-    let (groups, apps) = shared.accounts.look(|it| {
-        let groups = it
+    let rooms = external_members::describe(shared, admin.actor, &uid).map(|member| member.rooms);
+    let (groups, apps) = shared.accounts.look(|accounts| {
+        let groups = accounts
             .groups
             .all()
             .filter(|(_, members)| members.contains(&uid));
         (
-            groups.map(|it| it.0.to_owned()).collect(),
-            it.apps_made_by(&uid)
-                .map(|(app, _)| it.name_of(app))
+            groups.map(|group| group.0.to_owned()).collect(),
+            accounts
+                .apps_made_by(&uid)
+                .map(|(app, _)| accounts.name_of(app))
                 .collect(),
         )
     });
@@ -175,16 +182,16 @@ pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
         .store
         .read(move |reader| reader.devices(&asked))
         .await?;
-    devices.retain(|it| devices::is_signed_in(shared, it));
-    let devices = devices.iter().map(|it| {
+    devices.retain(|device| devices::is_signed_in(shared, device));
+    let devices = devices.iter().map(|device| {
         format!(
             "{} (since {})",
-            if it.name.is_empty() {
+            if device.name.is_empty() {
                 "a program"
             } else {
-                &it.name
+                &device.name
             },
-            admin.format_day(it.signed_in_at)
+            admin.format_day(device.signed_in_at)
         )
     });
     item.add(
@@ -197,16 +204,21 @@ pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
     item.add("devices", "Devices", some_names(devices.collect()));
     item.add("id", "ID", Cell::text(format!("={uid}")));
     let now = shared.now();
-    item.actions = shared.accounts.look(|it| {
+    item.actions = shared.accounts.look(|accounts| {
         let may_change = admin
             .actor
-            .require_above(it.rank(&uid), name.as_str())
+            .require_above(accounts.rank(&uid), name.as_str())
             .is_ok()
-            && !it.erased.contains(&uid);
+            && !accounts.erased.contains(&uid);
         match may_change {
             true => [
-                role_forms(admin, it, &uid, rooms),
-                account_forms(admin, it, &uid, it.muted_until(&uid, None, now).is_some()),
+                role_forms(admin, accounts, &uid, rooms),
+                account_forms(
+                    admin,
+                    accounts,
+                    &uid,
+                    accounts.muted_until(&uid, None, now).is_some(),
+                ),
             ]
             .concat(),
             false => Vec::new(),

@@ -53,17 +53,21 @@ pub(super) async fn list(admin: &Admin<'_>, query: &Query) -> Result<Table, Refu
             Bound::Unbounded,
             usize::MAX,
         )?);
-        shared
-            .accounts
-            .look(|it| names.extend(uid.iter().flat_map(|uid| it.rooms.rooms_of(uid)).cloned()));
+        shared.accounts.look(|accounts| {
+            names.extend(
+                uid.iter()
+                    .flat_map(|uid| accounts.rooms.rooms_of(uid))
+                    .cloned(),
+            )
+        });
         let mut rooms = Vec::new();
         for name in names
             .into_iter()
-            .filter(|it| !shared.access().is_shown_elsewhere(it))
+            .filter(|name| !shared.access().is_shown_elsewhere(name))
         {
             let last = reader
                 .room_summary(&RoomKey::Room(name.clone()), || false)?
-                .map(|it| it.last);
+                .map(|summary| summary.last);
             rooms.extend(
                 last.or(shared.access().is_private(&name).then_some(Ts(0)))
                     .map(|last| (name, last)),
@@ -77,7 +81,7 @@ pub(super) async fn list(admin: &Admin<'_>, query: &Query) -> Result<Table, Refu
         .read(read)
         .await?
         .into_iter()
-        .filter_map(|it| Some((admin.room_label(&it.0)?, it)));
+        .filter_map(|listed| Some((admin.room_label(&listed.0)?, listed)));
     let rooms = query.fill(&mut table, visible.collect(), |(room, last)| {
         row(admin, room, *last)
     })?;
@@ -107,7 +111,7 @@ pub(super) async fn members(admin: &Admin<'_>, room: &RoomName) -> Result<Vec<Ui
             .access()
             .members_of(&RoomKey::Room(room.clone()))
         {
-            Some(members) => members.into_iter().map(|it| it.uid).collect(),
+            Some(members) => members.into_iter().map(|member| member.uid).collect(),
             None => admin.shared.open_room_members(room).await?,
         },
     )
@@ -128,11 +132,9 @@ fn row(admin: &Admin<'_>, room: &RoomName, last: Ts) -> Row {
             "active"
         }),
         Cell::Empty,
-        Cell::Text(retention_text(
-            shared
-                .accounts
-                .look(|it| it.retention.of(Some(room)).map(|it| it.days)),
-        )),
+        Cell::Text(retention_text(shared.accounts.look(|accounts| {
+            accounts.retention.of(Some(room)).map(|limit| limit.days)
+        }))),
         Cell::time(last),
     ];
     Row { id, cells }
@@ -145,7 +147,9 @@ pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
         .store
         .read(move |reader| reader.room_summary(&key, || true))
         .await?;
-    let (last, topic) = summary.map_or((Ts(0), String::new()), |it| (it.last, it.topic));
+    let (last, topic) = summary.map_or((Ts(0), String::new()), |summary| {
+        (summary.last, summary.topic)
+    });
     let (mut row, members) = (row(admin, &room, last), members(admin, &room).await?);
     row.cells[MEMBERS_COLUMN] = Cell::Count(members.len() as u64);
     let label = row.id.clone().unwrap_or_default();

@@ -28,15 +28,15 @@ pub(super) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
             .groups()
             .groups
             .iter()
-            .filter_map(|it| admin.find_rotating(&it.name).ok()),
+            .filter_map(|group| admin.find_rotating(&group.name).ok()),
     );
     table.filters = vec![
         OneOf
             .field("group", "Group")
-            .choices(all.iter().map(|it| it.name.to_lowercase())),
+            .choices(all.iter().map(|group| group.name.to_lowercase())),
     ];
     let groups = query.take("group").map_or(Ok(all), |name| {
-        admin.find_rotating(&name).map(|it| vec![it])
+        admin.find_rotating(&name).map(|group| vec![group])
     })?;
     // A filter's words have no spaces.
     let at = query.take("at").unwrap_or_default().replace('_', " ");
@@ -55,7 +55,7 @@ pub(super) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
                 .shifts(from)
                 .take(SHIFTS_MIN.max(group.rotation.people.len() + 1)),
         );
-        let end = shifts.last().map_or(NEVER, |it| it.until);
+        let end = shifts.last().map_or(NEVER, |shift| shift.until);
         for (_, cover) in group.schedule.covers_after(end) {
             let shift = group.schedule.on_call(cover.from.max(end));
             shifts.extend((shift.cover.is_some() && !shifts.contains(&shift)).then_some(shift));
@@ -64,30 +64,31 @@ pub(super) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
         let unlisted = group
             .schedule
             .covers_after(from)
-            .filter(|(number, _)| shifts.iter().all(|it| it.cover != Some(*number)));
-        let unlisted = Vec::from_iter(unlisted.map(|(number, it)| {
+            .filter(|(number, _)| shifts.iter().all(|shift| shift.cover != Some(*number)));
+        let unlisted = Vec::from_iter(unlisted.map(|(number, cover)| {
             format!(
                 "cover {number} ({} from {})",
-                admin.shared.named_user(&it.uid).name,
-                admin.format_time(it.from)
+                admin.shared.named_user(&cover.uid).name,
+                admin.format_time(cover.from)
             )
         }));
         table.notes.extend(
             (!unlisted.is_empty())
                 .then(|| format!("Overridden or suspended: {}.", unlisted.join(", "))),
         );
-        rows.extend(
-            shifts
-                .into_iter()
-                .map(|it| (format!("{} {:020}", group.name, it.from.0), (group, it))),
-        );
+        rows.extend(shifts.into_iter().map(|shift| {
+            (
+                format!("{} {:020}", group.name, shift.from.0),
+                (group, shift),
+            )
+        }));
     }
     table.notes.extend(
         admin
             .zone
             .iana_name()
             .filter(|_| !rows.is_empty())
-            .map(|it| format!("The list is in your time zone, {it}.")),
+            .map(|zone| format!("The list is in your time zone, {zone}.")),
     );
     query.fill(&mut table, rows, |(group, shift)| row(admin, group, shift))?;
     Ok(table)
@@ -155,11 +156,11 @@ pub(super) fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
     else {
         return Ok(item);
     };
-    let [from, until] = [shift.from, shift.until].map(|it| {
-        if it <= now {
+    let [from, until] = [shift.from, shift.until].map(|moment| {
+        if moment <= now {
             "now".to_owned()
         } else {
-            it.format(&zone, "%Y-%m-%d %H:%M")
+            moment.format(&zone, "%Y-%m-%d %H:%M")
         }
     });
     let own = admin

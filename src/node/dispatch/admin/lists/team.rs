@@ -27,13 +27,16 @@ struct Setting {
 fn guest_choices(admin: &Admin<'_>) -> Vec<String> {
     let mut guests = moderation::guests(admin.shared);
     guests.truncate(GUESTS_MAX);
-    let choices =
-        guests.iter().map(
-            |guest| match guests.iter().filter(|it| it.name == guest.name).count() {
-                1 => guest.name.clone(),
-                _ => format!("{}={}", guest.name, guest.uid),
-            },
-        );
+    let choices = guests.iter().map(|guest| {
+        match guests
+            .iter()
+            .filter(|other| other.name == guest.name)
+            .count()
+        {
+            1 => guest.name.clone(),
+            _ => format!("{}={}", guest.name, guest.uid),
+        }
+    });
     choices.collect()
 }
 
@@ -62,7 +65,7 @@ fn offline_copies_setting(admin: &Admin<'_>) -> Setting {
     let is_off = admin
         .shared
         .accounts
-        .look(|it| it.team.forbids_offline_copies);
+        .look(|accounts| accounts.team.forbids_offline_copies);
     let (value, button) = if is_off {
         ("off", "Turn on")
     } else {
@@ -79,11 +82,11 @@ fn offline_copies_setting(admin: &Admin<'_>) -> Setting {
 
 fn all_settings(admin: &Admin<'_>) -> [Setting; 6] {
     let team = team::show(admin.shared, admin.actor);
-    let (is_open, is_required, days) = admin.shared.accounts.look(|it| {
+    let (is_open, is_required, days) = admin.shared.accounts.look(|accounts| {
         (
-            it.access().is_open(),
-            it.second_factors.is_required,
-            it.retention.of(None).map(|it| it.days),
+            accounts.access().is_open(),
+            accounts.second_factors.is_required,
+            accounts.retention.of(None).map(|limit| limit.days),
         )
     });
     let name = team.name.unwrap_or_default();
@@ -150,10 +153,10 @@ pub(super) fn settings(admin: &Admin<'_>, query: &Query) -> Result<Table, Refusa
     let keyed = all_settings(admin)
         .into_iter()
         .enumerate()
-        .map(|(at, it)| (at.to_string(), it));
-    query.fill(&mut table, keyed.collect(), |it| Row {
-        id: Some(it.key.to_owned()),
-        cells: vec![Cell::text(it.title), it.value.clone()],
+        .map(|(at, setting)| (at.to_string(), setting));
+    query.fill(&mut table, keyed.collect(), |setting| Row {
+        id: Some(setting.key.to_owned()),
+        cells: vec![Cell::text(setting.title), setting.value.clone()],
     })?;
     Ok(table)
 }
@@ -161,7 +164,7 @@ pub(super) fn settings(admin: &Admin<'_>, query: &Query) -> Result<Table, Refusa
 pub(super) fn setting(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
     let found = all_settings(admin)
         .into_iter()
-        .find(|it| it.key == id)
+        .find(|setting| setting.key == id)
         .ok_or_else(|| invalid(format!("there is no setting {id}")))?;
     let mut item = RowDetails {
         title: found.title.to_owned(),
@@ -184,11 +187,11 @@ pub(super) async fn status(admin: &Admin<'_>, query: &Query) -> Result<Table, Re
         ("details", "Details"),
     ]);
     let (health, mut rows) = (admin.shared.fresh_health().await, Vec::new());
-    let state = |it: Presence| {
-        if it == Presence::Up {
-            Cell::text(it.name())
+    let state = |presence: Presence| {
+        if presence == Presence::Up {
+            Cell::text(presence.name())
         } else {
-            Cell::warning(it.name())
+            Cell::warning(presence.name())
         }
     };
     let mut add = |name: &str, kind, status, since, details: [Option<String>; 3]| {
@@ -196,7 +199,7 @@ pub(super) async fn status(admin: &Admin<'_>, query: &Query) -> Result<Table, Re
             details
                 .into_iter()
                 .flatten()
-                .filter(|it| !it.is_empty())
+                .filter(|detail| !detail.is_empty())
                 .collect(),
         );
         rows.push((
@@ -215,9 +218,10 @@ pub(super) async fn status(admin: &Admin<'_>, query: &Query) -> Result<Table, Re
     };
     for node in &health.nodes {
         let (free, backup) = (
-            node.free_bytes.map(|it| format!("{} free", ByteSize(it))),
+            node.free_bytes
+                .map(|bytes| format!("{} free", ByteSize(bytes))),
             node.last_backup
-                .map(|it| format!("backup of {}", admin.format_time(it))),
+                .map(|time| format!("backup of {}", admin.format_time(time))),
         );
         add(
             &node.name,
@@ -230,7 +234,7 @@ pub(super) async fn status(admin: &Admin<'_>, query: &Query) -> Result<Table, Re
     for bridge in &health.bridges {
         let certificate = bridge
             .certificate_expires
-            .map(|it| format!("certificate until {}", admin.format_day(it)));
+            .map(|time| format!("certificate until {}", admin.format_day(time)));
         add(
             &bridge.name,
             "bridge",
@@ -253,7 +257,7 @@ fn alarm_lines(alarms: &[Alarm]) -> Vec<String> {
     lines.extend(
         alarms
             .iter()
-            .all(|it| it.level == AlarmLevel::Advice)
+            .all(|alarm| alarm.level == AlarmLevel::Advice)
             .then(|| "All is well.".to_owned()),
     );
     for alarm in alarms {

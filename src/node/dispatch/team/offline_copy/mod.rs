@@ -66,8 +66,10 @@ pub(in crate::dispatch) async fn page(
     shared.watchers.add(uid);
     // Only an answer can tell a device that it must not store its copy any more.
     let has_copy = asked.have.as_ref().is_some_and(|keys| !keys.is_empty())
-        && !shared.accounts.look(|it| it.team.forbids_offline_copies);
-    let is_alone = |it: RestoredFrom| !it.had_survivor;
+        && !shared
+            .accounts
+            .look(|accounts| accounts.team.forbids_offline_copies);
+    let is_alone = |restored: RestoredFrom| !restored.had_survivor;
     if has_copy && (shared.serves_backup() || shared.unrecorded_restore().is_some_and(is_alone)) {
         shared.tell_watchers([uid], ExtensionBody::ServesBackup(backup_coverage(shared)));
         // The answer would replace messages that the device cannot yet recognise as lost.
@@ -76,8 +78,14 @@ pub(in crate::dispatch) async fn page(
     }
     let (own, held) = (context.clone(), shared.store.held());
     let since = shared.retirement().shorten(&held);
-    let restore = shared.accounts.look(|it| it.team.restores.last().cloned());
-    let key_suffix = String::from_iter(restore.iter().map(|it| format!("-{}", it.restored_at.0)));
+    let restore = shared
+        .accounts
+        .look(|accounts| accounts.team.restores.last().cloned());
+    let key_suffix = String::from_iter(
+        restore
+            .iter()
+            .map(|restore| format!("-{}", restore.restored_at.0)),
+    );
     let has_older_key = asked
         .have
         .iter()
@@ -85,7 +93,7 @@ pub(in crate::dispatch) async fn page(
         .any(|key| !key.ends_with(&key_suffix));
     let restore = restore
         .filter(|_| has_older_key && asked.after.is_none())
-        .map(|it| with_later_arrivals(shared, it, &held));
+        .map(|restore| with_later_arrivals(shared, restore, &held));
     let read = move |reader: &Reader| {
         let imports = (imported_events(&held), reader.undone_events()?);
         Snapshot {
@@ -110,7 +118,7 @@ pub(in crate::dispatch) async fn page(
     Ok(CopyPage {
         persist: shared
             .accounts
-            .look(|it| !it.is_guest(uid) && !it.team.forbids_offline_copies),
+            .look(|accounts| !accounts.is_guest(uid) && !accounts.team.forbids_offline_copies),
         rooms: rooms.into_iter().map(|(_, copied)| copied).collect(),
         since,
         next: next.map(Cursor::encode),
@@ -121,7 +129,9 @@ pub(in crate::dispatch) async fn page(
 
 fn backup_coverage(shared: &Shared) -> BackupCoverage {
     let until = shared.now();
-    let backup_at = shared.unrecorded_restore().map_or(until, |it| it.backup_at);
+    let backup_at = shared
+        .unrecorded_restore()
+        .map_or(until, |restore| restore.backup_at);
     let from = EpochDay::of(backup_at).minus(EXPIRY_DAYS);
     BackupCoverage {
         from: from.start(),
@@ -133,13 +143,17 @@ fn backup_coverage(shared: &Shared) -> BackupCoverage {
 /// Returns `None` if there is nobody, or if the devices' lists of lost messages have expired.
 fn erased_since_restore(shared: &Shared) -> Option<Vec<Uid>> {
     let oldest = Ts(shared.now().0 - i64::from(EXPIRY_DAYS) * DAY_US);
-    shared.accounts.look(|it| {
-        let restore = it.team.restores.iter().find(|it| it.restored_at > oldest)?;
-        let later = it
+    shared.accounts.look(|accounts| {
+        let restore = accounts
+            .team
+            .restores
+            .iter()
+            .find(|restore| restore.restored_at > oldest)?;
+        let later = accounts
             .erased
             .iter()
             .filter(|(_, fact)| fact.ts > restore.backup_at);
-        Some(Vec::from_iter(later.map(|(uid, _)| uid.clone()))).filter(|it| !it.is_empty())
+        Some(Vec::from_iter(later.map(|(uid, _)| uid.clone()))).filter(|users| !users.is_empty())
     })
 }
 
@@ -164,7 +178,9 @@ impl Snapshot<'_> {
             .as_deref()
             .map(Cursor::parse)
             .unwrap_or_default();
-        let since = asked.since.map(|it| context.shared.retirement().expand(it));
+        let since = asked
+            .since
+            .map(|since| context.shared.retirement().expand(since));
         let have = asked.have.unwrap_or_default();
         let (mut rooms, mut bytes, mut all_pins) = (Vec::new(), 0, None);
         for (label, wanted) in self.wanted_rooms(asked.rooms)?.split_off(&start.room) {
@@ -198,7 +214,7 @@ impl Snapshot<'_> {
                 if self.broadcasts.is_some() {
                     threads::add_context(reader, &stored, &mut all)?;
                 }
-                all.retain(|it| !it.deleted && Some(it.ts) > sent);
+                all.retain(|message| !message.deleted && Some(message.ts) > sent);
                 cut_at = keep_oldest(&mut all, PAGE_BYTES - bytes);
                 all
             };
@@ -246,7 +262,7 @@ impl Snapshot<'_> {
             .messages
             .first()
             .filter(|_| newest.more)
-            .map_or(Ts(0), |it| it.ts);
+            .map_or(Ts(0), |message| message.ts);
         Ok(newest.messages)
     }
 
@@ -258,13 +274,14 @@ impl Snapshot<'_> {
     ) -> Result<Vec<Message>, StoreError> {
         let mut messages = Vec::new();
         for SavedOutline { key, .. } in &wanted.saved {
-            if let Some(it) = saved::entry(self.reader, &self.context.user.uid, &wanted.room, key)?
+            if let Some(entry) =
+                saved::entry(self.reader, &self.context.user.uid, &wanted.room, key)?
             {
                 scope.saved.push(SavedMark {
-                    id: it.message.id.clone(),
-                    saved_at: it.saved_at,
+                    id: entry.message.id.clone(),
+                    saved_at: entry.saved_at,
                 });
-                messages.push(it.message);
+                messages.push(entry.message);
             }
         }
         Ok(messages)
@@ -316,17 +333,17 @@ impl Snapshot<'_> {
             RoomKey::Room(name) => Some(name),
             RoomKey::Direct(..) => None,
         };
-        let (retention, erased) = shared.accounts.look(|it| {
+        let (retention, erased) = shared.accounts.look(|accounts| {
             (
-                it.retention.of(name).map(|it| it.days),
-                it.erased.iter().count(),
+                accounts.retention.of(name).map(|limit| limit.days),
+                accounts.erased.iter().count(),
             )
         });
         let saved = Vec::from_iter(
             wanted
                 .saved
                 .iter()
-                .map(|it| (it.key.as_str(), it.saved_at.0, it.is_in_room)),
+                .map(|mark| (mark.key.as_str(), mark.saved_at.0, mark.is_in_room)),
         );
         let (stored, imports) = (self.context.stored_rooms(&wanted.room), self.imports);
         let state = blake3::hash(
@@ -397,7 +414,7 @@ impl Cursor {
     fn encode(self) -> String {
         format!(
             "{} {}",
-            self.sent.map_or("-".to_owned(), |it| it.0.to_string()),
+            self.sent.map_or("-".to_owned(), |time| time.0.to_string()),
             self.room
         )
     }

@@ -22,8 +22,11 @@ pub(super) fn newest(
 ) -> Result<(Vec<Message>, Ts), StoreError> {
     let (mut own, mut replies) = (Vec::new(), Vec::new());
     let broadcasts = Vec::from_iter(rooms.iter().filter_map(|room| broadcasts.get(room)));
-    let is_broadcast =
-        |id: &MessageId| broadcasts.iter().any(|it| it.contains(&MessageKey::of(id)));
+    let is_broadcast = |id: &MessageId| {
+        broadcasts
+            .iter()
+            .any(|keys| keys.contains(&MessageKey::of(id)))
+    };
     for room in rooms {
         let (own_max, replies_max) = (own.len() + NEWEST_MAX, replies.len() + REPLIES_MAX);
         reader.scan_backward(room, Ts(0)..Ts(i64::MAX), |message| {
@@ -84,7 +87,7 @@ pub(super) fn describe(
     let parents = BTreeMap::from_iter(
         messages
             .iter()
-            .map(|it| (it.id.clone(), it.reply_to.as_ref())),
+            .map(|message| (message.id.clone(), message.reply_to.as_ref())),
     );
     let mut threads = CopiedThreads::default();
     for (id, thread) in reader.threads(rooms, &Vec::from_iter(parents.keys().cloned()))? {
@@ -101,7 +104,7 @@ pub(super) fn describe(
             threads.broadcasts.push(id);
         }
     }
-    Ok(Some(threads).filter(|it| !it.replies.is_empty()))
+    Ok(Some(threads).filter(|threads| !threads.replies.is_empty()))
 }
 
 fn keep_newest(messages: &mut Vec<(Ts, MessageId)>, count: usize) {

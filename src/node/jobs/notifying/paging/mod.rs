@@ -95,11 +95,17 @@ impl Paging {
         let has_other_nodes = self.job_order.observe(shared.candidates(), now);
         self.update_watched(now);
         // A resolved message cannot change, so until its hour is over, only a node that joins needs to hear of it.
-        let rests = |it: &&Urgent| {
-            let is_told = self.told.get(&it.id).is_some_and(|told| !told.0.waits());
-            it.is_resolved() && is_told && !has_other_nodes && now < end_of_rounds(it.since, waits)
+        let rests = |urgent: &&Urgent| {
+            let is_told = self
+                .told
+                .get(&urgent.id)
+                .is_some_and(|told| !told.0.waits());
+            urgent.is_resolved()
+                && is_told
+                && !has_other_nodes
+                && now < end_of_rounds(urgent.since, waits)
         };
-        let changing = Vec::from_iter(self.watched.iter().filter(|it| !rests(it)).cloned());
+        let changing = Vec::from_iter(self.watched.iter().filter(|urgent| !rests(urgent)).cloned());
         let states = match changing.is_empty() {
             true => Vec::new(),
             false => Arc::clone(&shared).urgent_states(changing).await?,
@@ -109,23 +115,27 @@ impl Paging {
             was_caught_up && shared.is_up_to_date(Need::CaughtUp),
         );
         let mut changed = Vec::new();
-        for it in states {
-            let shown = (it.state, it.round, it.people().len());
-            let is_new = self.told.insert(it.urgent.id.clone(), shown) != Some(shown);
-            changed.extend(is_new.then(|| it.clone()));
-            let end = end_of_rounds(it.urgent.since, waits);
+        for urgent_state in states {
+            let shown = (
+                urgent_state.state,
+                urgent_state.round,
+                urgent_state.people().len(),
+            );
+            let is_new = self.told.insert(urgent_state.urgent.id.clone(), shown) != Some(shown);
+            changed.extend(is_new.then(|| urgent_state.clone()));
+            let end = end_of_rounds(urgent_state.urgent.since, waits);
             if (is_new || has_other_nodes) && now < end {
-                tell_nodes(&shared, &it);
+                tell_nodes(&shared, &urgent_state);
             }
-            if it.state == Urgency::Open {
-                open.push(it);
+            if urgent_state.state == Urgency::Open {
+                open.push(urgent_state);
             } else if is_caught_up && self.job_order.has_turn(end, waits.turn, now) {
-                self.close(it);
+                self.close(urgent_state);
             }
         }
         changed
             .chunks(LISTED_MAX)
-            .for_each(|it| tell_watchers(&shared, it));
+            .for_each(|chunk| tell_watchers(&shared, chunk));
         if is_caught_up {
             let alarms = self.rounds.page(&self.job_order, &open).await?;
             let newest = alarms.into_iter().rev().take(ALARMS_MAX);
@@ -138,23 +148,25 @@ impl Paging {
         let revision = Some(self.shared.accounts.facts_revision());
         if std::mem::replace(&mut self.revision, revision) != revision {
             self.watched = self.shared.recent_urgent();
-            let recent: HashSet<&MessageId> = self.watched.iter().map(|it| &it.id).collect();
+            let recent: HashSet<&MessageId> =
+                self.watched.iter().map(|urgent| &urgent.id).collect();
             self.over.retain(|id| recent.contains(id));
             self.reported.retain(|id| recent.contains(id));
             self.told.retain(|id, _| recent.contains(id));
         }
-        self.watched.retain(|it| !self.over.contains(&it.id));
+        self.watched
+            .retain(|urgent| !self.over.contains(&urgent.id));
         lock(&self.shared.notifier.pager).forget_before(Ts(now.0 - DAY_US));
     }
 
     /// The reply has a task of its own, so that no page waits for the disk.
-    fn close(&mut self, it: UrgentState) {
-        let closed = match it.state {
+    fn close(&mut self, urgent_state: UrgentState) {
+        let closed = match urgent_state.state {
             Urgency::Unanswered => &mut self.reported,
             _ => &mut self.over,
         };
-        if closed.insert(it.urgent.id.clone()) {
-            let replying = unanswered::reply(Arc::clone(&self.shared), it);
+        if closed.insert(urgent_state.urgent.id.clone()) {
+            let replying = unanswered::reply(Arc::clone(&self.shared), urgent_state);
             self.shared
                 .tasks
                 .spawn_boxed(self.shared.stop.clone().run_until_cancelled_owned(replying));
@@ -164,18 +176,22 @@ impl Paging {
 
 fn tell_watchers(shared: &Shared, changed: &[UrgentState]) {
     for uid in shared.watchers.all() {
-        let messages = Vec::from_iter(changed.iter().filter_map(|it| shared.show_urgent(it, &uid)));
+        let messages = Vec::from_iter(
+            changed
+                .iter()
+                .filter_map(|urgent_state| shared.show_urgent(urgent_state, &uid)),
+        );
         if !messages.is_empty() {
             shared.tell_watchers([&uid], ExtensionBody::UrgentMessages { messages });
         }
     }
 }
 
-fn tell_nodes(shared: &Shared, it: &UrgentState) {
+fn tell_nodes(shared: &Shared, urgent_state: &UrgentState) {
     let news = PagingNews {
-        acknowledged_by: it.acknowledged_by.clone(),
-        is_resolved: it.state == Urgency::Resolved,
-        ..lock(&shared.notifier.pager).news(&it.urgent.id)
+        acknowledged_by: urgent_state.acknowledged_by.clone(),
+        is_resolved: urgent_state.state == Urgency::Resolved,
+        ..lock(&shared.notifier.pager).news(&urgent_state.urgent.id)
     };
     shared.health.peers.send_to_all(&NodeFrame::Paging(news));
 }

@@ -47,18 +47,27 @@ impl Rounds {
     ) -> Result<Vec<Alarm>, StoreError> {
         let (shared, options) = (&self.shared, self.shared.notifier.options());
         let waits = shared.notifier.waits();
-        let by_id: HashMap<_, _> = open.iter().map(|it| (&it.urgent.id, it)).collect();
-        let open = Vec::from_iter(open.iter().map(|it| (it, paged_devices(shared, it))));
+        let by_id: HashMap<_, _> = open
+            .iter()
+            .map(|urgent_state| (&urgent_state.urgent.id, urgent_state))
+            .collect();
+        let open = Vec::from_iter(
+            open.iter()
+                .map(|urgent_state| (urgent_state, paged_devices(shared, urgent_state))),
+        );
         hear_stored_progress(shared, &open).await?;
         let (bundles, now) = (bundles(&open), shared.now());
-        let resolved =
-            lock(&shared.notifier.pager).take_resolved(|it| bundles.contains_key(it), waits, now);
+        let resolved = lock(&shared.notifier.pager).take_resolved(
+            |target| bundles.contains_key(target),
+            waits,
+            now,
+        );
         for (target, ids) in resolved {
             self.spawn(self.clone().tell_resolved(target, ids));
         }
         for (device, bundle) in bundles
             .into_values()
-            .filter(|it| options.offers(it.0.target.address.kind()))
+            .filter(|delivery| options.offers(delivery.0.target.address.kind()))
         {
             let Some(due) = lock(&shared.notifier.pager).begin(bundle, job_order, waits, now)
             else {
@@ -67,22 +76,20 @@ impl Rounds {
             let excerpts = due
                 .pages
                 .iter()
-                .map(|it| excerpt(shared, by_id[&it.id], &device.owner))
+                .map(|page| excerpt(shared, by_id[&page.id], &device.owner))
                 .collect();
             self.spawn(self.clone().send_pages(device, due, excerpts));
         }
         Ok(open
             .iter()
-            .filter_map(|it| alarm(shared, job_order, it))
+            .filter_map(|paged| alarm(shared, job_order, paged))
             .collect())
     }
 
     async fn send_pages(self, to: Device, bundle: Bundle, excerpts: Vec<Excerpt>) {
-        let registers = Vec::from_iter(
-            excerpts
-                .iter()
-                .map(|it| Register::paged(&to.id, it.room.clone(), &MessageKey::of(&it.id))),
-        );
+        let registers = Vec::from_iter(excerpts.iter().map(|excerpt| {
+            Register::paged(&to.id, excerpt.room.clone(), &MessageKey::of(&excerpt.id))
+        }));
         let (shared, result) = (
             &self.shared,
             self.send(&to, Content::Urgent(excerpts)).await,
@@ -104,20 +111,24 @@ impl Rounds {
     /// It tries only once. Mail gets nothing, and neither does a device for urgent messages, which may be a phone call.
     async fn tell_resolved(self, target: TargetId, ids: Vec<MessageId>) -> Option<()> {
         let shared = &self.shared;
-        let pages = shared.accounts.look(|it| {
+        let pages = shared.accounts.look(|accounts| {
             ids.iter()
-                .filter_map(|id| it.urgent.get(id).cloned())
+                .filter_map(|id| accounts.urgent.get(id).cloned())
                 .collect()
         });
         let pages = Arc::clone(shared).urgent_states(pages).await.ok()?;
         let people = pages.last()?.responders.may_acknowledge.iter();
         let to = people
             .flat_map(|uid| devices_of(shared, uid))
-            .find(|it| it.id == target)?;
-        let readable = pages.iter().filter(|it| {
-            !it.text.is_empty() && shared.access().may_see(&it.urgent.room, &to.owner)
+            .find(|device| device.id == target)?;
+        let readable = pages.iter().filter(|urgent_state| {
+            !urgent_state.text.is_empty()
+                && shared
+                    .access()
+                    .may_see(&urgent_state.urgent.room, &to.owner)
         });
-        let excerpts = Vec::from_iter(readable.map(|it| excerpt(shared, it, &to.owner)));
+        let excerpts =
+            Vec::from_iter(readable.map(|urgent_state| excerpt(shared, urgent_state, &to.owner)));
         let kind = to.target.address.kind();
         if excerpts.is_empty()
             || to.target.only_urgent
@@ -156,12 +167,12 @@ fn devices_of(shared: &Shared, uid: &Uid) -> Vec<Device> {
         .collect()
 }
 
-fn paged_devices(shared: &Shared, it: &UrgentState) -> Vec<(Device, Ts)> {
-    let people = it
+fn paged_devices(shared: &Shared, urgent_state: &UrgentState) -> Vec<(Device, Ts)> {
+    let people = urgent_state
         .responders
         .paged
         .iter()
-        .filter(|(uid, _)| shared.urgent_alert(it, uid) == UrgentAlert::Notify);
+        .filter(|(uid, _)| shared.urgent_alert(urgent_state, uid) == UrgentAlert::Notify);
     people
         .flat_map(|(uid, from)| {
             devices_of(shared, uid)
@@ -240,8 +251,12 @@ async fn hear_stored_progress(shared: &Shared, open: &[Open<'_>]) -> Result<(), 
 
 /// Returns an alarm if no service has accepted a page for the message, or if nobody is left to page, as after a ban.
 /// Administrators read alarms, so it names nothing of a private room.
-fn alarm(shared: &Shared, job_order: &JobOrder, (it, devices): &Open<'_>) -> Option<Alarm> {
-    let (waits, now, urgent) = (shared.notifier.waits(), shared.now(), &it.urgent);
+fn alarm(
+    shared: &Shared,
+    job_order: &JobOrder,
+    (urgent_state, devices): &Open<'_>,
+) -> Option<Alarm> {
+    let (waits, now, urgent) = (shared.notifier.waits(), shared.now(), &urgent_state.urgent);
     let patience = waits.turn * ALARM_AFTER_TURNS;
     let is_paged = {
         let (pager, last_round) = (
@@ -256,7 +271,7 @@ fn alarm(shared: &Shared, job_order: &JobOrder, (it, devices): &Open<'_>) -> Opt
                 .news(&urgent.id)
                 .paged
                 .iter()
-                .any(|(_, it)| it.rounds > 0)
+                .any(|(_, progress)| progress.rounds > 0)
     };
     let why = match devices.is_empty() {
         _ if !job_order.has_turn(after(urgent.since, patience), Default::default(), now) => {
@@ -270,13 +285,14 @@ fn alarm(shared: &Shared, job_order: &JobOrder, (it, devices): &Open<'_>) -> Opt
     let which = match is_public {
         true => {
             let names = Vec::from_iter(
-                it.people()
+                urgent_state
+                    .people()
                     .into_iter()
                     .map(|uid| shared.named_user(uid).name),
             );
             format!(
                 "of {} in {} for {}",
-                it.author,
+                urgent_state.author,
                 shared.access().room_label(&urgent.room, &urgent.id.uid()),
                 names.join(", ")
             )
@@ -285,21 +301,21 @@ fn alarm(shared: &Shared, job_order: &JobOrder, (it, devices): &Open<'_>) -> Opt
     };
     Some(nobody_paged(
         &urgent.id,
-        is_public.then_some(&it.text),
+        is_public.then_some(&urgent_state.text),
         &format!("an urgent message {which}"),
         why,
     ))
 }
 
-fn excerpt(shared: &Shared, it: &UrgentState, uid: &Uid) -> Excerpt {
-    let (id, room) = (&it.urgent.id, &it.urgent.room);
+fn excerpt(shared: &Shared, urgent_state: &UrgentState, uid: &Uid) -> Excerpt {
+    let (id, room) = (&urgent_state.urgent.id, &urgent_state.urgent.room);
     Excerpt {
         id: id.clone(),
-        author: it.author.clone(),
+        author: urgent_state.author.clone(),
         author_uid: id.uid(),
         label: shared.access().room_label(room, uid),
         is_in_open_room: shared.is_public(room),
         room: room.clone(),
-        text: it.text.clone(),
+        text: urgent_state.text.clone(),
     }
 }

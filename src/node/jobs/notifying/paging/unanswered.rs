@@ -21,9 +21,9 @@ use crate::shared::urgent::UrgentState;
 const UNANSWERED: &str = "unanswered";
 
 /// Call this when the message's hour is over. If a reply is needed, it tries until that is stored or cannot be.
-pub(super) async fn reply(shared: Arc<Shared>, it: UrgentState) {
+pub(super) async fn reply(shared: Arc<Shared>, urgent_state: UrgentState) {
     let mut backoff = Backoff::new(shared.notifier.waits().retry);
-    while let Err(error) = try_reply(&shared, &it.urgent).await {
+    while let Err(error) = try_reply(&shared, &urgent_state.urgent).await {
         if shared.store.is_damage(&error) {
             return tracing::warn!(%error, "cannot reply to an urgent message");
         }
@@ -33,7 +33,7 @@ pub(super) async fn reply(shared: Arc<Shared>, it: UrgentState) {
 }
 
 async fn try_reply(shared: &Arc<Shared>, urgent: &Urgent) -> Result<(), Refusal> {
-    let Some(it) = Arc::clone(shared)
+    let Some(urgent_state) = Arc::clone(shared)
         .urgent_states(vec![urgent.clone()])
         .await?
         .pop()
@@ -41,14 +41,14 @@ async fn try_reply(shared: &Arc<Shared>, urgent: &Urgent) -> Result<(), Refusal>
         return Ok(());
     };
     // After a start, unreadable reactions would make all of the last day's messages seem unanswered.
-    let end = end_of_rounds(it.urgent.since, shared.notifier.waits());
-    if !it.knows_reactions && end < shared.health.started() {
+    let end = end_of_rounds(urgent_state.urgent.since, shared.notifier.waits());
+    if !urgent_state.knows_reactions && end < shared.health.started() {
         return Ok(());
     }
     let was_resolved_late = urgent
         .resolved_at
         .is_some_and(|at| at >= end && at < after(end, shared.notifier.waits().urgent));
-    match &it.acknowledged_by {
+    match &urgent_state.acknowledged_by {
         Some(uid) if shared.replied_at(&urgent.id, UNANSWERED).await?.is_some() => {
             let text = format!(
                 "`{}` has acknowledged it after all.",
@@ -59,22 +59,24 @@ async fn try_reply(shared: &Arc<Shared>, urgent: &Urgent) -> Result<(), Refusal>
                 .await
         }
         // The next report of an alert may have replaced the message before this node's turn.
-        None if it.state == Urgency::Unanswered || was_resolved_late => {
-            report_unanswered(shared, &it).await?;
-            tell_owners(shared, &it, end).await
+        None if urgent_state.state == Urgency::Unanswered || was_resolved_late => {
+            report_unanswered(shared, &urgent_state).await?;
+            tell_owners(shared, &urgent_state, end).await
         }
         _ => Ok(()),
     }
 }
 
 /// A conversation has no place for a third voice, so there its author alone is told.
-async fn report_unanswered(shared: &Shared, it: &UrgentState) -> Result<(), Refusal> {
-    let Urgent { id, room, .. } = &it.urgent;
+async fn report_unanswered(shared: &Shared, urgent_state: &UrgentState) -> Result<(), Refusal> {
+    let Urgent { id, room, .. } = &urgent_state.urgent;
     let doubt = match shared.health.fitness() {
         Fitness::Isolated | Fitness::Minority => {
             ", as far as this server knows (it is cut off from the others)"
         }
-        _ if !it.knows_reactions => ", as far as this server knows (its database is damaged)",
+        _ if !urgent_state.knows_reactions => {
+            ", as far as this server knows (its database is damaged)"
+        }
         _ => "",
     };
     match room {
@@ -97,7 +99,7 @@ async fn report_unanswered(shared: &Shared, it: &UrgentState) -> Result<(), Refu
 
 /// An owner gets one message in an hour about each sender, so that a storm does not page them too. It counts as an alarm,
 /// which they can let pass their quiet hours.
-async fn tell_owners(shared: &Shared, it: &UrgentState, end: Ts) -> Result<(), Refusal> {
+async fn tell_owners(shared: &Shared, urgent_state: &UrgentState, end: Ts) -> Result<(), Refusal> {
     let (
         Urgent {
             id,
@@ -107,14 +109,14 @@ async fn tell_owners(shared: &Shared, it: &UrgentState, end: Ts) -> Result<(), R
             ..
         },
         author,
-    ) = (&it.urgent, it.urgent.id.uid());
-    if cause.groups.is_empty() && !shared.accounts.look(|it| it.is_app(&author)) {
+    ) = (&urgent_state.urgent, urgent_state.urgent.id.uid());
+    if cause.groups.is_empty() && !shared.accounts.look(|accounts| accounts.is_app(&author)) {
         return Ok(());
     }
     let owners = shared.accounts.look(|accounts| {
-        let owners = accounts
-            .users()
-            .filter(|(uid, it)| it.rank == Rank::Owner && !it.removed && **uid != author);
+        let owners = accounts.users().filter(|(uid, account)| {
+            account.rank == Rank::Owner && !account.removed && **uid != author
+        });
         Vec::from_iter(owners.map(|(uid, _)| uid.clone()))
     });
     let hour = end.0 / (end.0 - since.0).max(1);
@@ -123,7 +125,7 @@ async fn tell_owners(shared: &Shared, it: &UrgentState, end: Ts) -> Result<(), R
         let text = match shared.is_public(room) {
             true => format!(
                 "Nobody has acknowledged a page of `{}` in `{}` within an hour: {}",
-                it.author,
+                urgent_state.author,
                 shared.access().room_label(room, &owner),
                 shared.link_to(id)
             ),

@@ -58,7 +58,7 @@ impl Cluster {
         };
         for event in own
             .into_iter()
-            .filter(|it| it.what == ClusterEventKind::Lost && !is_told(&it.node))
+            .filter(|event| event.what == ClusterEventKind::Lost && !is_told(&event.node))
         {
             record(&mut self.events, event.at, &event.node, event.what);
         }
@@ -125,7 +125,8 @@ impl Cluster {
 
 /// A node that is down has the events `Lost` and `Back`.
 fn worth_an_event(health: &Health) -> Vec<Alarm> {
-    let is_worth = |it: &&Alarm| it.level == AlarmLevel::Alarm && it.kind != AlarmKind::NodeDown;
+    let is_worth =
+        |alarm: &&Alarm| alarm.level == AlarmLevel::Alarm && alarm.kind != AlarmKind::NodeDown;
     health.alarms.iter().filter(is_worth).cloned().collect()
 }
 
