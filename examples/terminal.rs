@@ -105,7 +105,8 @@ fn measure(folder: &Path, count: usize) -> Result<(), BoxError> {
 /// Measures how soon after its start the client draws its first screen, and how soon it shows the newest message.
 fn measure_startup(folder: &Path, node: &Node, count: usize) -> Result<(), BoxError> {
     let newest = format!("message {} of", count - 1);
-    let (mut first, mut full) = (Vec::new(), Vec::new());
+    let mut first = Vec::new();
+    let mut full = Vec::new();
     for _ in 0..STARTS {
         let mut client = Terminal::start(folder, node, "lobby")?;
         first.push(client.wait_until(|screen| screen.contains("#lobby"))?);
@@ -221,7 +222,8 @@ fn measure_pane(folder: &Path, node: &Node) -> Result<(), BoxError> {
     while node.cpu_percent(&mut client, Duration::from_secs(2))? > CPU_PERCENT_MAX
         && Instant::now() < calm
     {}
-    let (mut with, mut without) = (Vec::new(), Vec::new());
+    let mut with = Vec::new();
+    let mut without = Vec::new();
     for _ in 0..CPU_SAMPLES {
         without.push(node.cpu_percent(&mut client, CPU_SAMPLE)?);
         client.press(F2)?;
@@ -294,7 +296,8 @@ impl Node {
 
     /// Returns the node's processor use during `time`, in percent of a core.
     fn cpu_percent(&self, client: &mut Terminal, time: Duration) -> Result<f64, BoxError> {
-        let (before, began) = (self.cpu_time()?, Instant::now());
+        let before = self.cpu_time()?;
+        let began = Instant::now();
         client.drain_for(time)?;
         let spent = self.cpu_time()? - before;
         Ok(spent.as_secs_f64() / began.elapsed().as_secs_f64() * 100.0)
@@ -351,7 +354,8 @@ impl Writer {
         count: Option<usize>,
     ) -> Result<Writer, BoxError> {
         let stop = Arc::new(AtomicBool::new(false));
-        let (address, room) = (address.to_owned(), room.to_owned());
+        let address = address.to_owned();
+        let room = room.to_owned();
         let stopped = Arc::clone(&stop);
         let thread =
             std::thread::spawn(move || write(&address, name, &room, rate, count, &stopped));

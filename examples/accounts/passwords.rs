@@ -85,7 +85,8 @@ pub async fn measure_wrong_passwords(folder: &Path) -> Result<(), BoxError> {
         let mut bob = Client::connect(node.address, false).await?;
         bob.sign_in("bob").await?;
         bob.join("lobby").await?;
-        let (mut usual, mut during) = (Vec::new(), Vec::new());
+        let mut usual = Vec::new();
+        let mut during = Vec::new();
         for part in 0..FLOOD_PARTS {
             record_latencies(&mut bob, &mut usual).await?;
             let first = part * WRONG_PER_MINUTE;
@@ -94,7 +95,8 @@ pub async fn measure_wrong_passwords(folder: &Path) -> Result<(), BoxError> {
             guessing.abort();
             wait_until_idle(&node).await?;
         }
-        let (usual, during) = (p99(usual), p99(during));
+        let usual = p99(usual);
+        let during = p99(during);
         let ratio = during.as_secs_f64() / usual.as_secs_f64();
         println!(
             "messages, p99: {usual:.2?}, during {WRONG_PER_MINUTE} wrong passwords a minute ({target:?}) {during:.2?}, \

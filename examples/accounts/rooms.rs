@@ -88,7 +88,8 @@ pub async fn measure_hidden_rooms(folder: &Path) -> Result<(), BoxError> {
     for question in ["join", "history", "who"] {
         let mut ratios = Vec::new();
         for _ in 0..TURNS {
-            let (mut private, mut missing) = (Vec::new(), Vec::new());
+            let mut private = Vec::new();
+            let mut missing = Vec::new();
             for _ in 0..QUESTIONS {
                 for (room, times) in [("&leads", &mut private), ("&other", &mut missing)] {
                     let asked = Instant::now();
@@ -100,7 +101,8 @@ pub async fn measure_hidden_rooms(folder: &Path) -> Result<(), BoxError> {
             for times in [&mut private, &mut missing] {
                 times.sort_unstable();
             }
-            let (private, missing) = (private[private.len() / 2], missing[missing.len() / 2]);
+            let private = private[private.len() / 2];
+            let missing = missing[missing.len() / 2];
             ratios.push((
                 private.as_secs_f64() / missing.as_secs_f64(),
                 private,
@@ -119,7 +121,8 @@ pub async fn measure_hidden_rooms(folder: &Path) -> Result<(), BoxError> {
 /// Compares sending, reading and memory in an open room with those of the program `earlier`, another `chat-node`.
 pub async fn compare_open_rooms(folder: &Path, earlier: &Path) -> Result<(), BoxError> {
     let programs = [earlier.to_owned(), sibling_program("chat-node")?];
-    let (mut rooms, mut kib) = (Vec::new(), Vec::new());
+    let mut rooms = Vec::new();
+    let mut kib = Vec::new();
     for (number, program) in programs.iter().enumerate() {
         let idle = Node::start_program(program, folder, &format!("idle{number}"))?;
         kib.push(session_kib(idle, false).await?);
@@ -131,9 +134,11 @@ pub async fn compare_open_rooms(folder: &Path, earlier: &Path) -> Result<(), Box
         "an idle session: {:.2} KiB earlier, {:.2} now",
         kib[0], kib[1]
     );
-    let (mut sending, mut reading) = (Vec::new(), Vec::new());
+    let mut sending = Vec::new();
+    let mut reading = Vec::new();
     for _ in 0..TURNS {
-        let (mut message, mut page) = (Vec::new(), Vec::new());
+        let mut message = Vec::new();
+        let mut page = Vec::new();
         for (node, sender) in &mut rooms {
             message.push(cpu_per_message(node, sender, "open").await?);
             page.push(cpu_per_page(node, sender).await?);

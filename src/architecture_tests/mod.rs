@@ -141,10 +141,8 @@ fn live_code_only_re_exports_the_deprecated_aliases() {
 #[test]
 fn the_node_and_the_mesh_meet_only_at_the_engine_interface() {
     for file in source_files() {
-        let (text, path) = (
-            code_without_comments(&file),
-            file.to_string_lossy().into_owned(),
-        );
+        let text = code_without_comments(&file);
+        let path = file.to_string_lossy().into_owned();
         if path.starts_with("src/node/cluster/") {
             for hidden in HIDDEN_FROM_ENGINES {
                 assert!(!text.contains(hidden), "{path} names {hidden}");

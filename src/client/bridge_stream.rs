@@ -156,13 +156,11 @@ pub(super) async fn check_proof(address: &str, peer: SocketAddr, token: &str) ->
     if !address.starts_with("http://") || !lock(&PROVED).contains(address) {
         return Ok(());
     }
-    let (expected, progress) = (
-        Expectations {
-            wants_proof: true,
-            ..Expectations::none(address)
-        },
-        Progress::new(),
-    );
+    let expected = Expectations {
+        wants_proof: true,
+        ..Expectations::none(address)
+    };
+    let progress = Progress::new();
     let asking = connect(&expected, attempt::open_socket(peer).await?, &progress);
     let answer = progress
         .unless_silent(super::files::OPEN_TIMEOUT, asking)

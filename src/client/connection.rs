@@ -365,14 +365,17 @@ impl ClientTask {
     }
 
     async fn open(&mut self, server: Candidate) -> bool {
-        let (reached, node) = (scout::describe(&server), server.stream);
+        let reached = scout::describe(&server);
+        let node = server.stream;
         self.turn_to(&server.address);
         if let (Some(route), Some(_)) = (&server.route, &server.chat) {
             route.host.worked(route.peer);
         }
-        (self.scout.route, self.scout.chat) = (server.route, server.chat);
+        self.scout.route = server.route;
+        self.scout.chat = server.chat;
         self.lines = LineBuffer::new(SERVER_LINE_BYTES_MAX);
-        (self.is_private, self.keys.proved) = (node.is_private, node.proved_keys);
+        self.is_private = node.is_private;
+        self.keys.proved = node.proved_keys;
         self.connection = SocketState::Open {
             reader: node.reader,
             writer: node.writer,
@@ -467,7 +470,8 @@ impl ClientTask {
                     }
                     AnyEffect::Released(Effect::Dial(address)) => self.dial(&address),
                     AnyEffect::Released(Effect::HangUp) => {
-                        (self.connection, self.scout.looking) = (SocketState::Closed, None);
+                        self.connection = SocketState::Closed;
+                        self.scout.looking = None;
                     }
                     AnyEffect::Released(Effect::Seek) => {
                         let found = self.discovery.as_mut().map(|seek| seek.seek());
@@ -490,7 +494,8 @@ impl ClientTask {
 
     fn dial(&mut self, address: &str) {
         self.turn_to(address);
-        let (expected, others) = (self.expectations(), self.machine.addresses());
+        let expected = self.expectations();
+        let others = self.machine.addresses();
         let stays_here = self.stays_here;
         let opening = async move { dialing::connect(expected?, others, stays_here).await };
         self.connection = SocketState::Opening(Box::pin(opening));

@@ -135,7 +135,8 @@ impl FileServers {
         link: &FileLink,
         target: &UploadTarget,
     ) -> Result<Uploaded, TransferError> {
-        let (source, done) = (Source::Stored(link), &BytesDone::default());
+        let source = Source::Stored(link);
+        let done = &BytesDone::default();
         self.try_each(
             &mut Upload {
                 source,
@@ -436,7 +437,9 @@ async fn read_text(response: Response<Incoming>) -> String {
 impl LocalFile {
     /// Reads the bytes that the file had when it was opened; a log may grow meanwhile.
     fn read(&self, done: &BytesDone) -> ByteStream {
-        let (file, size, done) = (Arc::clone(&self.file), self.size, Arc::clone(done));
+        let file = Arc::clone(&self.file);
+        let size = self.size;
+        let done = Arc::clone(done);
         let read = move |offset: u64| {
             let mut bytes = vec![0; READ_BYTES.min(size - offset) as usize];
             file.read_exact_at(&mut bytes, offset)?;

@@ -81,10 +81,8 @@ impl FileConnection {
 
     /// Connects to the bridge with the URL `address` on the machine `peer`.
     pub async fn to_bridge(address: &str, peer: SocketAddr) -> Result<FileConnection, FilesError> {
-        let (url, progress) = (
-            Url::parse(address).map_err(io::Error::other)?,
-            Progress::new(),
-        );
+        let url = Url::parse(address).map_err(io::Error::other)?;
+        let progress = Progress::new();
         let opening = bridge_stream::open(&url, attempt::open_socket(peer).await?, &progress);
         let opened = progress.unless_silent(OPEN_TIMEOUT, opening).await;
         let (stream, _) = opened.ok_or_else(|| attempt::silent(address))??;

@@ -137,7 +137,8 @@ impl KnownKeys {
             is_plain,
         };
         let Some(cluster) = known else {
-            let (key, nodes) = (key.to_owned(), vec![node]);
+            let key = key.to_owned();
+            let nodes = vec![node];
             return self.clusters.push(KnownCluster { key, nodes });
         };
         let nodes = &mut cluster.nodes;

@@ -154,7 +154,8 @@ async fn open(
     {
         route.host.worked(route.peer);
     }
-    let (stream, writer) = (server.stream.reader, server.stream.writer);
+    let stream = server.stream.reader;
+    let writer = server.stream.writer;
     let reader: Reader = Box::new(Cursor::new(server.stream.received).chain(stream));
     let mut reader = BufReader::new(reader);
     match read_frame(&mut reader).await? {

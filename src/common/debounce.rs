@@ -33,7 +33,8 @@ impl<K: PartialEq, V> Debouncer<K, V> {
     #[must_use]
     pub fn hold(&mut self, key: K, value: V, now: Instant) -> Option<V> {
         if let Some(held) = self.0.iter_mut().find(|held| held.key == key) {
-            (held.value, held.due_at) = (value, (now + REST).min(held.since + HOLD_MAX));
+            held.value = value;
+            held.due_at = (now + REST).min(held.since + HOLD_MAX);
             return None;
         }
         self.0.push(Held {
@@ -74,7 +75,9 @@ mod tests {
 
     #[test]
     fn a_changing_value_is_due_when_it_rests_and_every_five_minutes() {
-        let (mut held, start, mut due) = (Debouncer::default(), Instant::now(), Vec::new());
+        let mut held = Debouncer::default();
+        let start = Instant::now();
+        let mut due = Vec::new();
         for second in 0..500 {
             let now = start + Duration::from_secs(second);
             if second <= 400 {

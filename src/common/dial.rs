@@ -128,7 +128,8 @@ pub(crate) fn interleave_families(addresses: Vec<SocketAddr>) -> Vec<SocketAddr>
     let first_is_v6 = addresses.first().is_some_and(SocketAddr::is_ipv6);
     let is_first = |address: &SocketAddr| address.is_ipv6() == first_is_v6;
     let (first, second): (Vec<_>, Vec<_>) = addresses.into_iter().partition(is_first);
-    let (mut first, mut second) = (first.into_iter(), second.into_iter());
+    let mut first = first.into_iter();
+    let mut second = second.into_iter();
     let mut all = Vec::new();
     loop {
         let pair = [first.next(), second.next()];

@@ -105,7 +105,8 @@ pub fn alarm() -> Option<Alarm> {
 }
 
 fn print_panic(panic: &PanicHookInfo<'_>) {
-    let (thread, backtrace) = (std::thread::current(), Backtrace::capture());
+    let thread = std::thread::current();
+    let backtrace = Backtrace::capture();
     let name = thread.name().unwrap_or("<unnamed>");
     Stream::Stderr.print(&format!("thread '{name}' {panic}\n"));
     if backtrace.status() == BacktraceStatus::Captured {

@@ -185,7 +185,8 @@ impl Resolver {
             return Ok(lookup.clone());
         }
         let (sender, answer) = watch::channel(None);
-        let (began, asked) = (Instant::now(), name.clone());
+        let began = Instant::now();
+        let asked = name.clone();
         std::thread::Builder::new()
             .name("dns".to_owned())
             .spawn(move || {
@@ -262,7 +263,8 @@ impl Entry {
 
     fn parse(line: &str) -> Option<Entry> {
         let mut words = line.split_whitespace();
-        let (host, day) = (words.next()?.to_owned(), words.next()?.parse().ok()?);
+        let host = words.next()?.to_owned();
+        let day = words.next()?.parse().ok()?;
         let addresses = words.take(ADDRESSES_MAX).map(|word| word.parse().ok());
         let addresses: Vec<SocketAddr> = addresses.collect::<Option<_>>()?;
         Some(Entry {

@@ -16,7 +16,8 @@ const DEFAULT_LIMIT: usize = 50;
 
 impl FakeNode {
     pub(super) fn write(&mut self, request: &Value) -> Value {
-        let (room, nonce) = (self.label(request), field::<Nonce>(request, "nonce"));
+        let room = self.label(request);
+        let nonce = field::<Nonce>(request, "nonce");
         if !self.has_joined(&room) {
             return error("not_in_room");
         }
@@ -67,11 +68,13 @@ impl FakeNode {
         let message = message.unwrap_or_else(|| panic!("there is no message for {request}"));
         match kind(request) {
             "edit" => {
-                (event["text"], event["edited"]) = (request["text"].clone(), event["ts"].clone())
+                event["text"] = request["text"].clone();
+                event["edited"] = event["ts"].clone();
             }
             "delete" => event["deleted"] = json!(true),
             _ => {
-                let (mut reactions, emoji) = (message.reactions.clone(), field(request, "emoji"));
+                let mut reactions = message.reactions.clone();
+                let emoji = field(request, "emoji");
                 let is_change = match field(request, "on") {
                     true => reactions.insert(emoji, vec!["alice".to_owned()]).is_none(),
                     false => reactions.remove::<String>(&emoji).is_some(),
@@ -90,7 +93,8 @@ impl FakeNode {
     fn next_event(&mut self, mut event: Value) -> Value {
         let seq = self.stored.get(&origin()) + 1;
         self.stored.advance(&origin(), seq);
-        (event["origin"], event["seq"]) = (json!(origin()), json!(seq));
+        event["origin"] = json!(origin());
+        event["seq"] = json!(seq);
         with(event, "ts", json!(MORNING.0 + seq.cast_signed()))
     }
 
@@ -117,10 +121,8 @@ impl FakeNode {
         let AnyRequest::Released(ClientFrame::History { range, limit, .. }) = parse(request) else {
             unreachable!("{request}");
         };
-        let (name, since) = (
-            self.label(request),
-            request.get("since").map(|_| self.stored.clone()),
-        );
+        let name = self.label(request);
+        let since = request.get("since").map(|_| self.stored.clone());
         let room = self.room(&name);
         let (messages, more) = room.page(&range, limit);
         let other = room
@@ -130,9 +132,11 @@ impl FakeNode {
     }
 
     pub(super) fn threads(&mut self, request: &Value) -> Value {
-        let (name, ids) = (self.label(request), field::<Vec<MessageId>>(request, "ids"));
+        let name = self.label(request);
+        let ids = field::<Vec<MessageId>>(request, "ids");
         let room = self.room(&name);
-        let (mut roots, mut replies) = (BTreeMap::new(), BTreeMap::<_, Vec<_>>::new());
+        let mut roots = BTreeMap::new();
+        let mut replies = BTreeMap::<_, Vec<_>>::new();
         for message in &room.messages {
             let Some(answered) = &message.reply_to else {
                 continue;

@@ -26,7 +26,8 @@ impl FakeNode {
     pub fn session(&self) -> Value {
         let mut session = session("alice", "n1");
         if self.has_password() {
-            (session["guest"], session["rank"]) = (json!(false), json!("member"));
+            session["guest"] = json!(false);
+            session["rank"] = json!("member");
         }
         session
     }

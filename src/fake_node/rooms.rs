@@ -168,7 +168,8 @@ impl FakeNode {
     }
 
     pub(super) fn list_rooms(&mut self, request: &Value) -> Value {
-        let (filter, has_counts) = (self.filter(request), request["counts"] != "none");
+        let filter = self.filter(request);
+        let has_counts = request["counts"] != "none";
         let rooms = self.rooms.iter().map(|(name, room)| {
             let is_direct = name.starts_with('@');
             let unread = room.unread(&filter).filter(|_| has_counts);

@@ -35,7 +35,8 @@ fn act_as_bob(node: &mut FakeNode, request: &Value) {
 #[test]
 fn the_fake_node_answers_as_the_transcripts_say() {
     for steps in transcripts() {
-        let (mut node, mut bindings) = (FakeNode::default(), Bindings::default());
+        let mut node = FakeNode::default();
+        let mut bindings = Bindings::default();
         bindings.bind("origin", origin().as_str());
         for step in steps {
             bindings.bind(&step.user, uid(&step.user).as_str());

@@ -48,7 +48,8 @@ impl FakeNode {
     }
 
     pub(super) fn mentions(&mut self, request: &Value) -> Value {
-        let (filter, before) = (self.filter(request), field::<Option<Ts>>(request, "before"));
+        let filter = self.filter(request);
+        let before = field::<Option<Ts>>(request, "before");
         let rooms = self.rooms.iter().filter(|(name, _)| !name.starts_with('@'));
         let mut messages = Vec::from_iter(rooms.flat_map(|(_, room)| &room.messages));
         messages.retain(|it| {

@@ -54,7 +54,8 @@ async fn serve(stream: TcpStream, name: &str, kind: Kind) -> Option<()> {
     if kind == Kind::Old {
         ready.take_asks();
     }
-    let (challenge, ready) = (serde_json::json!(challenge), serde_json::json!(ready));
+    let challenge = serde_json::json!(challenge);
+    let ready = serde_json::json!(ready);
     writer
         .write_all(format!("{challenge}\n{ready}\n").as_bytes())
         .await
@@ -76,7 +77,8 @@ async fn sign_on_at(nodes: &[(&'static str, Kind)]) -> (Result<SignOnAnswer, Ref
     for (name, kind) in nodes {
         addresses.push(start_node(name, *kind).await);
     }
-    let (gateway, secret) = (Gateway::new(Nodes::new(&addresses, Vec::new())), secret());
+    let gateway = Gateway::new(Nodes::new(&addresses, Vec::new()));
+    let secret = secret();
     let request = r#"{"issuer":"proxy","subject":"alice","days":14,"address":"::1","secure":true}"#;
     let answer = tokio::select! {
         answer = gateway.sign_on(serde_json::from_str(request).unwrap()) => answer,
@@ -116,7 +118,8 @@ async fn ssh_key_at(first: Kind) -> (Option<String>, Result<bool, Refusal>, Stri
         start_node("n1", first).await,
         start_node("n2", Kind::New).await,
     ];
-    let (gateway, secret) = (Gateway::new(Nodes::new(&addresses, Vec::new())), secret());
+    let gateway = Gateway::new(Nodes::new(&addresses, Vec::new()));
+    let secret = secret();
     let key = KeyFingerprint::parse(&format!("SHA256:{}", "a".repeat(43))).unwrap();
     assert_eq!(
         gateway.ssh_key_token(&key).await,

@@ -214,7 +214,8 @@ async fn node_for_asks(
             }
             old.insert(open.node);
         }
-        let (what, old) = (ask.replace('_', "-"), Vec::from_iter(old).join(", "));
+        let what = ask.replace('_', "-");
+        let old = Vec::from_iter(old).join(", ");
         let message = format!("no node that can be reached knows {what}: upgrade {old}");
         tracing::warn!("{message}");
         let refusal = Refusal::new(ErrorCode::Unavailable, message);
@@ -279,7 +280,8 @@ async fn open(gateway: &Gateway, address: &str, secret: &Secret) -> Result<OpenL
 /// Sends enough pings to fill a packet. A node of any version answers them together, and so fills one too. It sends
 /// nothing else, because the link has no session yet. Returns false if the answers stop; a slow link passes.
 async fn probe(link: &mut OpenLink) -> io::Result<bool> {
-    let (mut pings, mut count) = (Vec::new(), 0);
+    let mut pings = Vec::new();
+    let mut count = 0;
     while pings.len() < link.probe_bytes {
         ToNode::Ping { number: u32::MAX }.write(&mut pings);
         count += 1;
@@ -316,7 +318,8 @@ async fn shake_hands(
     // adds `TLS_MARK` to its name. A node that did offer TLS then knows that an attacker has removed the offer. A local
     // connection never gets `TLS_MARK`, even if the local port is a tunnel to another machine.
     let mark = if is_private { "" } else { TLS_MARK };
-    let (process, version) = (std::process::id(), env!("CARGO_PKG_VERSION"));
+    let process = std::process::id();
+    let version = env!("CARGO_PKG_VERSION");
     let name = format!("web-{process}{VERSION_MARK}{version}{ROOMS_MARK}{ACCESS_MARK}{mark}");
     let hello = BridgeHello::new(&name, LinkNonce::new(random));
     write_json(&mut writer, &hello).await?;
@@ -361,7 +364,8 @@ struct NodeConnection {
 async fn connect(address: &str, secret: &Secret) -> Result<NodeConnection, OpenError> {
     let mut stream = dial::connect(address).await?;
     stream.set_nodelay(true)?;
-    let (is_local, probe_bytes) = (starttls::is_local(&stream), probe_bytes(&stream));
+    let is_local = starttls::is_local(&stream);
+    let probe_bytes = probe_bytes(&stream);
     let greeting = parse_greeting(&starttls::read_greeting(&mut stream).await?)?;
     if is_local || greeting.tls.is_none() {
         let (reader, writer) = stream.into_split();
@@ -552,7 +556,8 @@ mod tests {
         session
             .request(r#"{"type":"away","re":"short","on":true}"#)
             .unwrap();
-        let (id, people) = (session.id(), "{},".repeat(LINK_LINE_BYTES_MAX));
+        let id = session.id();
+        let people = "{},".repeat(LINK_LINE_BYTES_MAX);
         let lines = format!(
             "s{id} {{\"type\":\"people\",\"re\":1,\"people\":[{people}{{}}]}}\ns{id} {{\"type\":\"ok\",\"re\":2}}\n"
         );

@@ -39,7 +39,8 @@ pub(super) fn measure(file: &File) -> Option<((u32, u32), Orientation)> {
 pub(super) fn decode(file: &File, part: PreviewPart) -> Option<Decoded> {
     let mut decoder = open(file)?;
     let size = size(&decoder).filter(|size| is_shown(*size))?;
-    let (orientation, profile) = (orientation(&decoder), decoder.icc_profile());
+    let orientation = orientation(&decoder);
+    let profile = decoder.icc_profile();
     let divisor_max = match top_height(size, orientation, part) {
         Some(_) => size.0 / TOP_WIDTH,
         None => size.0.max(size.1) / PREVIEW_SIDE_MAX,

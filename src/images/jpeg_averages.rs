@@ -67,20 +67,21 @@ pub fn decode(mut file: &File, size: (u32, u32)) -> Option<DynamicImage> {
         }
     }
     let at = |nth: usize, x: u32, y: u32| {
-        let (component, (across, down)) = (&frame.components[nth], frame.sampling_max);
-        let (x, y) = (
-            x as usize * component.sampling.0,
-            y as usize * component.sampling.1,
-        );
+        let component = &frame.components[nth];
+        let (across, down) = frame.sampling_max;
+        let x = x as usize * component.sampling.0;
+        let y = y as usize * component.sampling.1;
         component.averages[y / down * component.stride + x / across]
     };
     let colour = |x, y| {
         let [light, blue, red] = [0, 1, 2].map(|nth| f32::from(at(nth, x, y)));
-        let (blue, red) = (blue - 128.0, red - 128.0);
+        let blue = blue - 128.0;
+        let red = red - 128.0;
         let differences = [1.402 * red, -0.344 * blue - 0.714 * red, 1.772 * blue];
         Rgb(differences.map(|difference| (light + difference).round() as u8))
     };
-    let (width, height) = (size.0.div_ceil(8), size.1.div_ceil(8));
+    let width = size.0.div_ceil(8);
+    let height = size.1.div_ceil(8);
     Some(match frame.components.len() {
         3 => RgbImage::from_fn(width, height, colour).into(),
         _ => GrayImage::from_fn(width, height, |x, y| Luma([at(0, x, y)])).into(),
@@ -214,7 +215,8 @@ impl Input<'_> {
 
     fn bit(&mut self) -> Option<u8> {
         if self.bits_left == 0 {
-            (self.byte, self.bits_left) = (self.next()?, 8);
+            self.byte = self.next()?;
+            self.bits_left = 8;
             // A zero tells this byte from a marker.
             (self.byte != 0xff || self.next()? == 0).then_some(())?;
         }
@@ -235,7 +237,8 @@ impl Input<'_> {
                 let is_negative = bits < (1 << length) / 2;
                 return Some(bits - i64::from(is_negative) * ((1 << length) - 1));
             }
-            (code, values) = (code - count, &values[count..]);
+            code = code - count;
+            values = &values[count..];
         }
         None
     }

@@ -129,7 +129,8 @@ fn shrink(image: DynamicImage, orientation: Orientation, part: PreviewPart) -> D
     let (width, height) = image.dimensions();
     let top = top_height((width, height), orientation, part);
     if let Some(top) = top {
-        let (view, across) = (image.view(0, 0, width, top), width.min(TOP_WIDTH));
+        let view = image.view(0, 0, width, top);
+        let across = width.min(TOP_WIDTH);
         return imageops::thumbnail(&*view, across, top.min(PREVIEW_SIDE_MAX)).into();
     }
     match width.max(height) > PREVIEW_SIDE_MAX {

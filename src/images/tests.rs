@@ -121,7 +121,8 @@ fn a_photo_loses_its_location_and_its_preview_is_upright() {
             );
             let small = preview(&file(&clean), format).unwrap();
             let small = image::load_from_memory(&small).unwrap().into_luma8();
-            let (x, y) = (width * (1 + 2 * right) / 4, height * (1 + 2 * bottom) / 4);
+            let x = width * (1 + 2 * right) / 4;
+            let y = height * (1 + 2 * bottom) / 4;
             assert!(small[(x, y)][0] > 200, "{case}");
         }
     }
@@ -154,10 +155,8 @@ fn a_preview_keeps_the_colour_profile() {
 
 #[test]
 fn a_preview_keeps_the_gamma_of_a_png() {
-    let (plain, gamma) = (
-        plain(ImageFormat::Png, 8, 8),
-        png_chunk(b"gAMA", &[0, 1, 0, 0]),
-    );
+    let plain = plain(ImageFormat::Png, 8, 8);
+    let gamma = png_chunk(b"gAMA", &[0, 1, 0, 0]);
     let image = [&plain[..33], &gamma, &plain[33..]].concat();
     assert!(preview(&file(&image), ImageFormat::Png).unwrap()[33..].starts_with(&gamma));
 }
@@ -200,8 +199,10 @@ fn a_preview_has_800_pixels_a_side_at_most() {
 
 #[test]
 fn an_image_with_too_many_pixels_is_not_shown_and_one_with_too_many_bytes_not_decoded() {
-    let (plain, format) = (plain(ImageFormat::Png, 8, 8), ImageFormat::Png);
-    let (rgb, rgba) = (2, 6);
+    let plain = plain(ImageFormat::Png, 8, 8);
+    let format = ImageFormat::Png;
+    let rgb = 2;
+    let rgba = 6;
     let claiming = |width: u32, height: u32, colours: u8| {
         let header = [
             &width.to_be_bytes()[..],

@@ -93,7 +93,8 @@ pub(super) fn decoding_bytes(file: &File, pixels: u64) -> Option<u64> {
 }
 
 fn chunks(file: &File, within: Range<u64>) -> Option<Vec<Chunk>> {
-    let (mut found, mut at) = (Vec::new(), within.start);
+    let mut found = Vec::new();
+    let mut at = within.start;
     while at < within.end {
         let mut head = [0; 20];
         file.read_at(&mut head, at).ok()?;

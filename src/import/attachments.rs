@@ -73,7 +73,8 @@ impl Attachments {
         files: Vec<(String, BundledFile)>,
         is_intact: impl Fn(&str, &File) -> bool,
     ) -> Result<(), ReadError> {
-        let (total, progress) = (files.len(), ProgressLine);
+        let total = files.len();
+        let progress = ProgressLine;
         for (done, (key, file)) in files.into_iter().enumerate() {
             progress.show(&format!("reading attached files: {done} of {total}"));
             let unpacked = bundle
@@ -123,7 +124,8 @@ impl Attachments {
             Skipped::MissingFiles
         };
         let (source, id) = self.measured.get(key).ok_or(missing)?.clone();
-        let (id, name) = (id.ok_or(Skipped::LargeFiles)?, FileName::nearest(name));
+        let id = id.ok_or(Skipped::LargeFiles)?;
+        let name = FileName::nearest(name);
         Ok(AttachedFile { source, id, name })
     }
 
@@ -145,7 +147,8 @@ impl Attachments {
             let mut linked = 0;
             for file in files.iter().take(MESSAGE_FILES_MAX) {
                 let separator = if post.markdown.is_empty() { "" } else { "\n" };
-                let (key, name) = (message.key(file.id), file.name.clone());
+                let key = message.key(file.id);
+                let name = file.name.clone();
                 let line = format!(
                     "{separator}{}",
                     FileLink { key, name }.markdown(&self.web_url)

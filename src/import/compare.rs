@@ -119,7 +119,8 @@ async fn find_shares(
         RoomKey::Direct(..) => None,
     };
     let asked = indexes(&history.posts, |posts, at| channel(posts, at).is_some());
-    let (mut shares, mut previous) = (Shares::new(), None);
+    let mut shares = Shares::new();
+    let mut previous = None;
     let note = |posts: &mut Posts, at: usize, post: StoredPost, room: Option<RoomKey>| {
         let id = posts.id(at, &post);
         if let (Some(channel), Some(RoomKey::Room(room))) = (channel(posts, at), room)
@@ -158,7 +159,9 @@ async fn remove_known(
     node: &mut impl Node,
 ) -> Result<usize, ImportError> {
     let asked = indexes(&history.posts, |_, _| true);
-    let (mut known, mut previous, mut needed) = (0, None, HashSet::new());
+    let mut known = 0;
+    let mut previous = None;
+    let mut needed = HashSet::new();
     let remove = |posts: &mut Posts, at: usize, post: StoredPost, room: Option<RoomKey>| {
         if room.is_none() {
             needed.extend(post.reactions.into_iter().map(|reaction| reaction.author));
@@ -196,7 +199,8 @@ async fn look_up(
     mut handle: impl FnMut(&mut Posts, usize, StoredPost, Option<RoomKey>),
 ) -> Result<(), ImportError> {
     for batch in asked.chunks(IDS_MAX) {
-        let (mut read, mut ids) = (Vec::new(), Vec::new());
+        let mut read = Vec::new();
+        let mut ids = Vec::new();
         for at in batch.iter().map(|at| *at as usize) {
             let mut post = posts.read(at).map_err(failure)?;
             post.texts.fill(String::new());

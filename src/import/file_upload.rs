@@ -75,14 +75,17 @@ pub(super) async fn send_all(
         return host.print(&format!("attached: {}\n", count(keys.len(), bytes)));
     }
     let mut node = host.connect().await?;
-    let (mut files, mut bytes) = (0, 0);
+    let mut files = 0;
+    let mut bytes = 0;
     for (at, key) in keys.iter().enumerate() {
         let sent = send_one(&mut node, key, open(at)?).await;
         if sent.map_err(incomplete)? {
-            (files, bytes) = (files + 1, bytes + key.file.size);
+            files = files + 1;
+            bytes = bytes + key.file.size;
         }
     }
-    let (stored, others) = (count(files, bytes), keys.len() - files);
+    let stored = count(files, bytes);
+    let others = keys.len() - files;
     host.print(&format!(
         "stored: {stored}; here already, or without a message: {others}\n"
     ))

@@ -49,7 +49,8 @@ pub(super) fn read(paths: &[PathBuf], archive: &mut Archive) -> Result<(), ReadE
                     .text(&file)?
                     .for_each_object(FORMAT, |json, _| overview.add(FORMAT.parse(json)?))?;
                 let writers = overview.add_writers(archive);
-                let (mut rooms, mut room) = (overview.rooms.iter(), None);
+                let mut rooms = overview.rooms.iter();
+                let mut room = None;
                 bundle.text(&file)?.for_each_object(FORMAT, |json, _| {
                     match (FORMAT.parse(json)?, &room) {
                         (ServerFrame::Rooms(list), _) => {

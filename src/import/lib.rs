@@ -88,7 +88,8 @@ async fn read(
     downloader: Option<&Downloader>,
     host: &impl Host,
 ) -> Result<Archive, ImportError> {
-    let (mut archive, paths) = (Archive::default(), &args.files);
+    let mut archive = Archive::default();
+    let paths = &args.files;
     let read: Result<(), ReadError> = match args.source {
         ImportFormat::Slack => {
             compare::keep_claimed_names(&mut archive, &mut host.connect().await?).await?;

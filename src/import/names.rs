@@ -27,7 +27,8 @@ impl ImportedNames {
 
     pub(super) fn new_person(&mut self, original: &str) -> UserName {
         let valid = make_valid(original, NAME_CHARS_MAX, UserName::parse);
-        let (mut name, mut number) = (valid.clone(), 1);
+        let mut name = valid.clone();
+        let mut number = 1;
         while !self.people.insert(name.key()) {
             number += 1;
             name = valid.numbered(number);
@@ -40,7 +41,8 @@ impl ImportedNames {
 
     pub(super) fn new_room(&mut self, original: &str) -> RoomName {
         let valid = room_name(original);
-        let (mut name, mut number) = (valid.clone(), 1);
+        let mut name = valid.clone();
+        let mut number = 1;
         while !self.rooms.insert(name.clone()) {
             number += 1;
             name = valid.numbered(number);

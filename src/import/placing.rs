@@ -48,7 +48,8 @@ pub(super) async fn place_channels(
     let kept = recognize(&mut found, &own_shares, &used);
     let mut taken = kept.clone();
     taken.extend(found.iter().map(|room| room.named.clone()));
-    let (mut by_id, mut by_name) = (HashMap::new(), HashMap::new());
+    let mut by_id = HashMap::new();
+    let mut by_name = HashMap::new();
     for ((id, name), FoundRoom { earlier, named, .. }) in channels.into_iter().zip(found) {
         let mut room = earlier.clone().unwrap_or(named);
         if earlier.is_none() && kept.contains(&room) {

@@ -151,7 +151,9 @@ fn imported_lines(history: &ImportedHistory, counts: &UploadCounts) -> Vec<Strin
 
 /// Private rooms are only counted, because their names can be confidential.
 fn room_lines(history: &ImportedHistory, counts: &UploadCounts) -> Vec<String> {
-    let (mut open, mut private, mut direct) = (Vec::new(), 0_usize, 0);
+    let mut open = Vec::new();
+    let mut private = 0_usize;
+    let mut direct = 0;
     for room in &counts.rooms {
         match room {
             RoomKey::Room(name) if name.is_of_private_room() => private += 1,

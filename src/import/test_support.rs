@@ -75,7 +75,8 @@ pub(super) fn zip(files: &[(&str, impl AsRef<[u8]>)]) -> Vec<u8> {
 }
 
 fn room(history: &ImportedHistory, key: &RoomKey) -> String {
-    let (mut prefix, mut members) = ("@".to_owned(), Vec::new());
+    let mut prefix = "@".to_owned();
+    let mut members = Vec::new();
     for person in &history.people {
         let mut rooms = person.rooms.iter();
         if let Some((_, label)) = rooms.find(|(room, _)| RoomKey::Room(room.clone()) == *key) {

@@ -65,7 +65,8 @@ fn run_line(run: &ImportRun, local_time: fn(Ts) -> String) -> String {
     if run.rooms > rooms.len() {
         rooms.push(format!("{} not named here", run.rooms - rooms.len()));
     }
-    let (first, last) = (local_time(run.first), local_time(run.last));
+    let first = local_time(run.first);
+    let last = local_time(run.last);
     format!(
         "{}  messages: {}, from {first} to {last}; rooms: {}",
         run.id,

@@ -105,7 +105,9 @@ async fn send_batches(
     send_lists(node, history, dry_run).await?;
     settle(node, false, dry_run).await?;
 
-    let (mut batch, total, progress) = (Batch::new(EVENT_BATCH), steps.len(), ProgressLine);
+    let mut batch = Batch::new(EVENT_BATCH);
+    let total = steps.len();
+    let progress = ProgressLine;
     let as_request = |events| ControlRequest::ImportEvents { events, dry_run };
     let activity = if dry_run { "checking" } else { "importing" };
     for (done, events) in steps.enumerate() {
@@ -211,7 +213,8 @@ impl<T> Batch<T> {
         let fits = self.items.len() < self.limit.items && self.bytes + bytes <= self.limit.bytes;
         let mut full = None;
         if !fits && !self.items.is_empty() {
-            (full, self.bytes) = (Some(std::mem::take(&mut self.items)), 0);
+            full = Some(std::mem::take(&mut self.items));
+            self.bytes = 0;
         }
         self.items.push(item);
         self.bytes += bytes;

@@ -59,7 +59,8 @@ async fn exchange(
 ) {
     let outbox = &*session.outbox;
     let mut timer = pin!(sleep_until(translator.deadline().into()));
-    let (mut can_read, mut can_write) = (true, true);
+    let mut can_read = true;
+    let mut can_write = true;
     loop {
         let has_more = translate(shared, session, translator);
         let lines = translator.output().take();
@@ -156,6 +157,7 @@ async fn write(socket: &mut dyn Socket, lines: String, outbox: &BrowserOutbox) -
 }
 
 fn read_clocks() -> Now {
-    let (instant, ts) = (Instant::now(), now());
+    let instant = Instant::now();
+    let ts = now();
     Now { instant, ts }
 }

@@ -21,7 +21,8 @@ pub fn to_markdown(text: &str) -> String {
 }
 
 fn line_to_markdown(line: &str) -> String {
-    let (mut markdown, mut run) = (String::new(), String::new());
+    let mut markdown = String::new();
+    let mut run = String::new();
     let mut styles = [false; STYLES.len()];
     let mut chars = line.chars();
     while let Some(c) = chars.next() {

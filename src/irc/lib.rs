@@ -97,7 +97,9 @@ pub fn serve(
     let tls = tls.map(with_small_records);
     let served = Arc::clone(entrance);
     entrance.accept(listener, limit, move |stream, address| {
-        let (entrance, shared, tls) = (Arc::clone(&served), Arc::clone(&shared), tls.clone());
+        let entrance = Arc::clone(&served);
+        let shared = Arc::clone(&shared);
+        let tls = tls.clone();
         async move {
             let is_secure = tls.is_some() || address.is_loopback();
             let peer = Peer { address, is_secure };

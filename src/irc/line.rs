@@ -81,7 +81,8 @@ impl Splitter {
             self.is_skipping = end.is_none();
             self.taken += end.map_or(rest.len(), |end| end + 1);
             if self.waiting() == 0 {
-                (self.bytes, self.taken) = (Vec::new(), 0);
+                self.bytes = Vec::new();
+                self.taken = 0;
             }
             if let Some(Some(command)) = command {
                 return Some(command);

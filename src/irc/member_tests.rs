@@ -82,8 +82,10 @@ fn texts_after(
 
 fn said(seq: i64, room: &str, from: &str, text: &str) -> Value {
     let mut said = message(seq, text);
-    (said["room"], said["from"]) = (json!(room), json!(from));
-    (said["uid"], said["id"]) = (json!(uid(from)), json!(format!("{}.{seq}", uid(from))));
+    said["room"] = json!(room);
+    said["from"] = json!(from);
+    said["uid"] = json!(uid(from));
+    said["id"] = json!(format!("{}.{seq}", uid(from)));
     said
 }
 

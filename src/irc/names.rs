@@ -92,11 +92,10 @@ fn timestamp(ts: Ts) -> Timestamp {
 
 /// Returns whether a text matches a pattern with `*` and `?`, without regard to ASCII case.
 pub fn matches_pattern(pattern: &str, text: &str) -> bool {
-    let (pattern, text) = (
-        Vec::from_iter(pattern.chars()),
-        Vec::from_iter(text.chars()),
-    );
-    let (mut in_pattern, mut in_text) = (0, 0);
+    let pattern = Vec::from_iter(pattern.chars());
+    let text = Vec::from_iter(text.chars());
+    let mut in_pattern = 0;
+    let mut in_text = 0;
     // Where to go on if the last star has to take one more character.
     let mut retry = None;
     while in_text < text.len() {
@@ -106,7 +105,8 @@ pub fn matches_pattern(pattern: &str, text: &str) -> bool {
                 retry = Some((in_pattern, in_text + 1));
             }
             (Some(c), _) if *c == '?' || c.eq_ignore_ascii_case(&text[in_text]) => {
-                (in_pattern, in_text) = (in_pattern + 1, in_text + 1);
+                in_pattern = in_pattern + 1;
+                in_text = in_text + 1;
             }
             (_, Some(next)) => {
                 (in_pattern, in_text) = next;

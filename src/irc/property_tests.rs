@@ -91,7 +91,8 @@ proptest! {
     ) {
         let bytes = [text.as_bytes(), &noise, b"\n"].concat();
         let read = |size: usize| {
-            let (mut splitter, mut commands) = (Splitter::default(), Vec::new());
+            let mut splitter = Splitter::default();
+            let mut commands = Vec::new();
             for chunk in bytes.chunks(size) {
                 splitter.push(chunk);
                 commands.extend(std::iter::from_fn(|| splitter.next_command()));
@@ -186,7 +187,8 @@ proptest! {
         client.write(&(lines.join("\r\n") + "\r\nPING last"));
         let mut output = String::new();
         loop {
-            let (requests, new) = (client.requests(), client.output());
+            let requests = client.requests();
+            let new = client.output();
             if requests.is_empty() && new.is_empty() {
                 break;
             }

@@ -116,7 +116,8 @@ fn paste_at(rate: u32, tells_rate: bool) -> (Vec<u32>, usize) {
     client.write(&String::from_iter(
         (0..60).map(|it| format!("PRIVMSG #ops {it}\n")),
     ));
-    let (mut stored, mut most) = (Vec::new(), 0);
+    let mut stored = Vec::new();
+    let mut most = 0;
     let mut free = if rate == 0 { u32::MAX } else { 4 * rate };
     for _ in 0..200 {
         let requests = client.requests();

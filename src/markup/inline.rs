@@ -291,7 +291,8 @@ impl<'a> InlineParser<'a> {
 
     /// Parses `![label](address)` as a link, because clients load no images. The `!` in `Done![log](…)` is text.
     fn parse_image(&mut self) -> bool {
-        let (at, before) = (self.at, self.char_before(self.at));
+        let at = self.at;
+        let before = self.char_before(self.at);
         if self.peek(at + 1) != Some('[') || !(before.is_whitespace() || "(*_~".contains(before)) {
             return false;
         }

@@ -53,7 +53,8 @@ fn replace_mentions(markdown: &str, bots: &[String], is_quoted: impl Fn(usize) -
     // Readers skip control characters, also within a name.
     let text = clean_to_edit(markdown);
     let signs = Vec::from_iter(text.match_indices(is_sign).map(|(at, _)| at));
-    let (mut result, mut copied) = (String::new(), 0);
+    let mut result = String::new();
+    let mut copied = 0;
     let starts = match text.chars().count() > TEXT_CHARS_MAX {
         // The text will be split, and any `@` may then begin a message.
         true => Vec::from_iter(text.match_indices('@').map(|(at, _)| at)),
@@ -96,10 +97,8 @@ enum Mentions {
 
 fn with_quotes_marked(message: &Value) -> Value {
     let is_off = |name: &str| matches!(message[name].to_string().trim_matches('"'), "false" | "0");
-    let (is_verbatim, mut marked) = (
-        message["parse"] == "none" || is_off("link_names"),
-        message.clone(),
-    );
+    let is_verbatim = message["parse"] == "none" || is_off("link_names");
+    let mut marked = message.clone();
     for (name, value) in marked.as_object_mut().into_iter().flatten() {
         let mentions = match name.as_str() {
             "text" if is_off("mrkdwn") => Mentions::Nothing,

@@ -82,7 +82,8 @@ impl Cursor<'_> {
     }
 
     fn link(&mut self, link: &Link) {
-        let (start, address) = (self.at, link.address.clone());
+        let start = self.at;
+        let address = link.address.clone();
         self.inlines(&link.label, false);
         let target = self.next(&format!("]({address})"));
         match target.and_then(|target| Some((self.opening_bracket(start..target.start)?, target))) {

@@ -164,7 +164,8 @@ impl NodeClock {
     /// Returns when a message became urgent, by the present time. That is `recorded`, unless the time has jumped since
     /// the node first asked, or `recorded` was in the future then. So a step neither stops the rounds nor skips any.
     pub(crate) fn beginning_of(&self, id: &MessageId, recorded: Ts) -> Ts {
-        let (mut beginnings, adjustment_us) = (lock(&self.beginnings), self.adjustment_us());
+        let mut beginnings = lock(&self.beginnings);
+        let adjustment_us = self.adjustment_us();
         if beginnings.len() >= BEGINNINGS_MAX && !beginnings.contains_key(id) {
             let oldest = beginnings.values().min().copied();
             beginnings.retain(|_, began| Some(*began) != oldest);

@@ -251,7 +251,8 @@ async fn a_node_with_a_damaged_fact_serves_nobody_until_a_peer_has_sent_it_again
     damage(folder, "n2", "mallory", "mallorx");
 
     let two = start(folder, "n2", None).await;
-    let (accounts, store) = (&two.shared.accounts, &two.shared.store);
+    let accounts = &two.shared.accounts;
+    let store = &two.shared.store;
     accounts.set_current();
     assert!(!accounts.is_current());
     let decided = accounts.decide(store, two.shared.now(), Author::Machine, "", Vec::new());
@@ -288,7 +289,8 @@ async fn a_joining_node_calculates_the_accounts_once() {
         }],
     };
     let facts = (1..=1200).map(removal).map(Arc::new).collect();
-    let (accounts, store) = (&one.shared.accounts, &one.shared.store);
+    let accounts = &one.shared.accounts;
+    let store = &one.shared.store;
     accounts.take(store, facts).await.unwrap();
 
     let two = start(folder.path(), "n2", None).await;

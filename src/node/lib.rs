@@ -243,7 +243,8 @@ impl NodeExt for Node {
     }
 
     fn space(&self) -> Space {
-        let (store, files) = (self.shared.store.figures(), &self.shared.files);
+        let store = self.shared.store.figures();
+        let files = &self.shared.files;
         Space {
             used_bytes: store.file_bytes + store.wal_bytes + files.figures().bytes,
             keeps_all_files: files.settings().cache.is_none(),

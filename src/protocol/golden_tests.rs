@@ -75,11 +75,9 @@ impl SeenVariants {
 
 #[test]
 fn every_client_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
-    let (mut frames, mut claims, mut ranges) = (
-        SeenVariants::default(),
-        SeenVariants::default(),
-        SeenVariants::default(),
-    );
+    let mut frames = SeenVariants::default();
+    let mut claims = SeenVariants::default();
+    let mut ranges = SeenVariants::default();
     for line in CLIENT.lines() {
         let (re, request) =
             AnyRequest::decode(line).unwrap_or_else(|rejected| panic!("{line}: {rejected:?}"));
@@ -133,8 +131,10 @@ fn every_client_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
 
 #[test]
 fn every_server_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
-    let (mut frames, mut codes) = (SeenVariants::default(), SeenVariants::default());
-    let (mut reasons, mut roles) = (SeenVariants::default(), SeenVariants::default());
+    let mut frames = SeenVariants::default();
+    let mut codes = SeenVariants::default();
+    let mut reasons = SeenVariants::default();
+    let mut roles = SeenVariants::default();
     for line in SERVER.lines() {
         let frame = AnyFrame::decode(line).unwrap_or_else(|error| panic!("{line}: {error}"));
         let written = String::from_utf8(frame.encode()).unwrap();

@@ -297,10 +297,8 @@ mod tests {
 
     #[test]
     fn a_message_id_leads_back_to_writer_and_nonce() {
-        let (uid, nonce) = (
-            Uid::parse("k7q2m4").unwrap(),
-            Nonce::parse("a.b-c").unwrap(),
-        );
+        let uid = Uid::parse("k7q2m4").unwrap();
+        let nonce = Nonce::parse("a.b-c").unwrap();
         let id = MessageId::new(&uid, &nonce);
         assert_eq!(id.as_str(), "k7q2m4.a.b-c");
         assert_eq!((id.uid(), id.nonce()), (uid, nonce));

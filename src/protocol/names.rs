@@ -121,7 +121,8 @@ impl UserName {
 
     /// Compares names to sort a list. Names that differ only in case are equal here.
     pub fn cmp_folded(&self, other: &UserName) -> Ordering {
-        let (one, other) = (&*self.0, &*other.0);
+        let one = &*self.0;
+        let other = &*other.0;
         if one.is_ascii() && other.is_ascii() {
             let [one, other] =
                 [one, other].map(|name| name.bytes().map(|b| b.to_ascii_lowercase()));

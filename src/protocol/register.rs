@@ -213,10 +213,8 @@ mod tests {
     #[test]
     fn registers_have_the_rows_of_version_0_2_0() {
         let ops = RoomKey::Room(RoomName::parse("ops").unwrap());
-        let (ann, on) = (
-            Uid::parse("k7q2m4zt5a3c").unwrap(),
-            Switch::default().turned(true),
-        );
+        let ann = Uid::parse("k7q2m4zt5a3c").unwrap();
+        let on = Switch::default().turned(true);
         let json = |row: SoftRow| serde_json::to_string(&row).unwrap();
         assert_eq!(
             json(Register::room_removed(ops.clone()).row(on)),

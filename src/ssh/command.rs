@@ -64,13 +64,15 @@ pub(super) fn parse(command: &[u8], has_terminal: bool) -> Result<Command, Strin
 
 /// Between words of the text, an option is text. So is an unknown option beside other words.
 fn send(mut words: Words<'_>) -> Result<Task, String> {
-    let (mut markdown, mut plain) = (false, false);
+    let mut markdown = false;
+    let mut plain = false;
     let mut take_option = |word: &str| {
         markdown |= word == "--markdown";
         plain |= word == "--plain";
         matches!(word, "--markdown" | "--plain")
     };
-    let (mut named, mut has_options) = (None, true);
+    let mut named = None;
+    let mut has_options = true;
     let mut text = loop {
         let rest = words.0.trim_start();
         match words.next() {
@@ -104,7 +106,10 @@ fn send(mut words: Words<'_>) -> Result<Task, String> {
 }
 
 fn tail(mut words: Words<'_>) -> Result<Task, String> {
-    let (mut named, mut lines, mut follow, mut json) = (None, TAIL_LINES, false, false);
+    let mut named = None;
+    let mut lines = TAIL_LINES;
+    let mut follow = false;
+    let mut json = false;
     let count = |word: Option<&str>| {
         word.and_then(|word| word.parse().ok())
             .ok_or("-n needs a number")
@@ -114,7 +119,10 @@ fn tail(mut words: Words<'_>) -> Result<Task, String> {
             "-f" | "--follow" => follow = true,
             "--json" => json = true,
             "-n" | "--lines" => lines = count(words.next())?,
-            "-fn" => (follow, lines) = (true, count(words.next())?),
+            "-fn" => {
+                follow = true;
+                lines = count(words.next())?;
+            }
             "--" => {}
             _ if word.starts_with("--lines=") => lines = count(word.strip_prefix("--lines="))?,
             _ if word.starts_with("-n") => lines = count(word.strip_prefix("-n"))?,

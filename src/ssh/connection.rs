@@ -184,7 +184,8 @@ impl server::Handler for Handler {
         login: &str,
         key: VerifiedPublicKey<'_>,
     ) -> Result<Auth, Error> {
-        let (connection, key) = (&self.connection, key.public_key.key_data());
+        let connection = &self.connection;
+        let key = key.public_key.key_data();
         Ok(self.authentication.key_signed(connection, login, key).await)
     }
 
@@ -194,7 +195,8 @@ impl server::Handler for Handler {
         login: &str,
         certificate: &Certificate,
     ) -> Result<Auth, Error> {
-        let (connection, key) = (&self.connection, certificate.public_key());
+        let connection = &self.connection;
+        let key = certificate.public_key();
         Ok(self.authentication.key_signed(connection, login, key).await)
     }
 

@@ -50,7 +50,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn the_time_runs_only_while_nothing_is_open() {
-        let (count, short) = (OpenCount::default(), Duration::from_millis(5));
+        let count = OpenCount::default();
+        let short = Duration::from_millis(5);
         let open = count.enter();
         let mut waiting = Box::pin(count.wait_for_none_during(short));
         assert!(timeout(short * 10, &mut waiting).await.is_err());

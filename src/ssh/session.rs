@@ -110,7 +110,8 @@ async fn run(
 ) -> Result<u32, &'static str> {
     let server = &connection.server;
     let _permit = server.limits.admit_session()?;
-    let (key, draws_screen) = (visitor.key.clone(), task == Task::Terminal);
+    let key = visitor.key.clone();
+    let draws_screen = task == Task::Terminal;
     let has_own_text = matches!(task, Task::Send { text: Some(_), .. });
     // A connection can outlast a token, so each session asks for its own.
     let token = match &key {
@@ -207,7 +208,8 @@ fn start(
     request: &Request,
     task: Task,
 ) -> io::Result<Started> {
-    let (key, token) = (visitor.key.as_ref(), token.as_deref());
+    let key = visitor.key.as_ref();
+    let token = token.as_deref();
     let (temporary, key_folder) = match folders_on_disk(folders, key, token) {
         Err(error)
             if matches!(

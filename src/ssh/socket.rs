@@ -104,7 +104,8 @@ impl Relay<'_> {
         let (reader, mut writer) = stream.split();
         let codec = LinesCodec::new_with_max_length(LINE_BYTES_MAX);
         let mut lines = FramedRead::with_capacity(reader, codec, READ_BYTES);
-        let (mut signed_in, mut held_up) = (None, None);
+        let mut signed_in = None;
+        let mut held_up = None;
         loop {
             let taken = session.outbox.take(WRITE_BYTES);
             if signed_in.is_none() && switchboard.lock().has_user(session.id()) {

@@ -332,7 +332,8 @@ fn merge(state: &mut State, from: usize, into: usize) -> usize {
         room.timeline.insert_live(message);
     }
     if room.composer.is_idle() {
-        (room.composer, room.draft) = (gone.composer, gone.draft);
+        room.composer = gone.composer;
+        room.draft = gone.draft;
     } else if let Some(written) = gone.composer.snapshot() {
         room.composer.restore(written);
     }

@@ -217,7 +217,10 @@ pub(crate) fn perform(state: &mut State, pane: MonitorAction) {
             }
         }
         MonitorAction::Back if monitor.detail.is_some() => monitor.detail = None,
-        MonitorAction::Back => (monitor.filter, monitor.is_typing_filter) = (String::new(), false),
+        MonitorAction::Back => {
+            monitor.filter = String::new();
+            monitor.is_typing_filter = false;
+        }
         MonitorAction::NextList => {
             monitor.detail = None;
             monitor.list = monitor.list.step(1);

@@ -163,13 +163,15 @@ impl Runtime {
         state.muted.clone_from(&config.muted);
         state.ignored = config.ignored.iter().cloned().collect();
         state.words = config.words.clone().into();
-        (state.plain, state.hides_joins) = (config.plain, config.hides_joins);
+        state.plain = config.plain;
+        state.hides_joins = config.hides_joins;
         state.former = FormerUsers::load(&config.kept.former_user());
         let (unsent, messages, wrong) = SavedItems::open(&config.kept.unsent);
         let (drafts, written, wrong_too) = SavedItems::open(&config.kept.drafts);
         let wrong_again = persistence::load_settings(&mut state, &config.kept);
         let saved_settings = state.device.clone();
-        (state.unsent, state.drafts) = (messages, written);
+        state.unsent = messages;
+        state.drafts = written;
         let servers = KnownServers::watch(&mut config);
         let support = confinement.image_support(images, config.colour);
         let (files, wrong_files) =

@@ -222,7 +222,8 @@ impl TestClient {
         let effects = update(&mut self.state, event);
         for effect in &effects {
             if let Effect::Copy(text) = effect {
-                let (chars, arrives) = (text.chars().count(), true);
+                let chars = text.chars().count();
+                let arrives = true;
                 update(&mut self.state, TuiEvent::Copied { chars, arrives });
             }
         }

@@ -71,7 +71,8 @@ impl AppSession {
             Rate::Write
         );
         let may_wait = !is_write || self.has_written.swap(true, Ordering::Relaxed);
-        let (line, deadline) = (encode(request), Instant::now() + RATE_WAIT_MAX);
+        let line = encode(request);
+        let deadline = Instant::now() + RATE_WAIT_MAX;
         loop {
             let answer = ask_first(&self.session, &line)
                 .await

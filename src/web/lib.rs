@@ -190,7 +190,8 @@ impl Bridge {
                 .introduce(address, features.own_origin, features.process);
         }
         let app = Arc::new(app);
-        let (stop_link, own_tasks) = (CancellationToken::new(), TaskTracker::new());
+        let stop_link = CancellationToken::new();
+        let own_tasks = TaskTracker::new();
         let spawn = |task: BoxFuture<'static, ()>| {
             own_tasks.spawn_boxed(stop_link.clone().run_until_cancelled_owned(task));
         };

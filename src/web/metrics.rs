@@ -147,7 +147,8 @@ fn registry(app: &App) -> Registry {
 
 fn gauges(all: &mut Registry, app: &App) {
     let core = app.gateway.switchboard.lock();
-    let (sessions, rooms) = (count(core.session_count()), count(core.room_count()));
+    let sessions = count(core.session_count());
+    let rooms = count(core.room_count());
     drop(core);
     let linked = matches!(*app.gateway.switchboard.link.borrow(), LinkState::Up { .. });
     if let Some(tls) = &app.tls {

@@ -229,7 +229,9 @@ impl RequestLog {
 
     fn log(&self, status: StatusCode) {
         let from = self.caller.map(|caller| caller.address.to_string());
-        let (from, method, path) = (from.unwrap_or_default(), &self.method, &self.path);
+        let from = from.unwrap_or_default();
+        let method = &self.method;
+        let path = &self.path;
         tracing::debug!(from, %method, path, status = status.as_u16(), "a request was rejected");
     }
 }

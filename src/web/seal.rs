@@ -29,7 +29,8 @@ impl Seal {
     /// Returns a text that is safe in a URL and in a cookie. Times are in seconds since 1970.
     pub fn close(&self, value: &impl Serialize, id: SealId, until: u64) -> String {
         let mut bytes = serde_json::to_vec(&(until, value)).expect("plain data");
-        let (nonce, audience) = (Nonce::assume_unique_for_key(id), Aad::from(&self.audience));
+        let nonce = Nonce::assume_unique_for_key(id);
+        let audience = Aad::from(&self.audience);
         self.key
             .seal_in_place_append_tag(nonce, audience, &mut bytes)
             .expect("only gigabytes are too long");
@@ -40,7 +41,8 @@ impl Seal {
     pub fn open<T: DeserializeOwned>(&self, text: &[u8], now: u64) -> Option<(SealId, T)> {
         let mut bytes = URL_SAFE_NO_PAD.decode(text).ok()?;
         let (id, sealed) = bytes.split_first_chunk_mut::<NONCE_LEN>()?;
-        let (nonce, audience) = (Nonce::assume_unique_for_key(*id), Aad::from(&self.audience));
+        let nonce = Nonce::assume_unique_for_key(*id);
+        let audience = Aad::from(&self.audience);
         let plain = self.key.open_in_place(nonce, audience, sealed).ok()?;
         let (until, value): (u64, T) = serde_json::from_slice(plain).ok()?;
         (now < until).then_some((*id, value))

@@ -268,7 +268,8 @@ pub async fn sign_in_briefly(session: &BrowserSession, token: &str) -> Result<St
 }
 
 pub fn by_token(token: &str, name: Option<UserName>, brief: bool) -> request::UserJoin {
-    let (token, admin) = (token.to_owned(), None);
+    let token = token.to_owned();
+    let admin = None;
     let claim = Claim::Token { token, name };
     request::UserJoin {
         claim,
@@ -279,7 +280,8 @@ pub fn by_token(token: &str, name: Option<UserName>, brief: bool) -> request::Us
 
 /// Returns the request that joins a room only to act in it.
 pub fn joining(room: RoomRef) -> request::Join {
-    let (since, limit) = (None, Some(1));
+    let since = None;
+    let limit = Some(1);
     request::Join { room, since, limit }
 }
 

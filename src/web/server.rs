@@ -52,7 +52,8 @@ pub async fn run(app: Arc<App>, listener: TcpListener, router: Router) {
             app.proxy_warnings.connection_limit(address, max);
             return;
         };
-        let (app, router) = (Arc::clone(&app), router.clone());
+        let app = Arc::clone(&app);
+        let router = router.clone();
         let tasks = app.tasks.clone();
         let span = tracing::debug_span!("connection", %address);
         match app.tls.clone() {
@@ -100,7 +101,9 @@ where
     let _open = app.counts.connection();
     let asked = Arc::new(Notify::new());
     let service = {
-        let (app, asked, peer) = (Arc::clone(&app), Arc::clone(&asked), counted.address);
+        let app = Arc::clone(&app);
+        let asked = Arc::clone(&asked);
+        let peer = counted.address;
         service_fn(move |request| {
             asked.notify_one();
             respond(Arc::clone(&app), router.clone(), peer, request)
@@ -199,9 +202,11 @@ mod tests {
 
     #[test]
     fn an_address_has_a_limit_of_connections_and_this_machine_none() {
-        let (max, more) = (ADDRESS_WEB_CONNECTIONS_MAX, ADDRESS_WEB_CONNECTIONS_MAX + 1);
+        let max = ADDRESS_WEB_CONNECTIONS_MAX;
+        let more = ADDRESS_WEB_CONNECTIONS_MAX + 1;
         let open = |address: &str| {
-            let (counts, address) = (Counts::default(), address.parse().unwrap());
+            let counts = Counts::default();
+            let address = address.parse().unwrap();
             let taken = (0..more).map(|_| counts.enter(address, connections_max(address)));
             let taken: Vec<Option<CountedConnection>> = taken.collect();
             taken.iter().flatten().count()

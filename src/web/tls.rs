@@ -226,7 +226,8 @@ fn server_config(resolver: Arc<dyn ResolvesServerCert>, protocol: &[u8]) -> Arc<
 async fn reject_plain_http(stream: &mut TcpStream) -> io::Result<()> {
     stream.write_all(PLAIN_HTTP_RESPONSE).await?;
     stream.shutdown().await?;
-    let (mut rest, mut void) = (stream.take(PLAIN_HTTP_BYTES_MAX), tokio::io::sink());
+    let mut rest = stream.take(PLAIN_HTTP_BYTES_MAX);
+    let mut void = tokio::io::sink();
     tokio::io::copy(&mut rest, &mut void).await.map(drop)
 }
 
@@ -237,7 +238,8 @@ impl Files {
             std::fs::read(&path).map_err(|error| TlsError::CertificateUnread { path, error })?;
         let path = self.key.clone();
         let key = std::fs::read(&path).map_err(|error| TlsError::KeyUnread { path, error })?;
-        let (certificate, key) = (PemFile::read(&certificate), PemFile::read(&key));
+        let certificate = PemFile::read(&certificate);
+        let key = PemFile::read(&key);
         self.check_content(&certificate, &key)?;
         let damaged = |number| TlsError::Damaged {
             path: self.certificate.clone(),
@@ -279,7 +281,8 @@ impl Files {
 
     /// Checks that the files have a certificate and a key. The error explains what they have instead.
     fn check_content(&self, certificate: &PemFile, key: &PemFile) -> Result<(), TlsError> {
-        let (no_certificate, no_key) = (certificate.certificates.is_empty(), key.keys.is_empty());
+        let no_certificate = certificate.certificates.is_empty();
+        let no_key = key.keys.is_empty();
         if no_certificate && no_key && !certificate.keys.is_empty() && !key.certificates.is_empty()
         {
             return Err(TlsError::Exchanged {

@@ -16,7 +16,8 @@ pub fn join(mut crates: Vec<Value>) -> Value {
             definitions.insert(definition(summary), unique_id(number, own));
         }
     }
-    let (mut index, mut paths) = (Map::new(), Map::new());
+    let mut index = Map::new();
+    let mut paths = Map::new();
     for (number, json) in crates.iter_mut().enumerate() {
         let imported: HashMap<u64, u64> = summaries(json)
             .filter(|(_, summary)| summary["crate_id"] != 0)
@@ -33,7 +34,8 @@ pub fn join(mut crates: Vec<Value>) -> Value {
     }
     attach_implementations(&mut index);
     let mut joined = json!({ "root": crates[0]["root"] });
-    (joined["index"], joined["paths"]) = (index.into(), paths.into());
+    joined["index"] = index.into();
+    joined["paths"] = paths.into();
     joined
 }
 

@@ -38,7 +38,8 @@ fn compare() -> Result<()> {
     let listed = fs::read_to_string(LIST).with_context(|| format!("cannot read {LIST}"))?;
     let listed: BTreeSet<String> = listed.lines().map(str::to_owned).collect();
     let public = items::list(&rustdoc_json()?);
-    let (removed, added) = (&listed - &public, &public - &listed);
+    let removed = &listed - &public;
+    let added = &public - &listed;
     for line in &removed {
         println!("- {line}");
     }

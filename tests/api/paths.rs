@@ -66,7 +66,8 @@ impl<'a> Library<'a> {
 
     /// Returns the names and ids of all that a module exports, also through `pub use`.
     fn members(&self, module: u64, globbed: &mut BTreeSet<u64>) -> Vec<(&'a str, u64)> {
-        let (mut named, mut from_globs) = (Vec::new(), Vec::new());
+        let mut named = Vec::new();
+        let mut from_globs = Vec::new();
         let inner = kind(&self.item(module)["inner"]).1;
         for member in [&inner["items"], &inner["variants"]].map(list).concat() {
             let item = self.item(id(&member));

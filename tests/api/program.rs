@@ -15,7 +15,8 @@ pub fn source(lines: &BTreeSet<String>) -> String {
         .filter_map(|line| line.split_once(' '))
         .filter(|(path, what)| !path.starts_with(UNNAMED) && !what.starts_with("impl "))
         .collect();
-    let (mut links, mut statements) = (String::new(), String::new());
+    let mut links = String::new();
+    let mut statements = String::new();
     for (path, what) in &items {
         match statement(path, what, &items) {
             Some(statement) => statements += &format!("    {statement}\n"),

@@ -102,7 +102,8 @@ impl Signatures<'_> {
     }
 
     fn parameter(&mut self, parameter: &Value) -> String {
-        let (name, details) = (text(&parameter["name"]), kind(&parameter["kind"]).1);
+        let name = text(&parameter["name"]);
+        let details = kind(&parameter["kind"]).1;
         if details["is_synthetic"] == true {
             // An `impl Trait` argument, which the signature shows already.
             return String::new();

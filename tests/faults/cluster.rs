@@ -50,7 +50,8 @@ impl Cluster {
         preload: &Path,
         options: &Options,
     ) -> Result<Cluster> {
-        let (count, ops) = (options.nodes(), options.expected_writes());
+        let count = options.nodes();
+        let ops = options.expected_writes();
         network::create((0..count).chain(SERVER_HOSTS.into_iter().filter(|_| options.nats)))?;
         let servers = match options.nats {
             true => nats::start_servers(folder)?,

@@ -54,7 +54,8 @@ impl Disk {
     }
 
     pub fn mount(&self) -> Result<()> {
-        let (image, at) = (path_str(&self.image), path_str(&self.mounted_at));
+        let image = path_str(&self.image);
+        let at = path_str(&self.mounted_at);
         shell::run_line(&format!("mount -o loop,noatime {image} {at}")).map(|_| ())
     }
 

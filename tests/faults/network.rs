@@ -63,7 +63,8 @@ pub fn create(nodes: impl Iterator<Item = usize>) -> Result<()> {
     shell::run_line(&format!("ip addr add {CLIENTS_IP}/24 dev bridge0"))?;
     shell::run_line("ip link set bridge0 up")?;
     for node in nodes {
-        let (name, address) = (node_name(node), address(node));
+        let name = node_name(node);
+        let address = address(node);
         shell::run_line(&format!("ip netns add {name}"))?;
         shell::run_line(&format!(
             "ip link add to-{name} type veth peer name eth0 netns {name}"

@@ -110,7 +110,8 @@ impl Reader {
         let at = self.recorder.started.elapsed().as_secs_f64();
         for view in &mut self.views {
             let since = view.begin_session();
-            let (node, room) = (network::node_name(self.node), &view.room);
+            let node = network::node_name(self.node);
+            let room = &view.room;
             self.trace
                 .push(format!("{at:7.2} s  on {node}, {room} since {since:?}"));
             let join =

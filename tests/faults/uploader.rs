@@ -53,7 +53,8 @@ impl Uploader {
 
     /// Uploads until the writers stop. Returns the files whose uploads and messages were acknowledged.
     pub async fn run(mut self, duration: Duration) -> Vec<StoredFile> {
-        let (mut stored, pause) = (Vec::new(), PAUSE_MIN.max(duration / FILES_MAX));
+        let mut stored = Vec::new();
+        let pause = PAUSE_MIN.max(duration / FILES_MAX);
         for number in 0.. {
             sleep(pause).await;
             if *self.recorder.stop_writers.borrow() {
@@ -136,10 +137,8 @@ pub async fn check_files(files: &[StoredFile], reader: &User, nodes: usize, reco
 /// Makes one HTTP request on a node's client port. Returns the body of a successful answer.
 async fn request(node: SocketAddr, line: &str, token: &str, body: &[u8]) -> Result<Vec<u8>> {
     let exchange = async {
-        let (mut stream, mut head) = (
-            BufReader::new(TcpStream::connect(node).await?),
-            String::new(),
-        );
+        let mut stream = BufReader::new(TcpStream::connect(node).await?);
+        let mut head = String::new();
         stream.read_line(&mut head).await?;
         stream.write_all(b"{\"type\":\"files\"}\n").await?;
         stream.read_line(&mut head).await?;

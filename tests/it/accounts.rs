@@ -401,7 +401,8 @@ async fn while_many_sign_in_with_wrong_passwords_messages_do_not_wait_and_phones
     let token = choose_password(&mut alice, PASSWORD).await["token"].clone();
     let (answered, mut answers) = tokio::sync::mpsc::channel(usize::from(STRANGERS));
     for stranger in 2..2 + STRANGERS {
-        let (address, answered) = (node.node.listen, answered.clone());
+        let address = node.node.listen;
+        let answered = answered.clone();
         tokio::spawn(async move {
             // Each stranger uses a different IP address. Otherwise the pause after one wrong password would delay the
             // sign-in attempts of all other strangers.

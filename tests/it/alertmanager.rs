@@ -32,7 +32,8 @@ impl Alertmanager {
     }
 
     pub async fn with_settings(settings: &str) -> Alertmanager {
-        let (folder, address) = (tempfile::tempdir().unwrap(), reusable_address());
+        let folder = tempfile::tempdir().unwrap();
+        let address = reusable_address();
         std::fs::write(folder.path().join("alertmanager.yml"), settings).unwrap();
         let process = Command::new("prometheus-alertmanager")
             .args([

@@ -103,7 +103,8 @@ fn assert_private(file: &Path) {
 fn a_damaged_or_foreign_file_is_refused_by_name() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);
-    let (file, data) = (space.path("chat.backup"), space.path("n1"));
+    let file = space.path("chat.backup");
+    let data = space.path("n1");
     let save = ["backup", path_str(&file), "--data", path_str(&data)];
     space
         .run("chat", &[&save[..], &["--without-secret"]].concat())
@@ -154,7 +155,8 @@ async fn a_changed_bit_anywhere_in_a_backup_is_refused() {
     )
     .unwrap();
     let whole = std::fs::read(&file).unwrap();
-    let (checksum, label) = (whole.len() - 4096, position(&whole, "others TEXT").unwrap());
+    let checksum = whole.len() - 4096;
+    let label = position(&whole, "others TEXT").unwrap();
     let places = (0..100)
         .chain(checksum..checksum + 130)
         .chain(label..label + 6);
@@ -178,8 +180,10 @@ async fn a_changed_bit_anywhere_in_a_backup_is_refused() {
 
 #[tokio::test]
 async fn a_backup_has_no_deleted_rows_and_one_without_a_checksum_is_still_restored() {
-    let (folder, space) = (filled_folder().await, Workspace::new());
-    let (data, file) = (folder.path().join("n1"), space.path("backup"));
+    let folder = filled_folder().await;
+    let space = Workspace::new();
+    let data = folder.path().join("n1");
+    let file = space.path("backup");
     let log = rusqlite::Connection::open(data.join("log.sqlite3")).unwrap();
     let delete = "PRAGMA secure_delete = OFF; INSERT INTO meta VALUES ('k', 'a deleted row'); \
                   DELETE FROM meta WHERE key = 'k'";
@@ -195,7 +199,8 @@ async fn a_backup_has_no_deleted_rows_and_one_without_a_checksum_is_still_restor
                  PRAGMA journal_mode = DELETE";
     log.execute_batch(label).unwrap();
     drop(log);
-    let (old, restored) = (data.join("log.sqlite3"), space.path("restored"));
+    let old = data.join("log.sqlite3");
+    let restored = space.path("restored");
     let said = space.run(
         "chat",
         &["restore", path_str(&old), "--data", path_str(&restored)],
@@ -207,7 +212,8 @@ async fn a_backup_has_no_deleted_rows_and_one_without_a_checksum_is_still_restor
 #[tokio::test]
 async fn a_node_with_a_damaged_page_says_so_and_is_not_backed_up() {
     let folder = filled_folder().await;
-    let (data, file) = (folder.path().join("n1"), folder.path().join("backup"));
+    let data = folder.path().join("n1");
+    let file = folder.path().join("backup");
     let mut bytes = std::fs::read(data.join("log.sqlite3")).unwrap();
     let page = position(&bytes, "entry 120 ").unwrap() / 4096 * 4096;
     bytes[page..page + 4096].fill(0);
@@ -281,7 +287,8 @@ fn a_fresh_volume_counts_as_empty_and_the_printed_command_can_be_pasted() {
     let space = Workspace::new();
     let one = space.node("n1", &[]);
     let _two = space.node("n2", &["--join", &one.peer_address()]);
-    let (data, volume) = (space.path("n2"), space.path("my volume"));
+    let data = space.path("n2");
+    let volume = space.path("my volume");
     std::fs::create_dir_all(volume.join("lost+found")).unwrap();
     let deadline = std::time::Instant::now() + crate::programs::DEADLINE;
     let knows_n1 =
@@ -299,7 +306,8 @@ fn a_fresh_volume_counts_as_empty_and_the_printed_command_can_be_pasted() {
         .assert_success();
     let restore = ["restore", path_str(&file), "--data", path_str(&volume)];
     let said = space.run("chat", &restore).assert_success();
-    let (volume, peer) = (volume.display(), one.peer_address());
+    let volume = volume.display();
+    let peer = one.peer_address();
     let command = format!(
         "chat-node --name n2 --data '{volume}' --secret-file '{volume}/secret' --join {peer} --config '{volume}/config.toml'\n"
     );
@@ -311,10 +319,8 @@ async fn a_log_with_an_unreadable_decision_is_not_backed_up() {
     let node = TestNode::start().await;
     crate::people_support::ranked(&node, "olga", "owner").await;
     node.node.stop().await;
-    let (data, file) = (
-        node.folder.path().join("n1"),
-        node.folder.path().join("backup"),
-    );
+    let data = node.folder.path().join("n1");
+    let file = node.folder.path().join("backup");
     let log = rusqlite::Connection::open(data.join("log.sqlite3")).unwrap();
     log.execute_batch("UPDATE facts SET json = substr(json, 2)")
         .unwrap();

@@ -228,7 +228,8 @@ fn a_direct_message_appears_in_the_recipients_conversation_with_the_sender() {
 
 #[test]
 fn chat_send_reports_a_taken_name_and_sends_under_a_free_name() {
-    let (alice, other) = (Workspace::new(), Workspace::new());
+    let alice = Workspace::new();
+    let other = Workspace::new();
     let node = alice.node("n1", &[]);
     let address = node.address();
     send(&alice, &address, "I am alice");
@@ -322,7 +323,8 @@ fn waiting_for_all_nodes_ends_while_somebody_writes() {
     let space = Workspace::new();
     let one = space.node("n1", &[]);
     let two = space.node("n2", &["--join", &one.peer_address()]);
-    let (address, other) = (one.address(), two.address());
+    let address = one.address();
+    let other = two.address();
     let mut waiting = space.command("chat", &["status", "--wait", "--node", &address]);
     let mut waiting = waiting.stdout(std::process::Stdio::null()).spawn().unwrap();
     let end = std::time::Instant::now() + DEADLINE;
@@ -384,7 +386,8 @@ fn chat_up_reports_its_addresses_and_closes_its_port_when_stopped() {
 fn a_command_whose_output_cannot_be_written_fails() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);
-    let (address, data) = (node.address(), space.path("n1"));
+    let address = node.address();
+    let data = space.path("n1");
     send(&space, &address, "hello");
     for arguments in [
         &["forward", "--data", path_str(&data)][..],

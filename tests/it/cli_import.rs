@@ -123,7 +123,8 @@ pub fn assert_contains(output: &str, parts: &[&str]) {
 
 #[tokio::test]
 async fn slack_history_reaches_every_node_with_its_times_and_notifies_nobody() {
-    let (space, (one, two)) = (Workspace::new(), linked_pair().await);
+    let space = Workspace::new();
+    let (one, two) = linked_pair().await;
     let mut near = one.user_in("near", "ops").await;
     let mut far = two.user_in("far", "ops").await;
     near.say("ops", "today").await;
@@ -156,7 +157,8 @@ async fn slack_history_reaches_every_node_with_its_times_and_notifies_nobody() {
         })
         .await;
         let messages = history(client, "ops").await;
-        let (root, reply) = (&messages[0], &messages[1]);
+        let root = &messages[0];
+        let reply = &messages[1];
         assert_eq!(
             (&root["from"], &root["text"]),
             (&json!("ann"), &json!("the **disk** is full"))
@@ -191,7 +193,8 @@ async fn slack_history_reaches_every_node_with_its_times_and_notifies_nobody() {
 
 #[tokio::test]
 async fn a_dry_run_stores_nothing_and_later_runs_add_only_what_is_new() {
-    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let space = Workspace::new();
+    let node = TestNode::start().await;
     let export = slack_export(&space, &[]);
     let dry_run = chat(
         &space,
@@ -231,7 +234,8 @@ async fn a_dry_run_stores_nothing_and_later_runs_add_only_what_is_new() {
 
 #[tokio::test]
 async fn private_history_opens_only_to_those_who_claim_its_people() {
-    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let space = Workspace::new();
+    let node = TestNode::start().await;
     let mut robert = node.user("robert").await;
     let mut stranger = node.user("stranger").await;
     import(&space, data(&node), "slack", &slack_export(&space, &[])).await;
@@ -268,7 +272,8 @@ async fn private_history_opens_only_to_those_who_claim_its_people() {
 
 #[tokio::test]
 async fn a_damaged_file_is_named_and_stores_nothing() {
-    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let space = Workspace::new();
+    let node = TestNode::start().await;
     let export = slack_export(&space, &[("ops/2023-11-15.json", "[\n{\"user\": ")]);
     let arguments = ["import", "slack", path_str(&export)];
     let refused = chat(&space, data(&node), &arguments).await;
@@ -292,7 +297,8 @@ async fn a_damaged_file_is_named_and_stores_nothing() {
 
 #[tokio::test]
 async fn a_file_without_messages_is_an_error() {
-    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let space = Workspace::new();
+    let node = TestNode::start().await;
     let notes = space.path("notes.txt");
     fs::write(&notes, "buy milk\n").unwrap();
     let refused = chat(&space, data(&node), &["import", "irc", path_str(&notes)]).await;
@@ -305,7 +311,8 @@ async fn a_file_without_messages_is_an_error() {
 
 #[tokio::test]
 async fn an_irc_log_that_grows_is_continued_in_order() {
-    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let space = Workspace::new();
+    let node = TestNode::start().await;
     let log = space.path("#ops.log");
     // These lines fill more than two batches.
     let lines = "10:00 <kim> again\n".repeat(2500);
@@ -328,11 +335,9 @@ async fn an_irc_log_that_grows_is_continued_in_order() {
 
 #[tokio::test]
 async fn an_export_adds_nothing_to_its_own_chat_and_everything_to_another() {
-    let (space, node, other) = (
-        Workspace::new(),
-        TestNode::start().await,
-        TestNode::start().await,
-    );
+    let space = Workspace::new();
+    let node = TestNode::start().await;
+    let other = TestNode::start().await;
     let mut writer = node.user_in("writer", "ops").await;
     let mut fan = node.user_in("fan", "ops").await;
     let id = writer.say("ops", "teh plan").await["id"].clone();
@@ -351,7 +356,8 @@ async fn an_export_adds_nothing_to_its_own_chat_and_everything_to_another() {
         json!({"type": "react", "room": "ops", "id": id, "emoji": "👍"}),
     )
     .await;
-    let (address, file) = (node.node.listen.to_string(), space.path("export.jsonl"));
+    let address = node.node.listen.to_string();
+    let file = space.path("export.jsonl");
     let export = async || {
         let mut command =
             space.command("chat", &["export", "--node", &address, "--format", "json"]);
@@ -390,7 +396,8 @@ pub fn run_of(summary: &str) -> &str {
 
 #[tokio::test]
 async fn a_run_whose_messages_are_dated_in_the_future_fails() {
-    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let space = Workspace::new();
+    let node = TestNode::start().await;
     let log = space.path("#ops.9000-01-05.log");
     fs::write(&log, "10:00 <kim> one\n").unwrap();
     let output = import_that_fails(&space, data(&node), &log).await;
@@ -400,7 +407,8 @@ async fn a_run_whose_messages_are_dated_in_the_future_fails() {
 
 #[tokio::test]
 async fn a_run_that_understands_the_smaller_part_fails() {
-    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let space = Workspace::new();
+    let node = TestNode::start().await;
     let log = space.path("#ops.2021-01-05.log");
     fs::write(&log, "10:00 <kim> one\n10:01 kim: two\n10:02 kim: three\n").unwrap();
     let output = import_that_fails(&space, data(&node), &log).await;
@@ -413,11 +421,10 @@ async fn a_run_that_understands_the_smaller_part_fails() {
 
 #[tokio::test]
 async fn history_that_came_under_other_names_does_not_come_again() {
-    let (space, node) = (Workspace::new(), TestNode::start().await);
-    let (export, log) = (
-        space.path("import.jsonl"),
-        space.path("irc.net.#dev.2021-01-05.weechatlog"),
-    );
+    let space = Workspace::new();
+    let node = TestNode::start().await;
+    let export = space.path("import.jsonl");
+    let log = space.path("irc.net.#dev.2021-01-05.weechatlog");
     let write_export = |display_name: &str, props: Value, replies: Value| {
         let channel = json!({"team": "t", "name": "test-2", "display_name": display_name, "type": "O", "header": "go"});
         let post = json!({"team": "t", "channel": "test-2", "user": "ann", "create_at": 5000, "message": "failed",

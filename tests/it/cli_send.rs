@@ -187,7 +187,8 @@ fn a_saved_token_with_changed_whitespace_still_identifies_the_same_user() {
 
 #[test]
 fn tokens_of_two_clusters_do_not_overwrite_each_other() {
-    let (space, other) = (Workspace::new(), Workspace::new());
+    let space = Workspace::new();
+    let other = Workspace::new();
     let home = space.node("n1", &[]);
     let secret = other.path("secret");
     fs::write(&secret, "another ".repeat(8)).unwrap();

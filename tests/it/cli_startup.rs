@@ -109,7 +109,8 @@ fn a_configuration_can_be_checked_without_starting_anything() {
 #[test]
 fn checking_a_configuration_finds_a_port_that_is_given_twice() {
     let space = Workspace::new();
-    let (local, wildcard) = ("127.0.0.1:7000", "0.0.0.0:7000");
+    let local = "127.0.0.1:7000";
+    let wildcard = "0.0.0.0:7000";
     for (command, first, second) in [
         ("node", "--listen", "--metrics"),
         ("node", "--listen", "--peer"),
@@ -297,7 +298,8 @@ fn nodes_of_one_user_that_start_at_once_share_one_secret() {
             let space = &space;
             scope.spawn(move || space.node(name, &[]))
         };
-        let (one, two) = (start("n1"), start("n2"));
+        let one = start("n1");
+        let two = start("n2");
         (one.join().unwrap(), two.join().unwrap())
     });
     let secret = std::fs::metadata(space.path(".local/share/chat/secret")).unwrap();

@@ -34,7 +34,8 @@ fn key(secret: u8) -> ClusterKey {
 /// Runs `chat send` through the relay, which forwards the connection to a node. Deletes the list of known nodes first,
 /// so that the program cannot bypass the relay by using another address.
 async fn send(space: &Arc<Workspace>, relay: &Relay, text: &'static str) -> ProgramOutput {
-    let (space, address) = (Arc::clone(space), relay.address.to_string());
+    let space = Arc::clone(space);
+    let address = relay.address.to_string();
     let _ = std::fs::remove_file(space.path(".local/state/chat/known-nodes"));
     let arguments = move || {
         space.run(
@@ -50,7 +51,8 @@ async fn a_program_remembers_the_key_and_refuses_another_one_or_none() {
     let Some(machine) = RemoteMachine::new() else {
         return;
     };
-    let (node, other) = (node_on(&machine, b's').await, node_on(&machine, b'x').await);
+    let node = node_on(&machine, b's').await;
+    let other = node_on(&machine, b'x').await;
     let relay = Relay::start_on(machine.here, node.node.listen).await;
     let space = Arc::new(Workspace::new());
     send(&space, &relay, "between us").await.assert_success();
@@ -62,7 +64,8 @@ async fn a_program_remembers_the_key_and_refuses_another_one_or_none() {
         text.starts_with(&format!("{known} {}", relay.address)),
         "{text}"
     );
-    let (address, file_name) = (relay.address.to_string(), file.display().to_string());
+    let address = relay.address.to_string();
+    let file_name = file.display().to_string();
 
     relay.hide_tls(true);
     let refused = send(&space, &relay, "in the open").await;

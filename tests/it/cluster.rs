@@ -238,7 +238,8 @@ pub async fn wait_same_history(
 ) -> Vec<Value> {
     let waiting = async {
         loop {
-            let (a, b) = (history(one, room).await, history(other, room).await);
+            let a = history(one, room).await;
+            let b = history(other, room).await;
             if a == b && a.len() == count {
                 return a;
             }

@@ -45,7 +45,8 @@ async fn a_node_can_join_through_any_member_and_all_learn_its_address() {
 async fn nodes_that_change_their_addresses_one_by_one_find_each_other_again() {
     let (one, two) = linked_pair().await;
     wait_linked(&[&one, &two]).await;
-    let (was_one, was_two) = (one.peer_address(), two.peer_address());
+    let was_one = one.peer_address();
+    let was_two = two.peer_address();
     let two = two.stop().await.start(&[]).await;
     wait_linked(&[&one, &two]).await;
     let one = one.stop().await.start(&[]).await;
@@ -64,7 +65,9 @@ async fn nodes_that_all_changed_addresses_reconnect_if_given_one_new_address() {
     let two = ClusterNode::start("n2", &[&one]).await;
     let three = ClusterNode::start("n3", &[&one]).await;
     wait_linked(&[&one, &two, &three]).await;
-    let (one, two, three) = (one.stop().await, two.stop().await, three.stop().await);
+    let one = one.stop().await;
+    let two = two.stop().await;
+    let three = three.stop().await;
     let three = three.start(&[]).await;
     let one = one.start(&[&three]).await;
     let two = two.start(&[&one]).await;
@@ -81,9 +84,12 @@ async fn nodes_find_each_other_without_join_addresses_after_all_were_stopped() {
     let three = ClusterNode::start("n3", &[&one]).await;
     wait_linked(&[&one, &two, &three]).await;
     let address = one.node.peer.unwrap();
-    let (one, two, three) = (one.stop().await, two.stop().await, three.stop().await);
+    let one = one.stop().await;
+    let two = two.stop().await;
+    let three = three.stop().await;
     let one = one.start_on(address).await;
-    let (two, three) = (two.start(&[]).await, three.start(&[]).await);
+    let two = two.start(&[]).await;
+    let three = three.start(&[]).await;
     wait_linked(&[&one, &two, &three]).await;
     for member in [one, two, three] {
         member.stop().await;

@@ -165,7 +165,8 @@ async fn a_code_that_was_used_on_both_sides_of_a_partition_signs_in_nobody() {
     })
     .await;
     cut_link(&one, &two).await;
-    let (mut phone, mut thief) = (one.connect().await, two.connect().await);
+    let mut phone = one.connect().await;
+    let mut thief = two.connect().await;
     for client in [&mut phone, &mut thief] {
         client.user_join(json!({"ticket": code})).await;
     }
@@ -364,10 +365,12 @@ async fn no_list_shows_a_secret_again_or_the_hash_of_a_password() {
 #[tokio::test]
 async fn a_token_counts_after_a_change_of_the_secret_only_while_an_option_names_the_former_one() {
     let space = Workspace::new();
-    let (old, new) = (space.path("old"), space.path("new"));
+    let old = space.path("old");
+    let new = space.path("new");
     std::fs::write(&old, [b'o'; 32]).unwrap();
     std::fs::write(&new, [b'n'; 32]).unwrap();
-    let (old, new) = (path_str(&old), path_str(&new));
+    let old = path_str(&old);
+    let new = path_str(&new);
     let sign_in_with = async |options: &[&str], claim: Value| {
         let node = space.node("n1", options);
         let mut client = Client::connect(node.address().parse().unwrap()).await;
@@ -388,7 +391,8 @@ async fn a_token_counts_after_a_change_of_the_secret_only_while_an_option_names_
 #[tokio::test]
 async fn chat_up_takes_the_former_secret_too() {
     let space = Workspace::new();
-    let (secret, former) = (space.path(".local/share/chat/secret"), space.path("former"));
+    let secret = space.path(".local/share/chat/secret");
+    let former = space.path("former");
     let sign_in_with = async |options: &[&str], claim: Value| {
         let chat = space.start(
             "chat",

@@ -51,11 +51,13 @@ fn other_secret(space: &Workspace) -> String {
 
 #[test]
 fn a_chat_that_is_set_up_well_has_no_problem_and_no_warning() {
-    let (space, files) = (Workspace::new(), CertificateFiles::new());
+    let space = Workspace::new();
+    let files = CertificateFiles::new();
     files.renew();
     let n1 = space.node("n1", &["--keep-free", "1MiB"]);
     let _n2 = space.node("n2", &["--join", &n1.peer_address(), "--keep-free", "1MiB"]);
-    let (certificate, key) = (files.certificate(), files.key());
+    let certificate = files.certificate();
+    let key = files.key();
     let tls = [
         "--tls-cert",
         path_str(&certificate),

@@ -30,7 +30,8 @@ fn exchange(address: &str, text: &str, words: &str) -> TcpStream {
 
 #[test]
 fn a_taken_port_and_a_missing_certificate_are_named_with_their_option() {
-    let (space, taken) = (Workspace::new(), TcpListener::bind("127.0.0.1:0").unwrap());
+    let space = Workspace::new();
+    let taken = TcpListener::bind("127.0.0.1:0").unwrap();
     let taken = taken.local_addr().unwrap().to_string();
     let run = |option| space.run("chat-web", &["--listen", "127.0.0.1:0", option, &taken]);
     run("--ssh").assert_error(1, &["is taken", "--ssh"]);

@@ -300,7 +300,8 @@ fn time_without_any_reachable_node_does_not_count_as_waiting() {
 fn a_changed_file_is_found_and_a_lost_one_if_it_had_two_copies() {
     use crate::judge::files::{StoredFile, check};
     let found = |copies, served: Result<&[u8], &str>| {
-        let (path, hash) = ("/files/a".to_owned(), blake3::hash(b"plan"));
+        let path = "/files/a".to_owned();
+        let hash = blake3::hash(b"plan");
         let served = served.map(<[u8]>::to_vec).map_err(str::to_owned);
         check(&StoredFile { path, hash, copies }, "n1", &served).map(|found| found.kind)
     };

@@ -65,10 +65,8 @@ fn the_reader_accepts_a_correct_move_to_another_node() {
     let mut reading = TestReader::start();
     reading.live(message_frame("a.1", 10, "n1-a", 1));
     reading.live(message_frame("a.2", 20, "n2-b", 1));
-    let [three, four] = [
-        message_frame("a.3", 30, "n2-b", 2),
-        message_frame("a.4", 40, "n1-a", 3),
-    ];
+    let three = message_frame("a.3", 30, "n2-b", 2);
+    let four = message_frame("a.4", 40, "n1-a", 3);
     reading.merge(&[three.clone(), four], json!({"n1-a": 3, "n2-b": 2}), false);
     // Two nodes have accepted this message, so it moves to the earlier of its two positions.
     reading.live(message_frame("a.4", 35, "n2-b", 3));

@@ -131,7 +131,8 @@ async fn wait_for_marker(node: &Node, sent: &Value) {
 
 #[tokio::test]
 async fn new_messages_of_the_room_are_posted_signed_whichever_node_they_were_written_on() {
-    let ((one, two), receiver) = (linked_pair().await, Receiver::start().await);
+    let (one, two) = linked_pair().await;
+    let receiver = Receiver::start().await;
     let mut alice = one.user_in("alice", "ops").await;
     alice.say("ops", "before the webhook").await;
     let key = forward_ops(&one.node.shared().config.data, &receiver.url(), &[]).await;
@@ -142,10 +143,8 @@ async fn new_messages_of_the_room_are_posted_signed_whichever_node_they_were_wri
 
     let posted = receiver.next().await;
     assert!(posted.head.starts_with("POST /in?key=sesame HTTP/1.1\r\n"));
-    let (id, time) = (
-        posted.header("webhook-id"),
-        posted.header("webhook-timestamp"),
-    );
+    let id = posted.header("webhook-id");
+    let time = posted.header("webhook-timestamp");
     let signed = format!("{id}.{time}.{}", posted.body);
     let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &key), signed.as_bytes());
     assert_eq!(
@@ -164,7 +163,8 @@ async fn new_messages_of_the_room_are_posted_signed_whichever_node_they_were_wri
 
 #[tokio::test]
 async fn undelivered_messages_follow_in_order_after_a_restart() {
-    let (node, receiver) = (TestNode::start().await, Receiver::start().await);
+    let node = TestNode::start().await;
+    let receiver = Receiver::start().await;
     let mut alice = node.user_in("alice", "ops").await;
     forward_ops(data(&node), &receiver.url(), &[]).await;
     let mut ids = Vec::new();
@@ -198,7 +198,8 @@ async fn undelivered_messages_follow_in_order_after_a_restart() {
 
 #[tokio::test]
 async fn with_a_word_only_messages_that_begin_with_it_are_posted_but_not_the_bots_own() {
-    let (node, receiver) = (TestNode::start().await, Receiver::start().await);
+    let node = TestNode::start().await;
+    let receiver = Receiver::start().await;
     let mut alice = node.user_in("alice", "ops").await;
     forward_ops(data(&node), &receiver.url(), &["--word", "!deploy"]).await;
     let app = json!({"type": "app", "name": "bot", "rooms": ["ops"]});
@@ -226,7 +227,8 @@ async fn with_a_word_only_messages_that_begin_with_it_are_posted_but_not_the_bot
 
 #[tokio::test]
 async fn another_word_keeps_the_secret_and_posts_no_earlier_message() {
-    let (node, receiver) = (TestNode::start().await, Receiver::start().await);
+    let node = TestNode::start().await;
+    let receiver = Receiver::start().await;
     let mut alice = node.user_in("alice", "ops").await;
     let key = forward_ops(data(&node), &receiver.url(), &["--word", "!deploy"]).await;
     let skipped = alice.say("ops", "!release last week").await;
@@ -242,7 +244,8 @@ async fn another_word_keeps_the_secret_and_posts_no_earlier_message() {
 
 #[tokio::test]
 async fn an_address_of_this_machine_is_refused_unless_the_operator_names_it() {
-    let (node, receiver) = (TestNode::start().await, Receiver::start().await);
+    let node = TestNode::start().await;
+    let receiver = Receiver::start().await;
     node.user_in("alice", "ops").await;
     let by_name = receiver.url().replace("127.0.0.1", "localhost");
     for url in [receiver.url(), by_name] {
@@ -258,7 +261,8 @@ async fn an_address_of_this_machine_is_refused_unless_the_operator_names_it() {
 
 #[tokio::test]
 async fn posting_stops_when_the_room_becomes_private() {
-    let (node, receiver) = (TestNode::start().await, Receiver::start().await);
+    let node = TestNode::start().await;
+    let receiver = Receiver::start().await;
     node.user_in("alice", "ops").await;
     forward_ops(data(&node), &receiver.url(), &[]).await;
     let close = json!({"type": "access", "room": "ops", "access": "closed", "keep": ["alice"]});
@@ -281,7 +285,8 @@ async fn posting_stops_when_the_room_becomes_private() {
 
 #[tokio::test]
 async fn another_node_takes_over_behind_the_last_delivery() {
-    let (one, receiver) = (ClusterNode::start("n1", &[]).await, Receiver::start().await);
+    let one = ClusterNode::start("n1", &[]).await;
+    let receiver = Receiver::start().await;
     let tuning = Tuning {
         shares_loopback: true,
         ..Tuning::default()
@@ -301,7 +306,8 @@ async fn another_node_takes_over_behind_the_last_delivery() {
 
 #[tokio::test]
 async fn the_answer_410_ends_the_webhook_on_all_nodes_and_the_audit_log_says_why() {
-    let ((one, two), receiver) = (linked_pair().await, Receiver::start().await);
+    let (one, two) = linked_pair().await;
+    let receiver = Receiver::start().await;
     let mut alice = one.user_in("alice", "ops").await;
     let folder = &one.node.shared().config.data;
     forward_ops(folder, &receiver.url(), &[]).await;
@@ -318,7 +324,8 @@ async fn the_answer_410_ends_the_webhook_on_all_nodes_and_the_audit_log_says_why
 
 #[tokio::test]
 async fn a_webhook_that_has_to_wait_long_is_an_alarm_until_it_is_changed() {
-    let (node, receiver) = (TestNode::start().await, Receiver::start().await);
+    let node = TestNode::start().await;
+    let receiver = Receiver::start().await;
     let mut alice = node.user_in("alice", "ops").await;
     forward_ops(data(&node), &receiver.url(), &[]).await;
     alice.say("ops", "patience").await;
@@ -339,7 +346,8 @@ async fn a_webhook_that_has_to_wait_long_is_an_alarm_until_it_is_changed() {
 
 #[tokio::test]
 async fn a_login_in_the_url_is_sent_as_basic_authentication_and_never_shown() {
-    let (node, receiver) = (TestNode::start().await, Receiver::start().await);
+    let node = TestNode::start().await;
+    let receiver = Receiver::start().await;
     let mut alice = node.user_in("alice", "ops").await;
     let url = receiver.url().replace("://", "://ci:hunter%2F2@");
     forward_ops(data(&node), &url, &[]).await;
@@ -392,8 +400,10 @@ fn send(space: &Workspace, node: &RunningProgram, text: &str) {
 
 #[tokio::test]
 async fn an_https_receiver_gets_messages_only_with_a_trusted_certificate() {
-    let (space, receiver) = (Workspace::new(), Receiver::start().await);
-    let (trusted, untrusted) = (acceptor(&space, true), acceptor(&space, false));
+    let space = Workspace::new();
+    let receiver = Receiver::start().await;
+    let trusted = acceptor(&space, true);
+    let untrusted = acceptor(&space, false);
     let node = start_node(&space, &[]);
     let url = receiver
         .url()
@@ -408,11 +418,14 @@ async fn an_https_receiver_gets_messages_only_with_a_trusted_certificate() {
 
 #[tokio::test]
 async fn a_proxy_gets_the_checked_address_and_the_receiver_its_name() {
-    let (space, proxy) = (Workspace::new(), Receiver::start().await);
-    let (trusted, receiver) = (acceptor(&space, true), Receiver::start().await);
+    let space = Workspace::new();
+    let proxy = Receiver::start().await;
+    let trusted = acceptor(&space, true);
+    let receiver = Receiver::start().await;
     let variable = format!("http://me:hunter2@{}", proxy.0.local_addr().unwrap());
     let node = start_node(&space, &[("HTTPS_PROXY", &variable)]);
-    let (folder, address) = (space.path("n1"), receiver.0.local_addr().unwrap());
+    let folder = space.path("n1");
+    let address = receiver.0.local_addr().unwrap();
     let url = format!("https://localhost:{}/in", address.port());
     forward(&folder, &["bot", "--room", "ops", "--to", &url])
         .await
@@ -444,7 +457,8 @@ async fn a_proxy_gets_the_checked_address_and_the_receiver_its_name() {
 
 #[tokio::test]
 async fn a_proxy_gets_a_name_only_if_the_operator_has_allowed_all_addresses() {
-    let (space, proxy) = (Workspace::new(), Receiver::start().await);
+    let space = Workspace::new();
+    let proxy = Receiver::start().await;
     let variable = proxy.0.local_addr().unwrap().to_string();
     let node = start_node(&space, &[("http_proxy", &variable)]);
     let by_address = proxy.url();
@@ -467,7 +481,8 @@ async fn a_proxy_gets_a_name_only_if_the_operator_has_allowed_all_addresses() {
 
 #[tokio::test]
 async fn plain_http_passes_a_proxy_that_opens_tunnels_only_for_https() {
-    let (space, proxy) = (Workspace::new(), Receiver::start().await);
+    let space = Workspace::new();
+    let proxy = Receiver::start().await;
     let address = proxy.0.local_addr().unwrap();
     let node = start_node(&space, &[("HTTP_PROXY", &address.to_string())]);
     let url = proxy.url().replace("127.0.0.1", "localhost");

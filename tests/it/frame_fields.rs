@@ -70,7 +70,8 @@ async fn json_nested_16_levels_deep_is_accepted_and_17_levels_are_refused() {
     let node = TestNode::start().await;
     let mut alice = node.user("alice").await;
     let nested = |depth: usize| {
-        let (open, close) = ("[".repeat(depth - 1), "]".repeat(depth - 1));
+        let open = "[".repeat(depth - 1);
+        let close = "]".repeat(depth - 1);
         format!(r#"{{"type":"ping","x":{open}{close}}}"#)
     };
     alice.write(format!("{}\n", nested(16)).as_bytes()).await;

@@ -14,7 +14,8 @@ use crate::web_support::{Browser, bridge_to};
 
 /// Returns a field of all items on all pages.
 async fn read_pages(client: &mut Client, request: &str, items: &str, field: &str) -> Vec<String> {
-    let (mut all, mut after) = (Vec::new(), Value::Null);
+    let mut all = Vec::new();
+    let mut after = Value::Null;
     loop {
         let page = accepted(client, json!({"type": request, "after": after})).await;
         let items = page[items].as_array().unwrap().iter();

@@ -72,7 +72,8 @@ fn damage(chance: &mut Rng, line: &str, other: &str) -> Vec<u8> {
 /// Counts panics in the node's own code, but not the tests' failed assertions.
 fn count_panics() -> Arc<AtomicUsize> {
     let count = Arc::new(AtomicUsize::new(0));
-    let (counted, before) = (Arc::clone(&count), std::panic::take_hook());
+    let counted = Arc::clone(&count);
+    let before = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |info| {
         if info
             .location()
@@ -153,7 +154,8 @@ async fn send_lines(
         while sent < left {
             let mut bytes = Vec::new();
             for _ in 0..50.min(left - sent) {
-                let (one, other) = (chance.index(frames.len()), chance.index(frames.len()));
+                let one = chance.index(frames.len());
+                let other = chance.index(frames.len());
                 bytes.extend(damage(chance, &frames[one], &frames[other]));
                 sent += 1;
             }

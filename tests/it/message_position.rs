@@ -52,7 +52,8 @@ async fn a_message_accepted_on_both_sides_of_a_partition_moves_to_its_earlier_pl
         }
         told.push(positions(&client.drain_frames().await, &first["id"]));
     }
-    let (earlier, later) = (position(&first), position(&second));
+    let earlier = position(&first);
+    let later = position(&second);
     assert_eq!(told[0], std::slice::from_ref(&earlier), "not moved on n1");
     for there in &told[1..] {
         assert_eq!(*there, [later.clone(), earlier.clone()], "moved on n2");
@@ -107,7 +108,8 @@ async fn a_message_over_5_s_late_behind_newer_messages_is_marked_late() {
             .map(|m| (m["text"].clone(), m["late"] == true));
         marks.collect::<Vec<_>>()
     };
-    let (before, meanwhile) = (json!("from before"), json!("meanwhile"));
+    let before = json!("from before");
+    let meanwhile = json!("meanwhile");
     assert_eq!(
         marks(&here),
         [(before.clone(), true), (meanwhile.clone(), false)]

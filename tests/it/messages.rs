@@ -56,7 +56,8 @@ async fn an_acknowledgement_contains_the_number_of_copies_and_the_message_id() {
 async fn messages_sent_without_a_nonce_get_different_nonces() {
     let node = TestNode::start().await;
     let mut alice = node.user_in("alice", "lobby").await;
-    let (one, two) = (alice.say("lobby", "x").await, alice.say("lobby", "x").await);
+    let one = alice.say("lobby", "x").await;
+    let two = alice.say("lobby", "x").await;
     assert_ne!(one["nonce"], two["nonce"]);
     assert_ne!(one["id"], two["id"]);
 }
@@ -168,7 +169,8 @@ async fn an_edit_sent_again_with_the_same_nonce_is_applied_once() {
     let mut alice = node.user_in("alice", "lobby").await;
     let id = alice.say("lobby", "x").await["id"].clone();
     let edit = json!({"type": "edit", "room": "lobby", "id": id, "text": "y", "nonce": "e1"});
-    let (one, two) = (alice.request(edit.clone()).await, alice.request(edit).await);
+    let one = alice.request(edit.clone()).await;
+    let two = alice.request(edit).await;
     assert_eq!((&one["seq"], &one["ts"]), (&two["seq"], &two["ts"]));
 }
 
@@ -207,7 +209,8 @@ async fn the_whole_history_can_be_read_backwards_and_forwards() {
     }
     assert_eq!(back, all);
 
-    let (mut forth, mut after) = (Vec::new(), json!(0));
+    let mut forth = Vec::new();
+    let mut after = json!(0);
     loop {
         let page = alice
             .request(json!({"type": "history", "room": "lobby", "after": after}))

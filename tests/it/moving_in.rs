@@ -42,10 +42,8 @@ async fn an_open_chat_is_upgraded_everybody_claims_their_name_and_it_is_closed()
     assert_eq!(bob.request(topic).await["type"], "topic");
     let tokens = [&alice, &bob].map(|person| person.session["token"].clone());
     let uids = [alice.uid(), bob.uid()];
-    let (data, now) = (
-        one.node.shared().config.data.clone(),
-        one.node.shared().now().0,
-    );
+    let data = one.node.shared().config.data.clone();
+    let now = one.node.shared().now().0;
 
     // The first node is upgraded, but the second one is not, so nobody can choose a password yet.
     let stopped = one.stop().await;

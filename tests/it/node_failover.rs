@@ -129,7 +129,8 @@ impl Clients {
         let mut terminal = Terminal::start(home, "terminal", &addresses, (100, 40));
         terminal.wait_for_text("connected to n1");
         let all = nodes.iter().map(|n| n.address()).collect::<Vec<_>>();
-        let (all, name) = (all.join(","), ["--name", "tail"]);
+        let all = all.join(",");
+        let name = ["--name", "tail"];
         let follow = ["tail", "--node", &all, "--room", "lobby", "--json", "-f"];
         let tail = space.start("chat", &[&follow[..], &name].concat());
         let web: SocketAddr = bridge.ready["web"].as_str().unwrap().parse().unwrap();
@@ -156,8 +157,10 @@ impl Clients {
 
     /// Waits until every client has received `text`, and returns the time at which each of them received it.
     async fn wait_all_show(self, text: &'static str) -> (Clients, [(&'static str, Instant); 4]) {
-        let (mut terminal, mut tail) = (self.terminal, self.tail);
-        let (mut socket, mut poll) = (self.socket, self.poll);
+        let mut terminal = self.terminal;
+        let mut tail = self.tail;
+        let mut socket = self.socket;
+        let mut poll = self.poll;
         let terminal = spawn_blocking(move || {
             terminal.wait_for_text(text);
             (terminal, Instant::now())
@@ -189,8 +192,10 @@ impl Clients {
             (poll, Instant::now())
         };
         let (terminal, tail, socket, poll) = tokio::join!(terminal, tail, socket, poll);
-        let ((terminal, at_terminal), (tail, at_tail)) = (terminal.unwrap(), tail.unwrap());
-        let ((socket, at_socket), (poll, at_poll)) = (socket, poll);
+        let (terminal, at_terminal) = terminal.unwrap();
+        let (tail, at_tail) = tail.unwrap();
+        let (socket, at_socket) = socket;
+        let (poll, at_poll) = poll;
         let shown_at = [
             ("terminal", at_terminal),
             ("tail", at_tail),

@@ -132,7 +132,8 @@ async fn a_killed_node_keeps_acknowledged_messages_and_stores_resent_messages_on
 
 /// Returns the nonces of all messages in the lobby, in order.
 async fn nonces(client: &mut Client) -> Vec<String> {
-    let (mut found, mut after) = (Vec::new(), json!(0));
+    let mut found = Vec::new();
+    let mut after = json!(0);
     loop {
         let ask = json!({"type": "history", "room": "lobby", "after": after, "limit": 200});
         let page = client.request(ask).await;
@@ -169,7 +170,8 @@ async fn other_programs_may_look_into_the_files_of_a_running_node() {
     })
     .await;
     let looking = ["log.sqlite3", "search.sqlite3"].map(|file| {
-        let (file, done) = (folder.path().join("n1").join(file), Arc::clone(&done));
+        let file = folder.path().join("n1").join(file);
+        let done = Arc::clone(&done);
         std::thread::spawn(move || {
             while !done.load(Ordering::Relaxed) {
                 assert!(count_tables(&file).unwrap() > 0);

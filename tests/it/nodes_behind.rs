@@ -134,7 +134,8 @@ async fn a_new_node_that_reaches_nobody_says_why_and_begins_a_chat_only_when_tol
     let space = Workspace::new();
     let nobody = reusable_address().to_string();
     let start = |name| space.node(name, &["--join", &nobody]);
-    let (one, two) = (start("n1"), start("n2"));
+    let one = start("n1");
+    let two = start("n2");
     let sign_in = json!({"type": "user_join", "name": "alice"});
     let refused = connect(&one).await.request(sign_in.clone()).await;
     assert_eq!(refused["code"], "unavailable");
@@ -177,7 +178,8 @@ async fn restore_with_an_expired_message() -> (tempfile::TempDir, Config) {
     )
     .await;
     let folder = tempfile::tempdir().unwrap();
-    let (file, mut config) = (folder.path().join("backup"), support::config(&folder));
+    let file = folder.path().join("backup");
+    let mut config = support::config(&folder);
     backup::save(data(&one), &file, None, &mut |_| {}).unwrap();
     one.stop().await;
     backup::restore(&file, &config.data).unwrap();

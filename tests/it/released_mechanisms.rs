@@ -22,7 +22,8 @@ use crate::support::{DEADLINE, TestNode};
 
 #[test]
 fn a_program_reads_a_channel_with_the_former_methods() {
-    let (hub, lobby) = (Hub::default(), RoomName::parse("lobby").unwrap());
+    let hub = Hub::default();
+    let lobby = RoomName::parse("lobby").unwrap();
     let mut entry = hub.enter(&ChannelKey::Room(lobby.clone()));
     std::task::Waker::from(Arc::new(Signal::to_task())).wake();
     let mut memberships = Memberships::of(Signal::to_task().into());
@@ -112,7 +113,8 @@ async fn a_link_of_a_program_gets_each_message_and_hears_that_the_node_stops() {
 
 /// Opens a store without a thread in `folder`, and submits the message "hello" for the lobby. Commits nothing yet.
 fn store_with_hello(folder: &Path) -> (ByHand, Store, Commits) {
-    let (data, marks) = (folder.join("data"), folder.join("marks"));
+    let data = folder.join("data");
+    let marks = folder.join("marks");
     let clock = ManualClock::at(Ts(1_000_000));
     let (writer, store, commits) = ByHand::open(&data, &marks, "n1", clock).unwrap();
     let _receipt = store.submit(Deed {
@@ -150,7 +152,8 @@ async fn commit(mut writer: ByHand) -> ByHand {
 
 #[tokio::test]
 async fn a_publisher_publishes_commits_when_its_owner_asks() {
-    let (node, folder) = (TestNode::start().await, tempfile::tempdir().unwrap());
+    let node = TestNode::start().await;
+    let folder = tempfile::tempdir().unwrap();
     let mut bob = node.user_in("bob", "lobby").await;
     let (writer, _store, commits) = store_with_hello(folder.path());
     let mut publisher = Publisher::new(Arc::downgrade(node.node.shared()), commits);
@@ -164,7 +167,8 @@ async fn a_publisher_publishes_commits_when_its_owner_asks() {
 
 #[tokio::test]
 async fn a_started_delivery_publishes_commits_until_the_store_closes() {
-    let (node, folder) = (TestNode::start().await, tempfile::tempdir().unwrap());
+    let node = TestNode::start().await;
+    let folder = tempfile::tempdir().unwrap();
     let mut bob = node.user_in("bob", "lobby").await;
     let (writer, store, commits) = store_with_hello(folder.path());
     let ended = Delivery::start(node.node.shared(), commits);
@@ -177,7 +181,9 @@ async fn a_started_delivery_publishes_commits_until_the_store_closes() {
 
 #[test]
 fn a_datagram_opens_only_with_its_key_and_enters_only_once() {
-    let (me, sender, address) = (Incarnation(1), Incarnation(2), ([127, 0, 0, 1], 9).into());
+    let me = Incarnation(1);
+    let sender = Incarnation(2);
+    let address = ([127, 0, 0, 1], 9).into();
     let head = Head {
         kind: Kind::Gossip,
         from: sender,
@@ -193,7 +199,8 @@ fn a_datagram_opens_only_with_its_key_and_enters_only_once() {
     assert_eq!(door.enter(address, &head), Entry::Take);
     assert_eq!(door.enter(address, &head), Entry::Replayed);
     assert_eq!(door.who(address), sender);
-    let (to, stale) = (sender, true);
+    let to = sender;
+    let stale = true;
     let restarted = Door::new(Incarnation(3)).enter(address, &head);
     assert_eq!(restarted, Entry::Greet { to, stale });
 }

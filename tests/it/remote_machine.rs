@@ -34,7 +34,8 @@ impl RemoteMachine {
             name: format!("chat-it-{number:08x}"),
             here: address(1),
         };
-        let (name, cable) = (&machine.name, format!("ci{number:08x}"));
+        let name = &machine.name;
+        let cable = format!("ci{number:08x}");
         ip(&format!("netns add {name}"));
         ip(&format!(
             "link add {cable} type veth peer name cable netns {name}"

@@ -147,10 +147,8 @@ impl ResumingReader {
     }
 
     fn handle_message(&mut self, message: &Value, paged: bool) {
-        let (origin, seq) = (
-            message["origin"].as_str().unwrap(),
-            message["seq"].as_i64().unwrap(),
-        );
+        let origin = message["origin"].as_str().unwrap();
+        let seq = message["seq"].as_i64().unwrap();
         if paged && seq <= self.since[origin].as_i64().unwrap() {
             return;
         }
@@ -212,7 +210,8 @@ async fn joining_a_room_again_loses_and_repeats_no_live_messages() {
             .parse::<i64>()
             .unwrap()
     };
-    let (mut newest, mut joins) = (-1, 0);
+    let mut newest = -1;
+    let mut joins = 0;
     bob.send(json!({"type": "join", "room": "lobby"})).await;
     while newest < 1999 {
         let frame = bob.next_any().await.unwrap();

@@ -50,7 +50,8 @@ async fn store_daily_logs(node: &Node) {
     let mut events = Vec::new();
     for day in (1..=DAYS).rev() {
         for index in 0..NODES {
-            let (origin, ts) = (format!("c{index}-{day}"), days_ago(node, day) + 2 * index);
+            let origin = format!("c{index}-{day}");
+            let ts = days_ago(node, day) + 2 * index;
             events.push(event(&origin, 1, ts, "lobby"));
             events.extend((index == 0).then(|| event(&origin, 2, ts + 1, "quiet")));
         }
@@ -200,7 +201,8 @@ async fn many_late_messages_of_long_ago_come_in_pages_whose_since_is_accepted() 
 
 #[tokio::test]
 async fn a_node_that_lacks_retired_events_leaves_the_clients_entry_as_it_is() {
-    let (complete, lagging) = (old_node().await, old_node().await);
+    let complete = old_node().await;
+    let lagging = old_node().await;
     store(
         &complete.node,
         vec![event("away-1", 1, days_ago(&complete.node, 10), "lobby")],
@@ -242,10 +244,8 @@ async fn a_read_marker_has_rows_only_for_the_recent_logs_of_its_room() {
             .await;
         assert_eq!(moved["type"], "ok");
     }
-    let (uid, room) = (
-        Uid::parse(&alice.uid()).unwrap(),
-        RoomKey::Room(RoomName::parse("quiet").unwrap()),
-    );
+    let uid = Uid::parse(&alice.uid()).unwrap();
+    let room = RoomKey::Room(RoomName::parse("quiet").unwrap());
     let stored = node
         .node
         .shared()

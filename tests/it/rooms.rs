@@ -64,7 +64,8 @@ async fn a_connection_that_quits_or_breaks_leaves_its_rooms() {
 #[tokio::test]
 async fn only_one_of_two_simultaneous_joins_is_reported_as_creating_the_room() {
     let node = TestNode::start().await;
-    let (mut alice, mut bob) = (node.user("alice").await, node.user("bob").await);
+    let mut alice = node.user("alice").await;
+    let mut bob = node.user("bob").await;
     let (one, other) = tokio::join!(alice.join("romo"), bob.join("romo"));
     let created = [&one, &other].map(|room| room["created"] == true);
     assert!(created[0] != created[1], "{one} {other}");
@@ -291,7 +292,8 @@ async fn users_in_a_room_of_over_100_are_announced_in_batches() {
         crowd.push(node.user_in(&format!("u{n}"), "lobby").await);
     }
     let mut seen = std::collections::BTreeSet::from([watcher.uid()]);
-    let (mut singles, mut total) = (0, 0);
+    let mut singles = 0;
+    let mut total = 0;
     while seen.len() < 121 {
         let frame = watcher.next_any().await.unwrap();
         if apply_presence(&mut seen, &frame) {

@@ -10,10 +10,8 @@ pub struct SickDisk(PathBuf);
 impl SickDisk {
     /// Starts a node as [`Workspace::node`] does.
     pub fn node(space: &Workspace, name: &str, more: &[&str]) -> (RunningProgram, SickDisk) {
-        let (library, fault) = (
-            space.path(&format!("{name}.so")),
-            space.path(&format!("{name}.fault")),
-        );
+        let library = space.path(&format!("{name}.so"));
+        let fault = space.path(&format!("{name}.fault"));
         let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/it/sick_disk.c");
         let mut compiler = Command::new("cc");
         compiler

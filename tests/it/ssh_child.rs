@@ -37,12 +37,14 @@ struct Server {
 
 impl Server {
     fn start() -> Server {
-        let (runtime, top) = (Runtime::new().unwrap(), tempfile::tempdir().unwrap());
+        let runtime = Runtime::new().unwrap();
+        let top = tempfile::tempdir().unwrap();
         let node = runtime.block_on(TestNode::start());
         let alice = runtime.block_on(member(&node.node, "alice"));
         std::fs::create_dir(top.path().join("key")).unwrap();
         let listener = runtime.block_on(async { UnixListener::bind(top.path().join("socket")) });
-        let (listener, address) = (listener.unwrap(), node.node.listen);
+        let listener = listener.unwrap();
+        let address = node.node.listen;
         let (tie, ties) = mpsc::channel(16);
         runtime.spawn(async move {
             while let Ok((child, _)) = listener.accept().await {
@@ -131,10 +133,8 @@ impl Server {
 async fn relay(child: UnixStream, node: SocketAddr, ties: mpsc::Sender<Value>) -> Option<()> {
     let (from_child, mut to_child) = child.into_split();
     let (from_node, mut to_node) = TcpStream::connect(node).await.ok()?.into_split();
-    let (mut from_child, mut from_node) = (
-        BufReader::new(from_child).lines(),
-        BufReader::new(from_node).lines(),
-    );
+    let mut from_child = BufReader::new(from_child).lines();
+    let mut from_node = BufReader::new(from_node).lines();
     loop {
         let for_child = tokio::select! {
             line = from_node.next_line() => line.ok()??,
@@ -272,7 +272,8 @@ fn an_image_is_shown_as_half_blocks_and_cannot_be_saved() {
     let stripes = RgbImage::from_fn(64, 32, |x, y| Rgb([4 * x as u8, 8 * y as u8, 0]));
     stripes.write_to(&mut png, ImageFormat::Png).unwrap();
     server.ask_as_alice(json!({"type": "join", "room": "lobby"}));
-    let (node, alice) = (server.node.node.listen, &mut server.alice);
+    let node = server.node.node.listen;
+    let alice = &mut server.alice;
     server
         .runtime
         .block_on(at_node::post(node, alice, "lobby", "n1", png.get_ref()));

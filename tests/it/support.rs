@@ -45,7 +45,8 @@ pub fn test_secret(letter: u8) -> Secret {
 /// Returns [`test_secret`] as a text, for a node in another process.
 pub fn test_secret_text(letter: u8) -> String {
     // Every test has its own process under cargo-nextest, and its own thread under `cargo test`.
-    let (process, thread) = (std::process::id(), std::thread::current().id());
+    let process = std::process::id();
+    let thread = std::thread::current().id();
     format!(
         "{}-{process}-{thread:?}",
         char::from(letter).to_string().repeat(32)
@@ -150,7 +151,8 @@ impl TestNode {
 /// down. The ports are handed out in turn, because a port looks free until its test has bound it.
 pub fn reusable_address() -> SocketAddr {
     const PORTS: u16 = 22_000;
-    let (counter, mut last) = (lock_among_tests("last-port"), [0; 2]);
+    let counter = lock_among_tests("last-port");
+    let mut last = [0; 2];
     if counter.read_exact_at(&mut last, 0).is_err() {
         // The tests of another checkout should not begin at the same port.
         getrandom::fill(&mut last).unwrap();

@@ -29,8 +29,10 @@ fn https_url(chat: &Chat) -> String {
 #[test]
 fn a_self_signed_certificate_of_the_wrong_kind_is_explained() {
     let space = Workspace::new();
-    let (certificate, key) = (space.path("cert.pem"), space.path("key.pem"));
-    let (certificate, key) = (path_str(&certificate), path_str(&key));
+    let certificate = space.path("cert.pem");
+    let key = space.path("key.pem");
+    let certificate = path_str(&certificate);
+    let key = path_str(&key);
     let request =
         "req -x509 -newkey ed25519 -noenc -subj /CN=localhost -addext subjectAltName=DNS:localhost";
     let mut openssl = std::process::Command::new("openssl");
@@ -146,10 +148,8 @@ fn a_terminal_names_the_node_behind_the_bridge_and_notices_when_none_is_left() {
     let nodes = format!("{},{}", one.address(), two.address());
     let bridge = space.start("chat-web", &["--listen", "127.0.0.1:0", "--node", &nodes]);
     let web_url = format!("http://{}/", bridge.ready["web"].as_str().unwrap());
-    let (home, arguments) = (
-        HomeDir::new(),
-        [&web_url, "--name", "tina"].map(str::to_owned),
-    );
+    let home = HomeDir::new();
+    let arguments = [&web_url, "--name", "tina"].map(str::to_owned);
     let mut terminal = Terminal::run(&home, &arguments, (100, 24), &[]);
     terminal.wait_for_text("connected to n1");
     space

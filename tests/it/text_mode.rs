@@ -207,7 +207,8 @@ async fn a_script_that_runs_repeatedly_keeps_its_user_name() {
     for waits in [true, true, false, false, true] {
         run_script(&node, "cron\nbackup done\n", waits).await;
         let message = bob.next("new_message").await;
-        let (from, said) = (&message["from"], &message["text"]);
+        let from = &message["from"];
+        let said = &message["text"];
         assert_eq!((from, said), (&json!("cron"), &json!("backup done")));
     }
     node.stop().await;
@@ -219,7 +220,8 @@ async fn a_script_with_a_taken_name_sends_under_a_free_name() {
     let mut cron = node.user_in("cron", "lobby").await;
     let told = run_script(&node, "cron\nfinished\n", true).await;
     let message = cron.next("new_message").await;
-    let (from, said) = (&message["from"], &message["text"]);
+    let from = &message["from"];
+    let said = &message["text"];
     assert_eq!((from, said), (&json!("cron-2"), &json!("finished")));
     let renamed = "-- the name cron is taken, so you are cron-2";
     assert!(told.contains(&renamed.to_owned()), "{told:#?}");
@@ -254,7 +256,8 @@ async fn a_script_can_join_a_room_send_messages_and_disconnect() {
     script.writer.shutdown().await.unwrap();
     for text in ["backup done", "/etc is saved"] {
         let message = bob.next("new_message").await;
-        let (from, said) = (&message["from"], &message["text"]);
+        let from = &message["from"];
+        let said = &message["text"];
         assert_eq!((from, said), (&json!("cron"), &json!(text)));
     }
     assert_eq!(bob.next("topic").await["topic"], "all is well");

@@ -20,7 +20,8 @@ async fn a_real_node_answers_as_the_transcripts_say() {
 }
 
 async fn replay(node: &TestNode, steps: &[Step]) {
-    let (mut alice, mut bob) = (node.connect().await, node.connect().await);
+    let mut alice = node.connect().await;
+    let mut bob = node.connect().await;
     let mut bindings = Bindings::default();
     for step in steps {
         // A missing frame ends in the client's timeout, which does not name the step.

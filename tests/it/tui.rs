@@ -15,7 +15,8 @@ const END: &str = "\x1b[F";
 #[tokio::test(flavor = "multi_thread")]
 async fn two_terminals_and_a_script_talk_to_each_other() {
     let node = TestNode::start().await;
-    let (home_a, home_b) = (HomeDir::new(), HomeDir::new());
+    let home_a = HomeDir::new();
+    let home_b = HomeDir::new();
     let at = [node.node.listen];
     let mut alice = Terminal::start(&home_a, "alice", &at, (80, 24));
     alice.wait_for_text("connected to n1");

@@ -84,7 +84,8 @@ fn the_client_finds_a_local_node_and_its_administrator_token_without_arguments()
         eprintln!("a chat runs here: it is found first, and left alone");
         return;
     }
-    let (space, home) = (Workspace::new(), HomeDir::new());
+    let space = Workspace::new();
+    let home = HomeDir::new();
     let node = start_own_node(&space, &home, "n7");
     let user = [("USER", "alice")];
     let mut alice = Terminal::run(&home, &[], SCREEN, &user);
@@ -109,7 +110,8 @@ fn a_client_that_finds_no_node_asks_for_an_address_and_saves_it() {
     if !usual_ports_are_free() {
         return;
     }
-    let (space, home) = (Workspace::new(), HomeDir::new());
+    let space = Workspace::new();
+    let home = HomeDir::new();
     let user = [("USER", "alice")];
     let mut alice = Terminal::run(&home, &[], (100, 24), &user);
     alice.wait_for_text("no node answers at 127.0.0.1:9001, 127.0.0.1:9002: connection refused");
@@ -138,7 +140,8 @@ fn a_waiting_client_connects_to_a_local_node_that_starts_later() {
     if !usual_ports_are_free() {
         return;
     }
-    let (space, home) = (Workspace::new(), HomeDir::new());
+    let space = Workspace::new();
+    let home = HomeDir::new();
     let mut alice = Terminal::run(&home, &[], (100, 24), &[("USER", "alice")]);
     alice.wait_for_text("or Enter to keep trying:");
     alice.press("\n");
@@ -176,7 +179,8 @@ fn a_waiting_client_connects_to_a_local_node_that_starts_later() {
 
 #[test]
 fn a_restarted_client_connects_to_another_node_if_its_node_is_down() {
-    let (space, home) = (Workspace::new(), HomeDir::new());
+    let space = Workspace::new();
+    let home = HomeDir::new();
     let one = space.node("n1", &[]);
     let two = space.node("n2", &["--join", &one.peer_address()]);
     let arguments = words(&format!("--name alice --node {}", one.address()));
@@ -198,7 +202,8 @@ fn a_restarted_client_connects_to_another_node_if_its_node_is_down() {
 
 #[test]
 fn a_client_given_a_node_address_connects_to_no_other_node() {
-    let (space, home) = (Workspace::new(), HomeDir::new());
+    let space = Workspace::new();
+    let home = HomeDir::new();
     let _node = start_own_node(&space, &home, "n7");
     let arguments = words("--name alice --node 127.0.0.1:1");
     let mut alice = Terminal::run(&home, &arguments, SCREEN, &[]);
@@ -261,7 +266,8 @@ async fn the_client_reports_that_the_program_at_an_address_is_no_node() {
 
 #[test]
 fn an_unusable_login_name_does_not_keep_the_client_from_starting() {
-    let (space, home) = (Workspace::new(), HomeDir::new());
+    let space = Workspace::new();
+    let home = HomeDir::new();
     let node = space.node("n1", &[]);
     let arguments = words(&format!("--node {}", node.address()));
     // Names in the chat cannot contain `$`, so the client ignores `USER` and `LOGNAME` here. It takes the OS user's
@@ -305,7 +311,8 @@ fn the_help_of_the_client_fits_on_one_screen() {
 
 #[test]
 fn settings_and_state_are_where_the_xdg_variables_say_and_nowhere_else() {
-    let (space, home) = (Workspace::new(), HomeDir::new());
+    let space = Workspace::new();
+    let home = HomeDir::new();
     let node = start_own_node(&space, &home, "n1");
     let config = home.path().join("config/chat");
     std::fs::create_dir_all(&config).unwrap();

@@ -16,7 +16,8 @@ const ALT_T: &str = "\x1bt";
 #[tokio::test(flavor = "multi_thread")]
 async fn after_a_break_the_client_shows_what_was_missed_and_opens_where_it_begins() {
     let node = TestNode::start().await;
-    let (home, at) = (HomeDir::new(), [node.node.listen]);
+    let home = HomeDir::new();
+    let at = [node.node.listen];
     let mut bob = ranked(&node, "bob", "member").await;
     bob.join("dev").await;
     bob.join("ops").await;
@@ -106,7 +107,8 @@ async fn a_link_opens_a_message_whose_thread_takes_a_reply_and_a_pin() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_conversation_of_three_reaches_the_others_under_their_names() {
     let node = TestNode::start().await;
-    let (homes, at) = ([HomeDir::new(), HomeDir::new()], [node.node.listen]);
+    let homes = [HomeDir::new(), HomeDir::new()];
+    let at = [node.node.listen];
     drop(ranked(&node, "lena", "member").await);
     let mut ivo = Terminal::start(&homes[0], "ivo", &at, SCREEN);
     ivo.wait_for_text("○ lena");

@@ -94,7 +94,8 @@ async fn a_poll_session_chats_with_a_client_of_the_node() {
     while texts.last().is_none_or(|text| text != "welcome") {
         let first = bob.poll(after, 25).await;
         let again = bob.poll(after, 0).await;
-        let (first, again) = (first.frames(), (again.frames(), again.json()));
+        let first = first.frames();
+        let again = (again.frames(), again.json());
         assert_eq!(again.0[..first.len()], first[..], "the same frames again");
         let new = |frame: &&Value| frame["type"] == "new_message";
         texts.extend(

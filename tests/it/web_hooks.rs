@@ -323,13 +323,15 @@ async fn assert_story(reports: &[&[(&str, &str, u8)]], expected: &[&str]) {
 
 #[tokio::test]
 async fn an_alert_that_fires_again_without_an_end_is_a_new_message() {
-    let (first, again) = ([("firing", "db1", 8)], [("firing", "db1", 9)]);
+    let first = [("firing", "db1", 8)];
+    let again = [("firing", "db1", 9)];
     assert_story(&[&first, &first, &again], &["continued", "firing db1"]).await;
 }
 
 #[tokio::test]
 async fn an_alert_that_comes_back_with_the_same_start_is_a_new_message() {
-    let (firing, resolved) = ([("firing", "db1", 8)], [("resolved", "db1", 8)]);
+    let firing = [("firing", "db1", 8)];
+    let resolved = [("resolved", "db1", 8)];
     let expected = ["resolved db1", "resolved db1", "firing db1"];
     assert_story(
         &[&firing, &resolved, &resolved, &firing, &resolved, &firing],
@@ -421,7 +423,8 @@ async fn the_next_report_replaces_a_deleted_message() {
 #[tokio::test]
 async fn a_text_of_more_messages_than_the_rate_allows_arrives_whole() {
     let node = TestNode::start_with(|config| config.rate = 5, Default::default()).await;
-    let (bridge, hook) = (bridge_to(&[node.node.listen]).await, hook(&node).await);
+    let bridge = bridge_to(&[node.node.listen]).await;
+    let hook = hook(&node).await;
     let setup = Setup { node, bridge, hook };
     let mut alice = setup.reader().await;
     let lines: Vec<String> = (0..23)
@@ -460,10 +463,8 @@ async fn a_body_may_have_25_mib() {
 #[tokio::test]
 async fn clients_of_mattermost_and_discord_find_their_path_and_their_answer() {
     let setup = Setup::start().await;
-    let (address, mattermost) = (
-        setup.bridge.address,
-        setup.hook.replace("/hook/", "/hooks/"),
-    );
+    let address = setup.bridge.address;
+    let mattermost = setup.hook.replace("/hook/", "/hooks/");
     assert_eq!(
         post(address, &mattermost, r#"{"text": "one"}"#).await.body,
         b"ok"

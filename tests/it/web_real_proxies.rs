@@ -161,7 +161,8 @@ impl Proxy {
 
     async fn request_from(&self, machine: u8, line: &str, body: &str) -> Response {
         let mut stream = self.connect_from(machine).await;
-        let (host, length) = (self.address, body.len());
+        let host = self.address;
+        let length = body.len();
         let text = format!(
             "{line} HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\nContent-Length: {length}\r\n\r\n{body}"
         );
@@ -241,7 +242,8 @@ async fn assert_clients_distinct(proxy: &Proxy, folder: &str) {
 
 /// Checks that a file above nginx's default limit passes both ways, and that a range and a refusal come through.
 async fn assert_files_pass(proxy: &Proxy, folder: &str) {
-    let (kind, bytes) = (proxy.kind, content(3 << 20));
+    let kind = proxy.kind;
+    let bytes = content(3 << 20);
     let file = proxy.folder.path().join("upload");
     std::fs::write(&file, &bytes).unwrap();
     let files = format!("http://{}{folder}files/", proxy.address);

@@ -184,8 +184,10 @@ async fn responses_come_with_their_request_and_not_again_in_a_poll() {
 #[test]
 fn the_default_timeouts_of_the_bridge_have_their_documented_values() {
     let tuning = web::Tuning::default();
-    let (hello, ping) = (tuning.hello.as_secs(), tuning.ping_every.as_secs());
-    let (poll, body) = (tuning.poll_session_idle.as_secs(), tuning.body.as_secs());
+    let hello = tuning.hello.as_secs();
+    let ping = tuning.ping_every.as_secs();
+    let poll = tuning.poll_session_idle.as_secs();
+    let body = tuning.body.as_secs();
     assert_eq!((hello, ping, poll, body), (30, 30, 60, 10));
     // Proxies reuse idle connections, nginx for 60 s and Caddy for 120 s. The web bridge must keep idle connections
     // open for longer, because a request on a closed connection could be lost.

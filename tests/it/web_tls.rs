@@ -157,7 +157,8 @@ async fn send(socket: &mut Socket, frame: Value) {
 
 #[tokio::test]
 async fn the_web_app_and_the_websocket_come_by_https_on_one_port() {
-    let (node, files) = (TestNode::start().await, CertificateFiles::new());
+    let node = TestNode::start().await;
+    let files = CertificateFiles::new();
     let certificate = files.renew();
     let bridge = bridge(&[node.node.listen], &files.load(), Tuning::default()).await;
     let address = bridge.address;
@@ -209,7 +210,8 @@ async fn clients_can_connect_with_tls_1_2_and_tls_1_3() {
 
 #[tokio::test]
 async fn the_expiry_time_of_the_certificate_appears_in_statistics_and_metrics() {
-    let (node, files) = (TestNode::start().await, CertificateFiles::new());
+    let node = TestNode::start().await;
+    let files = CertificateFiles::new();
     files.write_expired();
     let tls = files.load();
     let bridge = bridge(&[node.node.listen], &tls, Tuning::default()).await;
@@ -301,7 +303,8 @@ async fn plain_http_requests_get_a_hint_and_silent_connections_are_closed() {
 
 #[tokio::test]
 async fn reloading_uses_a_new_certificate_and_ignores_an_invalid_one() {
-    let (node, files) = (TestNode::start().await, CertificateFiles::new());
+    let node = TestNode::start().await;
+    let files = CertificateFiles::new();
     let old = files.renew();
     let tls = files.load();
     let bridge = bridge(&[node.node.listen], &tls, Tuning::default()).await;
@@ -327,9 +330,11 @@ async fn reloading_uses_a_new_certificate_and_ignores_an_invalid_one() {
 
 #[tokio::test]
 async fn sighup_makes_the_bridge_reload_its_certificate() {
-    let (space, files) = (Workspace::new(), CertificateFiles::new());
+    let space = Workspace::new();
+    let files = CertificateFiles::new();
     let old = files.renew();
-    let (certificate, key) = (files.certificate(), files.key());
+    let certificate = files.certificate();
+    let key = files.key();
     let log = std::fs::File::create(space.path("log")).unwrap();
     let mut command = space.command("chat-web", &["--listen", "127.0.0.1:0", "--ready-fd", "1"]);
     // Sets the options by environment variables instead of arguments.
@@ -377,13 +382,15 @@ async fn wait_for_log(space: &Workspace, words: &str) -> String {
 #[tokio::test]
 async fn the_bridge_warns_about_an_expired_certificate_at_start_and_on_sighup() {
     for hangup in [false, true] {
-        let (space, files) = (Workspace::new(), CertificateFiles::new());
+        let space = Workspace::new();
+        let files = CertificateFiles::new();
         let expired = if hangup {
             files.renew()
         } else {
             files.write_expired()
         };
-        let (certificate, key) = (files.certificate(), files.key());
+        let certificate = files.certificate();
+        let key = files.key();
         let log = std::fs::File::create(space.path("log")).unwrap();
         let mut command = space.command("chat-web", &["--listen", "127.0.0.1:0"]);
         command.args(["--ready-fd", "1", "--tls-cert", path_str(&certificate)]);
@@ -407,10 +414,13 @@ async fn the_bridge_warns_about_an_expired_certificate_at_start_and_on_sighup() 
 
 #[test]
 fn wrong_tls_options_cause_a_clear_error_and_exit_code_2() {
-    let (space, files) = (Workspace::new(), CertificateFiles::new());
+    let space = Workspace::new();
+    let files = CertificateFiles::new();
     files.renew();
-    let (certificate, key) = (files.certificate(), files.key());
-    let (certificate, key) = (path_str(&certificate), path_str(&key));
+    let certificate = files.certificate();
+    let key = files.key();
+    let certificate = path_str(&certificate);
+    let key = path_str(&key);
     let alone = ["--tls-cert", certificate];
     let ended = space.run("chat-web", &alone);
     ended.assert_error(2, &["--tls-cert", "--tls-key"]);

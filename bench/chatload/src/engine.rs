@@ -148,7 +148,8 @@ impl Engine {
         while now_ns() < quiet_since + QUIET_NS && now_ns() < give_up {
             self.turn(IDLE_NS)?;
             if self.bytes > bytes + QUIET_BYTES {
-                (bytes, quiet_since) = (self.bytes, now_ns());
+                bytes = self.bytes;
+                quiet_since = now_ns();
             }
         }
         Ok(took)

@@ -124,7 +124,8 @@ impl Publishing<'_> {
             self.engine.turn(wait.min(end - now))?;
             now = now_ns();
             if self.engine.track.delivered != delivered {
-                (delivered, progress_at) = (self.engine.track.delivered, now);
+                delivered = self.engine.track.delivered;
+                progress_at = now;
             }
             stalled = matches!(self.options.rate, Rate::Max) && now - progress_at > STALL_NS;
         }
@@ -188,7 +189,8 @@ fn wait_for_the_rest(engine: &mut Engine) -> io::Result<u64> {
     while engine.track.delivered < engine.track.due() && now_ns() < progress_at + STALL_NS {
         engine.turn(IDLE_NS)?;
         if engine.track.delivered > delivered {
-            (delivered, progress_at) = (engine.track.delivered, now_ns());
+            delivered = engine.track.delivered;
+            progress_at = now_ns();
         }
     }
     Ok(engine.track.due() - engine.track.delivered)

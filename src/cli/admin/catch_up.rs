@@ -64,7 +64,8 @@ impl CatchUpWait {
             .replace(reporting.clone())
             .is_some_and(|before| before != reporting)
         {
-            (self.round_began, self.rounds_done) = (now, 0);
+            self.round_began = now;
+            self.rounds_done = 0;
         }
         let round_ms = (asked_at - self.round_began).as_millis() as u64;
         let backlogs = nodes
@@ -87,7 +88,10 @@ impl CatchUpWait {
                         .map(|overdue| format!("{name} still lacks {overdue}")),
                 );
             }
-            None => (self.round_began, self.rounds_done) = (now, self.rounds_done + 1),
+            None => {
+                self.round_began = now;
+                self.rounds_done = self.rounds_done + 1;
+            }
         }
         match self.rounds_done {
             ROUNDS => WaitState::Done(nodes.iter().filter_map(note).collect()),
@@ -112,7 +116,8 @@ pub(crate) async fn wait_for_local_node(
     program: &str,
     data: &PathBuf,
 ) -> Result<Option<String>, ExitError> {
-    let (mut wait, mut told_at) = (CatchUpWait::begin(Instant::now()), Instant::now());
+    let mut wait = CatchUpWait::begin(Instant::now());
+    let mut told_at = Instant::now();
     loop {
         let asked_at = Instant::now();
         let Checkup { stats, health, .. } = checkup(data).await?;

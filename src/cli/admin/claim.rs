@@ -112,7 +112,8 @@ async fn hand_over_all(
         return Err(failure(NOBODY));
     }
     expected.retain(|person| person.claimed_by.is_none() && !person.inactive);
-    let (mut rows, mut has_failed) = (Vec::new(), false);
+    let mut rows = Vec::new();
+    let mut has_failed = false;
     for person in &expected {
         let mut namesakes = expected
             .iter()
@@ -140,7 +141,8 @@ async fn hand_over_all(
             } else {
                 ""
             };
-            (row.note, row.person.claimed_by) = (format!("handed to {owner}{rights}"), Some(owner));
+            row.note = format!("handed to {owner}{rights}");
+            row.person.claimed_by = Some(owner);
         } else if let Some(note) = joined_note(person) {
             row.note = note;
         } else if !options.links && !options.mail {
@@ -190,7 +192,8 @@ impl Handover {
         let ControlAnswer::Ticket { ticket } = node.control(&request).await? else {
             return Err(other_answer());
         };
-        let (mut notes, mut has_failed) = (Vec::new(), false);
+        let mut notes = Vec::new();
+        let mut has_failed = false;
         match self.person.email.clone().filter(|_| options.mail) {
             Some(to) => match node
                 .control(&ControlRequest::MailClaim {
@@ -229,7 +232,8 @@ impl Handover {
 }
 
 fn joined_note(person: &ImportedPersonInfo) -> Option<String> {
-    let (name, member) = (&person.name, person.namesake.as_ref()?);
+    let name = &person.name;
+    let member = person.namesake.as_ref()?;
     Some(format!(
         "{name} may have joined as {member}: then use chat claim {name} --by {member}, because a code makes a second account"
     ))
@@ -322,7 +326,8 @@ fn person_line(person: &ImportedPersonInfo) -> String {
         (None, None) if person.has_code => "not claimed, has a code".to_owned(),
         (None, None) => "not claimed".to_owned(),
     };
-    let (name, imported) = (person.name.as_str(), local_time(person.imported_at));
+    let name = person.name.as_str();
+    let imported = local_time(person.imported_at);
     let details = [
         person.full_name.clone(),
         person.email.as_ref().map(|email| format!("<{email}>")),

@@ -44,10 +44,8 @@ pub(crate) fn total(files: &[FileKey]) -> String {
 pub(crate) fn run(args: &FilesArgs) -> Result<(), ExitError> {
     let (stored, wanted, free) = read(args.data.as_ref())?;
     let limit = if args.all { usize::MAX } else { LISTED_MAX };
-    let (stored, wanted) = (
-        list("stored", &stored, limit),
-        list("wanted", &wanted, limit),
-    );
+    let stored = list("stored", &stored, limit);
+    let wanted = list("wanted", &wanted, limit);
     print_output(&format!("{stored}{wanted}free on the disk: {free}\n")).map(drop)
 }
 

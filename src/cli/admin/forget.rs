@@ -22,7 +22,8 @@ pub(crate) async fn dns_advice(before: &Checkup, after: &Checkup) -> String {
             .map(|health: Health| health.bridges)
             .unwrap_or_default()
     };
-    let (mut gone, left) = (bridges(before), bridges(after));
+    let mut gone = bridges(before);
+    let left = bridges(after);
     gone.retain(|bridge| left.iter().all(|other| other.name != bridge.name));
     let shared = before.public_url.as_deref().and_then(public_host);
     let mut text = String::new();

@@ -45,10 +45,8 @@ pub(crate) async fn undo(args: &UndoImport) -> Result<(), ExitError> {
 
 /// A signal drops the export, and with it the unfinished file.
 pub(crate) async fn export_all(path: &Path, data: &PathBuf) -> Result<(), ExitError> {
-    let (shell, mut terminate) = (
-        Shell(Some(data)),
-        signal(SignalKind::terminate()).map_err(failure)?,
-    );
+    let shell = Shell(Some(data));
+    let mut terminate = signal(SignalKind::terminate()).map_err(failure)?;
     tokio::select! {
         done = chat_import::export::run(path, data, &shell) => return done.map_err(exit_error),
         _ = tokio::signal::ctrl_c() => {}

@@ -38,7 +38,8 @@ impl Service {
             let expanded = path_expansion::expand(written.as_ref()).map_err(about(config))?;
             Ok::<_, ExitError>(expanded.path)
         };
-        let (data, secret_file) = (path("data")?, path("secret-file")?);
+        let data = path("data")?;
+        let secret_file = path("secret-file")?;
         Ok(Service {
             settings,
             data,
@@ -62,7 +63,8 @@ impl Service {
     /// Replaces the secret in one step. The former secret stays in a file whose name ends in `.before-restore-` and the
     /// time.
     pub fn replace_secret(&self, secret: &[u8]) -> Result<(), ExitError> {
-        let (file, draft) = (&self.secret_file, self.secret_file.with_extension("new"));
+        let file = &self.secret_file;
+        let draft = self.secret_file.with_extension("new");
         let _ = fs::remove_file(&draft);
         secret::write_new(&draft, secret)?;
         give_to_service(&draft)?;

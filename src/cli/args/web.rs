@@ -134,7 +134,8 @@ impl BridgeArgs {
         let public_url = public_url.ok_or_else(|| {
             usage_error("--own-name needs the shared name too: give --https or --public-url")
         })?;
-        let (shared, host) = (public_url.origin(), public_url.host().to_string());
+        let shared = public_url.origin();
+        let host = public_url.host().to_string();
         let own = match name.contains("://") {
             true => name.clone(),
             false => shared.replacen(&format!("://{host}"), &format!("://{name}"), 1),

@@ -228,10 +228,8 @@ async fn create_outgoing(
     let ([room], Some(url)) = (&rooms[..], post_to) else {
         return Err(usage_error("an outgoing webhook has one room"));
     };
-    let (room, before) = (
-        room_name(room).map_err(usage_error)?,
-        find_outgoing(context, &name).await?,
-    );
+    let room = room_name(room).map_err(usage_error)?;
+    let before = find_outgoing(context, &name).await?;
     let mut effects = vec![format!("New messages in {room} will be sent to that URL.")];
     effects.extend(before.iter().map(|replaced| {
         format!(

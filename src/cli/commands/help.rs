@@ -129,12 +129,11 @@ pub(in crate::cli) fn definition() -> Command {
 
 /// Adds the common options to a noun, and gives each verb its own lines of the noun's examples.
 fn with_options(noun: Command) -> Command {
-    let (name, examples) = (
-        noun.get_name().to_owned(),
-        noun.get_after_help()
-            .map(ToString::to_string)
-            .unwrap_or_default(),
-    );
+    let name = noun.get_name().to_owned();
+    let examples = noun
+        .get_after_help()
+        .map(ToString::to_string)
+        .unwrap_or_default();
     Options::augment_args(noun).mut_subcommands(|verb| {
         let own = examples.lines().filter(|line| {
             line.split_whitespace()

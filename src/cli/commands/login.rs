@@ -57,10 +57,8 @@ pub(super) async fn sign_in(context: &Context, asked: Arguments) -> Result<(), E
     };
     let search =
         node_choice::choose_nodes(&[node_or_bridge_address(&url).map_err(usage_error)?]).await;
-    let (nodes, mut identity) = (
-        search.start_nodes.clone(),
-        SavedIdentity::find(None, &search.cluster_nodes()),
-    );
+    let nodes = search.start_nodes.clone();
+    let mut identity = SavedIdentity::find(None, &search.cluster_nodes());
     if asked.reset_trust {
         return reset_trust(context, &nodes[0]);
     }
@@ -235,7 +233,8 @@ async fn open_session(
     );
     client.command(command.clone()).map_err(failure)?;
     client.start();
-    let (mut needs_code, mut has_sent_code) = (false, false);
+    let mut needs_code = false;
+    let mut has_sent_code = false;
     while let Some(event) = events.recv().await {
         match event {
             AnyEvent::Frame(frame) => match frame.body {

@@ -20,7 +20,8 @@ use crate::cli::scripts::script_client::{ScriptClient, SignIn};
 const SERVER_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
-    let (person, interrupted) = (choose_account(context)?, stop_signal()?);
+    let person = choose_account(context)?;
+    let interrupted = stop_signal()?;
     let nodes = node_choice::choose_nodes(&person.node)
         .await
         .cluster_nodes();

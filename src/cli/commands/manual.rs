@@ -17,7 +17,9 @@ struct Page {
 impl Page {
     fn read(path: PathBuf) -> Page {
         let text = fs::read_to_string(&path).unwrap().replace("\\\n", " ");
-        let (mut prose, mut shell_lines, mut language) = (Vec::new(), Vec::new(), None);
+        let mut prose = Vec::new();
+        let mut shell_lines = Vec::new();
+        let mut language = None;
         for line in text.lines().map(str::trim) {
             match (
                 line.strip_prefix("```").filter(|it| !it.contains('`')),
@@ -116,7 +118,8 @@ fn parse(program: Program, words: &[String], is_in_sentence: bool) -> Result<(),
 
 #[test]
 fn every_link_leads_to_a_file_and_a_heading() {
-    let (mut count, mut broken) = (0, Vec::new());
+    let mut count = 0;
+    let mut broken = Vec::new();
     for page in Page::all() {
         for link in page.links() {
             let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
@@ -140,7 +143,8 @@ fn every_link_leads_to_a_file_and_a_heading() {
 
 #[test]
 fn every_command_parses() {
-    let (mut count, mut rejected) = (0, Vec::new());
+    let mut count = 0;
+    let mut rejected = Vec::new();
     // These have earlier commands, a diagram of crates, and examples that `reference` checks.
     let others = ["CHANGELOG.md", "ARCHITECTURE.md", "COMMANDS.md"];
     for page in Page::all()

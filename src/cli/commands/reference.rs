@@ -103,7 +103,8 @@ fn leaves(command: &Command) -> Vec<(String, &Command)> {
 
 #[test]
 fn the_reference_has_every_command() {
-    let (mut chat, mut common) = (definition(), Options::augment_args(Command::new("chat")));
+    let mut chat = definition();
+    let mut common = Options::augment_args(Command::new("chat"));
     chat.build();
     common.build();
     let mut page = options_table(common.get_arguments());

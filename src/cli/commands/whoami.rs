@@ -10,7 +10,8 @@ use crate::cli::discovery::node_choice;
 use crate::cli::discovery::target::{self, CommandKind, Named, Target};
 
 pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
-    let (named, login) = (context.named(), context.settings.person.name.clone());
+    let named = context.named();
+    let login = context.settings.person.name.clone();
     // `chat login` reaches these commands as the last used address, which can change later.
     let of_clients = if context.is_by_login {
         Named::default()

@@ -220,7 +220,8 @@ impl NodeSearch {
             // Treats the typed address like one from `--node`, so the client does not try this machine's nodes, which
             // may belong to another cluster.
             self.start_nodes = vec![address];
-            (self.is_explicit, self.is_default) = (true, true);
+            self.is_explicit = true;
+            self.is_default = true;
         }
         Ok(())
     }

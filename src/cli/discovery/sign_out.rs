@@ -17,7 +17,8 @@ pub(crate) const HOW_TO_REVOKE: &str = "No server has revoked this device's toke
 /// Returns the terminal client's files under each login that has a token of this user.
 pub(crate) fn files_of(user: &Uid) -> Result<Vec<AccountFiles>, ExitError> {
     let state = dirs::state_dir()?;
-    let (chats, mut files) = (KnownChats::read(&state), Vec::new());
+    let chats = KnownChats::read(&state);
+    let mut files = Vec::new();
     for token in tokens_of(&state, user) {
         let login = UserName::parse(token.name.split('@').next().unwrap_or_default());
         if let (Ok(login), Some(chat)) = (login, chats.issuer_of(&token.entry())) {

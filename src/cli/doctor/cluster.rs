@@ -15,7 +15,8 @@ use super::web_app;
 pub(super) fn check(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<Finding> {
     let mut findings = Vec::from_iter(super::alarms(checkup).iter().filter_map(finding));
     let is_reported = |topic| findings.iter().any(|finding| finding.topic == topic);
-    let (has_clocks, has_disk) = (is_reported(Topic::Clocks), is_reported(Topic::Disk));
+    let has_clocks = is_reported(Topic::Clocks);
+    let has_disk = is_reported(Topic::Disk);
     findings.extend((!has_clocks).then(|| clocks(checkup)));
     findings.extend(fullest_disk(checkup).filter(|_| !has_disk));
     if checkup.erases_slowly {

@@ -31,7 +31,8 @@ async fn check_port(port: &EntranceFigures, url: Option<&PublicUrl>) -> Finding 
         EntranceKind::Ssh => Topic::Ssh,
         EntranceKind::Irc | EntranceKind::IrcTls => Topic::Irc,
     };
-    let (option, number) = (port.kind.option(), port.address.port());
+    let option = port.kind.option();
+    let number = port.address.port();
     let state = format!(
         "{option} {}, {}",
         port.address,

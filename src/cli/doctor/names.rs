@@ -84,7 +84,9 @@ pub(super) async fn machines(address: &str) -> Result<(Vec<Route>, Vec<SocketAdd
                 .kind(),
         )
     });
-    let (errors, mut usable, mut unchecked) = (join_all(errors).await, Vec::new(), Vec::new());
+    let errors = join_all(errors).await;
+    let mut usable = Vec::new();
+    let mut unchecked = Vec::new();
     for (route, error) in all.into_iter().zip(errors) {
         match error {
             Some(_) if route.peer.ip().is_loopback() => {}
@@ -105,7 +107,8 @@ async fn check_shared_name(
     checkup: Option<&Checkup>,
     now: Ts,
 ) -> (Vec<Finding>, Vec<Answered>) {
-    let (web_url, host) = (url.to_string(), url.host());
+    let web_url = url.to_string();
+    let host = url.host();
     let (routes, unchecked) = match machines(&web_url).await {
         Ok(found) => found,
         Err(reason) => {
@@ -136,7 +139,8 @@ async fn check_shared_name(
             nodes.collect(),
         ))
     });
-    let (mut findings, mut answered) = (Vec::new(), Vec::new());
+    let mut findings = Vec::new();
+    let mut answered = Vec::new();
     for (route, outcome) in routes.iter().zip(join_all(checks).await) {
         let ip = route.peer.ip();
         let found = match outcome {
@@ -177,10 +181,8 @@ async fn check_own_name(
     let Some(origin) = &bridge.own_origin else {
         return Default::default();
     };
-    let (web_url, machine) = (
-        url.to_string().replacen(&url.origin(), origin, 1),
-        &bridge.host,
-    );
+    let web_url = url.to_string().replacen(&url.origin(), origin, 1);
+    let machine = &bridge.host;
     let routes = match machines(&web_url).await {
         Ok((routes, _)) => routes,
         Err(reason) => {
@@ -273,7 +275,8 @@ fn unreached(
 ) -> Option<Finding> {
     let is_missed =
         |(bridge, _): &&Bridge<'_>| reached.iter().all(|(_, other)| other.name != bridge.name);
-    let (host, missed) = (url.host(), bridges.iter().filter(is_missed));
+    let host = url.host();
+    let missed = bridges.iter().filter(is_missed);
     let names = Vec::from_iter(missed.clone().map(|(bridge, _)| bridge.name.as_str())).join(", ");
     let records = missed.map(|(bridge, own)| {
         let address = own.first().map_or(

@@ -24,9 +24,11 @@ pub(super) async fn check(checkup: &Checkup) -> Vec<Finding> {
         let node = nodes.clone().find(|node| node.name == name);
         node.map_or("", |node| &node.peer_address)
     };
-    let (mut unlinked, mut unexplained) = (Vec::new(), Vec::new());
+    let mut unlinked = Vec::new();
+    let mut unexplained = Vec::new();
     for alarm in super::alarms(checkup) {
-        let (name, address) = (&alarm.subject, address_of(&alarm.subject));
+        let name = &alarm.subject;
+        let address = address_of(&alarm.subject);
         match alarm.kind {
             AlarmKind::NodeDown if !address.is_empty() => {
                 unlinked.push((format!("{name} ({address})"), address, Some(alarm)))
@@ -145,7 +147,8 @@ async fn explain_no_link(who: &str, address: &str) -> Finding {
 
 /// Checks that a client on this machine could move to the node.
 async fn check_client_port(node: &NodeInfo, peers: &[&PeerFigures]) -> Option<Finding> {
-    let (name, port) = (&node.name, port_of(&node.address));
+    let name = &node.name;
+    let port = port_of(&node.address);
     let is_far = |peer: &&PeerFigures| peer.name == *name && !is_loopback(&peer.address);
     let address = node.address.parse::<SocketAddr>().map(dialable_address);
     let address = address.map_or(node.address.clone(), |address| address.to_string());

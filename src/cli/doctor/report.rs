@@ -151,7 +151,8 @@ pub(super) fn as_text(findings: &[Finding], chat: &str) -> String {
 
 pub(super) fn as_json(findings: &[Finding]) -> String {
     let findings = findings.iter().map(|finding| {
-        let (level, topic) = (finding.level.name(), finding.topic.name());
+        let level = finding.level.name();
+        let topic = finding.topic.name();
         json!({"level": level, "topic": topic, "text": finding.text, "fix": finding.fix})
     });
     format!("{}\n", json!({"findings": Vec::from_iter(findings)}))

@@ -102,8 +102,10 @@ async fn ask(
 fn explain_no_answer(web_url: &str, peer: SocketAddr, error: &FilesError) -> Finding {
     let url = Url::parse(web_url).ok();
     let host = url.as_ref().and_then(Url::host_str).unwrap_or_default();
-    let (ip, port) = (peer.ip(), peer.port());
-    let (reason, text) = (error.to_string(), format!("{web_url}: {error}"));
+    let ip = peer.ip();
+    let port = peer.port();
+    let reason = error.to_string();
+    let text = format!("{web_url}: {error}");
     let is_refused = matches!(error, FilesError::Connection(error) if error.kind() == ErrorKind::ConnectionRefused);
     if reason.contains("certificate") || reason.contains("fatal alert") {
         let fix = format!("it must be valid for {host}, and come with its chain\n{RENEW}");
@@ -128,7 +130,8 @@ fn explain_no_answer(web_url: &str, peer: SocketAddr, error: &FilesError) -> Fin
 }
 
 fn judge_health(web_url: &str, answer: Answer, checkup: Option<&Checkup>) -> Result<(), Finding> {
-    let (status, body) = (answer.0, answer.1.unwrap_or_default());
+    let status = answer.0;
+    let body = answer.1.unwrap_or_default();
     let problem = |text: &str, fix: &str| {
         Err(Finding::problem(
             Topic::Address,

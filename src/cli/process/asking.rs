@@ -35,9 +35,13 @@ pub(crate) trait Ask {
                 Ok(page) => page,
                 refused => return Ok(refused),
             };
-            let (next, all) = (request.after(&page), page.with_earlier(earlier));
+            let next = request.after(&page);
+            let all = page.with_earlier(earlier);
             match next.and_then(|next| go_on(next, &all)) {
-                Some(next) => (request, earlier) = (next, Some(all)),
+                Some(next) => {
+                    request = next;
+                    earlier = Some(all);
+                }
                 None => return Ok(Ok(all)),
             }
         }

@@ -87,7 +87,8 @@ fn bind_error(wanted: &PortRequest, error: &io::Error) -> String {
     let PortRequest {
         address, option, ..
     } = wanted;
-    let (ip, port) = (address.ip(), address.port());
+    let ip = address.ip();
+    let port = address.port();
     match error.kind() {
         io::ErrorKind::AddrNotAvailable => format!(
             "{option} {address}: {ip} is not an address of this machine; `ip -brief address` lists its addresses, and 0.0.0.0 means all of them"

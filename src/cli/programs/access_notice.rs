@@ -46,7 +46,8 @@ pub(super) async fn of_team(node: &Shared, wanted: &str, public_url: Option<&Pub
             accounts.has_owner(),
         )
     });
-    let (chat, name) = (chat_command(), node.team_name());
+    let chat = chat_command();
+    let name = node.team_name();
     let team = clean(name.as_deref().unwrap_or("This chat"), false);
     let mut text = match is_open {
         true => format!(
@@ -160,7 +161,8 @@ pub(crate) fn owner_link_text(ticket: &TicketInfo, team: Option<&str>) -> String
 fn link_text(ticket: &TicketInfo, team: Option<&str>, command: &str) -> String {
     let team = clean(team.unwrap_or("this chat"), false);
     let code = ticket.ticket.as_deref().unwrap_or_default();
-    let (chat, until) = (chat_command(), local_time(ticket.expires));
+    let chat = chat_command();
+    let until = local_time(ticket.expires);
     let placeholder = format!("ADDRESS-OF-THE-PAGE/#code={code}");
     let link = ticket.url.as_deref().unwrap_or(&placeholder);
     let picture = ticket.url.as_deref().map(qr_code::draw).unwrap_or_default();

@@ -60,9 +60,12 @@ async fn print_updates(
     refused: &mut Option<String>,
 ) -> Result<(), ExitError> {
     let mut cluster = Cluster::default();
-    let (mut updates, mut told) = (0, 0);
+    let mut updates = 0;
+    let mut told = 0;
     let mut node = String::new();
-    let (mut question, mut again_at, mut dialled) = (None, None, None);
+    let mut question = None;
+    let mut again_at = None;
+    let mut dialled = None;
     loop {
         let event = match again_at {
             None => script.next_event().await?,
@@ -78,7 +81,8 @@ async fn print_updates(
         match event {
             ClientEvent::Online { session, .. } => {
                 node = session.node;
-                (again_at, dialled) = (None, None);
+                again_at = None;
+                dialled = None;
                 question = Some(script.request_stats()?);
             }
             ClientEvent::Connecting { node, .. } => dialled = Some(node),

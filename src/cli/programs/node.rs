@@ -49,7 +49,8 @@ pub(crate) async fn run(
     source: &SettingsSource,
     ready: ReadyNotifier,
 ) -> Result<(), ExitError> {
-    let (args, nats) = (&all.released, nats_servers(all)?);
+    let args = &all.released;
+    let nats = nats_servers(all)?;
     let configs = node_configs(args)?;
     let option = if args.ports.is_empty() {
         "--listen"
@@ -352,7 +353,8 @@ pub(crate) async fn start_nodes(
     for mut config in configs {
         let others = nodes.iter().filter_map(|node| node.peer);
         config.join.extend(others.map(|peer| peer.to_string()));
-        let (data, secret) = (config.data.clone(), config.secret.clone());
+        let data = config.data.clone();
+        let secret = config.secret.clone();
         let nats = (!nats.is_empty()).then_some(nats);
         match Node::start_built_in(config, Tuning::default(), nats, features.clone()).await {
             Ok(node) => {

@@ -36,7 +36,8 @@ impl Started<'_> {
         let usual = nodes
             .iter()
             .all(|node| node.listen.port() == 9001 || node.listen.port() == 9002);
-        let (mut options, mut first) = (String::new(), String::new());
+        let mut options = String::new();
+        let mut first = String::new();
         for node in nodes {
             if !usual {
                 let _ = write!(options, " --node {}", node.listen);
@@ -44,7 +45,8 @@ impl Started<'_> {
             if first.is_empty() {
                 first = format!(" --node {}", node.listen);
             }
-            let (host, port) = (node.listen.ip(), node.listen.port());
+            let host = node.listen.ip();
+            let port = node.listen.port();
             text += &row(&node.name, &format!("telnet {host} {port}"));
         }
         let option = if usual { "" } else { first.as_str() };

@@ -43,7 +43,8 @@ pub(super) fn reload_on_hangup(
 ) -> Result<(), ExitError> {
     let hangup = signal(SignalKind::hangup());
     let mut hangup = hangup.map_err(|error| failure(format!("no signals: {error}")))?;
-    let (tls, stop) = (tls.cloned(), stop.clone());
+    let tls = tls.cloned();
+    let stop = stop.clone();
     // Nothing has to await this task. It ends when `stop` is cancelled.
     tokio::spawn(async move {
         loop {

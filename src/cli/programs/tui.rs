@@ -67,7 +67,8 @@ pub(crate) async fn run(
     let keep_chat = names::keeper(&identity, &search.start_nodes, save_as)?;
     search.identity = Some(identity.clone());
     let expects_own_chat = identity.is_member_at(&search.cluster_nodes());
-    let (mut keeper, is_monitor) = (identity.clone(), args.monitor);
+    let mut keeper = identity.clone();
+    let is_monitor = args.monitor;
     let config = chat_tui::Config {
         nodes: search.start_nodes.clone(),
         seek: Some(Box::new(search)),

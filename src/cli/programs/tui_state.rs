@@ -21,7 +21,9 @@ pub(crate) fn load(
     named: &[RoomRef],
 ) -> chat_tui::Config {
     let file = |kind: &str| state.join(kind).join(user);
-    let (rooms_file, shown_file, quiet_file) = (file("rooms"), file("shown"), file("quiet"));
+    let rooms_file = file("rooms");
+    let shown_file = file("shown");
+    let quiet_file = file("quiet");
     // With `--room`, the client opens only the named rooms, but the other saved rooms must stay in `rooms_file`. So
     // they are taken out of `before`: saving removes each room from the file that is in `before` but not open.
     let mut before = read_rooms(&rooms_file);
@@ -151,10 +153,8 @@ mod tests {
     #[test]
     fn a_change_that_could_not_be_saved_is_saved_with_the_next_one() {
         let folder = tempfile::tempdir().unwrap();
-        let (state, file) = (
-            folder.path().join("state"),
-            folder.path().join("state/rooms"),
-        );
+        let state = folder.path().join("state");
+        let file = folder.path().join("state/rooms");
         let rooms = ["ops", "dev"].map(|room| RoomRef::parse(room).unwrap());
         let mut save = list_saver(file.clone(), Vec::new(), RoomRef::parse);
         std::fs::write(&state, "a file in the place of the folder").unwrap();

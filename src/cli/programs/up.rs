@@ -84,7 +84,8 @@ pub(crate) async fn run(
             false => {}
         }
     }
-    let (public_url, has_https) = (setup.reached.public_url.clone(), setup.tls.is_some());
+    let public_url = setup.reached.public_url.clone();
+    let has_https = setup.tls.is_some();
     let bridge = match has_bridge {
         true => match setup.start(addresses, None, secret).await {
             Ok(bridge) => Some(bridge),

@@ -160,7 +160,8 @@ async fn choose_rooms(
 /// Asks the node under which name it lists the room. It knows other spellings, former names, and rooms that have become
 /// private.
 async fn label_of(script: &mut ScriptClient, room: &RoomRef) -> Result<Option<String>, ExitError> {
-    let (range, limit) = (HistoryRange::Newest, Some(1));
+    let range = HistoryRange::Newest;
+    let limit = Some(1);
     let history = request::History {
         room: room.clone(),
         range,

@@ -66,7 +66,8 @@ impl<W: Write> ExportWriter<W> {
 
     pub(super) fn begin_room(&mut self, room: &RoomInfo) -> io::Result<()> {
         self.day = None;
-        let (name, topic) = (clean(&room.room, false), clean(&room.topic, false));
+        let name = clean(&room.room, false);
+        let topic = clean(&room.topic, false);
         match self.format {
             ExportFormat::Json => {
                 let rooms = RoomList {
@@ -83,7 +84,8 @@ impl<W: Write> ExportWriter<W> {
                 writeln!(self.output, "# {}\n\n{}\n", escape(&name), quoted(&topic))
             }
             ExportFormat::Html => {
-                let (name, topic) = (escape_html(&name), escape_html(&topic));
+                let name = escape_html(&name);
+                let topic = escape_html(&topic);
                 writeln!(self.output, "<h2>{name}</h2>\n<p>{topic}</p>")
             }
         }
@@ -297,7 +299,8 @@ mod tests {
     use super::*;
 
     fn message(text: Option<&str>) -> Message {
-        let (uid, nonce) = (Uid::parse("aaaa").unwrap(), Nonce::parse("1").unwrap());
+        let uid = Uid::parse("aaaa").unwrap();
+        let nonce = Nonce::parse("1").unwrap();
         Message {
             room: "ops".to_owned(),
             id: MessageId::new(&uid, &nonce),

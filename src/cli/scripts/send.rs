@@ -140,7 +140,9 @@ pub(crate) async fn deliver(
         script.client.join(room.clone(), Some(1)).map_err(failure)?;
     }
     let mut course = SendProgress::default();
-    let (count, mut first, mut mentioning) = (texts.len(), None, Vec::new());
+    let count = texts.len();
+    let mut first = None;
+    let mut mentioning = Vec::new();
     for (number, text) in (1..).zip(texts) {
         let has_mentions = !signed_mentions(text.as_str()).is_empty();
         let send = ClientFrame::Send {

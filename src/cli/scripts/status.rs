@@ -39,7 +39,8 @@ pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
     if args.wait {
         status_wait::wait(args).await?;
     }
-    let (mut answer, mut silent) = (None, Vec::new());
+    let mut answer = None;
+    let mut silent = Vec::new();
     let search = node_choice::choose_nodes(&args.node).await;
     for node in search.cluster_nodes() {
         // Always asks the start nodes, which come first in the list. Asks the remaining nodes only as long as no node
@@ -263,7 +264,8 @@ fn format_table(stats: &Stats, progress: &Progress) -> String {
         .chain(stopped)
         .collect();
     let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max();
-    let (first, second) = (width(0).unwrap_or(0), width(1).unwrap_or(0));
+    let first = width(0).unwrap_or(0);
+    let second = width(1).unwrap_or(0);
     let line = |row: &[String; 3]| format!("{:first$}  {:second$}  {}\n", row[0], row[1], row[2]);
     rows.iter().map(line).collect()
 }
@@ -280,7 +282,8 @@ fn duplicate_names(stats: &Stats) -> Vec<String> {
         .filter(|(_, places)| places.len() > 1)
         .map(|(name, places)| {
             let places: Vec<String> = places.iter().map(|place| clean(place, false)).collect();
-            let (name, places) = (clean(name, false), places.join(" and "));
+            let name = clean(name, false);
+            let places = places.join(" and ");
             format!("more than one node is called {name} ({places}): give each a --name of its own")
         })
         .collect()

@@ -51,8 +51,10 @@ pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
         name: None,
     };
     let mut script = ScriptClient::connect(PROGRAM, &person, SignIn::UnseenAdmin).await?;
-    let (mut complete, mut recent) = (0, EventCounts::default());
-    let (mut told, mut told_at) = (String::new(), Instant::now());
+    let mut complete = 0;
+    let mut recent = EventCounts::default();
+    let mut told = String::new();
+    let mut told_at = Instant::now();
     let mut catching_up = CatchUpWait::begin(Instant::now());
     let notes = loop {
         let mut data = WaitState::Waiting(None);
@@ -89,7 +91,8 @@ pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
             && (words(&missing) != words(&told) || told_at.elapsed() >= PROGRESS_INTERVAL)
         {
             print_notice(PROGRAM, &missing);
-            (told, told_at) = (missing, Instant::now());
+            told = missing;
+            told_at = Instant::now();
         }
     };
     notes.iter().for_each(|note| print_notice(PROGRAM, note));

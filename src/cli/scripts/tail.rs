@@ -143,8 +143,10 @@ async fn load_backlog(
     name: &mut RoomRef,
     roll: &mut TailDedup,
 ) -> Result<(Vec<Message>, Vec<Message>), ExitError> {
-    let (mut backlog, mut live): (Option<Vec<Message>>, Vec<Message>) = (None, Vec::new());
-    let (mut more, mut asked) = (true, None);
+    let mut backlog: Option<Vec<Message>> = None;
+    let mut live: Vec<Message> = Vec::new();
+    let mut more = true;
+    let mut asked = None;
     loop {
         if let Some(messages) = &mut backlog {
             let missing = lines.saturating_sub(messages.len());

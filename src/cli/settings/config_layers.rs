@@ -367,10 +367,8 @@ impl ConfigLayers {
             let why = config_file::error_reason(error);
             return Some(usage_error(format!("invalid value for '{place}': {why}")));
         }
-        let (value, why) = (
-            escape_invisible(OsStr::new(&value)),
-            config_file::error_reason(error),
-        );
+        let value = escape_invisible(OsStr::new(&value));
+        let why = config_file::error_reason(error);
         Some(usage_error(format!(
             "invalid value '{value}' for '{place}': {why}"
         )))

@@ -118,7 +118,8 @@ mod tests {
         let path = tempfile::tempdir().unwrap();
         let open = || KeyFolder::open(path.path(), Some("guest".to_owned()));
         open().keep("guest").unwrap();
-        let (mut alice, mut mallory) = (open(), open());
+        let mut alice = open();
+        let mut mallory = open();
         alice.forget().unwrap();
         mallory.keep("guest").unwrap();
         assert_ne!(open().client_files(), alice.client_files());

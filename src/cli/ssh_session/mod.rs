@@ -67,7 +67,8 @@ fn set_up_and_serve() -> Result<(), ExitError> {
     std::env::set_current_dir(&start.folder).map_err(cannot_start)?;
     // The sandbox holds only for threads that start afterwards.
     sandbox::enter(&start).map_err(cannot_start)?;
-    let (frames, files) = (start.socket.clone(), start.files_socket());
+    let frames = start.socket.clone();
+    let files = start.files_socket();
     SshBridge { frames, files }.use_only();
     // The worker keeps the connection alive while this thread waits for the visitor's input or terminal.
     let mut runtime = tokio::runtime::Builder::new_multi_thread();

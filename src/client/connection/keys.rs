@@ -56,7 +56,8 @@ impl ClientTask {
     /// Forgets the keys of the last connection.
     pub(super) fn turn_to(&mut self, address: &str) {
         self.keys.address = address.to_owned();
-        (self.keys.current, self.keys.former) = (None, None);
+        self.keys.current = None;
+        self.keys.former = None;
     }
 
     /// Returns the known TLS keys against which the client checks a node.

@@ -33,16 +33,19 @@ impl Scout {
 
 impl ClientTask {
     pub(super) fn start_look(&mut self, look: Scouting) {
-        let (best, chat) = (self.scout.best.take(), self.scout.chat.clone());
+        let best = self.scout.best.take();
+        let chat = self.scout.chat.clone();
         let machines = self
             .scout
             .route
             .as_ref()
             .map(|route| route.host.addresses.len());
-        let (expected, mut addresses) = (self.expectations(), self.machine.addresses());
+        let expected = self.expectations();
+        let mut addresses = self.machine.addresses();
         self.scout.looking = Some(Box::pin(async move {
             // An SSH session has no route, and cannot leave its bridge.
-            let (expected, machines) = (expected.ok()?, machines?);
+            let expected = expected.ok()?;
+            let machines = machines?;
             if look == Scouting::Confirm {
                 let (address, route) = best?;
                 let found = attempt::at(route, &expected.at(&address), Purpose::Comparison).await;

@@ -29,7 +29,8 @@ pub(crate) async fn at(
     expected: &Expectations,
     purpose: Purpose,
 ) -> io::Result<Candidate> {
-    let (address, progress) = (&expected.address, Progress::new());
+    let address = &expected.address;
+    let progress = Progress::new();
     let socket = open_socket(route.peer).await?;
     let opening = async {
         let stream = if is_bridge(address) {
@@ -145,7 +146,8 @@ async fn ask_fitness(
 }
 
 async fn ask_nodes(server: &mut Candidate) -> io::Result<Vec<String>> {
-    let (every, node) = (None, None);
+    let every = None;
+    let node = None;
     let is_answer = |frame: &AnyFrame| matches!(frame, AnyFrame::Released(ServerFrame::Stats(_)));
     let answer = ask(server, ClientFrame::Stats { every, node }.into(), is_answer).await?;
     let AnyFrame::Released(ServerFrame::Stats(stats)) = answer else {
@@ -173,7 +175,8 @@ async fn ask(
         if let Ok(AnyFrame::Extension(frame)) = &frame
             && let ExtensionBody::Fitness { state } = frame.body
         {
-            (server.fitness, server.reports_changes) = (state, true);
+            server.fitness = state;
+            server.reports_changes = true;
         }
         match frame {
             Ok(AnyFrame::Released(ServerFrame::Disconnect(said))) => {
@@ -187,7 +190,8 @@ async fn ask(
 }
 
 async fn read_line(stream: &mut NodeStream) -> io::Result<Vec<u8>> {
-    let (received, mut searched) = (&mut stream.received, 0);
+    let received = &mut stream.received;
+    let mut searched = 0;
     loop {
         if let Some(end) = received[searched..].iter().position(|byte| *byte == b'\n') {
             return Ok(received.drain(..=searched + end).collect());

@@ -94,7 +94,8 @@ pub(crate) async fn connect(
         }
     }
     others.retain(|other| *other != first.address);
-    let (chat, deadline) = (first.chat.clone(), grace_after(&first, began));
+    let chat = first.chat.clone();
+    let deadline = grace_after(&first, began);
     let best = fittest_of(&others, &expected, chat.as_deref(), deadline).await;
     Ok(best
         .filter(|best| best.fitness > first.fitness)
@@ -162,7 +163,8 @@ async fn race_machines(
 ) -> io::Result<Candidate> {
     let mut attempts = Vec::new();
     for route in Route::all(host) {
-        let (peer, attempt) = (route.peer, attempt::at(route, expected, purpose));
+        let peer = route.peer;
+        let attempt = attempt::at(route, expected, purpose);
         attempts.push(async move { attempt.await.map_err(|error| (peer, error)) });
     }
     fittest(attempts, None).await.map_err(combine_errors)
@@ -173,8 +175,10 @@ async fn fittest<E>(
     attempts: Vec<impl Future<Output = Result<Candidate, E>>>,
     mut deadline: Option<Instant>,
 ) -> Result<Candidate, Vec<E>> {
-    let (began, mut race) = (Instant::now(), Race::new(attempts, ATTEMPT_DELAY));
-    let (mut best, mut errors) = (None::<Candidate>, Vec::new());
+    let began = Instant::now();
+    let mut race = Race::new(attempts, ATTEMPT_DELAY);
+    let mut best = None::<Candidate>;
+    let mut errors = Vec::new();
     loop {
         let ended = match deadline {
             Some(deadline) => timeout_at(deadline, race.next_outcome())

@@ -89,12 +89,16 @@ impl FileServers {
 
     /// Returns once no byte has moved for too long, or sooner if the machine is at fault and another is not.
     async fn stall(&self, address: &str, route: Option<Route>, done: &AtomicU64) {
-        let (mut last, mut moved_at, mut checks) = (0, Instant::now(), 0);
+        let mut last = 0;
+        let mut moved_at = Instant::now();
+        let mut checks = 0;
         while moved_at.elapsed() < STALL_MAX && checks < CHECKS_BEFORE_LEAVING {
             tokio::time::sleep(STALL_CHECK_INTERVAL).await;
             let done = done.load(Ordering::Relaxed);
             if done != last {
-                (last, moved_at, checks) = (done, Instant::now(), 0);
+                last = done;
+                moved_at = Instant::now();
+                checks = 0;
             } else if let Some(route) = &route
                 && self.has_better_than(address, route).await
             {

@@ -148,7 +148,8 @@ impl Machine {
             ..
         } = &mut self.phase
         {
-            (*last_heard_ms, *probe_until_ms) = (at_ms.max(*last_heard_ms), None);
+            *last_heard_ms = at_ms.max(*last_heard_ms);
+            *probe_until_ms = None;
         }
     }
 

@@ -75,7 +75,8 @@ impl Machine {
     /// Adds the nodes that the current node has listed. The client will try these nodes too. A connection's first
     /// list is always reported, a later one only if it has a new node.
     pub(super) fn learn_nodes<'a>(&mut self, told: impl Iterator<Item = &'a str>, is_first: bool) {
-        let (here_only, known) = (self.options.stays_here, self.nodes.known());
+        let here_only = self.options.stays_here;
+        let known = self.nodes.known();
         let learnt = self.nodes.learn(told, here_only);
         let is_news = is_first || self.nodes.known() > known;
         if self.discovery.is_enabled && !here_only && is_news {

@@ -159,7 +159,8 @@ impl Machine {
             _ => "it is cut off from the other servers",
         };
         self.hang_up();
-        let (reason, retry_in) = (reason.to_owned(), Duration::ZERO);
+        let reason = reason.to_owned();
+        let retry_in = Duration::ZERO;
         self.emit(ClientEvent::Offline { reason, retry_in });
         self.emit(ClientEvent::Connecting { node, attempt: 1 });
         self.effects.push(AnyEffect::Move);
@@ -186,7 +187,8 @@ impl Machine {
     fn tell_fitness(&mut self) {
         let state = self.server.fitness;
         if std::mem::replace(&mut self.server.told, state) != state {
-            let (re, body) = (None, ExtensionBody::Fitness { state });
+            let re = None;
+            let body = ExtensionBody::Fitness { state };
             self.effects
                 .push(AnyEffect::Tell(Box::new(ExtensionFrame { re, body })));
         }

@@ -333,7 +333,8 @@ impl Machine {
                 name,
                 password,
             } => {
-                (self.ticket, self.password) = (Some(ticket), password);
+                self.ticket = Some(ticket);
+                self.password = password;
                 self.sign_in_as(name);
             }
             Command::SignInAgain { name, token } => {

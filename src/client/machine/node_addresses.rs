@@ -96,7 +96,9 @@ impl NodeAddresses {
 
     /// Forgets earlier failures, after a connection has proved stable.
     pub(super) fn reset_failures(&mut self) {
-        (self.failures, self.tried, self.rounds) = (0, 0, 0);
+        self.failures = 0;
+        self.tried = 0;
+        self.rounds = 0;
         self.failed_machines = 0;
     }
 

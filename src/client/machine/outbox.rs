@@ -70,7 +70,8 @@ impl WriteOutbox {
         }
         let mut pending = self.pending.iter();
         let first = pending.find(|pending| pending.is_sendable(&accepts_writes))?;
-        let (nonce, mut frame) = (first.nonce.clone(), first.frame.clone());
+        let nonce = first.nonce.clone();
+        let mut frame = first.frame.clone();
         if let Some((room, after)) = room_and_after(&mut frame) {
             *after = newest(room).max(*after);
         }

@@ -22,7 +22,8 @@ pub(super) struct OwnChat {
 
 impl Machine {
     pub(super) fn wait_for_own_chat(&mut self, user: Option<TokenOwner>) {
-        (self.own_chat.is_awaited, self.own_chat.user) = (true, user);
+        self.own_chat.is_awaited = true;
+        self.own_chat.user = user;
     }
 
     pub(super) fn keeps_sign_in(&self) -> bool {
@@ -79,8 +80,10 @@ impl Machine {
     /// Gives up the user's attempt to sign in at the other server.
     pub(super) fn return_to_kept_sign_in(&mut self) {
         if let Some((name, token)) = self.own_chat.kept.clone() {
-            (self.options.name, self.options.token) = (name, Some(token));
-            (self.password, self.ticket) = (None, None);
+            self.options.name = name;
+            self.options.token = Some(token);
+            self.password = None;
+            self.ticket = None;
             self.hang_up();
             self.dial();
         }

@@ -96,7 +96,10 @@ impl PendingLeaves {
             .get_mut(room)
             .filter(|leave| leave.join == ExtraJoin::NotSent);
         untried
-            .map(|leave| (leave.join, leave.due_ms) = (ExtraJoin::Sent, Some(0)))
+            .map(|leave| {
+                leave.join = ExtraJoin::Sent;
+                leave.due_ms = Some(0);
+            })
             .is_some()
     }
 

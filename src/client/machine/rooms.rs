@@ -133,7 +133,8 @@ impl Rooms {
             ..former
         });
         if state.sync_state == SyncState::Live {
-            (state.joined, state.sync_state) = (false, SyncState::Due(0));
+            state.joined = false;
+            state.sync_state = SyncState::Due(0);
         }
     }
 

@@ -35,7 +35,8 @@ struct Waiting {
 
 impl Background {
     pub(super) fn show(&mut self, room: Option<RoomRef>) {
-        (self.is_on, self.shown) = (true, room);
+        self.is_on = true;
+        self.shown = room;
     }
 
     /// Empties the queue, and returns the ids of the caller's requests.

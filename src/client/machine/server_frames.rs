@@ -82,7 +82,8 @@ impl Machine {
     }
 
     fn request_conversations(&mut self, after: Option<String>) {
-        let (purpose, counts) = (RequestPurpose::Conversations, RoomCounts::None);
+        let purpose = RequestPurpose::Conversations;
+        let counts = RoomCounts::None;
         match self.has_extensions {
             true => self.send_request(
                 purpose,
@@ -224,7 +225,9 @@ impl Machine {
         if self.uid.as_ref().is_some_and(|uid| *uid != session.uid) {
             self.fail_orphaned_writes();
         }
-        (self.password, self.ticket, self.fallback) = (None, None, None);
+        self.password = None;
+        self.ticket = None;
+        self.fallback = None;
         self.uid = Some(session.uid.clone());
         self.resend_unreplicated(&session.node);
         if let Ok(name) = UserName::parse(&session.user) {
@@ -291,7 +294,8 @@ impl Machine {
         else {
             return;
         };
-        let (node, suggestions_taken) = (node.clone(), *suggestions_taken);
+        let node = node.clone();
+        let suggestions_taken = *suggestions_taken;
         // The client never retries a failed sign-in with a password or a ticket, because only the user can correct
         // them.
         let has_password = self.password.take().is_some();
@@ -301,7 +305,8 @@ impl Machine {
         if error.code == ErrorCode::BadToken
             && let Some((name, token)) = self.fallback.take()
         {
-            (self.options.name, self.options.token) = (name, token);
+            self.options.name = name;
+            self.options.token = token;
             return self.open_session(node, suggestions_taken);
         }
         let verdict = TokenVerdict::of_refusal(&error).filter(|_| !self.is_token_foreign);

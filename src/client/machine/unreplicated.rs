@@ -47,7 +47,8 @@ impl Machine {
     }
 
     pub(super) fn review_unreplicated(&mut self) {
-        let (now_ms, is_fit) = (self.now.ms, self.server.fitness == Fitness::Fit);
+        let now_ms = self.now.ms;
+        let is_fit = self.server.fitness == Fitness::Fit;
         self.unreplicated.messages.retain_mut(|kept| {
             let until_ms = kept.until_ms.unwrap_or(now_ms + DOUBT_MS);
             kept.until_ms = is_fit.then_some(until_ms);

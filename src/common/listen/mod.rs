@@ -135,7 +135,8 @@ mod tests {
             let socket = SockRef::from(&stream);
             assert!(socket.keepalive().unwrap() && stream.nodelay().unwrap());
             let seconds = |times: [u64; 2]| times.map(Duration::from_secs);
-            let (idle, interval) = (socket.tcp_keepalive_time(), socket.tcp_keepalive_interval());
+            let idle = socket.tcp_keepalive_time();
+            let interval = socket.tcp_keepalive_interval();
             assert_eq!([idle.unwrap(), interval.unwrap()], seconds([15, 5]));
             #[cfg(target_os = "linux")]
             assert_eq!(socket.tcp_user_timeout().unwrap(), Some(VANISHED_AFTER));

@@ -39,7 +39,8 @@ pub(super) fn take(route: &Route) -> Option<Connection> {
 }
 
 pub(super) fn put(route: Route, connection: Connection) {
-    let (number, mut idle) = (LAST_NUMBER.fetch_add(1, Ordering::Relaxed), lock(&IDLE));
+    let number = LAST_NUMBER.fetch_add(1, Ordering::Relaxed);
+    let mut idle = lock(&IDLE);
     if idle.len() >= IDLE_MAX {
         idle.remove(0);
     }

@@ -102,7 +102,8 @@ impl Proxy {
 
     /// Connects to the proxy itself.
     pub async fn connect(&self) -> Result<Stream, BoxError> {
-        let (uri, address) = (self.0.uri(), self.address());
+        let uri = self.0.uri();
+        let address = self.address();
         let connecting = async {
             let host = resolver::resolve_address(&address).await?;
             let socket = dial::connect(&host.addresses[..]).await?;
@@ -131,7 +132,8 @@ impl Proxy {
 
     /// Opens a tunnel to `HOST:PORT`.
     pub async fn tunnel(&self, target: &str) -> Result<Stream, BoxError> {
-        let (mut stream, proxy) = (self.connect().await?, self.address());
+        let mut stream = self.connect().await?;
+        let proxy = self.address();
         match self.ask_for_tunnel(&mut stream, target).await {
             Ok(status) if status.is_success() => Ok(stream),
             Ok(status) => Err(Box::new(NoTunnel {

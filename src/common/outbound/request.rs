@@ -218,7 +218,8 @@ async fn connect_by_proxy(
     mut addresses: Vec<SocketAddr>,
     request: &mut Request<Bytes>,
 ) -> Result<Stream, BoxError> {
-    let (url, is_unchecked) = (&destination.url, addresses.is_empty());
+    let url = &destination.url;
+    let is_unchecked = addresses.is_empty();
     let is_plain = url.scheme() == "http";
     let is_name = matches!(url.host(), Some(Host::Domain(_)));
     // Many proxies open tunnels only to port 443, so they get the whole URL if it cannot mislead them.

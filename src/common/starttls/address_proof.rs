@@ -37,7 +37,8 @@ pub fn prove(secret: &Secret, challenge: &str) -> String {
 
 /// Returns the fingerprints of the keys that have signed, the present one first; `None` if any signature is wrong.
 pub fn verify(proof: &str, challenge: &str) -> Option<Vec<String>> {
-    let (mut keys, mut text) = (Vec::new(), None);
+    let mut keys = Vec::new();
+    let mut text = None;
     for part in proof.split(' ').take(2) {
         let bytes = URL_SAFE_NO_PAD.decode(part).ok()?;
         let (key, signature) = bytes.split_at_checked(32)?;

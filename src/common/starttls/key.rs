@@ -135,7 +135,8 @@ mod tests {
     #[test]
     fn the_former_key_vouches_for_the_new_one() {
         let secret = |byte| Secret::new(&[byte; 32]).unwrap();
-        let (former, new) = (secret(b'a'), secret(b'b').replacing(secret(b'a')));
+        let former = secret(b'a');
+        let new = secret(b'b').replacing(secret(b'a'));
         let chain = certify(&new).unwrap().1;
         let known = cluster_fingerprint(&former).unwrap();
         assert_eq!(former_fingerprint(&chain), Some(known));
@@ -153,7 +154,8 @@ mod tests {
     #[test]
     fn nodes_with_one_secret_show_one_key_and_others_another() {
         let key = |byte| ClusterKey::new(&Secret::new(&[byte; 32]).unwrap()).unwrap();
-        let (one, other) = (key(b'a'), key(b'a'));
+        let one = key(b'a');
+        let other = key(b'a');
         assert_eq!(one.fingerprint, other.fingerprint);
         assert_ne!(one.fingerprint, key(b'b').fingerprint);
         let secret = Secret::new(b"a".repeat(32).as_slice()).unwrap();

@@ -83,7 +83,8 @@ mod tests {
                 ..LinkTerms::default()
             },
         );
-        let (first, second) = (core.request_stats(start), core.request_stats(start));
+        let first = core.request_stats(start);
+        let second = core.request_stats(start);
         assert_eq!(core.take_output(), b"f1\n");
         let answer = r#"{"type":"stats","node":"n1","server":"s","uptime_s":1,"nodes":[]}"#;
         assert!(core.receive_lines(&format!("f1 {answer}")).is_ok());

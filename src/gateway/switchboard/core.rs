@@ -501,7 +501,8 @@ impl Core {
             let own = room.member_held.iter().filter(|(id, _)| !joining(id));
             for (ids, held) in groups.chain(own.map(|(id, held)| (vec![*id], held))) {
                 if !ids.is_empty() {
-                    let (room, held) = (name.clone(), held.clone());
+                    let room = name.clone();
+                    let held = held.clone();
                     ToNode::Resume { ids, room, held }.write(&mut self.output);
                 }
             }

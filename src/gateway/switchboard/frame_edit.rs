@@ -104,7 +104,8 @@ pub fn without_token(frame: &str) -> String {
 /// field's value in the frame.
 fn remove_re(frame: &str, value: std::ops::Range<usize>) -> String {
     let key = frame[..value.start].rfind("\"re\"").unwrap_or(value.start);
-    let (before, after) = (&frame[..key], &frame[value.end..]);
+    let before = &frame[..key];
+    let after = &frame[value.end..];
     if let Some(after) = after.trim_start().strip_prefix(',') {
         return format!("{before}{after}");
     }

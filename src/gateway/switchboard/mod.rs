@@ -183,7 +183,8 @@ impl BrowserSession {
     }
 
     fn forward(&self, text: &str, reply: ReplyTarget) -> Result<(), RequestError> {
-        let (switchboard, nonce) = (&self.switchboard, Ulid::generate().to_string());
+        let switchboard = &self.switchboard;
+        let nonce = Ulid::generate().to_string();
         let taken = switchboard
             .lock()
             .request(Instant::now(), self.id, text, &nonce, reply);

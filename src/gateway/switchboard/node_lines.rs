@@ -38,7 +38,8 @@ impl Core {
     /// # Errors
     /// When a line is invalid. All others are handled.
     pub fn receive_lines(&mut self, lines: &str) -> Result<(), UnknownLine> {
-        let (mut result, mut run) = (Ok(()), None);
+        let mut result = Ok(());
+        let mut run = None;
         for line in lines.lines() {
             if let Some(answer) = AskLine::read(line) {
                 self.asks.receive(&answer);
@@ -63,7 +64,8 @@ impl Core {
             ToBridge::Direct { ids, place, json } => self.deliver_direct(&ids, place, json),
             ToBridge::Handle { handle, room, held } => {
                 self.rooms.entry(room.clone()).or_default().held = held;
-                let (name, entered) = (room, HashSet::new());
+                let name = room;
+                let entered = HashSet::new();
                 self.handles
                     .entry(handle)
                     .or_insert(LinkedRoom { name, entered });
@@ -308,7 +310,8 @@ impl Core {
             session.user = Some(user.clone());
             if let Some(before) = before.filter(|before| before.name != user.name) {
                 let uid = told.uid.clone();
-                let (from, to) = (before.name.into(), user.name.into());
+                let from = before.name.into();
+                let to = user.name.into();
                 let renamed = ServerFrame::Renamed(Renamed { uid, from, to });
                 session.outbox.push_required(encode_frame(&renamed));
             }

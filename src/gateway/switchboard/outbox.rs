@@ -205,7 +205,8 @@ impl BrowserOutbox {
     /// Removes and returns the next frames, up to about `bytes_max` bytes.
     pub fn take(&self, bytes_max: usize) -> Taken {
         let mut state = lock(&self.state);
-        let (mut frames, mut bytes) = (Vec::new(), 0);
+        let mut frames = Vec::new();
+        let mut bytes = 0;
         while bytes < bytes_max
             && let Some(frame) = state.pop()
         {

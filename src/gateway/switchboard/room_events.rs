@@ -38,7 +38,8 @@ impl EventRun {
 
 impl Core {
     pub(super) fn deliver_events(&mut self, run: EventRun) {
-        let (mut except, events) = (run.except, run.events);
+        let mut except = run.except;
+        let events = run.events;
         let mut dropped = 0;
         let push =
             |RelayedSession { outbox, .. }: &RelayedSession, label: &str, held: &VersionVector| {
@@ -59,7 +60,8 @@ impl Core {
         mut except: Vec<SessionId>,
         json: &str,
     ) {
-        let (frame, is_gap) = (Frame::from(json), json.starts_with(r#"{"type":"gap""#));
+        let frame = Frame::from(json);
+        let is_gap = json.starts_with(r#"{"type":"gap""#);
         let is_of_crowd = is_presence_of_crowd(json.as_bytes());
         self.for_each_recipient(handle, &mut except, 1, |session, _, _| {
             if is_gap {

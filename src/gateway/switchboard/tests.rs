@@ -120,7 +120,8 @@ impl TestBrowser {
 #[test]
 fn each_browser_gets_its_own_answer_even_if_request_ids_are_equal() {
     let mut bridge = TestBridge::linked();
-    let (one, other) = (bridge.open_browser(), bridge.open_browser());
+    let one = bridge.open_browser();
+    let other = bridge.open_browser();
     bridge.send_frame(&one, r#"{"type":"ping","re":"x"}"#);
     bridge.send_frame(&other, r#"{"type":"ping","re":"x"}"#);
     bridge.send_frame(&other, r#"{"type":"rooms"}"#);
@@ -555,7 +556,8 @@ fn direct_messages_that_a_node_has_not_replayed_yet_are_asked_of_the_next_one() 
     bridge.browser_in_lobby(3, "alice", "{}");
     bridge.receive_line(r#"d1 {"n2-b":4}"#);
     bridge.change_nodes();
-    let (before, after) = (r#"d1 {"n2-b":4}"#, r#"d1 {"n2-b":9}"#);
+    let before = r#"d1 {"n2-b":4}"#;
+    let after = r#"d1 {"n2-b":9}"#;
     bridge.receive_line(after);
     // Another conversation may still have an event between 4 and 9.
     bridge.receive_line(r#"s1 9:n2-b {"type":"new_message","room":"@bob"}"#);

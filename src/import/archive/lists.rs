@@ -42,7 +42,8 @@ impl Archive {
         if self.profiles.contains_key(uid) {
             return;
         }
-        let (name, whole) = (self.name_of(uid).clone(), clean(profile.full_name, false));
+        let name = self.name_of(uid).clone();
+        let whole = clean(profile.full_name, false);
         let full_name: String = whole.trim().chars().take(FULL_NAME_CHARS_MAX).collect();
         let is_cut = full_name.len() < whole.trim().len();
         self.skipped

@@ -190,7 +190,8 @@ impl Archive {
     pub(super) fn set_topic(&mut self, room: &RoomKey, text: &str, ts: Option<Ts>) {
         let whole = clean(text, false);
         let line: String = whole.chars().take(TOPIC_CHARS_MAX).collect();
-        let (ts, is_cut) = (ts.filter(|ts| ts.0 > 0), line.len() < whole.len());
+        let ts = ts.filter(|ts| ts.0 > 0);
+        let is_cut = line.len() < whole.len();
         if let Ok(text) = parse_topic(&line)
             && !text.is_empty()
             && self.topics.get(room).is_none_or(|known| known.ts <= ts)
@@ -260,7 +261,8 @@ impl Archive {
         self.count_empty_rooms();
         self.remove_contradictory_rooms();
         self.posts.link()?;
-        let (topics, listings) = (self.dated_topics(), self.finish_lists());
+        let topics = self.dated_topics();
+        let listings = self.finish_lists();
         let channels = self
             .open_rooms
             .into_iter()
@@ -345,7 +347,8 @@ impl Archive {
         for (room, SourceTopic { text, is_cut, ts }) in std::mem::take(&mut self.topics) {
             if let Some(used) = self.used_rooms.get(&room) {
                 self.skipped.add(Skipped::LongTopics, usize::from(is_cut));
-                let (ts, author) = (ts.unwrap_or(used.last), used.first_writer.clone());
+                let ts = ts.unwrap_or(used.last);
+                let author = used.first_writer.clone();
                 dated.insert(used.index, ImportedTopic { text, ts, author });
             }
         }

@@ -22,7 +22,8 @@ pub(super) fn convert(
     room: &ExportedRoom,
     directory: &Directory,
 ) -> (Value, Vec<FileLink>) {
-    let (own, user) = (&message.own, user_id(&message.own.author));
+    let own = &message.own;
+    let user = user_id(&message.own.author);
     let mut json = json!({"type": "message", "user": user, "ts": slack_ts(own.ts), "team": TEAM, "chat_id": own.id});
     add_thread(message, &mut json);
     let Some(text) = &message.text else {
@@ -102,7 +103,8 @@ fn add_thread(message: &ExportedMessage, json: &mut Value) {
 }
 
 fn file(link: &FileLink, user: &str, ts: Ts) -> Value {
-    let (id, name) = (file_id(link), link.name.as_str());
+    let id = file_id(link);
+    let name = link.name.as_str();
     let url = format!("{UPLOADS}/{id}/{}", portable(&link.name).encoded());
     json!({
         "id": id,

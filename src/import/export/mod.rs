@@ -124,7 +124,8 @@ impl Export<'_> {
         place: &str,
         host: &impl Host,
     ) -> Result<(), ImportError> {
-        let (mut next, progress) = (Some(Ts(0)), ProgressLine);
+        let mut next = Some(Ts(0));
+        let progress = ProgressLine;
         while let Some(after) = next {
             let line = format!("exporting {place}; messages so far: {}", self.messages);
             progress.show(&line);

@@ -198,7 +198,9 @@ impl Bundle {
             let inner = path.strip_prefix(root).unwrap_or(path);
             inner_name(inner.as_os_str().as_bytes())
         };
-        let (mut paths, mut links, mut folders) = (Vec::new(), Vec::new(), vec![root.to_owned()]);
+        let mut paths = Vec::new();
+        let mut links = Vec::new();
+        let mut folders = vec![root.to_owned()];
         while let Some(folder) = folders.pop() {
             let failed = |error| ReadError::new(&folder, error);
             for entry in fs::read_dir(&folder).map_err(failed)? {
@@ -257,14 +259,18 @@ impl Bundle {
             let problem = format!("is not a complete tar file ({error}): pack it again");
             ReadError::new(path, problem)
         };
-        let (mut copies, mut end) = (temporary_copy(io::empty(), path)?, 0);
-        let (mut names, mut pieces, mut links) = (Vec::new(), Vec::<Range<u64>>::new(), Vec::new());
+        let mut copies = temporary_copy(io::empty(), path)?;
+        let mut end = 0;
+        let mut names = Vec::new();
+        let mut pieces = Vec::<Range<u64>>::new();
+        let mut links = Vec::new();
         let mut tar = tar::Archive::new(content);
         // Reads to the very end, where gzip has its checksum.
         tar.set_ignore_zeros(true);
         for entry in tar.entries().map_err(damaged)? {
             let mut entry = entry.map_err(damaged)?;
-            let (kind, name) = (entry.header().entry_type(), inner_name(&entry.path_bytes()));
+            let kind = entry.header().entry_type();
+            let name = inner_name(&entry.path_bytes());
             let target = entry.link_name_bytes().map(|target| inner_name(&target));
             let same = target
                 .filter(|_| kind.is_hard_link())
@@ -313,7 +319,8 @@ fn temporary_copy(content: impl Read, path: &Path) -> Result<File, ReadError> {
 
 /// Unlike `io::copy`, says which side has failed.
 fn copy(mut from: impl Read, to: &mut File, path: &Path) -> Result<u64, ReadError> {
-    let (mut buffer, mut total) = ([0; 16 * 1024], 0);
+    let mut buffer = [0; 16 * 1024];
+    let mut total = 0;
     loop {
         let read = from.read(&mut buffer);
         let bytes = read.map_err(|error| ReadError::new(path, unreadable(error)))?;

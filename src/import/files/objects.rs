@@ -70,7 +70,8 @@ impl TextFile<'_> {
         format: JsonFormat,
         mut handle: impl FnMut(&str, usize) -> Result<(), String>,
     ) -> Result<(), ReadError> {
-        let (mut scanner, mut object) = (Scanner::default(), Vec::new());
+        let mut scanner = Scanner::default();
+        let mut object = Vec::new();
         let mut read_all = || loop {
             let bytes = self.reader.fill_buf().map_err(unreadable)?;
             if bytes.is_empty() {
@@ -114,7 +115,10 @@ impl Scanner {
         let is_content = |byte: &u8| {
             self.lines += usize::from(*byte == line_end);
             match *byte {
-                b'[' if !self.is_in_list => (self.is_in_list, self.has_begun) = (true, true),
+                b'[' if !self.is_in_list => {
+                    self.is_in_list = true;
+                    self.has_begun = true;
+                }
                 b']' if self.is_in_list => self.is_in_list = false,
                 b',' | END_OF_FILE => {}
                 byte => return !byte.is_ascii_whitespace() && !BYTE_ORDER_MARK.contains(&byte),
@@ -140,7 +144,8 @@ impl Scanner {
                 (_, b'"') => self.is_in_string = !self.is_in_string,
                 (false, b'{' | b'[') => self.depth += 1,
                 (false, b'}' | b']') if self.depth == 1 => {
-                    (self.depth, self.has_begun) = (0, true);
+                    self.depth = 0;
+                    self.has_begun = true;
                     return Scanned::End(at);
                 }
                 (false, b'}' | b']') => self.depth -= 1,

@@ -118,7 +118,8 @@ fn an_error_names_the_cause_and_the_line() {
 fn attached_files_are_ignored_but_a_channel_called_users_is_not() {
     let day = "data/export/teams/acme/users/2024-03-01.json";
     let attached = "data/20240301/teams/noteam/channels/c1/users/u1/f1/notes.jsonl";
-    let (folder, mut names) = (folder_with(&[(day, "[]"), (attached, "{}")]), Vec::new());
+    let folder = folder_with(&[(day, "[]"), (attached, "{}")]);
+    let mut names = Vec::new();
     for_each_bundle(folder.path(), &mut |bundle| {
         names.extend(bundle.files().into_iter().map(|file| file.name));
         Ok(())

@@ -54,7 +54,8 @@ impl ImportedHistory {
             kind: StepKind::Topic,
             at: *room,
         });
-        let (all, mut steps) = (of_posts.chain(of_topics), Vec::new());
+        let all = of_posts.chain(of_topics);
+        let mut steps = Vec::new();
         steps
             .try_reserve_exact(all.clone().count())
             .map_err(limits::out_of_memory)?;
@@ -68,7 +69,8 @@ impl ImportedHistory {
     }
 
     fn topic_event(&self, step: &Step) -> ImportedEvent {
-        let (room, topic) = (&self.rooms[step.at as usize], &self.topics[&step.at]);
+        let room = &self.rooms[step.at as usize];
+        let topic = &self.topics[&step.at];
         ImportedEvent {
             ts: step.ts,
             room: room.clone(),
@@ -85,8 +87,10 @@ impl ImportedHistory {
     /// A reaction gets the time of its message, so that both expire together.
     fn post_events(&self, step: &Step) -> Result<Vec<ImportedEvent>, String> {
         let at = step.at as usize;
-        let (entry, post) = (&self.posts.entries[at], self.posts.read(at)?);
-        let (id, reply_to) = (self.posts.id(at, &post), self.posts.parent_id(at, &post)?);
+        let entry = &self.posts.entries[at];
+        let post = self.posts.read(at)?;
+        let id = self.posts.id(at, &post);
+        let reply_to = self.posts.parent_id(at, &post)?;
         let event = |uid: &Uid, nonce: Nonce, body: Body| ImportedEvent {
             ts: step.ts,
             room: self.rooms[entry.room as usize].clone(),
@@ -100,7 +104,8 @@ impl ImportedHistory {
             body,
             pin: ImportedPin::Unknown,
         };
-        let (author, mut events) = (id.uid(), Vec::new());
+        let author = id.uid();
+        let mut events = Vec::new();
         for (part, text) in post.texts.iter().enumerate() {
             let nonce = match part {
                 0 => id.nonce(),

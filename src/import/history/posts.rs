@@ -148,7 +148,8 @@ impl Posts {
             {
                 let earliest = self.entries[parent].ts;
                 let reply = &mut self.entries[at];
-                (reply.thread, reply.parent) = (Thread::Inside, parent as u32);
+                reply.thread = Thread::Inside;
+                reply.parent = parent as u32;
                 reply.ts = reply.ts.max(earliest);
             }
         }

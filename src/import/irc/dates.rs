@@ -36,7 +36,8 @@ pub(super) fn full_date(text: &str) -> Option<Date> {
     let [names @ .., day, year] = words.as_slice() else {
         return None;
     };
-    let (day, year) = (day.parse().ok()?, year.parse().ok()?);
+    let day = day.parse().ok()?;
+    let year = year.parse().ok()?;
     (1..names.len()).find_map(|at| {
         let weekday = plain(&names[..at].join(" "));
         let months = meanings(&names[at..].join(" ")).into_iter();

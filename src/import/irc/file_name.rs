@@ -44,7 +44,8 @@ impl LogName {
             .iter()
             .map(|part| part.to_string_lossy().to_lowercase())
             .collect();
-        let (mut target, mut digits) = (None, String::new());
+        let mut target = None;
+        let mut digits = String::new();
         for part in parts.iter().rev() {
             let (name, date) = split_date(part);
             // A folder with a year can stand anywhere above a file with a month and a day.
@@ -127,7 +128,9 @@ fn split_final_date(stem: &str) -> Option<(&str, String)> {
     // Supybot and Eggdrop write `.05Jan2021`.
     let with_month = || {
         let (before, date) = stem.rsplit_once('.').filter(|(_, date)| date.len() == 9)?;
-        let (day, month, year) = (date.get(..2)?, date.get(2..5)?, date.get(5..)?);
+        let day = date.get(..2)?;
+        let month = date.get(2..5)?;
+        let year = date.get(5..)?;
         let date = dates::full_date(&format!("- {month} {day} {year}"))?;
         Some((before, digits_of(&date.to_string())))
     };

@@ -148,7 +148,8 @@ impl LogReader<'_> {
         match IrcLine::parse(&plain) {
             IrcLine::Day(day) => self.day = day.or(self.named_day),
             IrcLine::HexChatDay { day, is_translated } => {
-                (self.day, self.is_translated) = (Some(day), is_translated);
+                self.day = Some(day);
+                self.is_translated = is_translated;
             }
             IrcLine::Closed => {}
             IrcLine::Unknown | IrcLine::Entry(_, IrcEntry::Unknown) => {
@@ -221,7 +222,8 @@ impl LogReader<'_> {
             return Ok(());
         };
         // The nonce depends on the line as it is on disk, so that another `--zone` or `--encoding` does not repeat it.
-        let (day, hash) = (day.to_string(), blake3::hash(bytes).to_hex());
+        let day = day.to_string();
+        let hash = blake3::hash(bytes).to_hex();
         let occurrence = self.occurrences.count(&[&day, hash.as_str()])?;
         let nonce_in = |channel: &Uid| {
             ids::numbered_nonce(&[channel.as_str(), &day, hash.as_str()], occurrence)
@@ -251,7 +253,8 @@ impl LogReader<'_> {
 /// Returns whether `word` is in `text` without a letter or digit beside it.
 fn has_word(text: &str, word: &str) -> bool {
     text.match_indices(word).any(|(at, _)| {
-        let (before, after) = (&text[..at], &text[at + word.len()..]);
+        let before = &text[..at];
+        let after = &text[at + word.len()..];
         !before.ends_with(char::is_alphanumeric) && !after.starts_with(char::is_alphanumeric)
     })
 }

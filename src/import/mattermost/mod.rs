@@ -180,7 +180,8 @@ impl<'a> MattermostReader<'a> {
         let line: MattermostLine<'_> = FORMAT.parse(json)?;
         if line.version == Some(FORMAT_VERSION) {
             // Somebody may have joined two exports into one file.
-            (self.has_version, self.occurrences) = (true, Occurrences::default());
+            self.has_version = true;
+            self.occurrences = Occurrences::default();
         } else if !self.has_version {
             return Err(format!(
                 "is not the beginning of {} in version {FORMAT_VERSION}",
@@ -212,10 +213,8 @@ impl<'a> MattermostReader<'a> {
     fn add_channel(&mut self, listed: lines::MattermostChannel) {
         let mut topics = listed.header.into_iter().chain(listed.purpose);
         let topic = topics.find(|topic| !topic.is_empty()).unwrap_or_default();
-        let (id, topic) = (
-            channel_id(&listed.team, &listed.name),
-            mattermost_text(&topic),
-        );
+        let id = channel_id(&listed.team, &listed.name);
+        let topic = mattermost_text(&topic);
         let shown = listed.display_name.as_deref().map(names::from_title);
         let name = shown.filter(|name| !name.is_empty()).unwrap_or(listed.name);
         let channel = if listed.kind.as_deref() == Some("O") {
@@ -325,7 +324,8 @@ impl<'a> MattermostReader<'a> {
     }
 
     fn channel_of(&mut self, post: &MattermostPost<'_>) -> Option<PostTarget> {
-        let (team, name) = (post.team.as_ref()?, post.channel.as_ref()?);
+        let team = post.team.as_ref()?;
+        let name = post.channel.as_ref()?;
         let id = channel_id(team, name);
         self.restrict_to_team(&id);
         let channel = self.channels.get_mut(&id)?;
@@ -405,7 +405,8 @@ impl<'a> MattermostReader<'a> {
             &post.create_at.to_string(),
         ];
         let nonce = ids::numbered_nonce(&identity, self.occurrences.count(&identity)?);
-        let (text, props): (String, Value) = (field(post.message)?, field(post.props)?);
+        let text: String = field(post.message)?;
+        let props: Value = field(post.props)?;
         let user = self.add_person(&post.user);
         let (author, former_id) = match lines::webhook_name(&props, self.bots.contains(&post.user))
         {
@@ -449,10 +450,8 @@ impl<'a> MattermostReader<'a> {
     ) -> Vec<AttachedFile> {
         let mut found = Vec::new();
         for path in post.file_paths() {
-            let (folder, inner) = (
-                self.name.trim_end_matches(|c| c != '/'),
-                inner_name(path.as_bytes()),
-            );
+            let folder = self.name.trim_end_matches(|c| c != '/');
+            let inner = inner_name(path.as_bytes());
             let places = [format!("{folder}data/{inner}"), format!("{folder}{inner}")];
             let place = places
                 .into_iter()

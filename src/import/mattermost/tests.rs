@@ -17,7 +17,8 @@ fn import(lines: &[Value]) -> Result<ImportedHistory, ReadError> {
 }
 
 fn import_files(files: &[(&str, impl AsRef<[u8]>)]) -> Result<ImportedHistory, ReadError> {
-    let (folder, mut archive) = (folder_with(files), Archive::default());
+    let folder = folder_with(files);
+    let mut archive = Archive::default();
     let mut attachments = Attachments::new(10, "https://chat.example/".to_owned());
     read(&[folder.path().to_owned()], &mut archive, &mut attachments)?;
     Ok(archive.into_history().unwrap())
@@ -225,7 +226,8 @@ fn a_symbolic_link_brings_no_file_of_this_machine() {
         ("data/b", "secret".to_owned()),
     ]);
     std::os::unix::fs::symlink("b", folder.path().join("data/a")).unwrap();
-    let (mut archive, mut attachments) = (Archive::default(), Attachments::new(10, String::new()));
+    let mut archive = Archive::default();
+    let mut attachments = Attachments::new(10, String::new());
     read(&[folder.path().to_owned()], &mut archive, &mut attachments).unwrap();
     assert_eq!(archive.skipped.counts[&Skipped::MissingFiles], 1);
 }
@@ -260,7 +262,9 @@ fn profiles_moderators_archived_channels_and_real_pins_come() {
             .find(|it| it.name.as_str() == name)
             .unwrap()
     };
-    let (ann, gus, listing) = (profile("ann"), profile("gus"), &history.listings[0]);
+    let ann = profile("ann");
+    let gus = profile("gus");
+    let listing = &history.listings[0];
     assert_eq!(ann.full_name.as_deref(), Some("Ann Ash"));
     assert!(ann.email.is_some() && !ann.guest && gus.guest && gus.inactive);
     assert!(listing.archived && listing.moderators == [ann.uid.clone()].into());

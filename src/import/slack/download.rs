@@ -111,8 +111,12 @@ impl Downloader {
         let mut results = stream::iter(files)
             .map(|file| fetch(file))
             .buffer_unordered(AT_A_TIME);
-        let (mut failures, mut done, mut bytes, mut in_a_row) = (HashMap::new(), 0, 0, 0);
-        let (progress, mut printed) = (ProgressLine, Instant::now());
+        let mut failures = HashMap::new();
+        let mut done = 0;
+        let mut bytes = 0;
+        let mut in_a_row = 0;
+        let progress = ProgressLine;
+        let mut printed = Instant::now();
         while in_a_row < FAILURES_IN_A_ROW_MAX
             && let Some((id, result)) = results.next().await
         {
@@ -122,7 +126,10 @@ impl Downloader {
                 0
             };
             match result {
-                Ok(size) => (done, bytes) = (done + 1, bytes + size),
+                Ok(size) => {
+                    done = done + 1;
+                    bytes = bytes + size;
+                }
                 Err(failure) => drop(failures.insert(id, failure)),
             }
             let line = format!(
@@ -146,7 +153,8 @@ impl Downloader {
     /// Returns the file's size.
     async fn fetch(&self, file: &SharedFile, bytes_max: u64) -> Result<u64, Failure> {
         let path = self.path_of(file);
-        let (part, mut tries) = (path.with_extension("part"), 1);
+        let part = path.with_extension("part");
+        let mut tries = 1;
         let size = loop {
             match self.continue_part(file, &part, bytes_max).await {
                 Err(Failure::Passing(_, asked)) if tries < TRIES => {

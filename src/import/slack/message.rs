@@ -164,7 +164,9 @@ impl MessageReader<'_> {
 
     /// Returns the files that can come, and appends the addresses or the names of the others to the text.
     fn find_files(&mut self, message: &Value, markdown: &mut String) -> Vec<AttachedFile> {
-        let (mut files, mut is_named, mut found) = (items(&message["files"]), false, Vec::new());
+        let mut files = items(&message["files"]);
+        let mut is_named = false;
+        let mut found = Vec::new();
         // Until 2018 a message had one `file`, which its text names.
         if files.is_empty() && message["file"].is_object() && !is_comment(message) {
             files = std::slice::from_ref(&message["file"]);
@@ -193,7 +195,8 @@ impl MessageReader<'_> {
     }
 
     fn count_missing(&mut self, file: &SharedFile, why: Skipped) {
-        let (skipped, name) = (&mut self.archive.skipped, || file.name.clone());
+        let skipped = &mut self.archive.skipped;
+        let name = || file.name.clone();
         match self.failures.get(&file.id) {
             Some(None) => {}
             Some(Some(Failure::TooLarge)) => skipped.add_at(Skipped::LargeFiles, 1, name),

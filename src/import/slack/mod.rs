@@ -105,7 +105,8 @@ impl Exports {
         }
         exports.sort_by_key(|export| Reverse(export.survey.as_of));
         for at in 0..exports.len() {
-            let (mut wanted, mut entries) = (Vec::new(), HashMap::new());
+            let mut wanted = Vec::new();
+            let mut entries = HashMap::new();
             for file in exports[at].bundle.attached() {
                 let mut own_first = std::iter::once(&exports[at]).chain(&exports);
                 match files::slack_file_id(&file.name)
@@ -320,7 +321,8 @@ impl Export {
             let channel = workspace.and_then(|workspace| workspace.channel_in(name, has_folder));
             for day in days {
                 let Some(channel) = channel else {
-                    let (count, place) = (count_objects(&mut self.bundle, day)?, || folder.clone());
+                    let count = count_objects(&mut self.bundle, day)?;
+                    let place = || folder.clone();
                     archive
                         .skipped
                         .add_at(Skipped::UnlistedMessages, count, place);

@@ -72,7 +72,8 @@ impl SharedFile {
 
 /// Returns an address, or a text with addresses, without the tokens of Slack's exports.
 pub(super) fn without_tokens(text: &str) -> String {
-    let (mut kept, mut rest) = (String::new(), text);
+    let mut kept = String::new();
+    let mut rest = text;
     while let Some(at) = rest.find(TOKEN_PARAMETER) {
         let (before, parameter) = rest.split_at(at);
         kept += before;

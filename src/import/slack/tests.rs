@@ -20,7 +20,8 @@ fn import(files: &[(&str, Value)]) -> Result<ImportedHistory, ReadError> {
 }
 
 fn import_files(files: &[(&str, impl AsRef<[u8]>)]) -> Result<ImportedHistory, ReadError> {
-    let (folder, mut archive) = (folder_with(files), Archive::default());
+    let folder = folder_with(files);
+    let mut archive = Archive::default();
     let mut attachments = Attachments::new(10, "https://chat.example/".to_owned());
     let exports = Exports::open(&[folder.path().to_owned()], &mut archive, &mut attachments)?;
     exports.read(&mut archive, &mut attachments)?;
@@ -333,10 +334,8 @@ fn of_two_exports_in_one_run_the_newer_says_who_is_in_a_channel() {
             ("G1/2024-03-01.json", day_with(ts, ts).to_string()),
         ])
     };
-    let (trial, last) = (
-        export("old", json!(["U1", "U2"]), "1.0"),
-        export("new", json!(["U1"]), "2.0"),
-    );
+    let trial = export("old", json!(["U1", "U2"]), "1.0");
+    let last = export("new", json!(["U1"]), "2.0");
     for files in [
         [("a.zip", &trial), ("b.zip", &last)],
         [("a.zip", &last), ("b.zip", &trial)],

@@ -55,12 +55,14 @@ impl Translator {
             Joining::Asked if self.gets_playback() => READ_BACK_ON_JOIN,
             Joining::Asked | Joining::Unasked => 1,
         };
-        let (since, limit) = (None, Some(limit));
+        let since = None;
+        let limit = Some(limit);
         let request = request::Join { room, since, limit };
         self.ask(request, move |this, answer| match answer {
             Ok(state) => {
                 if state.room != label && matches!(joining, Joining::Asked) {
-                    let (asked, present) = (target_of(&label), target_of(&state.room));
+                    let asked = target_of(&label);
+                    let present = target_of(&state.room);
                     let text = format!("{asked} was renamed to {present}");
                     this.numeric(LINKCHANNEL, &[&asked, &present], &text);
                 }
@@ -107,7 +109,8 @@ impl Translator {
             .iter()
             .for_each(|user| drop(room.roster.insert(user)));
         if matches!(joining, Joining::Asked) && self.is_member() && !state.private {
-            let (room, user) = (id.clone(), None);
+            let room = id.clone();
+            let user = None;
             self.send_unanswered(request::AddMember { room, user });
         }
         let is_incomplete = state.private || state.total as usize > state.users.len();
@@ -131,7 +134,9 @@ impl Translator {
         };
         let room = &mut self.rooms[at];
         room.is_shown = true;
-        let (id, target, topic) = (room.id.clone(), room.target(), room.topic.clone());
+        let id = room.id.clone();
+        let target = room.target();
+        let topic = room.topic.clone();
         self.out.stream_response(&self.shared.server);
         self.out
             .reply(&Line::new(&self.own_mask(), "JOIN").param(&target).end());
@@ -185,7 +190,8 @@ impl Translator {
         let Some(at) = self.find_channel(&target) else {
             return self.numeric(NOTONCHANNEL, &[&target], "You are not in this channel");
         };
-        let (room, target) = (self.rooms[at].id.clone(), self.rooms[at].target());
+        let room = self.rooms[at].id.clone();
+        let target = self.rooms[at].target();
         self.ask(request::Leave { room }, move |this, answer| {
             let Some(at) = this.find_channel(&target) else {
                 return;
@@ -217,7 +223,8 @@ impl Translator {
         let Some(at) = self.require_channel(command.param(0)) else {
             return;
         };
-        let (target, topic) = (self.rooms[at].target(), self.rooms[at].topic.clone());
+        let target = self.rooms[at].target();
+        let topic = self.rooms[at].topic.clone();
         let Some(new) = command.params.get(1) else {
             return match topic.is_empty() {
                 true => self.numeric(NOTOPIC, &[&target], "No topic is set"),
@@ -259,7 +266,8 @@ impl Translator {
         if changed.ts <= room.topic_ts {
             return None;
         }
-        (room.topic, room.topic_ts) = (changed.topic.as_str().into(), changed.ts);
+        room.topic = changed.topic.as_str().into();
+        room.topic_ts = changed.ts;
         let line = line.param(&room.target()).text(&changed.topic);
         room.is_shown.then_some(line)
     }

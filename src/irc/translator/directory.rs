@@ -70,7 +70,8 @@ impl Translator {
     }
 
     fn describe(&mut self, person: &UserInfo, entry: Option<&Person>) {
-        let (name, server) = (person.name.as_str(), self.shared.server.clone());
+        let name = person.name.as_str();
+        let server = self.shared.server.clone();
         let full_name = entry.and_then(|entry| entry.full_name.clone());
         let full_name = full_name.unwrap_or_else(|| self.real_name(person));
         self.numeric(

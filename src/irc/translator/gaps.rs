@@ -66,7 +66,9 @@ impl Translator {
             self.has_backlog = false;
             return;
         };
-        let (id, label, has_stalled) = (room.id.clone(), room.label.clone(), room.stalls > 0);
+        let id = room.id.clone();
+        let label = room.label.clone();
+        let has_stalled = room.stalls > 0;
         let range = HistoryRange::Since(room.seen.clone());
         self.ask_history(id, range, HISTORY_MAX, move |this, page| {
             let Some(at) = this.find_room(&label) else {
@@ -84,7 +86,8 @@ impl Translator {
 
     fn give_up_backlog(&mut self, at: usize, reason: &str) {
         let room = &mut self.rooms[at];
-        (room.backlog, room.stalls) = (None, 0);
+        room.backlog = None;
+        room.stalls = 0;
         let text = format!(
             "Some messages of {} are missing here: {reason}",
             room.target()
@@ -93,7 +96,8 @@ impl Translator {
     }
 
     fn show_backlog(&mut self, at: usize, page: &History) {
-        let (seen, last_ts) = (self.rooms[at].seen.clone(), self.rooms[at].last_ts);
+        let seen = self.rooms[at].seen.clone();
+        let last_ts = self.rooms[at].last_ts;
         for message in &page.messages {
             let mut known = KnownMessage::of(message);
             let is_known = self.rooms[at].known(&message.id).is_some();

@@ -155,7 +155,8 @@ impl Translator {
                 "The limit must be a positive number",
             );
         };
-        let (target, limit) = (command.param(1).to_owned(), limit.min(HISTORY_MAX));
+        let target = command.param(1).to_owned();
+        let limit = limit.min(HISTORY_MAX);
         if subcommand == "TARGETS" {
             return self.list_targets(&target, command.param(2), limit);
         }
@@ -303,7 +304,8 @@ impl Translator {
                     return this.refuse_history(&["MESSAGE_ERROR", "TARGETS"], &refusal.message);
                 }
             };
-            let (after, before) = (millisecond_end(from.min(to)), from.max(to));
+            let after = millisecond_end(from.min(to));
+            let before = from.max(to);
             let is_target =
                 |room: &&RoomInfo| room.joined && after < room.last && room.last < before;
             let mut rooms = Vec::from_iter(rooms.iter().filter(is_target));
@@ -344,7 +346,8 @@ impl Query {
             found: Vec::new(),
             pages: 0,
         };
-        let (start, limit) = (Ts(i64::MIN), self.limit);
+        let start = Ts(i64::MIN);
+        let limit = self.limit;
         match (&*self.subcommand, &self.spans[..]) {
             ("BEFORE", [Span(first, _)]) => vec![walk(*first, start, false, limit)],
             ("AFTER", [Span(_, last)]) => vec![walk(*last, END_OF_TIME, true, limit)],

@@ -42,7 +42,8 @@ impl KeepAlive {
     }
 
     pub(super) fn heard(&mut self, now: Instant) {
-        (self.heard_at, self.is_pinged) = (now, false);
+        self.heard_at = now;
+        self.is_pinged = false;
     }
 
     fn silent_at(&self) -> Instant {

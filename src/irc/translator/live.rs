@@ -273,7 +273,8 @@ impl Translator {
         age: Age,
         page: &[Message],
     ) -> String {
-        let (style, target) = (self.style(), self.recipient(at, &message.uid));
+        let style = self.style();
+        let target = self.recipient(at, &message.uid);
         let mut post = Post::of(message, &target, self.shared.public_url.as_deref());
         if let (false, Some(id)) = (self.shows_replies(), &message.reply_to)
             && let Some(name) = self.author_name(at, id, page)
@@ -327,7 +328,8 @@ impl Translator {
         id: &MessageId,
         page: &[Message],
     ) -> Option<String> {
-        let (room, uid) = (&self.rooms[at], id.uid());
+        let room = &self.rooms[at];
+        let uid = id.uid();
         if self.is_me(&uid) {
             return Some(self.nick().to_owned());
         }

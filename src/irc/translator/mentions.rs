@@ -96,7 +96,8 @@ impl Translator {
 
     /// Returns whether a message in a channel notifies the user, perhaps without naming them.
     pub(super) fn is_notified_by(&self, message: &Message, age: Age) -> bool {
-        let (attention, text) = (&self.attention, message.text.as_deref().unwrap_or_default());
+        let attention = &self.attention;
+        let text = message.text.as_deref().unwrap_or_default();
         let mut unread = attention
             .waiting
             .iter()
@@ -134,7 +135,8 @@ impl Translator {
         if is_highlighted || self.ignores(&reply.uid, &reply.from) {
             return;
         }
-        let (from, said) = (&reply.from, quote(&reply.id, text));
+        let from = &reply.from;
+        let said = quote(&reply.id, text);
         let mut text = format!("{from} has replied in a thread that you follow: {said}");
         self.highlight(&mut text);
         match self.find_room(&reply.room).map(|at| &self.rooms[at]) {
@@ -225,7 +227,8 @@ impl Translator {
     }
 
     fn fetch_mention_page(&mut self, before: Option<Ts>, pages_left: usize) {
-        let (words, ignore) = (None, None);
+        let words = None;
+        let ignore = None;
         let request = request::Mentions {
             before,
             words,

@@ -32,7 +32,8 @@ impl Translator {
     }
 
     pub(super) fn invite(&mut self, command: &Command) {
-        let (nick, channel) = (command.param(0), command.param(1));
+        let nick = command.param(0);
+        let channel = command.param(1);
         let Some(at) = self.find_channel(channel) else {
             return self.numeric(NOTONCHANNEL, &[channel], "You are not in this channel");
         };
@@ -44,12 +45,15 @@ impl Translator {
     }
 
     pub(super) fn kick(&mut self, command: &Command) {
-        let (channel, nick) = (command.param(0), command.param(1));
+        let channel = command.param(0);
+        let nick = command.param(1);
         self.set_membership(channel, nick, Membership::Expelled, String::new());
     }
 
     pub(super) fn mode(&mut self, command: &Command) {
-        let (target, change, nick) = (command.param(0), command.param(1), command.param(2));
+        let target = command.param(0);
+        let change = command.param(1);
+        let nick = command.param(2);
         if !is_channel(target) {
             // Nobody sees a user outside the rooms that they share, which IRC calls invisible.
             return match target.eq_ignore_ascii_case(self.nick()) {
@@ -89,7 +93,8 @@ impl Translator {
         let Some(at) = self.require_channel(target) else {
             return;
         };
-        let (channel, nick) = (self.rooms[at].target(), nick.to_owned());
+        let channel = self.rooms[at].target();
+        let nick = nick.to_owned();
         if !self.rooms[at].is_private() && membership != Membership::Invited {
             let text = "Everybody may join a public room; only private rooms have operators";
             return self.numeric(CHANOPRIVSNEEDED, &[&channel], text);
@@ -143,7 +148,8 @@ impl Translator {
     /// Handles somebody's `leave`. The node reports an expulsion in the same way, so the list of a private room's members
     /// has to tell the two apart.
     pub(super) fn person_parted(&mut self, at: usize, uid: &Uid) {
-        let (room, person) = (self.rooms[at].id.clone(), uid.clone());
+        let room = self.rooms[at].id.clone();
+        let person = uid.clone();
         let label = room.to_string();
         let look = move |this: &mut Translator| {
             this.ask(request::Who { room }, move |this, answer| {
@@ -203,7 +209,8 @@ impl Translator {
 
     pub(super) fn rank_changed(&mut self, rank: Rank) {
         let Some(me) = &mut self.me else { return };
-        let (name, former) = (me.name.clone(), std::mem::replace(&mut me.rank, rank));
+        let name = me.name.clone();
+        let former = std::mem::replace(&mut me.rank, rank);
         for at in 0..self.rooms.len() {
             let is_open = matches!(self.rooms[at].id, RoomRef::Room(_));
             if is_open && is_administrator(former) != is_administrator(rank) {

@@ -71,8 +71,10 @@ impl Translator {
         let Some(message) = &mut draft.message else {
             return;
         };
-        let (target, text) = (command.param(0), command.param(1));
-        let (is_notice, is_concat) = (command.name == "NOTICE", command.tag(CONCAT_TAG).is_some());
+        let target = command.param(0);
+        let text = command.param(1);
+        let is_notice = command.name == "NOTICE";
+        let is_concat = command.tag(CONCAT_TAG).is_some();
         let is_mixed = draft.lines > 0 && is_notice != message.is_notice;
         if draft.lines > 0 && !is_concat {
             message.text.push('\n');

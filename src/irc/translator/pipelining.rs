@@ -49,13 +49,15 @@ impl Pace {
     pub(super) fn learn(&mut self, rate: Option<u32>, now: Instant) {
         if let (Limit::Asked, Some(rate)) = (self.limit, rate) {
             let used = self.used(now).checked_div(rate).unwrap_or_default();
-            (self.limit, self.rested_at) = (Limit::Told(rate), now + used);
+            self.limit = Limit::Told(rate);
+            self.rested_at = now + used;
         }
     }
 
     /// Begins anew at another node, which may have another limit.
     pub(super) fn forget(&mut self, now: Instant) {
-        (self.limit, self.rested_at) = (Limit::Unknown, now + BURST);
+        self.limit = Limit::Unknown;
+        self.rested_at = now + BURST;
     }
 
     fn interval(&self) -> Duration {
@@ -80,7 +82,8 @@ impl Translator {
     /// Counts a write at the time of its answer, which is the latest at which the node can have counted it. Only a client
     /// that writes fast costs the question for the limit.
     pub(super) fn note_write(&mut self) {
-        let (pace, now) = (&mut self.pace, self.now.instant);
+        let pace = &mut self.pace;
+        let now = self.now.instant;
         pace.rested_at = now + (pace.used(now) + pace.interval());
         if pace.limit == Limit::Unknown && pace.used(now) + SLOWEST_INTERVAL > BURST {
             pace.limit = Limit::Asked;

@@ -96,7 +96,8 @@ impl Translator {
         let Ok(room) = RoomRef::parse(&info.room) else {
             return;
         };
-        let (count, unread) = (info.unread, Unread::new(info.unread, info.last));
+        let count = info.unread;
+        let unread = Unread::new(info.unread, info.last);
         if info.own {
             self.queue_step(move |this| this.enter_with(room, unread));
         } else if info.room == FIRST_ROOM {
@@ -158,7 +159,8 @@ impl Translator {
     }
 
     fn play_conversation(&mut self, room: RoomRef, unread: Unread) {
-        let (nick, range) = (target_of(&room.to_string()), HistoryRange::Newest);
+        let nick = target_of(&room.to_string());
+        let range = HistoryRange::Newest;
         self.ask_history(
             room,
             range,
@@ -211,7 +213,8 @@ impl Translator {
         let may_be_unread =
             |message: &Message| is_new(message) && (older > 0 || message.ts > unread.last);
         if has_older && page.first().is_some_and(may_be_unread) {
-            let (target, count) = (self.rooms[at].target(), missed.len());
+            let target = self.rooms[at].target();
+            let count = missed.len();
             let text = format!(
                 "{target} has more unread messages than these {count}; /msg {SERVICE} history {target} more shows earlier ones"
             );
@@ -247,7 +250,8 @@ impl Translator {
 
     /// Returns the index of the page's first unread message, and how many more the node has counted.
     fn find_unread(&self, page: &[Message], unread: Unread) -> (usize, u32) {
-        let (mut start, mut older) = (page.len(), unread.count);
+        let mut start = page.len();
+        let mut older = unread.count;
         for (index, message) in page.iter().enumerate().rev() {
             if !self.is_playable(message) || self.is_me(&message.uid) {
                 continue;

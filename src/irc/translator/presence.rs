@@ -48,7 +48,8 @@ impl Translator {
             );
             return self.numeric(NONICKCHANGE, &[], &text);
         }
-        let (nick, user) = (name.to_string(), None);
+        let nick = name.to_string();
+        let user = None;
         self.own_change = Some(OwnChange::Nick);
         let request = request::Nick { name, user };
         self.ask(request, move |this, answer| match (answer, &this.me) {
@@ -72,7 +73,8 @@ impl Translator {
         if let (Some(at), None) = (self.find_room(&format!("@{from}")), self.find_room(&label))
             && let Ok(id) = RoomRef::parse(&label)
         {
-            (self.rooms[at].id, self.rooms[at].label) = (id, label.into());
+            self.rooms[at].id = id;
+            self.rooms[at].label = label.into();
             is_news = true;
         }
         let line = |from: &str| Line::new(&mask(from, uid), "NICK").param(to).end();

@@ -121,7 +121,8 @@ impl Translator {
 
     fn who_reply(&mut self, channel: &str, person: &UserInfo, prefix: &str) {
         let flags = format!("{}{prefix}", if person.away { 'G' } else { 'H' });
-        let (uid, server) = (person.uid.as_str(), &self.shared.server);
+        let uid = person.uid.as_str();
+        let server = &self.shared.server;
         let line = self.addressed(
             WHOREPLY,
             &[channel, uid, HOST, server, &person.name, &flags],
@@ -216,7 +217,8 @@ impl Translator {
             match answer {
                 Ok(rooms) => {
                     for room in rooms.iter().filter(|room| is_listed(room, &conditions)) {
-                        let (channel, total) = (target_of(&room.room), room.total.to_string());
+                        let channel = target_of(&room.room);
+                        let total = room.total.to_string();
                         this.numeric(LIST, &[&channel, &total], &room.topic);
                     }
                 }

@@ -55,7 +55,8 @@ impl Registration {
 
 impl Translator {
     pub(super) fn cap(&mut self, command: &Command) {
-        let (subcommand, argument) = (command.param(0).to_ascii_uppercase(), command.param(1));
+        let subcommand = command.param(0).to_ascii_uppercase();
+        let argument = command.param(1);
         if let Some(registration) = &mut self.registration {
             registration.is_negotiating |= matches!(&*subcommand, "LS" | "REQ");
             registration.is_negotiating &= subcommand != "END";
@@ -93,7 +94,8 @@ impl Translator {
     }
 
     pub(super) fn user(&mut self, command: &Command) {
-        let (name, real_name) = (command.param(0), command.param(3));
+        let name = command.param(0);
+        let real_name = command.param(3);
         match &mut self.registration {
             None => self.refuse_second_registration(),
             Some(_) if real_name.is_empty() => self.need_more("USER"),
@@ -149,7 +151,8 @@ impl Translator {
     }
 
     pub(super) fn welcome(&mut self) {
-        let (is_member, fetches_history) = (self.is_member(), self.has(Capability::ChatHistory));
+        let is_member = self.is_member();
+        let fetches_history = self.has(Capability::ChatHistory);
         let (Some(registration), Some(me)) = (self.registration.take(), &mut self.me) else {
             return;
         };

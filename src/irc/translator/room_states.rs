@@ -40,10 +40,13 @@ impl Translator {
 
     /// The room keeps its position, so the events between the two subscriptions come from its backlog.
     fn move_channel(&mut self, at: usize, present: RoomRef) {
-        let (label, own) = (present.to_string(), self.own_mask());
-        let (former, target) = (self.rooms[at].target(), target_of(&label));
+        let label = present.to_string();
+        let own = self.own_mask();
+        let former = self.rooms[at].target();
+        let target = target_of(&label);
         let room = &mut self.rooms[at];
-        (room.id, room.label) = (present.clone(), label.as_str().into());
+        room.id = present.clone();
+        room.label = label.as_str().into();
         room.backlog.get_or_insert_default();
         let topic = room.topic.clone();
         let reason = format!("{former} was renamed to {target}");
@@ -56,7 +59,9 @@ impl Translator {
         self.list_names(at);
         self.numeric(ENDOFNAMES, &[&target], "End of /NAMES list");
         self.out.send(&self.room_notice(at, &reason));
-        let (room, since, limit) = (present, None, Some(1));
+        let room = present;
+        let since = None;
+        let limit = Some(1);
         self.ask(request::Join { room, since, limit }, move |this, answer| {
             let Some(at) = this.find_room(&label) else {
                 return;

@@ -189,7 +189,8 @@ impl Translator {
                 names.extend(on.then(|| name.clone()));
             });
             if this.has(Capability::EchoMessage) && this.has(Capability::MessageTags) {
-                let (name, emoji) = (name.as_str(), emoji.as_str());
+                let name = name.as_str();
+                let emoji = emoji.as_str();
                 let line = Reaction { name, emoji, on }.line(&this.own_mask(), &id);
                 this.out.reply(&line.param(&target).end());
             }

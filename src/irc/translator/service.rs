@@ -97,7 +97,8 @@ impl Translator {
     }
 
     fn rename_account(&mut self, name: &str) -> Result<(), Refusal> {
-        let (name, user) = (UserName::parse(name)?, None);
+        let name = UserName::parse(name)?;
+        let user = None;
         let mut done = format!("You are {name} now.");
         if self.is_member() {
             done += " Save that name in your IRC clients: the old name works for 90 days.";
@@ -205,7 +206,8 @@ impl Translator {
 
     fn set_ban(&mut self, arguments: &str, on: bool) -> Result<(), Refusal> {
         let (nick, why) = next_word(arguments);
-        let (user, why) = (UserRef::parse(nick)?, why.to_owned());
+        let user = UserRef::parse(nick)?;
+        let why = why.to_owned();
         let request = request::Ban {
             user: user.clone(),
             why: Some(why.clone()),

@@ -31,7 +31,8 @@ type SignedIn = Box<dyn FnOnce(&mut Translator, Result<(), Refusal>) + Send>;
 impl Translator {
     /// Signs in at the end of a registration without SASL.
     pub(super) fn sign_in_by_nick(&mut self, nick: String, secret: Option<String>) {
-        let (name, is_guest) = (nick.clone(), secret.is_none());
+        let name = nick.clone();
+        let is_guest = secret.is_none();
         let then: SignedIn = Box::new(move |this, outcome| match outcome {
             Ok(()) => this.welcome(),
             Err(refusal) => this.refuse_registration(&nick, is_guest, refusal),
@@ -122,7 +123,8 @@ impl Translator {
             if let Err(refusal) = outcome {
                 return this.numeric(SASLFAIL, &[], &refusal.message);
             }
-            let (mask, name) = (this.own_mask(), this.nick().to_owned());
+            let mask = this.own_mask();
+            let name = this.nick().to_owned();
             let text = format!("You are signed in as {name}");
             this.numeric(LOGGEDIN, &[&mask, &name], &text);
             this.numeric(SASLSUCCESS, &[], "SASL authentication successful");

@@ -60,7 +60,8 @@ fn escaped_line(cells: &[Cell]) -> Option<String> {
     }
     let mut kept = cells.to_vec();
     for cell in &mut kept {
-        (cell.marks, cell.is_code) = (0, false);
+        cell.marks = 0;
+        cell.is_code = false;
     }
     let Some(mut line) = exact_line(&kept) else {
         return exact_line(&with_addresses_as_text(&kept));
@@ -76,7 +77,8 @@ fn escaped_line(cells: &[Cell]) -> Option<String> {
             cell.is_code |= is_code;
         }
         if let Some(better) = exact_line(&tried) {
-            (line, kept) = (better, tried);
+            line = better;
+            kept = tried;
         }
     }
     Some(line)
@@ -198,7 +200,8 @@ impl Line {
         }
         let mut label = cells.to_vec();
         for cell in &mut label {
-            (cell.marks, cell.link) = (cell.marks & !open, None);
+            cell.marks = cell.marks & !open;
+            cell.link = None;
         }
         self.push_syntax(&format!(
             "[{}]({address})",
@@ -225,7 +228,9 @@ impl Line {
         let chars = &self.chars;
         let mut pairs = chars.windows(2).zip(&self.literal);
         let has_label = pairs.any(|(pair, literal)| pair == [']', '('] && literal.is_some());
-        let (mut result, mut escaped, mut at) = (String::new(), String::new(), 0);
+        let mut result = String::new();
+        let mut escaped = String::new();
+        let mut at = 0;
         while let Some(&c) = chars.get(at) {
             let before = at.checked_sub(1).map_or(' ', |before| chars[before]);
             let run = || chars[at..].iter().take_while(|other| **other == c).count();
@@ -312,7 +317,8 @@ fn parsed_cells(inlines: Vec<Inline>) -> Styled {
             Inline::Code(code) => all.push(Styled::code(&code)),
             Inline::Marked(mark, inner) => all.push(parsed_cells(inner).marked(mark)),
             Inline::Link(link) => {
-                let (mut label, address) = (parsed_cells(link.label), Some(link.address.into()));
+                let mut label = parsed_cells(link.label);
+                let address = Some(link.address.into());
                 label.0.iter_mut().for_each(|c| c.link.clone_from(&address));
                 all.push(label);
             }

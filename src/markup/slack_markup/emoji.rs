@@ -114,7 +114,8 @@ pub(super) fn shortcode(text: &[char], at: usize, follows_emoji: bool) -> Option
     if let Some((tone, behind)) = between_colons(text, end)
         && tone.starts_with("skin-tone-")
     {
-        (name, end) = (format!("{name}::{tone}"), behind);
+        name = format!("{name}::{tone}");
+        end = behind;
     }
     let goes_on = match &text[end..] {
         [':', ..] => between_colons(text, end).is_none() && may_be_address,
@@ -167,7 +168,8 @@ fn split_skin_tones(name: &str) -> (&str, Vec<char>) {
         };
         return (base, numbers.split('-').filter_map(tone).collect());
     }
-    let (mut base, mut tones) = (name, Vec::new());
+    let mut base = name;
+    let mut tones = Vec::new();
     while let Some((_, suffix, tone)) = SKIN_TONES.iter().find(|row| base.ends_with(row.1)) {
         base = &base[..base.len() - suffix.len()];
         tones.insert(0, *tone);

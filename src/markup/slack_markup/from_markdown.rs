@@ -27,11 +27,13 @@ pub trait Ids {
 /// Replaces only mentions, rooms, links, `&`, `<` and `>`, because any other character may belong to a command.
 pub fn as_typed(text: &str, ids: &dyn Ids) -> String {
     let text = &clean_to_edit(text);
-    let (mut result, mut copied) = (String::new(), 0);
+    let mut result = String::new();
+    let mut copied = 0;
     for span in spans(text) {
         let piece = &text[span.range.clone()];
         result += &escaped(&text[copied..span.range.start]);
-        let (before, after) = (&text[..span.range.start], &text[span.range.end..]);
+        let before = &text[..span.range.start];
+        let after = &text[span.range.end..];
         let line = before.rsplit('\n').next().unwrap_or_default();
         result += &match span.kind {
             // Parts of paths, as in `@ann/package` and `feature/#ops`.
@@ -147,7 +149,8 @@ impl Converter<'_> {
     /// In a script without spaces, `text` may go on after the name. The longest name that mentions somebody counts.
     fn mention(&self, text: &str) -> String {
         let reference = |word: &str| {
-            let (names, folded) = ([word.to_owned()], fold_name(word));
+            let names = [word.to_owned()];
+            let folded = fold_name(word);
             let mentions = || Mentions::of(self.text, &names, &[]);
             match (folded.as_str(), self.ids.user(word)) {
                 _ if mentions_in(text, word).is_empty() => None,

@@ -48,7 +48,8 @@ fn opening_fence(line: &str) -> Option<(char, usize)> {
 }
 
 fn push_line(result: &mut String, line: &[char], links: SlackLinks) {
-    let (mut at, mut emoji_end) = (0, None);
+    let mut at = 0;
+    let mut emoji_end = None;
     while at < line.len() {
         let replaced = match line[at] {
             ':' => shortcode(line, at, emoji_end == Some(at))

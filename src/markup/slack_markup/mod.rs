@@ -71,7 +71,8 @@ pub fn mattermost_message(message: &Value) -> String {
 }
 
 fn whole_message(message: &Value, dialect: Dialect<'_>) -> String {
-    let (text, blocks) = (scalar(&message["text"]), elements(&message["blocks"]));
+    let text = scalar(&message["text"]);
+    let blocks = elements(&message["blocks"]);
     let mut document = Document::default();
     // Beside blocks, `text` is only the short form for notifications.
     let shown = blocks::document(blocks, dialect.names(), &text);

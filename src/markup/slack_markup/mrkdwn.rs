@@ -70,7 +70,8 @@ pub(super) fn literal(text: &str) -> Styled {
 /// Finds the next code block, which may begin and end anywhere in a line. Returns its range with and without the fences.
 fn next_code_block(chars: &[char], from: usize) -> Option<(Range<usize>, Range<usize>)> {
     let mut fences = backtick_runs(chars, from).filter(|run| run.len() >= FENCE_TICKS);
-    let (opening, closing) = (fences.next()?, fences.next()?);
+    let opening = fences.next()?;
+    let closing = fences.next()?;
     // Further backticks belong to the code, unless both fences have them.
     let ticks = opening.len().min(closing.len());
     Some((
@@ -251,7 +252,8 @@ impl<'a> InlineParser<'a> {
     fn parse_emoji(&mut self) -> Option<()> {
         let (emoji, end) = shortcode(self.line, self.at, self.emoji_end == Some(self.at))?;
         self.out.push_str(&emoji);
-        (self.at, self.emoji_end) = (end, Some(end));
+        self.at = end;
+        self.emoji_end = Some(end);
         Some(())
     }
 
@@ -264,10 +266,8 @@ impl<'a> InlineParser<'a> {
             ('~', 1 | 2) => &[Mark::Strike],
             _ => &[],
         };
-        let (before, after) = (
-            self.before(),
-            *self.line.get(self.at + length).unwrap_or(&' '),
-        );
+        let before = self.before();
+        let after = *self.line.get(self.at + length).unwrap_or(&' ');
         let is_partner = |open: &Opening| (open.sign, open.length) == (sign, length);
         if !before.is_whitespace()
             && !after.is_alphanumeric()

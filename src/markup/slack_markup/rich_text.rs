@@ -78,7 +78,8 @@ impl<'a> RichText<'a> {
         let Some(inner) = json["elements"].as_array() else {
             return self.piece(json);
         };
-        let (mut text, mut is_blank) = (Styled::default(), true);
+        let mut text = Styled::default();
+        let mut is_blank = true;
         for element in inner {
             if element.get("elements").is_some() && !is_blank {
                 text.push_str(" ");
@@ -123,7 +124,8 @@ impl<'a> RichText<'a> {
 
     fn verbatim(&self, part: &Value) -> String {
         let pieces = elements(&part["elements"]).iter().map(|piece| {
-            let (label, address) = (self.words(piece), string(&piece["url"]));
+            let label = self.words(piece);
+            let address = string(&piece["url"]);
             match address.ends_with(&label) || address.is_empty() {
                 true => label,
                 false => format!("{label} ({address})"),

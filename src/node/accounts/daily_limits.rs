@@ -207,7 +207,9 @@ mod tests {
     }
 
     fn role(role: RoomRole) -> Change {
-        let (room, label, uid) = (room(), room(), uid("bob"));
+        let label = room();
+        let room = room();
+        let uid = uid("bob");
         Change::RoomRole {
             room,
             uid,
@@ -226,10 +228,8 @@ mod tests {
 
     /// Returns a fact from the first moment of the day.
     fn fact(by: &str, change: &Change) -> Arc<Fact> {
-        let (origin, by) = (
-            Origin::parse("n1-a").unwrap(),
-            Author::Self_ { uid: uid(by) },
-        );
+        let origin = Origin::parse("n1-a").unwrap();
+        let by = Author::Self_ { uid: uid(by) };
         Arc::new(Facts::default().draft(&origin, Ts(1), by, "", vec![change.clone()]))
     }
 
@@ -302,7 +302,8 @@ mod tests {
 
     #[test]
     fn no_limit_keeps_anybody_from_taking_access_away() {
-        let (uid, device) = (uid("bob"), Ts(0));
+        let uid = uid("bob");
+        let device = Ts(0);
         let all = vec![fact("gail", &role(RoomRole::Member)); ALL_GUESTS_DECISIONS_PER_DAY];
         for change in [
             role(RoomRole::None),

@@ -152,7 +152,9 @@ mod tests {
 
     #[test]
     fn after_ten_wrong_passwords_each_further_one_doubles_the_wait() {
-        let (mut failed, alice, mut now) = (FailedSignIns::default(), key("alice"), 0);
+        let mut failed = FailedSignIns::default();
+        let alice = key("alice");
+        let mut now = 0;
         for _ in 0..10 {
             assert_eq!(failed.begin(&alice, Ts(now)), Ok(()));
         }
@@ -179,7 +181,8 @@ mod tests {
 
     #[test]
     fn a_client_that_keeps_trying_a_former_password_causes_no_wait() {
-        let (mut failed, alice) = (FailedSignIns::default(), key("alice"));
+        let mut failed = FailedSignIns::default();
+        let alice = key("alice");
         let former = Password::parse("tea at five, please").unwrap();
         for _ in 0..3 * FREE_TRIES {
             assert_eq!(failed.begin(&alice, Ts(0)), Ok(()));
@@ -189,7 +192,8 @@ mod tests {
 
     #[test]
     fn attempts_that_were_never_checked_cause_no_wait() {
-        let (mut failed, alice) = (FailedSignIns::default(), key("alice"));
+        let mut failed = FailedSignIns::default();
+        let alice = key("alice");
         for _ in 0..3 * FREE_TRIES {
             assert_eq!(failed.begin(&alice, Ts(0)), Ok(()));
             failed.cancel(&alice);
@@ -198,7 +202,8 @@ mod tests {
 
     #[test]
     fn a_flood_of_names_does_not_free_a_name_that_has_to_wait() {
-        let (mut failed, alice) = (FailedSignIns::default(), key("alice"));
+        let mut failed = FailedSignIns::default();
+        let alice = key("alice");
         while failed.begin(&alice, Ts(0)).is_ok() {}
         for n in 0..2 * NAMES_MAX {
             failed.begin(&key(&format!("guess{n}")), Ts(0)).unwrap();

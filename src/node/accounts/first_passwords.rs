@@ -50,7 +50,8 @@ mod tests {
     #[test]
     fn an_address_gets_a_limited_number_of_new_members_a_day() {
         let mut passwords = FirstPasswords::default();
-        let (one, other): (IpAddr, IpAddr) = ([10, 0, 0, 1].into(), [10, 0, 0, 2].into());
+        let one: IpAddr = [10, 0, 0, 1].into();
+        let other: IpAddr = [10, 0, 0, 2].into();
         for _ in 0..FIRST_PASSWORDS_PER_DAY {
             passwords.count(one, Ts(5)).unwrap();
         }

@@ -219,7 +219,8 @@ impl Memory {
         let algorithm = Algorithm::try_from(like.algorithm)?;
         let argon2 = Argon2::new(algorithm, version.unwrap_or_default(), params);
         Output::init_with(length, |output| {
-            let (password, memory) = (password.as_bytes(), &mut self.0);
+            let password = password.as_bytes();
+            let memory = &mut self.0;
             Ok(argon2.hash_password_into_with_memory(password, salt, output, memory)?)
         })
     }
@@ -269,7 +270,8 @@ mod tests {
     #[tokio::test]
     async fn checks_agree_with_the_library() {
         use argon2::{PasswordHasher, PasswordVerifier};
-        let (passwords, from) = (Passwords::default(), IpAddr::from([192, 0, 2, 1]));
+        let passwords = Passwords::default();
+        let from = IpAddr::from([192, 0, 2, 1]);
         passwords
             .hash(password("coffee at nine"), from)
             .await
@@ -323,7 +325,8 @@ mod tests {
     #[tokio::test]
     async fn an_address_with_many_waiting_sign_ins_does_not_hold_up_others() {
         let passwords = Arc::new(Passwords::default());
-        let (flooder, alice) = (IpAddr::from([192, 0, 2, 1]), IpAddr::from([192, 0, 2, 2]));
+        let flooder = IpAddr::from([192, 0, 2, 1]);
+        let alice = IpAddr::from([192, 0, 2, 2]);
         let places: Vec<_> = (0..WAITING_PER_ADDRESS)
             .map(|_| passwords.wait_for(flooder).unwrap())
             .collect();

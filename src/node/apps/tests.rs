@@ -97,7 +97,8 @@ fn both_sides_of_a_partition_get_events_and_one_keeps_them_afterwards() {
 
 #[test]
 fn a_connection_from_before_a_restart_makes_others_wait_but_takes_no_turn_away() {
-    let (mut saved, mut restored) = (AppFeeds::default(), AppFeeds::default());
+    let mut saved = AppFeeds::default();
+    let mut restored = AppFeeds::default();
     [saved.of(&robot(), at(2)).connections, _] = Cluster::with_two_copies().nodes;
     saved
         .snapshot(at(2))
@@ -125,7 +126,8 @@ fn delivery(seq: usize, attempts: u32, confirmed: bool) -> AppDelivery {
 
 #[test]
 fn a_restored_node_knows_the_deliveries_beyond_the_position() {
-    let (mut before, mut restored) = (AppFeeds::default(), AppFeeds::default());
+    let mut before = AppFeeds::default();
+    let mut restored = AppFeeds::default();
     let progress = &mut before.of(&robot(), at(0)).progress;
     progress.merge(
         &VersionVector::new(),
@@ -154,7 +156,8 @@ fn a_flood_of_unconfirmed_events_does_not_push_out_a_confirmation() {
 
 #[test]
 fn a_storm_of_1000_alerts_passes_and_the_next_one_is_rejected_and_reported() {
-    let (mut limits, message) = (RateLimits::new(5), MessageId::parse("robot.1").unwrap());
+    let mut limits = RateLimits::new(5);
+    let message = MessageId::parse("robot.1").unwrap();
     for session in 0..1_000 {
         assert_eq!(limits.check(&robot(), at(1)), Ok(()));
         for _ in ["the message", "its edit"] {

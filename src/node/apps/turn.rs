@@ -89,7 +89,8 @@ impl Connections {
         };
         let has_moved = known.connection.node != connection.node;
         if has_moved {
-            (known.connection.node, known.arrived_at) = (connection.node, now);
+            known.connection.node = connection.node;
+            known.arrived_at = now;
         }
         known.connection.state = known.connection.state.max(connection.state);
         known.heard_at = now;

@@ -27,7 +27,8 @@ impl NodeClock {
     }
 
     pub(super) fn machine_alarm(&self) -> Option<Alarm> {
-        let (vote, ahead_us) = (lock(&self.discipline).vote, self.wall_us() - self.now().0);
+        let vote = lock(&self.discipline).vote;
+        let ahead_us = self.wall_us() - self.now().0;
         let text = match vote {
             Vote::Disputed { .. } => format!(
                 "this machine's clock differs from another one, and no majority tells which is right: {PAUSED}"

@@ -92,7 +92,8 @@ impl Discipline {
     fn step(&mut self, now: Moment, by_us: i64) {
         self.slew_us += by_us;
         self.correction -= by_us;
-        (self.pending_step, self.offsets_stale_until) = (None, now + OFFSETS_STALE);
+        self.pending_step = None;
+        self.offsets_stale_until = now + OFFSETS_STALE;
         // The old reading of one absent clock must not dispute the corrected clock of a lone survivor.
         if self.peers.len() == 1 {
             self.peers
@@ -124,7 +125,8 @@ impl Discipline {
             machine: None,
         });
         peer.has_stepped |= offset_us.saturating_sub(peer.offset_us) > HOUR_US;
-        (peer.offset_us, peer.heard) = (offset_us, now);
+        peer.offset_us = offset_us;
+        peer.heard = now;
     }
 
     /// Records that a node runs on another machine than this one.
@@ -168,7 +170,8 @@ impl Discipline {
 
     /// Returns the offset of each machine's clock, in ascending order. Nodes on one machine share a vote.
     fn votes(&self) -> Vec<i64> {
-        let (mut machines, mut votes) = (BTreeMap::new(), vec![0]);
+        let mut machines = BTreeMap::new();
+        let mut votes = vec![0];
         for peer in self.peers.values() {
             match &peer.machine {
                 Some(machine) => _ = machines.insert(machine, peer.offset_us),

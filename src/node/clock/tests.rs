@@ -87,7 +87,8 @@ impl Scene {
 
     /// Returns the error of the node's time after these seconds, and whether that time is trusted.
     fn run(&mut self, seconds: u32, wall: i64, peers: &[i64]) -> (i64, bool) {
-        let (time, names) = (&mut self.time, ["n2", "n3"]);
+        let time = &mut self.time;
+        let names = ["n2", "n3"];
         let machines = self.machines.unwrap_or(names.map(Some));
         for _ in 0..seconds {
             self.now += SECOND;
@@ -256,10 +257,8 @@ fn dates_go_back_only_if_the_other_nodes_are_there_already() {
 
 #[test]
 fn an_urgent_message_keeps_its_age_through_steps() {
-    let (clock, id) = (
-        NodeClock::start(),
-        MessageId::parse("k7q2m4zt5a3c.nonce123").unwrap(),
-    );
+    let clock = NodeClock::start();
+    let id = MessageId::parse("k7q2m4zt5a3c.nonce123").unwrap();
     clock.prepare(Duration::ZERO, false);
     let recorded = Ts(clock.now().0 - HOUR_US);
     assert_eq!(clock.beginning_of(&id, recorded), recorded);

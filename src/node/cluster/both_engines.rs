@@ -66,7 +66,8 @@ impl BothReplicators {
 
     /// Names the nodes that only one engine reaches. The operator must not switch this engine off.
     fn reached_by_one(&self) -> Vec<Alarm> {
-        let (mesh, nats) = (names_up(&*self.mesh), names_up(&*self.nats));
+        let mesh = names_up(&*self.mesh);
+        let nats = names_up(&*self.nats);
         let alarm = |name: &String| {
             let text = match mesh.contains(name) {
                 true => format!("only the mesh reaches {name}, NATS does not"),
@@ -86,10 +87,8 @@ impl Replicator for BothReplicators {
 
     /// Returns the greater of the two counts. Their sum could count a node twice.
     fn copies(&self, placed: &WriteReceipt) -> Later<u32> {
-        let (counts, wanted) = (
-            select(self.mesh.copies(placed), self.nats.copies(placed)),
-            self.copies_wanted,
-        );
+        let counts = select(self.mesh.copies(placed), self.nats.copies(placed));
+        let wanted = self.copies_wanted;
         Box::pin(async move {
             let (Either::Left((first, other)) | Either::Right((first, other))) = counts.await;
             if first >= wanted {

@@ -54,7 +54,8 @@ impl Delivery {
     #[deprecated = "use `Node::start`"]
     pub fn start(shared: &Arc<Shared>, mut commits: Commits) -> CancellationToken {
         shared.hub.delivery.use_current_runtime();
-        let (shared, ended) = (Arc::downgrade(shared), CancellationToken::new());
+        let shared = Arc::downgrade(shared);
+        let ended = CancellationToken::new();
         let guard = ended.clone().drop_guard();
         tokio::spawn(async move {
             while let Some(batch) = commits.next().await
@@ -88,7 +89,8 @@ impl Delivery {
     pub fn ticket(&self, link: Weak<dyn Link>) -> Ticket {
         let queued = Arc::new(Notify::new());
         let calls = call_link(link.clone(), Arc::clone(&queued));
-        let (entry, mut links) = (Arc::new(link), lock(&self.links));
+        let entry = Arc::new(link);
+        let mut links = lock(&self.links);
         links.retain(|other| other.strong_count() > 0);
         links.push(Arc::downgrade(&entry));
         let runtime = self.runtime.get().cloned().or(Handle::try_current().ok());

@@ -184,7 +184,8 @@ pub mod door {
         }
 
         pub fn enter(&mut self, from: SocketAddr, head: &Head) -> Entry {
-            let (to, stale) = (head.from, head.to != Incarnation(0));
+            let to = head.from;
+            let stale = head.to != Incarnation(0);
             match head.kind {
                 _ if head.from == self.me => Entry::Own,
                 Kind::Gossip if head.to != self.me => Entry::Greet { to, stale },

@@ -245,9 +245,11 @@ pub(super) fn handle(
     if let ExtensionRequest::Unsubscribe(unsubscribe) = &request {
         return PendingReply::Released(rooms::unsubscribe(context, &unsubscribe.room));
     }
-    let (is_secure, from) = (session.is_secure(), session.address());
+    let is_secure = session.is_secure();
+    let from = session.address();
     PendingReply::Extension(Box::pin(async move {
-        let (shared, actor) = (&context.shared, Actor::of(&context));
+        let shared = &context.shared;
+        let actor = Actor::of(&context);
         match run(shared, &actor, Some((&context, from)), is_secure, request).await {
             Ok(mut body) => {
                 shared.access().restrict(&mut body, &context.user.uid);

@@ -93,7 +93,8 @@ pub(super) fn device_warnings(shared: &Shared, people: &[Uid]) -> Vec<String> {
 /// Also returns the names of the banned people, whom it leaves out. An on-call schedule that still names one of them must
 /// not keep the others from being on call.
 fn find_members(shared: &Shared, users: &[UserRef]) -> Result<(Vec<Uid>, Vec<String>), Refusal> {
-    let (mut members, mut banned) = (Vec::new(), Vec::new());
+    let mut members = Vec::new();
+    let mut banned = Vec::new();
     for user in users {
         let (uid, name) = find_person(shared, user)?;
         // A list of only banned people is an error, and does not remove the group.

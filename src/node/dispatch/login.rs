@@ -61,7 +61,8 @@ pub(super) fn user_join(
             password: Some(password),
         } => {
             let password = parse_password(session, Some(password));
-            let (shared, from) = (Arc::clone(session.shared()), session.address());
+            let shared = Arc::clone(session.shared());
+            let from = session.address();
             let checking = async move {
                 let password = password?.ok_or_else(Refusal::not_joined)?;
                 let member = check_password(&shared, name, password, from).await?;
@@ -75,7 +76,8 @@ pub(super) fn user_join(
             password,
         } => {
             let password = parse_password(session, password);
-            let (shared, from) = (Arc::clone(session.shared()), session.address());
+            let shared = Arc::clone(session.shared());
+            let from = session.address();
             let checking = async move {
                 shared.wait_for_sign_in(from).await?;
                 redeem(&shared, &ticket, name, password?, from, &exchange).await
@@ -135,7 +137,8 @@ fn sign_in_after(
     admin: bool,
     stay: Stay,
 ) -> Handling {
-    let (shared, from) = (Arc::clone(session.shared()), session.address());
+    let shared = Arc::clone(session.shared());
+    let from = session.address();
     let wrong_tickets = session.wrong_tickets();
     Handling::Alone(Box::pin(async move {
         if let Err(refusal) = shared.wait_until_current().await {
@@ -163,8 +166,10 @@ pub(super) fn look_up_ticket(
     re: Option<Re>,
     ticket: TicketCode,
 ) -> Handling {
-    let (shared, from) = (Arc::clone(session.shared()), session.address());
-    let (wrong_tickets, is_open) = (session.wrong_tickets(), session.is_open());
+    let shared = Arc::clone(session.shared());
+    let from = session.address();
+    let wrong_tickets = session.wrong_tickets();
+    let is_open = session.is_open();
     Handling::Alone(Box::pin(async move {
         if let Err(refusal) = shared.wait_until_current().await {
             return Answer::refused(re, refusal);
@@ -445,7 +450,8 @@ fn identify(
 ) -> Result<(UserRecord, DeviceSignIn), Refusal> {
     let guest_uid = random_uid()?;
     shared.change_people(|people| {
-        let (names, presence) = (&mut people.names, &people.presence);
+        let names = &mut people.names;
+        let presence = &people.presence;
         let found = match identity {
             Identity::Guest(_) if refuses_guests => {
                 let team = shared.team_name();

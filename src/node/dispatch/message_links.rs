@@ -54,7 +54,8 @@ pub(super) async fn message_at(
     finds_deleted: bool,
 ) -> Result<answer::Located, RequestError> {
     let rooms = context.stored_rooms(&context.authorize_room(room)?);
-    let (store, held) = (&context.shared.store, context.shared.store.held());
+    let store = &context.shared.store;
+    let held = context.shared.store.held();
     let ids = store
         .read(move |reader| reader.messages_at(&rooms, ts, &held))
         .await?;
@@ -74,7 +75,8 @@ pub(super) async fn readable_message(
     context: &RequestContext,
     id: &MessageId,
 ) -> Result<(RoomKey, Message), RequestError> {
-    let (shared, asked) = (&context.shared, id.clone());
+    let shared = &context.shared;
+    let asked = id.clone();
     let message = shared
         .store
         .read(move |reader| reader.message(&asked))

@@ -202,7 +202,8 @@ impl RequestContext {
     where
         F: Future<Output = Result<Answer, RequestError>> + Send + 'static,
     {
-        let (context, rest) = (self.clone(), rest(self.clone()));
+        let context = self.clone();
+        let rest = rest(self.clone());
         Handling::Alone(Box::pin(async move {
             match rest.await {
                 Ok(answer) => answer,

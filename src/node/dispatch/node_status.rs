@@ -56,7 +56,8 @@ pub(super) fn request_stats(
     let admin = session.user().is_some_and(|user| user.admin);
     let repeat = every.map(|ms| {
         let interval = Duration::from_millis(ms.max(STATS_EVERY_MS_MIN));
-        let (re, node) = (re.clone(), node.clone());
+        let re = re.clone();
+        let node = node.clone();
         (ms > 0).then_some(StatsEvery { interval, re, node })
     });
     let stats = build_stats(
@@ -81,7 +82,8 @@ pub(crate) fn stats(
     re: Option<Re>,
     node: Option<String>,
 ) -> Handling {
-    let (shared, client) = (Arc::clone(session.shared()), session.address());
+    let shared = Arc::clone(session.shared());
+    let client = session.address();
     Handling::Stored(Box::pin(build_stats(shared, client, admin, re, node)))
 }
 

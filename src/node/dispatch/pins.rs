@@ -36,13 +36,15 @@ pub(super) async fn unpin(
     room: &RoomRef,
     id: MessageId,
 ) -> Result<answer::Done, RequestError> {
-    let (shared, room) = (&context.shared, context.authorize_room(room)?);
+    let shared = &context.shared;
+    let room = context.authorize_room(room)?;
     let name = match &room {
         RoomKey::Room(name) => Some(name),
         RoomKey::Direct(..) => None,
     };
     shared.access().check_may_write(&context.user.uid, &room)?;
-    let (rooms, asked) = (context.stored_rooms(&room), id.clone());
+    let rooms = context.stored_rooms(&room);
+    let asked = id.clone();
     let read = move |reader: &Reader| {
         let message = reader
             .message_in(&rooms, &asked)?
@@ -89,8 +91,10 @@ async fn record_moderation(
     room: &RoomName,
     others: impl Iterator<Item = &Uid>,
 ) -> Result<(), Refusal> {
-    let (shared, key) = (&context.shared, RoomKey::Room(room.clone()));
-    let (mut author, mut changes) = (None, Vec::new());
+    let shared = &context.shared;
+    let key = RoomKey::Room(room.clone());
+    let mut author = None;
+    let mut changes = Vec::new();
     for uid in others {
         let Some(by) = deleter(shared, &context.user.uid, &key, uid) else {
             let name = shared.named_user(uid).name;
@@ -98,7 +102,8 @@ async fn record_moderation(
                 format!("{name} has pinned this message: only {name} or a moderator can unpin it");
             return Err(Refusal::new(ErrorCode::Forbidden, message));
         };
-        let (uid, room) = (uid.clone(), room.clone());
+        let uid = uid.clone();
+        let room = room.clone();
         changes.push(ExtensionChange::Unpinned { uid, room }.into_change());
         author = Some(by);
     }

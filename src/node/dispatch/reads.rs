@@ -73,7 +73,8 @@ impl RequestContext {
             // The page covers all events that the store has on disk now. So it includes all acknowledged messages of this
             // session.
             let held = Arc::new(shared.store.held());
-            let (read, logs) = (read.clone(), shared.held_logs(Arc::clone(&held)));
+            let read = read.clone();
+            let logs = shared.held_logs(Arc::clone(&held));
             let mut found = shared.store.read(move |reader| read(reader, &logs)).await?;
             if changes.apply_to(messages(&mut found), &held) {
                 self.check_still_visible(room)?;
@@ -132,9 +133,12 @@ pub(super) fn move_read_marker(
 ) -> Result<Handling, RequestError> {
     let room = context.authorize_room(&room)?;
     Ok(context.run_alone(|context| async move {
-        let (shared, user) = (&context.shared, &context.user);
+        let shared = &context.shared;
+        let user = &context.user;
         let logs = shared.held_logs(Arc::new(shared.store.held()));
-        let (uid, key, sent) = (user.uid.clone(), room.clone(), since.clone());
+        let uid = user.uid.clone();
+        let key = room.clone();
+        let sent = since.clone();
         let read = move |reader: &Reader| {
             let marker = marker_rows(reader, &uid, &key, &sent, &logs)?;
             Ok((marker, unread::clear_mark(reader, &uid, &key)?))
@@ -158,7 +162,8 @@ pub(super) async fn store_marker(
     since: VersionVector,
     keeps_threads: bool,
 ) -> Result<Vec<SoftRow>, RequestError> {
-    let (shared, user) = (&context.shared, &context.user);
+    let shared = &context.shared;
+    let user = &context.user;
     let changed = store_reading(shared, rows).await?;
     if !changed.is_empty() {
         if !keeps_threads {

@@ -80,7 +80,8 @@ async fn user(node: &Node, name: &str) -> NodeSession {
 /// Starts a node with alice and bob, who are in the private room `&leads`. Alice manages it.
 pub async fn room_of_two(folder: &std::path::Path) -> (Node, NodeSession, NodeSession) {
     let node = start(folder).await;
-    let (mut alice, bob) = (user(&node, "alice").await, user(&node, "bob").await);
+    let mut alice = user(&node, "alice").await;
+    let bob = user(&node, "bob").await;
     for request in [
         r#"{"type":"create","room":"&leads"}"#,
         r#"{"type":"member","room":"&leads","user":"bob"}"#,

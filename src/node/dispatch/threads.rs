@@ -25,7 +25,9 @@ pub(super) async fn summaries(
     }
     let rooms = context.stored_rooms(&room);
     let read = move |reader: &Reader| {
-        let (mut roots, mut threads, mut broadcasts) = (Vec::new(), BTreeMap::new(), Vec::new());
+        let mut roots = Vec::new();
+        let mut threads = BTreeMap::new();
+        let mut broadcasts = Vec::new();
         for (id, thread) in reader.threads(&rooms, &ids)? {
             if id != thread.id && reader.is_broadcast(&rooms, &id)? {
                 broadcasts.push(id.clone());
@@ -105,7 +107,8 @@ pub(super) async fn broadcast(
     context: &RequestContext,
     id: MessageId,
 ) -> Result<answer::Done, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let forbidden = || {
         Refusal::new(
             ErrorCode::Forbidden,

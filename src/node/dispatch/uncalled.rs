@@ -9,7 +9,8 @@ pub(super) async fn words(
     context: &RequestContext,
     id: MessageId,
 ) -> Result<answer::Uncalled, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let (room, message) = readable_message(context, &id).await?;
     let own_text = message.text.filter(|_| id.uid() == *uid);
     let mut words = shared.uncalled_words(&own_text.unwrap_or_default(), &room, message.ts, uid);
@@ -20,7 +21,8 @@ pub(super) async fn words(
                 true => "is a full name, but a mention ends at the space: use the user name",
                 false => "notified nobody",
             };
-            (word.likely, word.text) = (None, format!("@{} {problem}", word.word));
+            word.likely = None;
+            word.text = format!("@{} {problem}", word.word);
         }
     }
     let room = context.room_label(&room);

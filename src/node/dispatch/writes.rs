@@ -106,7 +106,8 @@ fn check_may_change(
     body: &Body,
     claimed: &[Uid],
 ) -> Result<(), Refusal> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     match (body, room) {
         (Body::Delete { id }, _) if id.uid() == *uid || claimed.contains(&id.uid()) => Ok(()),
         (Body::Delete { .. }, RoomKey::Room(name)) => {
@@ -359,7 +360,8 @@ async fn respond(
         Err(error) => return context.store_failure(error),
     };
     if matches!(context.user.rights, Rights::App { .. }) && !placed.repeated {
-        let (user, now) = (&context.user, context.shared.steady());
+        let user = &context.user;
+        let now = context.shared.steady();
         lock(&context.shared.app_limits).count(&user.uid, (user.session, placed.id.clone()), now);
     }
     let copies = context.shared.copies(&placed).await;

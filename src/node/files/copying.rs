@@ -137,7 +137,8 @@ impl Files {
     async fn download(self: &Arc<Self>, peer: Incarnation, key: &FileKey) -> io::Result<bool> {
         let _space = self.reserve(key.file.size).map_err(io::Error::other)?;
         let mut file = IncomingFile::begin(self);
-        let (size, mut end) = (Mutex::new(PartSize::new()), 0u64);
+        let size = Mutex::new(PartSize::new());
+        let mut end = 0u64;
         let ranges = std::iter::from_fn(|| {
             let start = end;
             end = key.file.size.min(start + lock(&size).bytes);
@@ -166,7 +167,8 @@ impl Files {
         size: &Mutex<PartSize>,
     ) -> Option<Bytes> {
         let _permit = self.peers.window(peer)?.acquire_owned().await.ok()?;
-        let (to, length) = (BTreeSet::from([peer]), range.end - range.start);
+        let to = BTreeSet::from([peer]);
+        let length = range.end - range.start;
         let asked_at = Instant::now();
         let mut request = self.peers.request(to, key, ask(range.start, length));
         let (_, answer) = request.next(PART_WAIT_MAX).await?;

@@ -55,9 +55,11 @@ impl Files {
         let saved = self.blocking(|files| Ok(files.folder.cursor())).await;
         // A cursor that is ahead belongs to another log.
         let saved = saved.ok().filter(|saved| self.store.held().includes(saved));
-        let (mut cursor, mut unsaved) = (saved.unwrap_or_default(), 0);
+        let mut cursor = saved.unwrap_or_default();
+        let mut unsaved = 0;
         loop {
-            let (began, held) = (Instant::now(), self.store.held());
+            let began = Instant::now();
+            let held = self.store.held();
             let behind = held
                 .iter()
                 .filter(|(origin, seq)| !cursor.covers(origin, *seq));
@@ -95,7 +97,8 @@ impl Files {
         last: Seq,
     ) -> io::Result<()> {
         while !cursor.covers(&origin, last) {
-            let (log, after) = (origin.clone(), cursor.get(&origin));
+            let log = origin.clone();
+            let after = cursor.get(&origin);
             let up_to = last.min(after + EVENTS_READ_MAX);
             let read = self
                 .store
@@ -145,7 +148,8 @@ impl Files {
         {
             return Ok(Some(last));
         }
-        let (count, without) = (last.removed, last.rules.without_message);
+        let count = last.removed;
+        let without = last.rules.without_message;
         let read = self
             .store
             .read(move |log| {

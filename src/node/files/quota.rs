@@ -93,7 +93,8 @@ impl Quotas {
             let until = first.map_or(now, |first| first.max(now));
             self.days.retain(|_, day| day.ends > until);
         }
-        let (ends, bytes) = (now + DAY, 0);
+        let ends = now + DAY;
+        let bytes = 0;
         let day = self.days.entry(payer.clone());
         let day = day.or_insert(Day { ends, bytes });
         if day.ends <= now {
@@ -124,7 +125,8 @@ mod tests {
 
     #[test]
     fn a_used_up_quota_comes_back_after_a_day_and_a_failed_upload_costs_nothing() {
-        let (mut quotas, now) = (Quotas::default(), Instant::now());
+        let mut quotas = Quotas::default();
+        let now = Instant::now();
         for is_stored in [false, true] {
             quotas.begin(&ann(), MIB, MIB, now).unwrap();
             quotas.end(&ann(), MIB, is_stored);
@@ -136,7 +138,8 @@ mod tests {
 
     #[test]
     fn the_fifth_upload_waits_for_one_of_four() {
-        let (mut quotas, now) = (Quotas::default(), Instant::now());
+        let mut quotas = Quotas::default();
+        let now = Instant::now();
         for _ in 0..UPLOADS_MAX {
             quotas.begin(&ann(), MIB, 0, now).unwrap();
         }

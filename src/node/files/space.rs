@@ -35,7 +35,8 @@ impl Files {
     pub(crate) fn alarm(&self, free: u64) -> Option<Alarm> {
         let settings = self.settings();
         (free <= settings.keep_free.saturating_add(settings.max)).then(|| {
-            let (free, kept) = (ByteSize(free), ByteSize(settings.keep_free));
+            let free = ByteSize(free);
+            let kept = ByteSize(settings.keep_free);
             let text = format!(
                 "the disk is nearly full: {free} are free, and the node rejects files that would leave less than {kept} (--keep-free)"
             );

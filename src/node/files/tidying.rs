@@ -98,7 +98,8 @@ impl Files {
     /// Tidies all messages in one subfolder. One that fails does not keep the others from it.
     pub(super) fn tidy_shard(&self, shard: u8, rules: &SweepRules) -> io::Result<()> {
         let mut usage = lock(&self.usage);
-        let (mut found, mut outcome) = (Usage::default(), Ok(()));
+        let mut found = Usage::default();
+        let mut outcome = Ok(());
         for message in self.folder.messages(shard)? {
             let without = match rules.erased.contains(&message.id().uid()) {
                 true => WithoutMessage::Remove,

@@ -111,7 +111,8 @@ impl Upload {
         let draft = self.receive(body).await?;
         let inspect = move |files: &Files| inspect(files, draft, is_original);
         let inspected = self.files.blocking(inspect).await.map_err(not_stored)?;
-        let (draft, mut pixels) = (inspected.draft, None);
+        let draft = inspected.draft;
+        let mut pixels = None;
         if let Some(format) = inspected.image {
             let image = draft.read().map_err(not_stored)?;
             pixels = self
@@ -163,7 +164,8 @@ impl Drop for Upload {
 /// Removes the metadata of an image, unless the sender wants the original. Blocks.
 fn inspect(files: &Files, mut draft: Draft, is_original: bool) -> io::Result<Inspected> {
     let source = draft.read()?;
-    let (mut image, mut has_location) = (None, false);
+    let mut image = None;
+    let mut has_location = false;
     match FileKind::of(&source)? {
         FileKind::Image(format) if is_original => {
             image =

@@ -127,7 +127,9 @@ impl WantedFiles {
     /// Makes all files due, because a node has come that may have them.
     pub(super) fn retry_all(&self, now: Instant) {
         for file in lock(&self.all).values_mut() {
-            (file.due, file.pause, file.is_unavailable) = (now, PAUSE_MIN, false);
+            file.due = now;
+            file.pause = PAUSE_MIN;
+            file.is_unavailable = false;
         }
     }
 }
@@ -154,7 +156,8 @@ mod tests {
 
     #[test]
     fn a_file_keeps_the_node_incomplete_unless_no_linked_node_has_it() {
-        let (wanted, before) = (WantedFiles::default(), Instant::now());
+        let wanted = WantedFiles::default();
+        let before = Instant::now();
         let after = before + Duration::from_secs(1);
         wanted.set_followed_at(before);
         assert_eq!(

@@ -27,7 +27,8 @@ impl LoadHistory {
         let last = LoadSample::of(figures, now);
         self.samples.push_back(last);
         let before = |seconds: usize| self.samples[self.samples.len().saturating_sub(seconds + 1)];
-        let (earlier, minute_ago) = (before(CPU_SECONDS), before(60));
+        let earlier = before(CPU_SECONDS);
+        let minute_ago = before(60);
         let used_ms = last.cpu_ms.saturating_sub(earlier.cpu_ms) as f64;
         let passed_us = now.0 - earlier.at.0;
         let is_measured = self.samples.len() > CPU_SECONDS && passed_us > 0;

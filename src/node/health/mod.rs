@@ -185,7 +185,8 @@ impl HealthWatch {
             old.steps.sum_us != new.steps.sum_us
                 || old.time.0.abs_diff(new.time.0) > CLOCK_SAVED_EVERY_US
         }) {
-            (record.clock, record.is_changed) = (Some(new), true);
+            record.clock = Some(new);
+            record.is_changed = true;
         }
     }
 

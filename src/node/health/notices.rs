@@ -54,7 +54,8 @@ struct Episode {
 
 impl Notices {
     pub(super) fn begin(&mut self, now: Ts, minute_us: i64) {
-        (self.looked_at, self.minute_us) = (now, minute_us);
+        self.looked_at = now;
+        self.minute_us = minute_us;
     }
 
     /// Call this every second. Returns the message that is due, which [`Notices::merge`] then records. `delay` is
@@ -69,7 +70,8 @@ impl Notices {
         let wait_us = delay?.as_micros() as i64;
         // The share of its wait that each has behind it. One message takes along all that are half way there, such as
         // the node and the bridge of one machine.
-        let (mut notice, mut is_due) = (Notice::default(), false);
+        let mut notice = Notice::default();
+        let mut is_due = false;
         let mut takes = |passed_us: i64, needed_us: i64| {
             is_due |= passed_us >= needed_us + wait_us;
             passed_us >= needed_us / 2
@@ -92,7 +94,8 @@ impl Notices {
             let seen_at = self.episodes[&told.key].seen_at;
             let minutes = CALM_MINUTES[(told.returns as usize).min(CALM_MINUTES.len() - 1)];
             if takes(now.0 - seen_at.0, minutes * self.minute_us) {
-                let (told_at, is_over) = (next_time(told, now), true);
+                let told_at = next_time(told, now);
+                let is_over = true;
                 notice.ended.push((
                     seen_at,
                     ToldAlarm {
@@ -149,7 +152,8 @@ impl Notices {
         for key in alarms.keys() {
             let episode = self.episodes.entry(key.clone());
             let more = |episode: &mut Episode| {
-                (episode.lasted_us, episode.seen_at) = (episode.lasted_us + passed_us, now)
+                episode.lasted_us = episode.lasted_us + passed_us;
+                episode.seen_at = now;
             };
             episode.and_modify(more).or_insert(fresh);
         }
@@ -208,7 +212,8 @@ fn is_for_owners(alarm: &Alarm) -> bool {
 }
 
 fn is_unheard(name: &str, health: &Health) -> bool {
-    let (mut nodes, mut bridges) = (health.nodes.iter(), health.bridges.iter());
+    let mut nodes = health.nodes.iter();
+    let mut bridges = health.bridges.iter();
     nodes.any(|node| node.name == name && node.server.is_none())
         || bridges.any(|bridge| bridge.name == name && bridge.state != Presence::Up)
 }

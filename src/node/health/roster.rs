@@ -82,7 +82,9 @@ fn without_own_process<S: Serializer>(entries: &[Entry], to: S) -> Result<S::Ok,
 impl Roster {
     /// Call this once, after the list was read.
     pub(super) fn begin(&mut self, now: Ts, minute_us: i64) {
-        (self.started, self.minute_us, self.is_changed) = (now, minute_us, true);
+        self.started = now;
+        self.minute_us = minute_us;
+        self.is_changed = true;
         for entry in &mut self.entries {
             entry.is_awaited = entry.member.absence.is_none();
             entry.member.absence.get_or_insert(unplanned(now));
@@ -298,7 +300,8 @@ impl Roster {
             seen_at: now,
             ..member
         };
-        (entry.is_hearsay, entry.is_awaited) = (false, false);
+        entry.is_hearsay = false;
+        entry.is_awaited = false;
         self.is_changed |= is_changed;
     }
 
@@ -366,7 +369,8 @@ impl Roster {
             return false;
         };
         let is_own_loss = !old.is_hearsay && !self.is_forgotten(&old.member);
-        let (new, old) = (&new.member, &old.member);
+        let new = &new.member;
+        let old = &old.member;
         if !is_own_loss || new.absence.is_some() || new.role != old.role {
             return false;
         }

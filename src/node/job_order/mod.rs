@@ -105,13 +105,16 @@ impl JobOrder {
         } else if nodes.keys().any(has_returned) {
             self.settled = after(now, self.settle);
         }
-        (self.nodes, self.changed_at, self.settled) = (nodes, now, self.settled.max(now));
+        self.nodes = nodes;
+        self.changed_at = now;
+        self.settled = self.settled.max(now);
         true
     }
 
     /// Waits for news as after a start. Call it when the process has stood still.
     pub(crate) fn wake_up(&mut self, now: Ts) {
-        (self.unsettled_since, self.changed_at) = (now, now);
+        self.unsettled_since = now;
+        self.changed_at = now;
         self.settled = after(now, self.settle);
     }
 

@@ -76,7 +76,8 @@ pub async fn keep_progress_saved(shared: Arc<Shared>) {
 }
 
 async fn save(shared: &Shared) {
-    let (path, now) = (shared.config.data.join(FILE_NAME), shared.steady());
+    let path = shared.config.data.join(FILE_NAME);
+    let now = shared.steady();
     let all = lock(&shared.app_feeds).snapshot(now);
     let writing = shared
         .tasks

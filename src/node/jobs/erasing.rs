@@ -39,9 +39,11 @@ async fn erase_regularly(shared: &Shared) {
     // From then on, the node knows the versions of the others.
     shared.accounts.current().await;
     let mut old_nodes = OldNodes::default();
-    let (mut has_failed, mut finished_at) = (false, Instant::now());
+    let mut has_failed = false;
+    let mut finished_at = Instant::now();
     loop {
-        let (revision, began) = (shared.accounts.revision(), Instant::now());
+        let revision = shared.accounts.revision();
+        let began = Instant::now();
         let leaves_it_to_others =
             finished_at.elapsed() < DELETIONS_AWAITED_MAX && shared.awaits_deletions();
         if old_nodes.would_raise_alarm(shared) || leaves_it_to_others {

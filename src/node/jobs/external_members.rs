@@ -12,7 +12,8 @@ use crate::support::ticks;
 const CHECK_EVERY: Duration = Duration::from_secs(2);
 
 pub async fn run(shared: Arc<Shared>) {
-    let (mut known, mut read_at) = (HashMap::new(), None);
+    let mut known = HashMap::new();
+    let mut read_at = None;
     loop {
         let state = Some((
             *shared.store.soft_rev().borrow(),

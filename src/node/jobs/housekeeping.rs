@@ -39,7 +39,8 @@ const TICKS_SIGN_ON: u64 = 7_200;
 
 /// Does the periodic work until the node stops.
 pub async fn run(shared: Arc<Shared>) {
-    let (own_clock, mut crowds) = (clock_id(), HashMap::new());
+    let own_clock = clock_id();
+    let mut crowds = HashMap::new();
     let mut devices_due = TICKS_DEVICES;
     for tick in 1u64.. {
         // With nobody online, two ticks run at once.
@@ -77,7 +78,8 @@ pub async fn run(shared: Arc<Shared>) {
 }
 
 fn forget_old(shared: &Arc<Shared>) {
-    let (now, node) = (shared.now(), Arc::clone(shared));
+    let now = shared.now();
+    let node = Arc::clone(shared);
     shared
         .tasks
         .spawn_boxed(async move { node.accounts.unload_resolved(now).await });
@@ -138,14 +140,16 @@ fn keep_time(shared: &Shared, own_clock: &str) {
 /// Sends presence updates to clients, and renames users who have lost a name conflict. If `seen` is true, also updates
 /// the last-seen time of online users.
 fn update_people(shared: &Arc<Shared>, seen: bool) {
-    let (now, steady) = (shared.now(), shared.steady());
+    let now = shared.now();
+    let steady = shared.steady();
     let channels = if seen { shared.hub.keys() } else { Vec::new() };
 
     let records = shared.change_people(|people| {
         let mut notices: Vec<Notice> = people.presence.tick(steady);
         let mut records = people.names.settle(&people.presence, now);
         for record in &records {
-            let (to, claimed_at) = (record.name.clone(), record.claimed_at);
+            let to = record.name.clone();
+            let claimed_at = record.claimed_at;
             notices.extend(people.presence.rename(&record.uid, to, claimed_at));
         }
         if seen {

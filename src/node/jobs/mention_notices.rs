@@ -155,10 +155,8 @@ fn tell_of_uncalled(shared: &Shared, room: &RoomKey, message: &Message) {
         shared.uncalled_words(text, room, message.ts, &message.uid)
     });
     if !words.is_empty() {
-        let (room, id) = (
-            shared.access().room_label(room, &message.uid),
-            message.id.clone(),
-        );
+        let room = shared.access().room_label(room, &message.uid);
+        let id = message.id.clone();
         shared.tell_watchers([&message.uid], ExtensionBody::Uncalled { room, id, words });
     }
 }
@@ -168,11 +166,12 @@ async fn notify_followers(
     room: &RoomKey,
     reply: &Message,
 ) -> Result<(), StoreError> {
-    let (node, key, id, ts) = (Arc::clone(shared), room.clone(), reply.id.clone(), reply.ts);
-    let (read_at, logs) = (
-        shared.watchers.reading_stamp(),
-        shared.held_logs(Arc::new(shared.store.held())),
-    );
+    let node = Arc::clone(shared);
+    let key = room.clone();
+    let id = reply.id.clone();
+    let ts = reply.ts;
+    let read_at = shared.watchers.reading_stamp();
+    let logs = shared.held_logs(Arc::new(shared.store.held()));
     let read = shared.store.read(move |reader| {
         let with_states = |effect| {
             (
@@ -197,7 +196,8 @@ async fn notify_followers(
         if !shared.watchers.contains(uid) || !shared.access().may_see(room, uid) {
             continue;
         }
-        let (thread, mut message) = (effect.thread.clone(), Box::new(reply.clone()));
+        let thread = effect.thread.clone();
+        let mut message = Box::new(reply.clone());
         shared.access().view(room, uid).apply_to(&mut message);
         let state = states.remove(uid);
         if shared.has_session_in(uid, room) {

@@ -159,7 +159,8 @@ impl ChannelBatch<'_> {
 const RECENT_US: i64 = 60_000_000;
 
 fn count_events(shared: &Shared, batch: &[Committed]) {
-    let (metrics, now) = (&shared.metrics, shared.now());
+    let metrics = &shared.metrics;
+    let now = shared.now();
     metrics.events.inc_by(batch.len() as u64);
     let messages = batch
         .iter()

@@ -50,16 +50,15 @@ fn check_pause(shared: &Shared) -> bool {
     let has_limits = shared
         .accounts
         .look(|accounts| accounts.retention.all().next().is_some());
-    let (is_paused, now) = (
-        has_limits && !shared.is_up_to_date(Need::MajorityFacts),
-        shared.now(),
-    );
+    let is_paused = has_limits && !shared.is_up_to_date(Need::MajorityFacts);
+    let now = shared.now();
     // The clock has its own alarm.
     let lacks_facts = is_paused && shared.is_up_to_date(Need::TrustedTime);
     let since = shared.health.note_retention_pause(lacks_facts, now);
     let seconds = since.map_or(0, |since| now.0.abs_diff(since.0) / 1_000_000);
     let alarm = (seconds > PAUSE_ALARM_S).then(|| {
-        let (time, nodes) = (duration(seconds), shared.unconfirmed_nodes().join(", "));
+        let time = duration(seconds);
+        let nodes = shared.unconfirmed_nodes().join(", ");
         let text = format!(
             "no expired messages have been deleted for {time}: that needs a majority of the machines, and this node has no news from {nodes}"
         );
@@ -90,7 +89,8 @@ async fn sweep(shared: &Shared, revision: u64, is_regular: bool) -> Result<usize
         return Ok(events);
     }
     for (room, cutoff) in shared.retention_cutoffs() {
-        let (mut more, events_before) = (true, events);
+        let mut more = true;
+        let events_before = events;
         while more
             && shared.is_up_to_date(Need::MajorityFacts)
             && shared.accounts.revision() == revision

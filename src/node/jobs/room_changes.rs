@@ -21,11 +21,13 @@ const ROOMS_PER_PAUSE: usize = 2_000;
 
 /// Announces changes until the node stops.
 pub async fn run(shared: Arc<Shared>) {
-    let (mut known, mut compared_at) = (None, None);
+    let mut known = None;
+    let mut compared_at = None;
     let mut imported = imported_events(&shared.store.held());
     let mut announced = imported;
     loop {
-        let (store, mut pause) = (&shared.store, COMPARE_EVERY);
+        let store = &shared.store;
+        let mut pause = COMPARE_EVERY;
         let state = (
             *store.soft_rev().borrow(),
             store.held(),
@@ -54,7 +56,8 @@ pub async fn run(shared: Arc<Shared>) {
                             &shared.watchers.of_all_rooms(in_use(known) > WHOLE_LIST_MAX),
                         );
                     }
-                    (known, compared_at) = (Some(rooms), Some(state));
+                    known = Some(rooms);
+                    compared_at = Some(state);
                 }
                 Err(error) => tracing::debug!(%error, "cannot look for new rooms"),
             }

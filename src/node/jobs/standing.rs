@@ -37,7 +37,8 @@ async fn follow_clock(shared: &Shared) {
 }
 
 async fn store_outcomes(shared: &Shared) {
-    let (mut settled, mut due_since) = (None, None);
+    let mut settled = None;
+    let mut due_since = None;
     loop {
         ticks::pause(STORE_INTERVAL).await;
         shared.up_to_date(Need::CaughtUp).await;
@@ -47,7 +48,8 @@ async fn store_outcomes(shared: &Shared) {
             continue;
         }
         if shared.unstored_outcome().is_none() {
-            (settled, due_since) = (state, None);
+            settled = state;
+            due_since = None;
             continue;
         }
         let now = shared.now();

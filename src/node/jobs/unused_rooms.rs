@@ -93,7 +93,8 @@ mod tests {
     #[test]
     fn a_room_counts_as_unused_after_an_hour_without_any_user() {
         let room = |name: &str| RoomName::parse(name).unwrap();
-        let (hour, begin) = (Duration::from_secs(3600), Instant::now());
+        let hour = Duration::from_secs(3600);
+        let begin = Instant::now();
         let mut unused = UnusedRooms::default();
         let mut look = |rooms: &[&str], minutes: u64| {
             let rooms = rooms.iter().map(|name| room(name)).collect();

@@ -91,7 +91,8 @@ mod tests {
 
     #[test]
     fn the_busiest_rooms_of_the_last_minute_come_first() {
-        let (busy, start) = (BusyRooms::default(), Instant::now());
+        let busy = BusyRooms::default();
+        let start = Instant::now();
         busy.tick(start);
         busy.count([room("quiet"), room("loud"), room("loud")].iter());
         let both = [(room("loud"), 2), (room("quiet"), 1)];

@@ -203,7 +203,8 @@ impl Metrics {
 
     /// Updates the rates that [`Metrics::rates`] returns. Call this about once a second.
     pub fn tick(&self, now: Instant) {
-        let (messages, deliveries) = (self.messages.get(), self.deliveries.get());
+        let messages = self.messages.get();
+        let deliveries = self.deliveries.get();
         let mut rates = lock(&self.rates);
         if let Some(at) = rates.ticked_at {
             let seconds = (now - at).as_secs_f64().max(0.001);

@@ -82,7 +82,8 @@ impl Notifier {
 
     /// Returns the service's answer, in the form for users.
     pub async fn send(&self, sending: &Sending<'_>) -> Result<String, Failure> {
-        let (options, address) = (self.options(), &sending.target.address);
+        let options = self.options();
+        let address = &sending.target.address;
         if options.is_off {
             return Err(Failure::unsendable("notifications are turned off"));
         }

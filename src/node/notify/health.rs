@@ -157,7 +157,8 @@ mod tests {
 
     #[test]
     fn five_minutes_of_failures_raise_an_alarm_until_a_success_or_for_an_hour() {
-        let (health, id) = (Health::default(), Uid::parse("k7q2m4zt5a3c").unwrap());
+        let health = Health::default();
+        let id = Uid::parse("k7q2m4zt5a3c").unwrap();
         let fail = |us| health.fail(&id, &id, "push.example", &Failure::unreachable(""), Ts(us));
         assert!(fail(0) && !fail(FAILING_ALARM_US - 1));
         assert!(health.alarms(Ts(FAILING_ALARM_US)).is_empty());

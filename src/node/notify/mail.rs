@@ -223,10 +223,8 @@ async fn in_thread<T: Send + 'static>(
     options: &MailOptions,
     talk: impl FnOnce(&MailServer, String) -> T + Send + 'static,
 ) -> Result<T, BoxError> {
-    let (server, domain) = (
-        options.server.clone(),
-        options.from.email.domain().to_owned(),
-    );
+    let server = options.server.clone();
+    let domain = options.from.email.domain().to_owned();
     let (done, result) = tokio::sync::oneshot::channel();
     std::thread::Builder::new().spawn(move || drop(done.send(talk(&server, domain))))?;
     Ok(result.await?)

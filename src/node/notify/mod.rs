@@ -87,7 +87,8 @@ impl Notifier {
     /// # Errors
     /// `rate_limited`, if the user's last one was only just now.
     pub fn count_try(&self, uid: &Uid) -> Result<(), Refusal> {
-        let (mut tried_at, pause) = (lock(&self.tried_at), self.waits().test);
+        let mut tried_at = lock(&self.tried_at);
+        let pause = self.waits().test;
         tried_at.retain(|_, at| at.elapsed() < pause);
         if let Some(at) = tried_at.get(uid) {
             let left_ms = pause.saturating_sub(at.elapsed()).as_millis() as u64 + 1;

@@ -94,7 +94,8 @@ impl Pager {
             let device = self.devices.entry(target.clone()).or_default();
             let known = paged.targets.entry(target).or_default();
             if heard.rounds > known.rounds {
-                (known.rounds, device.reached_at) = (heard.rounds, now);
+                known.rounds = heard.rounds;
+                device.reached_at = now;
                 device.resolved.clear();
             }
             known.not_before = known
@@ -108,8 +109,8 @@ impl Pager {
     pub(crate) fn news(&self, id: &MessageId) -> PagingNews {
         let mut news = PagingNews::about(id);
         if let Some(paged) = self.messages.get(id) {
-            (news.acknowledged_by, news.is_resolved) =
-                (paged.acknowledged_by.clone(), paged.is_resolved);
+            news.acknowledged_by = paged.acknowledged_by.clone();
+            news.is_resolved = paged.is_resolved;
             news.paged.extend(paged.targets.clone());
         }
         news
@@ -138,7 +139,8 @@ impl Pager {
         now: Ts,
     ) -> Option<Bundle> {
         self.follow_clock(now);
-        let (messages, target) = (&self.messages, &bundle.target);
+        let messages = &self.messages;
+        let target = &bundle.target;
         let progress = |page: &Page| {
             messages
                 .get(&page.id)
@@ -164,17 +166,13 @@ impl Pager {
             .pages
             .retain(|page| !bundle.is_mail || progress(page).rounds == 0);
 
-        let (device, turns) = (
-            self.devices.entry(target.clone()).or_default(),
-            job_order.turns(Order::ByName, waits.turn)?,
-        );
+        let device = self.devices.entry(target.clone()).or_default();
+        let turns = job_order.turns(Order::ByName, waits.turn)?;
         device.retry.take_if(|retry| retry.round_ends <= now);
         let is_new = |page: &Page| progress(page).rounds == 0 && !page.is_continued;
         let is_due = |page: &Page| {
-            let (round, done) = (
-                round_at(page.since, waits, now).unwrap_or_default(),
-                progress(page),
-            );
+            let round = round_at(page.since, waits, now).unwrap_or_default();
+            let done = progress(page);
             let pace = if is_new(page) {
                 after(device.reached_at, collecting)
             } else {
@@ -197,7 +195,8 @@ impl Pager {
         if device.is_sending || !bundle.pages.iter().any(is_due) {
             return None;
         }
-        (device.is_sending, device.tried_at) = (true, now);
+        device.is_sending = true;
+        device.tried_at = now;
         // The notification shows the text of the last page.
         bundle.pages.sort_by_key(is_new);
         Some(bundle)
@@ -211,10 +210,8 @@ impl Pager {
         waits: Waits,
         now: Ts,
     ) -> Vec<PagingNews> {
-        let (device, oldest) = (
-            self.devices.entry(sent.target.clone()).or_default(),
-            &sent.pages[0],
-        );
+        let device = self.devices.entry(sent.target.clone()).or_default();
+        let oldest = &sent.pages[0];
         let tried_at = device.tried_at;
         let rounds = |page: &Page| {
             round_at(page.since, waits, tried_at).map_or(URGENT_ROUNDS, |round| round + 1)

@@ -173,7 +173,8 @@ impl Schedule {
         let Some(queue) = self.queues.get_mut(&attempt.key) else {
             return;
         };
-        let (before, oldest) = (queue.entries.len(), queue.oldest());
+        let before = queue.entries.len();
+        let oldest = queue.oldest();
         queue.entries.retain(|entry| !attempt.has_ended(entry));
         self.notes -= before - queue.entries.len();
         queue.ready = queue.ready.filter(|_| queue.oldest() == oldest);

@@ -83,7 +83,8 @@ pub fn request(
     };
     let subscription = Subscription::parse(p256dh, auth)?;
     let key = sending.key.as_ref().ok_or("the device's key is unknown")?;
-    let (web_url, service) = (sending.web_url.as_deref(), destination.url.origin());
+    let web_url = sending.web_url.as_deref();
+    let service = destination.url.origin();
     let contact = notifier.options().contact.as_deref().or(web_url);
     let token = notifier
         .tokens
@@ -127,7 +128,8 @@ fn payload(
             shown["body"] = json!(body);
         }
         if content.is_urgent() {
-            (shown["requireInteraction"], shown["renotify"]) = (json!(true), json!(true));
+            shown["requireInteraction"] = json!(true);
+            shown["renotify"] = json!(true);
         }
         if let Some(web_url) = web_url {
             shown["navigate"] = json!(alert.link(web_url));
@@ -163,7 +165,8 @@ impl Subscription {
                 .decode(text)
                 .map_err(|_| Refusal::field(field, "is not in base64url"))
         };
-        let (public, auth) = (decode("p256dh", p256dh)?, decode("auth", auth)?);
+        let public = decode("p256dh", p256dh)?;
+        let auth = decode("auth", auth)?;
         match auth.len() {
             AUTH_BYTES => Ok(Subscription { public, auth }),
             _ => Err(Refusal::field(
@@ -202,7 +205,8 @@ impl Subscription {
         // The byte 2 ends the last record.
         let mut record = [payload, &[2]].concat();
         key.seal_in_place_append_tag(nonce, Aad::empty(), &mut record)?;
-        let (size, key_length) = (RECORD_BYTES.to_be_bytes(), [own_public.len() as u8]);
+        let size = RECORD_BYTES.to_be_bytes();
+        let key_length = [own_public.len() as u8];
         Ok([salt, &size, &key_length, own_public, &record].concat())
     }
 }
@@ -235,7 +239,8 @@ fn authorization(key: &PushKey, service: &str, contact: Option<&str>, now: Ts) -
     }
     let header = BASE64.encode(r#"{"typ":"JWT","alg":"ES256"}"#);
     let signed = format!("{header}.{}", BASE64.encode(claims.to_string()));
-    let (pkcs8, random) = (BASE64.decode(&key.pkcs8).ok()?, SystemRandom::new());
+    let pkcs8 = BASE64.decode(&key.pkcs8).ok()?;
+    let random = SystemRandom::new();
     let pair = EcdsaKeyPair::from_pkcs8(&ES256, &pkcs8, &random).ok()?;
     let signature = BASE64.encode(pair.sign(&random, signed.as_bytes()).ok()?);
     Some(format!("vapid t={signed}.{signature}, k={}", key.public))
@@ -290,7 +295,8 @@ mod tests {
 
     #[test]
     fn a_token_is_signed_for_its_service_and_reused_for_an_hour() {
-        let (key, tokens) = (new_push_key().unwrap(), Tokens::default());
+        let key = new_push_key().unwrap();
+        let tokens = Tokens::default();
         let contact = Some("mailto:ops@chat.example");
         let at = |us| {
             tokens

@@ -196,10 +196,8 @@ impl Schedule {
         let Some(rotation) = self.rotation_at(time) else {
             return Vec::new();
         };
-        let (count, number) = (
-            rotation.people.len(),
-            period(rotation, time).map_or(0, |period| period.number),
-        );
+        let count = rotation.people.len();
+        let number = period(rotation, time).map_or(0, |period| period.number);
         let order =
             (0..count).map(|place| &rotation.people[(rotation.first + number + place) % count]);
         order.filter(|uid| !self.is_banned(uid, time)).collect()
@@ -239,7 +237,8 @@ impl Schedule {
             .filter(|boundary| *boundary <= now)
             .max()
             .unwrap_or(since);
-        let (mut time, mut last_step) = (since, 0);
+        let mut time = since;
+        let mut last_step = 0;
         for step in [order.get(1..2).unwrap_or_default(), &order] {
             if paged[last_step..].iter().any(|(uid, _)| is_reachable(uid)) {
                 time = after(time, Duration::from_secs(wait.into()));
@@ -326,10 +325,8 @@ impl Schedule {
 /// Returns `None` if this machine does not know the zone. Each handover counts from the first one, so that a time which
 /// daylight saving has moved does not move the later ones.
 pub(crate) fn period(rotation: &Rotation, time: Ts) -> Option<Period> {
-    let (zone, first) = (
-        TimeZone::get(&rotation.zone).ok()?,
-        rotation.from.parse::<DateTime>().ok()?,
-    );
+    let zone = TimeZone::get(&rotation.zone).ok()?;
+    let first = rotation.from.parse::<DateTime>().ok()?;
     let days = i64::from(rotation.days.max(1));
     let local = |number: i64| {
         first
@@ -366,10 +363,8 @@ pub(crate) fn continue_from(schedule: &Schedule, new: &mut Rotation, now: Ts) {
     let place = place_in_new(&without_bans)
         .or(place_in_new(schedule))
         .unwrap_or(0);
-    let (count, number) = (
-        new.people.len(),
-        period(new, now).map_or(0, |period| period.number),
-    );
+    let count = new.people.len();
+    let number = period(new, now).map_or(0, |period| period.number);
     new.first = (place + count - number % count) % count;
 }
 

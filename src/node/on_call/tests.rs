@@ -74,7 +74,8 @@ fn expectations(text: &str) -> impl Iterator<Item = (&str, &str)> {
 fn the_right_person_is_on_call_through_daylight_saving_covers_bans_and_new_lists() {
     let weekend = weekly().covered("cy", "03-27 18:00", "03-28 18:00");
     let night = weekend.clone().covered("bo", "03-28 01:00", "03-28 04:00");
-    let (noon, mut uncovered) = (at("03-28 12:00", BERLIN), night.clone());
+    let noon = at("03-28 12:00", BERLIN);
+    let mut uncovered = night.clone();
     uncovered.apply(
         noon,
         ScheduleEdit::Uncover {
@@ -146,7 +147,8 @@ fn a_page_follows_the_handover_and_widens_without_waiting_for_an_empty_step() {
 
 #[test]
 fn a_slow_clock_does_not_undo_a_handover_but_a_cover_that_it_lacked_does() {
-    let (bo, now) = ([uid("bo")], utc("03-29 06:58"));
+    let bo = [uid("bo")];
+    let now = utc("03-29 06:58");
     assert_eq!(weekly().handover(&bo, Some(utc("03-29 07:00")), now), None);
     assert_eq!(weekly().handover(&bo, None, now), Some(vec![uid("ann")]));
 }

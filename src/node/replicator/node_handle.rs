@@ -378,7 +378,8 @@ impl NodeHandle {
         // A power cut may take later revisions back, so the peer has to ask for them again.
         let synced = self.soft_rev().max(rev);
         if page.rev > synced {
-            (page.rev, page.more) = (synced, page.more && synced > rev);
+            page.rev = synced;
+            page.more = page.more && synced > rev;
         }
         Ok(page)
     }
@@ -485,7 +486,8 @@ impl NodeHandle {
         if logs.are_few() {
             return shared.show_read(uid, room, changed, None);
         }
-        let (user, key) = (uid.clone(), room.clone());
+        let user = uid.clone();
+        let key = room.clone();
         let read = move |reader: &Reader| {
             reader.marker_to_show(&key, reader.read_marker(&user, &key)?, &logs)
         };

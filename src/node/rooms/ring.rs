@@ -144,7 +144,8 @@ impl Ring {
             return Reach::Behind;
         }
         let skip = usize::try_from(cursor.next - self.first).unwrap_or(usize::MAX);
-        let (mut bytes, mut stored) = (0, false);
+        let mut bytes = 0;
+        let mut stored = false;
         for (taken, line) in self.lines.iter().skip(skip).enumerate() {
             if bytes >= budget {
                 self.advance_held(cursor, skip, taken);

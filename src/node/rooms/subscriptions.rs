@@ -179,7 +179,8 @@ impl Subscriptions {
             return;
         };
         if !subscription.is_behind {
-            let (cursor, ahead) = (&mut subscription.cursor, subscription.ahead.as_deref());
+            let cursor = &mut subscription.cursor;
+            let ahead = subscription.ahead.as_deref();
             // If the ring buffer has already dropped some of these frames, the next `drain` detects that the
             // subscription is behind.
             let _ = subscription.channel.read(cursor, usize::MAX, |line| {
@@ -326,12 +327,11 @@ mod tests {
 
     #[tokio::test]
     async fn a_woken_link_reads_the_new_lines_of_all_its_rooms() {
-        let (lobby, ops) = (channel("lobby"), channel("ops"));
+        let lobby = channel("lobby");
+        let ops = channel("ops");
         let mut subscriptions = Subscriptions::default();
-        let (a, b) = (
-            subscriptions.enter(entry(&lobby)),
-            subscriptions.enter(entry(&ops)),
-        );
+        let a = subscriptions.enter(entry(&lobby));
+        let b = subscriptions.enter(entry(&ops));
         for seq in 1..=3 {
             say(&lobby, seq);
             say(&ops, seq + 10);

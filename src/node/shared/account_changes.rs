@@ -73,9 +73,11 @@ impl Shared {
         changes.extend(self.defaults_of(&self.newcomers(&changes)));
         name_secret(&mut changes, &self.config.secret);
         let stopping = || Refusal::new(ErrorCode::Unavailable, "the node is stopping");
-        let (shared, why) = (self.to_arc().ok_or_else(stopping)?, why.to_owned());
+        let shared = self.to_arc().ok_or_else(stopping)?;
+        let why = why.to_owned();
         let deciding = self.tasks.spawn_boxed(async move {
-            let (store, now) = (&shared.store, shared.now());
+            let store = &shared.store;
+            let now = shared.now();
             let newcomers = shared.newcomers(&changes);
             let made = shared
                 .accounts
@@ -115,9 +117,11 @@ impl Shared {
     ) -> Result<bool, Refusal> {
         changes.extend(self.defaults_of(&self.newcomers(&changes)));
         let stopping = || Refusal::new(ErrorCode::Unavailable, "the node is stopping");
-        let (shared, why) = (self.to_arc().ok_or_else(stopping)?, why.to_owned());
+        let shared = self.to_arc().ok_or_else(stopping)?;
+        let why = why.to_owned();
         let deciding = self.tasks.spawn_boxed(async move {
-            let (store, when) = (&shared.store, (shared.now(), revision));
+            let store = &shared.store;
+            let when = (shared.now(), revision);
             let newcomers = shared.newcomers(&changes);
             let made = shared
                 .accounts
@@ -143,10 +147,12 @@ impl Shared {
         let records = self.change_people(|people| {
             self.accounts
                 .look(|accounts| people.names.reserve_for(facts, accounts, now));
-            let (mut records, mut notices) = (Vec::new(), Vec::new());
+            let mut records = Vec::new();
+            let mut notices = Vec::new();
             for uid in &users {
                 if let Some(record) = people.names.take_reserved_name(uid, now) {
-                    let (name, claimed_at) = (record.name.clone(), record.claimed_at);
+                    let name = record.name.clone();
+                    let claimed_at = record.claimed_at;
                     notices.extend(people.presence.rename(uid, name, claimed_at));
                     records.push(record);
                 }
@@ -260,7 +266,8 @@ impl Shared {
                 (uid, AccountAnswer::Rank { rank })
             }
             Change::Muted { uid, room, until } => {
-                let (now, asked) = (self.now(), room.as_ref());
+                let now = self.now();
+                let asked = room.as_ref();
                 let current = |accounts: &Accounts| accounts.muted_until(uid, asked, now);
                 let current = self.accounts.look(current);
                 if until.0 > 0 && current.is_none() {
@@ -330,7 +337,8 @@ impl Shared {
     /// conversations. Tells all devices of `user` to open the most recent of these conversations.
     fn open_conversations_of(&self, guest: &Uid, user: &Uid) {
         let Some(shared) = self.to_arc() else { return };
-        let (guest, user) = (guest.clone(), user.clone());
+        let guest = guest.clone();
+        let user = user.clone();
         self.tasks.spawn_boxed(async move {
             // Waits until the guest account is offline, because the new account may not read its conversations before
             // that.
@@ -372,7 +380,8 @@ impl Shared {
     /// # Errors
     /// `name_taken`, which suggests a free name.
     pub fn check_name_free(&self, uid: &Uid, name: &UserName) -> Result<(), Refusal> {
-        let (people, now) = (self.people(), self.now());
+        let people = self.people();
+        let now = self.now();
         let is_group = self.accounts.look(|accounts| {
             !accounts
                 .groups
@@ -403,7 +412,8 @@ impl Shared {
             let shown = people.presence.face(&user.uid).map(|face| &face.name);
             let renamed = merged.filter(|merged| Some(&merged.name) != shown);
             let notices = renamed.map_or_else(Vec::new, |merged| {
-                let (name, claimed_at) = (merged.name, merged.claimed_at);
+                let name = merged.name;
+                let claimed_at = merged.claimed_at;
                 people.presence.rename(&merged.uid, name, claimed_at)
             });
             ((), notices)
@@ -427,7 +437,8 @@ impl Shared {
             }
             let record = people.names.rename(uid, name, now);
             let renamed = record.iter().flat_map(|record| {
-                let (name, claimed_at) = (record.name.clone(), record.claimed_at);
+                let name = record.name.clone();
+                let claimed_at = record.claimed_at;
                 people.presence.rename(uid, name, claimed_at)
             });
             let notices = renamed.collect();

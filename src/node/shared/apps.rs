@@ -19,7 +19,8 @@ impl Shared {
             node: self.config.name.clone(),
             state: asked.state,
         };
-        let (done, now) = (self.save_app_progress(app, &asked.done), self.steady());
+        let done = self.save_app_progress(app, &asked.done);
+        let now = self.steady();
         let mut feeds = lock(&self.app_feeds);
         let feed = feeds.of(app, now);
         feed.progress.merge(&done, asked.deliveries.clone());
@@ -57,7 +58,8 @@ impl Shared {
         done: &VersionVector,
     ) -> VersionVector {
         // Each log that a faulty client has made up would add a row on all nodes.
-        let (done, now) = (done.restricted_to(&self.store.held()), self.steady());
+        let done = done.restricted_to(&self.store.held());
+        let now = self.steady();
         let mut feeds = lock(&self.app_feeds);
         let progress = &mut feeds.of(app, now).progress;
         let rows = Register::app_progress(app).rows(progress.done(), &done);
@@ -69,7 +71,8 @@ impl Shared {
     }
 
     pub(crate) fn hear_app_news(&self, from: Incarnation, news: AppNews) {
-        let (app, now) = (news.app.clone(), self.steady());
+        let app = news.app.clone();
+        let now = self.steady();
         let mut feeds = lock(&self.app_feeds);
         if !feeds.hear(news, now) {
             return;

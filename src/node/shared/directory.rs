@@ -30,7 +30,8 @@ impl Shared {
         for person in &mut persons {
             person.dnd_until = self.undisturbed_until(&person.uid);
             if person.status_at(self.now()).is_none() {
-                (person.status, person.status_until) = (None, None);
+                person.status = None;
+                person.status_until = None;
             }
         }
         persons
@@ -130,7 +131,8 @@ impl Shared {
         if watchers.is_empty() {
             return;
         }
-        let (mut changed, mut may_see_new_apps) = (BTreeSet::new(), BTreeSet::new());
+        let mut changed = BTreeSet::new();
+        let mut may_see_new_apps = BTreeSet::new();
         let mut has_other_groups = false;
         for change in facts.iter().flat_map(|fact| &fact.changes) {
             match (change, change.extension()) {

@@ -34,7 +34,8 @@ impl Shared {
 
     /// Returns whether another node has erased somebody, and its deletions of the messages may still be on their way.
     pub(crate) fn awaits_deletions(&self) -> bool {
-        let (now, own) = (self.now(), self.store.origin());
+        let now = self.now();
+        let own = self.store.origin();
         let is_catching_up =
             self.started.elapsed() < DECIDER_FIRST || self.store.has_fetched_backlog(DECIDER_FIRST);
         let is_awaited = |fact: &Fact| {

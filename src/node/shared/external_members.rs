@@ -38,7 +38,8 @@ impl Shared {
 
     /// Returns the change that adds an external member to an open or a private room, or takes them out of it.
     pub(crate) fn external_room_change(&self, uid: &Uid, room: &RoomName, on: bool) -> Change {
-        let (uid, room) = (uid.clone(), room.clone());
+        let uid = uid.clone();
+        let room = room.clone();
         self.accounts.look(|accounts| {
             let Some(private) = accounts.rooms.get(&room) else {
                 return ExtensionChange::ExternalRoom { uid, room, on }.into_change();

@@ -73,10 +73,12 @@ impl Shared {
     /// Measures the disk on another thread. A hung disk blocks only one such thread.
     pub(crate) async fn measure_disk(&self) {
         let measuring = Arc::clone(&self.health.measuring).lock_owned().await;
-        let (store, files) = (self.store.clone(), Arc::clone(&self.files));
+        let store = self.store.clone();
+        let files = Arc::clone(&self.files);
         let data = self.config.data.clone();
         let measured = tokio::task::spawn_blocking(move || {
-            let (_measuring, store) = (measuring, store.figures());
+            let _measuring = measuring;
+            let store = store.figures();
             DiskUsage {
                 free_bytes: files.free_bytes(),
                 total_bytes: files.disk_bytes(),
@@ -213,7 +215,8 @@ impl Shared {
 
     /// Judges by the reports that the nodes send after each change.
     pub(crate) fn judge_health(&self) -> Health {
-        let (now, nodes) = (self.now(), self.replicator().nodes());
+        let now = self.now();
+        let nodes = self.replicator().nodes();
         let released = lock(&self.health.released).clone();
         let mut reports = vec![self.own_report()];
         reports.extend(self.health.peers.last());

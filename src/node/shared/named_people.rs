@@ -159,7 +159,8 @@ impl Shared {
 
     fn explain_uncalled(&self, word: &str, room: &RoomKey, ts: Ts, author: &Uid) -> UncalledWord {
         let is_known = |uid: &Uid| self.access().may_know(author, uid);
-        let (user, mut likely) = (self.user_named(word).filter(is_known), None);
+        let user = self.user_named(word).filter(is_known);
+        let mut likely = None;
         let not_notified = |why| format!("@{word} was not notified: {why}");
         let text = match user {
             Some(uid) if self.accounts.look(|accounts| accounts.is_app(&uid)) => {
@@ -191,7 +192,8 @@ impl Shared {
     fn likely_name(&self, word: &str, room: &RoomKey, author: &Uid) -> Option<String> {
         let word = fold_name(word);
         let similarity = |name: &str, full_name: &str| {
-            let (name, full_name) = (fold_name(name), fold_name(full_name));
+            let name = fold_name(name);
+            let full_name = fold_name(full_name);
             let mut parts = name.split(['.', '-', '_']).chain(full_name.split(' '));
             let mut similarity = strsim::jaro_winkler(&name, &word);
             // In a short name, one typo costs too much by that measure.
@@ -270,7 +272,8 @@ fn explain_full_name(mention: &FullNameMention<'_>, notifies_first_word: bool) -
         true => format!("@{}", fold_name(mention.first_word())),
         false => "nobody".to_owned(),
     };
-    let (name, owners) = (mention.name, &mention.owners);
+    let name = mention.name;
+    let owners = &mention.owners;
     UncalledWord {
         word: name.to_owned(),
         likely: owners.first().filter(|_| owners.len() == 1).cloned(),

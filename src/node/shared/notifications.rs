@@ -35,7 +35,8 @@ impl Shared {
             let key = key.map(|key| key.public.clone());
             (accounts.settings(uid), accounts.targets(uid), key)
         });
-        let (notifier, options) = (&self.notifier, self.notifier.options());
+        let notifier = &self.notifier;
+        let options = self.notifier.options();
         let stored = settings.words.is_some() || settings.ignore.is_some();
         let ignore = settings.ignore.into_iter().flatten();
         let ignore = ignore.map(|ignored| IgnoredUser {
@@ -152,8 +153,9 @@ impl Shared {
 
     /// Applies the levels, pauses and flags of rooms among these newly stored rows, and tells the clients.
     pub(crate) fn take_preferences(&self, rows: &[SoftRow]) {
-        let (mut changed, mut paused, mut flagged) =
-            (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+        let mut changed = BTreeSet::new();
+        let mut paused = BTreeSet::new();
+        let mut flagged = BTreeSet::new();
         for (uid, preference) in rows.iter().filter_map(Preference::in_row) {
             if matches!(preference, Preference::Pause(_)) {
                 paused.insert(uid.clone());
@@ -197,12 +199,14 @@ impl Shared {
             unread,
             now: self.now(),
         };
-        let (sent, health) = (self.notifier.send(&sending).await, &self.notifier.health);
+        let sent = self.notifier.send(&sending).await;
+        let health = &self.notifier.health;
         let Err(failure) = &sent else {
             health.succeed(id);
             return sent;
         };
-        let (host, answer) = (self.notifier.host_of(target), &failure.answer);
+        let host = self.notifier.host_of(target);
+        let answer = &failure.answer;
         let is_new = health.fail(uid, id, &host, failure, self.now());
         if failure.kind == FailureKind::Gone {
             tracing::info!(%uid, host, answer, "a notification device is no longer registered");

@@ -35,10 +35,8 @@ impl Shared {
         after: String,
         limit: usize,
     ) -> Result<Vec<Uid>, StoreError> {
-        let (node, key) = (
-            self.to_arc().ok_or(StoreError::Closed)?,
-            RoomKey::Room(room.clone()),
-        );
+        let node = self.to_arc().ok_or(StoreError::Closed)?;
+        let key = RoomKey::Room(room.clone());
         let is_everybodys = room.as_str() == FIRST_ROOM;
         let read = move |reader: &Reader| match is_everybodys {
             true => node.all_who_stay(reader, &key, &after, limit),
@@ -77,10 +75,8 @@ impl Shared {
         after: &str,
         limit: usize,
     ) -> Result<Vec<Uid>, StoreError> {
-        let (mut start, mut members) = (
-            Uid::parse(after).map_or(Bound::Unbounded, Bound::Excluded),
-            Vec::new(),
-        );
+        let mut start = Uid::parse(after).map_or(Bound::Unbounded, Bound::Excluded);
+        let mut members = Vec::new();
         loop {
             let next = self.accounts.look(|accounts| {
                 let full = accounts

@@ -87,10 +87,8 @@ impl Shared {
         emoji: &str,
         on: bool,
     ) -> Result<(), Refusal> {
-        let (nonce, emoji) = (
-            nonce_of(&format!("{id} {emoji} {}", self.now().0)),
-            emoji.to_owned(),
-        );
+        let nonce = nonce_of(&format!("{id} {emoji} {}", self.now().0));
+        let emoji = emoji.to_owned();
         self.store_own_event(room, nonce, Body::React { id, emoji, on })
             .await
     }

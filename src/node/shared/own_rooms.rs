@@ -68,7 +68,8 @@ pub(crate) async fn read(
     uid: &Uid,
     room: &RoomName,
 ) -> Result<Stored, StoreError> {
-    let (uid, key) = (uid.clone(), RoomKey::Room(room.clone()));
+    let uid = uid.clone();
+    let key = RoomKey::Room(room.clone());
     let read = move |reader: &Reader| {
         let (marker, own) = reader.read_marker_and_own_room(&uid, &key)?;
         Ok(Stored {

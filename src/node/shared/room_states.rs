@@ -56,7 +56,8 @@ impl Shared {
             for user in online {
                 self.show_room_state(&room, &user.uid);
             }
-            let (key, watchers) = (RoomKey::Room(room), self.watchers.all());
+            let key = RoomKey::Room(room);
+            let watchers = self.watchers.all();
             concerned.extend(
                 watchers
                     .into_iter()

@@ -154,7 +154,8 @@ impl Shared {
     pub(super) fn announce_team(&self, facts: &[Arc<Fact>]) {
         let has_news_of_ranks =
             || self.is_reachable() || self.accounts.look(|accounts| accounts.team.is_started());
-        let (mut concerns_all, mut ranked) = (false, Vec::new());
+        let mut concerns_all = false;
+        let mut ranked = Vec::new();
         for change in facts.iter().flat_map(|fact| &fact.changes) {
             match change {
                 Change::Rank { uid, .. } => ranked.push(uid),

@@ -55,7 +55,8 @@ impl TrialControl {
 
     /// Lets a node that still runs tell the lobby.
     pub async fn announce_stop(survivor: &Shared, stopped: &str) {
-        let (seconds, name) = (Self::STOP_TIME.get().as_secs(), &survivor.config.name);
+        let seconds = Self::STOP_TIME.get().as_secs();
+        let name = &survivor.config.name;
         let text = format!(
             "**{stopped} is stopped** for {seconds} seconds, and {name} has taken over. Keep writing: nothing gets lost. Next step: `/trial alert`"
         );
@@ -118,10 +119,8 @@ impl Shared {
     }
 
     pub(crate) async fn post_in_lobby(&self, text: &str) -> Result<(RoomKey, MessageId), Refusal> {
-        let (lobby, nonce) = (
-            RoomKey::Room(RoomName::parse(FIRST_ROOM)?),
-            nonce_of(&format!("trial {}", self.now().0)),
-        );
+        let lobby = RoomKey::Room(RoomName::parse(FIRST_ROOM)?);
+        let nonce = nonce_of(&format!("trial {}", self.now().0));
         self.post_own_message(lobby.clone(), nonce.clone(), text)
             .await?;
         Ok((lobby, MessageId::new(&ALARMS_APP, &nonce)))

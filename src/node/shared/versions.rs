@@ -70,7 +70,8 @@ impl Shared {
 }
 
 fn describe(member: Member) -> String {
-    let (name, version) = (&member.name, Version::of_server(&member.server));
+    let name = &member.name;
+    let version = Version::of_server(&member.server);
     let role = if member.role == Role::Node {
         "node"
     } else {

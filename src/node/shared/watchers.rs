@@ -352,7 +352,8 @@ impl Shared {
     pub(crate) fn show_broadcast(&self, room: &RoomKey, reply: &MessageId) {
         for uid in &self.watchers.all() {
             if self.has_session_in(uid, room) && self.access().may_see(room, uid) {
-                let (room, id) = (self.access().room_label(room, uid), reply.clone());
+                let room = self.access().room_label(room, uid);
+                let id = reply.clone();
                 self.tell_watchers([uid], ExtensionBody::ReplyBroadcast { room, id });
             }
         }
@@ -419,7 +420,8 @@ mod tests {
             )
             .unwrap()
         });
-        let (watchers, watcher) = (Watchers::default(), Uid::parse("bbbbbbbbbbbb").unwrap());
+        let watchers = Watchers::default();
+        let watcher = Uid::parse("bbbbbbbbbbbb").unwrap();
         watchers.add(&watcher);
         watchers.watch_people(&watcher, &BTreeSet::from([online.uid.clone()]));
         watchers.note_answered(std::slice::from_ref(&online));

@@ -43,10 +43,13 @@ impl DayIndex {
                 let ts = select.query_row((origin.as_str(), seq as i64), |row| row.get(0))?;
                 Ok(EpochDay::of(Ts(ts)))
             };
-            let (mut days, mut first) = (Vec::new(), 1);
+            let mut days = Vec::new();
+            let mut first = 1;
             while first <= head {
                 // Times rise with `seq`, so a binary search finds the day's last event.
-                let (day, mut last, mut high) = (day_of(first)?, first, head);
+                let day = day_of(first)?;
+                let mut last = first;
+                let mut high = head;
                 while last < high {
                     let middle = last + (high - last).div_ceil(2);
                     match day_of(middle)? == day {
@@ -65,7 +68,9 @@ impl DayIndex {
 
     /// Adds the next event of a log.
     pub(super) fn add(&mut self, event: &Event) {
-        let (origin, seq, day) = (&event.origin, event.seq, EpochDay::of(event.ts));
+        let origin = &event.origin;
+        let seq = event.seq;
+        let day = EpochDay::of(event.ts);
         if origin.is_of_import() {
             return;
         }

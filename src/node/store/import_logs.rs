@@ -96,7 +96,8 @@ impl Reader {
         let mut select = self
             .conn()
             .prepare("SELECT uid || '.' || nonce FROM events WHERE oid = ?1 AND kind = ?2")?;
-        let (log, mut count) = (oid(log)?, 0);
+        let log = oid(log)?;
+        let mut count = 0;
         for id in select.query_map((oid(moves)?, kind::MESSAGE), |row| row.get::<_, String>(0))? {
             let id = MessageId::parse(&id?).map_err(StoreError::damaged("a message's id"))?;
             count += usize::from(
@@ -138,7 +139,8 @@ impl Reader {
             "SELECT t.oid, t.ts, e.uid || '.' || e.nonce FROM timeline t
              CROSS JOIN events e ON e.oid = t.oid AND e.seq = t.seq WHERE t.rid = ?1 ORDER BY t.ts",
         )?;
-        let (mut rows, mut found) = (select.query([self.rid(room)?])?, Vec::new());
+        let mut rows = select.query([self.rid(room)?])?;
+        let mut found = Vec::new();
         while let Some(row) = rows.next()? {
             let id = MessageId::parse(&row.get::<_, String>(2)?)
                 .map_err(StoreError::damaged("a message's id"))?;
@@ -188,9 +190,11 @@ impl Reader {
         let mut select = self.conn().prepare_cached(
             "SELECT by, name, active, ts, oid FROM reactions WHERE uid = ?1 AND nonce = ?2 AND emoji = ?3",
         )?;
-        let (uid, nonce) = (id.uid(), id.nonce());
+        let uid = id.uid();
+        let nonce = id.nonce();
         let states = select.query_and_then((uid.as_str(), nonce.as_str(), PIN), |row| {
-            let (uid, name): (String, String) = (row.get(0)?, row.get(1)?);
+            let uid: String = row.get(0)?;
+            let name: String = row.get(1)?;
             Ok(PinState {
                 uid: Uid::parse(&uid).map_err(StoreError::damaged("a user's id"))?,
                 name: UserName::from_stored(&name).map_err(StoreError::damaged("a user's name"))?,
@@ -220,7 +224,8 @@ impl Reader {
 
     /// Describes each import that still has events. Its `open_rooms` are all rooms but direct conversations.
     pub(crate) fn import_runs(&self, undone: &[Origin]) -> Result<Vec<ImportRun>, StoreError> {
-        let (mut runs, mut oids) = (Vec::new(), all_oids(self.conn())?);
+        let mut runs = Vec::new();
+        let mut oids = all_oids(self.conn())?;
         oids.sort_unstable();
         for oid in oids {
             let log = self.origin(oid)?;

@@ -46,7 +46,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn pauses_that_begin_at_different_moments_end_together_and_never_late() {
-        let (time, mut ends) = (Duration::from_secs(3600), BTreeSet::new());
+        let time = Duration::from_secs(3600);
+        let mut ends = BTreeSet::new();
         for _ in 0..7 {
             tokio::time::advance(Duration::from_millis(137)).await;
             let end = pause(time).deadline();

@@ -61,7 +61,8 @@ impl VersionGate {
     }
 
     pub(crate) fn note_refusal(&self, who: &str) {
-        let (mut refused, now) = (lock(&self.refused), Instant::now());
+        let mut refused = lock(&self.refused);
+        let now = Instant::now();
         refused.retain(|_, (_, last)| now - *last < ALARM_FOR);
         if refused.len() < REFUSED_MAX || refused.contains_key(who) {
             refused.entry(who.to_owned()).or_insert((now, now)).1 = now;
@@ -69,7 +70,8 @@ impl VersionGate {
     }
 
     pub(crate) fn alarms(&self) -> Vec<Alarm> {
-        let (required, refused) = (self.required(), lock(&self.refused).clone());
+        let required = self.required();
+        let refused = lock(&self.refused).clone();
         let lasting = refused.into_iter().filter(|(_, (first, last))| {
             *last - *first >= ALARM_AFTER && last.elapsed() < ALARM_FOR
         });

@@ -228,10 +228,8 @@ impl ControlConnection {
                 people: imported_people::imported_people(shared),
             },
             ControlRequest::Claim { person, by, days } => {
-                let (person, by) = (
-                    UserRef::parse(&person)?,
-                    by.as_deref().map(UserRef::parse).transpose()?,
-                );
+                let person = UserRef::parse(&person)?;
+                let by = by.as_deref().map(UserRef::parse).transpose()?;
                 imported_people::claim(shared, &person, by.as_ref(), days.unwrap_or(1)).await?
             }
             ControlRequest::UndoClaim { person } => {
@@ -335,7 +333,8 @@ async fn answer_about_people(shared: &Arc<Shared>, line: &str) -> AnyFrame {
     if !is_forget && let Err(refusal) = shared.wait_until_current().await {
         return refused(re, refusal);
     }
-    let (actor, answered) = (Actor::at_machine(), re.clone());
+    let actor = Actor::at_machine();
+    let answered = re.clone();
     let answer = match request {
         AnyRequest::Released(ClientFrame::Account(asked)) => {
             let outcome = administrate(shared, &actor, asked).await;

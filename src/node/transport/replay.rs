@@ -203,7 +203,9 @@ impl ReplayTask {
         page: &mut ReplayPage,
     ) -> Result<(), StoreError> {
         let view = self.shared.access().view_in(&self.channel.key, &room);
-        let (asked, from, up_to) = (room.clone(), held.clone(), Arc::clone(&to.held));
+        let asked = room.clone();
+        let from = held.clone();
+        let up_to = Arc::clone(&to.held);
         let read = self.shared.store.read(move |reader| {
             let missed = reader.missed(&asked, &from, &up_to, REPLAY_EVENTS_MAX + 1)?;
             if missed > REPLAY_EVENTS_MAX {
@@ -228,7 +230,8 @@ impl ReplayTask {
     /// Returns a frame that lists the room's current users. The reader needs it because missed joins and leaves are not
     /// in the log.
     fn user_list_line(&self) -> Option<RingLine> {
-        let (name, label) = (self.channel.key.room()?, self.channel.key.room_label()?);
+        let name = self.channel.key.room()?;
+        let label = self.channel.key.room_label()?;
         let frame = self.shared.people().present(name, label);
         Some(RingLine::passing(frame.encode(), None))
     }

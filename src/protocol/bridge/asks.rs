@@ -326,7 +326,8 @@ mod tests {
 
     #[test]
     fn a_session_s_frame_is_never_read_as_a_question() {
-        let (number, json) = (12, "{}");
+        let number = 12;
+        let json = "{}";
         assert_eq!(AskLine::read("k12 {}"), Some(AskLine { number, json }));
         for other in ["s1 {}", "s1 k1 {}", "k {}", "k1", "k1 x", ""] {
             assert_eq!(AskLine::read(other), None, "{other}");

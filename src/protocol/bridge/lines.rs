@@ -316,7 +316,8 @@ impl<'a> ToBridge<'a> {
                 json,
             } => {
                 let mark = if except.is_empty() { "" } else { "!" };
-                let (except, place) = (id_list(except), place_prefix(place));
+                let except = id_list(except);
+                let place = place_prefix(place);
                 writeln!(to, "r{handle}{mark}{except} {place}{json}")
             }
             ToBridge::Held { handle, held } => writeln!(to, "v{handle} {}", json_of(held)),

@@ -171,7 +171,8 @@ mod tests {
     #[test]
     fn a_32_byte_secret_keeps_bytes_that_look_like_white_space() {
         let mut random = [0xd2; 32];
-        (random[0], random[31]) = (b'\t', b'\n');
+        random[0] = b'\t';
+        random[31] = b'\n';
         let secret = Secret::new(&random).unwrap();
         assert_eq!(*secret.bytes, random);
         // A binary secret is still trimmed if at least 32 bytes remain, because existing clusters derived their keys

@@ -204,7 +204,8 @@ mod tests {
         ];
         for one in &faces {
             for other in &faces {
-                let (mut a, mut b) = (one.clone(), other.clone());
+                let mut a = one.clone();
+                let mut b = other.clone();
                 assert_eq!(a.merge(other), a != *one);
                 b.merge(one);
                 assert_eq!(a, b);

@@ -49,7 +49,8 @@ pub struct RetiredEntry {
 impl RetiredEntry {
     /// Makes the entry for these events: for each log, the last `seq` before the day.
     pub fn new(before: EpochDay, events: &VersionVector) -> RetiredEntry {
-        let (mut count, mut checksum) = (0, 0_u64);
+        let mut count = 0;
+        let mut checksum = 0_u64;
         for (origin, seq) in events.iter() {
             count = (count + seq) % (1 << COUNT_BITS);
             checksum = checksum.wrapping_add(hash_position(origin, seq));
@@ -166,10 +167,8 @@ mod tests {
             entry(&[("n1-a", 5), ("n2-b", 6)]),
             entry(&[("n1-a", 6), ("n2-b", 5)])
         );
-        let (fewer, more) = (
-            entry(&[("n1-a", (1 << COUNT_BITS) - 1)]),
-            entry(&[("n1-a", (1 << COUNT_BITS) + 2)]),
-        );
+        let fewer = entry(&[("n1-a", (1 << COUNT_BITS) - 1)]);
+        let more = entry(&[("n1-a", (1 << COUNT_BITS) + 2)]);
         assert_eq!(
             (more.events_more_than(fewer), fewer.events_more_than(more)),
             (3, -3)

@@ -372,7 +372,11 @@ impl ExtensionChange {
                 status,
                 status_until,
                 ..
-            } => (*full_name, *status, *status_until) = (None, None, None),
+            } => {
+                *full_name = None;
+                *status = None;
+                *status_until = None;
+            }
             ExtensionChange::NotifySettings {
                 words,
                 ignore,
@@ -380,7 +384,10 @@ impl ExtensionChange {
                 zone,
                 ..
             } => {
-                (*words, *ignore, *quiet, *zone) = (None, None, None, None);
+                *words = None;
+                *ignore = None;
+                *quiet = None;
+                *zone = None;
             }
             ExtensionChange::NotifyTarget { to, .. } => *to = None,
             ExtensionChange::Picture { data, .. } => *data = None,
@@ -389,13 +396,19 @@ impl ExtensionChange {
                 urgent_when_quiet,
                 alarms_when_quiet,
                 ..
-            } => (*bare_names, *urgent_when_quiet, *alarms_when_quiet) = (None, None, None),
+            } => {
+                *bare_names = None;
+                *urgent_when_quiet = None;
+                *alarms_when_quiet = None;
+            }
             ExtensionChange::SignOn(sign_on) => {
-                (sign_on.subject, sign_on.person_hash) = (String::new(), None)
+                sign_on.subject = String::new();
+                sign_on.person_hash = None;
             }
             ExtensionChange::SshKey { key, .. } => *key = None,
             ExtensionChange::ImportedProfile(profile) => {
-                (profile.full_name, profile.email) = (None, None)
+                profile.full_name = None;
+                profile.email = None;
             }
             _ => return None,
         }

@@ -147,7 +147,8 @@ impl Extended<'_> {
     }
 
     fn get(&self, origin: &Origin, seq: Seq) -> Option<&IndexedFact> {
-        let (log, at) = (self.index.log(origin), place(seq)?);
+        let log = self.index.log(origin);
+        let at = place(seq)?;
         log.get(at)
             .or_else(|| self.new.get(*self.places.get(origin)?.get(at - log.len())?))
     }

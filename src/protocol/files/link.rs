@@ -190,7 +190,8 @@ impl FileLink {
 
     /// Returns the line for the message. `base` is the address of the web app, with its last slash.
     pub fn markdown(&self, base: &str) -> String {
-        let (label, name) = (self.name.label(), self.name.in_address().encoded());
+        let label = self.name.label();
+        let name = self.name.in_address().encoded();
         format!("[{label}]({base}{FOLDER}{}/{name})", self.key)
     }
 }

@@ -87,9 +87,11 @@ impl FileName {
         }
         let half = (ADDRESS_BYTES_MAX - GAP.len()) / 2;
         let fitting = |letters: &mut dyn Iterator<Item = &str>| {
-            let (mut bytes, mut chars) = (0, 0);
+            let mut bytes = 0;
+            let mut chars = 0;
             let fits = |letter: &&str| {
-                (bytes, chars) = (bytes + letter.len(), chars + encoded_chars(letter));
+                bytes = bytes + letter.len();
+                chars = chars + encoded_chars(letter);
                 bytes <= half && chars <= (room - encoded_chars(GAP)) / 2
             };
             letters.take_while(fits).map(str::len).sum::<usize>()

@@ -36,7 +36,8 @@ fn links_are_written_as_the_shared_cases_say() {
     let cases = cases();
     for case in cases["names"].as_array().unwrap() {
         let link = link(FileName::parse(text(&case["name"])).unwrap());
-        let (label, encoded) = (text(&case["label"]), text(&case["encoded"]));
+        let label = text(&case["label"]);
+        let encoded = text(&case["encoded"]);
         let expected = format!("[{label}]({BASE}files/{}/{encoded})", key());
         assert_eq!(link.markdown(BASE), expected);
         assert_eq!(FileLink::of_line(&expected), Some((link, BASE)));
@@ -123,7 +124,9 @@ fn sizes_are_read_and_written_with_units() {
 
 #[test]
 fn old_nodes_skip_the_frames_that_come_unasked() {
-    let (id, offset, length) = (1, 0, 0);
+    let id = 1;
+    let offset = 0;
+    let length = 0;
     let ask = FileFrame::Ask {
         id,
         file: key(),

@@ -355,7 +355,9 @@ fn shortened(text: &str) -> String {
 
 /// Returns whether arrays and objects are nested more than `max` levels deep. Brackets in strings do not count.
 fn depth_exceeds(line: &str, max: usize) -> bool {
-    let (mut depth, mut in_string, mut escaped) = (0usize, false, false);
+    let mut depth = 0usize;
+    let mut in_string = false;
+    let mut escaped = false;
     for byte in line.bytes() {
         match byte {
             _ if escaped => escaped = false,

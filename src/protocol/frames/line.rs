@@ -138,7 +138,8 @@ impl LineBuffer {
 pub fn is_http_request(line: &str) -> bool {
     let mut words = line.split(' ');
     let method = words.next().unwrap_or_default();
-    let (target, version) = (words.next(), words.next());
+    let target = words.next();
+    let version = words.next();
     !method.is_empty()
         && method.bytes().all(|b| b.is_ascii_uppercase())
         && target.is_some()

@@ -162,7 +162,8 @@ mod tests {
 
     #[test]
     fn options_are_refused_once_and_refusals_are_not_answered() {
-        let (echo, size) = (1, 31);
+        let echo = 1;
+        let size = 31;
         assert_eq!(answers(&[IAC, DO, echo]), [IAC, WONT, echo]);
         assert_eq!(answers(&[IAC, WILL, size]), [IAC, DONT, size]);
         assert_eq!(answers(&[IAC, DONT, echo, IAC, WONT, size]), b"");

@@ -123,7 +123,8 @@ mod tests {
 
     #[test]
     fn released_nodes_skip_these_frames_and_keep_their_way_to_ask_for_figures() {
-        let (answers, report) = (1, Box::default());
+        let answers = 1;
+        let report = Box::default();
         for frame in [
             NodeFrame::Report { answers, report },
             NodeFrame::AskReport { id: 1 },

@@ -63,7 +63,8 @@ pub fn judge(members: &[(Member, Presence)], reports: &[NodeReport], now: Ts) ->
 }
 
 fn down_alarm(member: &Member, all: &[(Member, Presence)], now: Ts) -> Alarm {
-    let (since, name) = (state_since(member), &member.name);
+    let since = state_since(member);
+    let name = &member.name;
     let (kind, what, service) = match member.role {
         Role::Node => (AlarmKind::NodeDown, "", "chat-node"),
         Role::Bridge => (AlarmKind::BridgeDown, "the bridge is ", "chat-web"),
@@ -132,7 +133,8 @@ fn links_never_made(report: &NodeReport, nodes_up: &[&Member], now: Ts) -> Vec<A
             && !is_reported(&other.name)
     });
     let alarm = |other: &&Member| {
-        let (name, address) = (&other.name, &other.address);
+        let name = &other.name;
+        let address = &other.address;
         let text = format!("there was never a connection to {name} ({address})");
         let alarm = Alarm::new(AlarmKind::NoLink, text).about(name);
         alarm.at(&report.node.name)
@@ -145,7 +147,8 @@ fn single_bridge(members: &[(Member, Presence)]) -> Option<Alarm> {
         let all = members.iter().filter(|(member, _)| member.role == role);
         all.map(|(member, _)| member.host.as_str()).collect()
     };
-    let (machines, with_bridge) = (hosts(Role::Node), hosts(Role::Bridge));
+    let machines = hosts(Role::Node);
+    let with_bridge = hosts(Role::Bridge);
     // A released node tells neither its machine nor its bridges.
     if machines.len() < 2 || machines.contains("") || with_bridge.len() != 1 {
         return None;

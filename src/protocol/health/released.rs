@@ -101,7 +101,8 @@ pub fn report(figures: &NodeFigures, load: RecentLoad, now: Ts) -> NodeReport {
 /// Returns the alarms that released bridges would report.
 pub fn certificate_alarms(bridges: &[BridgeFigures], now: Ts) -> Vec<Alarm> {
     let alarm = |bridge: &BridgeFigures| {
-        let (name, address) = (&bridge.name, &bridge.address);
+        let name = &bridge.name;
+        let address = &bridge.address;
         let certificate = format!("the https certificate of the bridge {name} at {address}");
         Some(certificate_alarm(&certificate, bridge.certificate_expires?, now)?.about(address))
     };

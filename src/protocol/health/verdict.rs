@@ -106,7 +106,8 @@ impl Health {
             .all(|alarm| alarm.level == AlarmLevel::Advice);
         let mut lines = Vec::from_iter(is_well.then(|| "all is well".to_owned()));
         for alarm in &self.alarms {
-            let (level, since) = (alarm.level.name(), time(alarm.since));
+            let level = alarm.level.name();
+            let since = time(alarm.since);
             lines.push(format!("{level} since {since}: {}", alarm.line()));
             lines.extend(alarm.fix.lines().map(|fix| format!("  → {fix}")));
         }

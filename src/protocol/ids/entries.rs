@@ -135,7 +135,8 @@ mod tests {
     proptest! {
         #[test]
         fn sharing_changes_no_entry(steps in proptest::collection::vec((0..30u8, 0..9u64), 0..90)) {
-            let (mut plain, mut shared) = (Entries::default(), Entries::default());
+            let mut plain = Entries::default();
+            let mut shared = Entries::default();
             for (origin, seq) in steps {
                 let origin = Origin::parse(&format!("n-{origin}")).unwrap();
                 let before = shared.clone();

@@ -115,7 +115,8 @@ pub(super) fn first_invalid(name: &str) -> Option<char> {
 /// Returns whether `mark` may be added to a letter. `letter_and_marks` is the letter, followed by the combining marks
 /// that it already has.
 fn accepts_mark(letter_and_marks: &[char], mark: char) -> bool {
-    let (letter, marks) = (letter_and_marks[0], &letter_and_marks[1..]);
+    let letter = letter_and_marks[0];
+    let marks = &letter_and_marks[1..];
     let most = match letter.script() {
         Script::Myanmar | Script::Tibetan => STACKED_MAX,
         _ => MARKS_MAX,

@@ -141,7 +141,8 @@ fn ascii_names_are_parsed_the_same_with_and_without_the_fast_path() {
 
 #[test]
 fn a_direct_conversation_is_the_same_from_both_sides() {
-    let (a, b) = (Uid::parse("aaaa").unwrap(), Uid::parse("bbbb").unwrap());
+    let a = Uid::parse("aaaa").unwrap();
+    let b = Uid::parse("bbbb").unwrap();
     assert_eq!(RoomKey::direct(&a, &b), RoomKey::direct(&b, &a));
     let key = RoomKey::try_from("@bbbb:aaaa".to_owned()).unwrap();
     assert_eq!(key.to_string(), "@aaaa:bbbb");

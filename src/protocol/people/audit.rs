@@ -227,7 +227,8 @@ fn or_operator(name: &Option<String>) -> &str {
 impl Decision {
     /// Returns the words that follow the author's name, such as `removed bob`.
     pub fn words(&self, by: Option<&str>, user: Option<&str>) -> String {
-        let (is_own, user) = (user.is_some() && by == user, user.unwrap_or("somebody"));
+        let is_own = user.is_some() && by == user;
+        let user = user.unwrap_or("somebody");
         let place = |room: &Option<String>| {
             room.as_ref()
                 .map_or(String::new(), |room| format!(" in {room}"))

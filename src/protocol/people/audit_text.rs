@@ -10,7 +10,8 @@ pub(crate) fn sentence_among(entry: &AuditEntry, neighbours: &[AuditEntry]) -> S
         (other.ts, &other.user) == (entry.ts, &entry.user)
             && matches!(decision, Some(Decision::AppTokenMade { .. }))
     };
-    let (by, user) = (entry.by.as_deref(), entry.user.as_deref());
+    let by = entry.by.as_deref();
+    let user = entry.user.as_deref();
     let words = match Decision::of_released_phrase(&entry.did) {
         Some(Decision::Named { name }) if !entry.void && neighbours.iter().any(is_its_token) => {
             Decision::AppCreated { name }.words(by, user)

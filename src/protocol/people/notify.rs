@@ -131,7 +131,8 @@ impl QuietHours {
     /// Parses hours such as `22:00-07:00` or `22-7`.
     pub fn parse(text: &str) -> Option<QuietHours> {
         let (from, until) = text.split_once(['-', '–'])?;
-        let (from, until) = (minutes(from)?, minutes(until)?);
+        let from = minutes(from)?;
+        let until = minutes(until)?;
         (from != until).then_some(QuietHours { from, until })
     }
 
@@ -175,7 +176,8 @@ fn minutes(text: &str) -> Option<u16> {
         let is_plain = text.len() <= 2 && text.bytes().all(|b| b.is_ascii_digit());
         is_plain.then(|| text.parse::<u16>().ok()).flatten()
     };
-    let (hours, past) = (digits(hours)?, digits(past)?);
+    let hours = digits(hours)?;
+    let past = digits(past)?;
     (hours < 24 && past < 60).then_some(hours * 60 + past)
 }
 

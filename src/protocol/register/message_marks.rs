@@ -487,10 +487,8 @@ mod tests {
     #[test]
     fn a_reminder_can_move_to_an_earlier_time_and_ends_when_it_is_sent_or_the_message_is_saved_again()
      {
-        let (uid, id) = (
-            Uid::parse("uidann").unwrap(),
-            MessageId::parse("uidbob.1").unwrap(),
-        );
+        let uid = Uid::parse("uidann").unwrap();
+        let id = MessageId::parse("uidbob.1").unwrap();
         let register = Register::saved(&uid, super::super::first_room(), &MessageKey::of(&id));
         let mut rows = Vec::new();
         let mut save = |remind_at| {

@@ -115,7 +115,8 @@ impl Preference {
                 (ROOM_FLAGS_PREFIX, room, &*MUTED, value)
             }
         };
-        let (user, room) = (dummy_user(prefix, uid), room.clone());
+        let user = dummy_user(prefix, uid);
+        let room = room.clone();
         Register::<Stamped>::new(user, room, None).row_at(slot, value.0)
     }
 

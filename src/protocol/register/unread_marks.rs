@@ -141,7 +141,8 @@ mod tests {
 
     #[test]
     fn the_last_mark_counts_even_if_it_names_an_earlier_message() {
-        let (mut stored, mut marks) = (VersionVector::new(), UnreadMarks::default());
+        let mut stored = VersionVector::new();
+        let mut marks = UnreadMarks::default();
         for from in [Some(NOON), Some(NOON - 99_000_001), None, Some(NOON + 1)] {
             marks = merge(&mut stored, register().marked_rows(&marks, from.map(Ts)));
             assert_eq!(marks.marked, from.map(Ts));
@@ -160,7 +161,8 @@ mod tests {
 
     #[test]
     fn the_ninth_mention_with_here_replaces_the_first() {
-        let (mut stored, mut marks) = (VersionVector::new(), UnreadMarks::default());
+        let mut stored = VersionVector::new();
+        let mut marks = UnreadMarks::default();
         for mention in 0..=8 {
             marks = merge(&mut stored, register().here_row(&marks, Ts(NOON + mention)));
         }

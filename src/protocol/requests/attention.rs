@@ -117,7 +117,8 @@ impl PrintedUrgent {
         changed: &[UrgentMessage],
         is_me: impl Fn(&Uid) -> bool,
     ) -> Vec<(UrgentMessage, UrgentAlert)> {
-        let (last, mut printed) = (self.last(), Vec::new());
+        let last = self.last();
+        let mut printed = Vec::new();
         for message in changed {
             self.0.retain(|known| known.id != message.id);
             let alert = message.alert_for(&is_me);
@@ -232,7 +233,9 @@ impl UrgentMessage {
             (Urgency::Unanswered, None) => "nobody has acknowledged it".to_owned(),
             (Urgency::Acknowledged | Urgency::Resolved, None) => "resolved".to_owned(),
         };
-        let (from, room, text) = (&self.from, &self.room, &self.text);
+        let from = &self.from;
+        let room = &self.room;
+        let text = &self.text;
         format!("urgent, {state}: {from} in {room}: {text}")
     }
 }

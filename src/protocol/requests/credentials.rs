@@ -69,7 +69,8 @@ impl Banned {
     }
 
     pub(super) fn lines(&self, time: impl Fn(Ts) -> String) -> Vec<String> {
-        let (user, stopped) = (&self.user, self.stopped_apps.join(", "));
+        let user = &self.user;
+        let stopped = self.stopped_apps.join(", ");
         let mut lines = account_text::lines(&self.clone().into_released(true), time);
         if !stopped.is_empty() {
             lines.push(format!("apps of {user} that have stopped: {stopped}"));

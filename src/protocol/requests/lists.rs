@@ -129,7 +129,8 @@ mod tests {
     #[test]
     fn a_frame_one_byte_past_a_line_becomes_an_error() {
         let written = |bytes: usize| {
-            let (reason, message) = (CloseReason::Quit, "x".repeat(bytes));
+            let reason = CloseReason::Quit;
+            let message = "x".repeat(bytes);
             let mut output = Vec::new();
             encode_within_limit(
                 &ServerFrame::Disconnect(Disconnect { reason, message }),

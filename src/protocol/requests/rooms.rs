@@ -97,7 +97,8 @@ impl RoomArchived {
     }
 
     pub(super) fn lines(&self) -> Vec<String> {
-        let (room, webhooks) = (&self.room, self.webhooks.join(", "));
+        let room = &self.room;
+        let webhooks = self.webhooks.join(", ");
         match (self.archived, webhooks.is_empty()) {
             (false, true) => vec![format!("{room} is in use again")],
             (false, false) => vec![format!(
@@ -157,11 +158,9 @@ impl ExternalSet {
             ));
         }
         lines.extend(self.invitations.lines(&self.user));
-        let (user, apps, rooms) = (
-            &self.user,
-            self.stopped_apps.join(", "),
-            self.no_longer_moderates.join(", "),
-        );
+        let user = &self.user;
+        let apps = self.stopped_apps.join(", ");
+        let rooms = self.no_longer_moderates.join(", ");
         lines.extend(
             (!apps.is_empty()).then(|| format!("apps of {user} that have stopped: {apps}")),
         );

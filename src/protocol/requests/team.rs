@@ -103,7 +103,8 @@ impl TeamInvitation {
         let (Some(code), Some(expires)) = (&self.ticket, self.expires) else {
             return vec!["the team has no invitation now".to_owned()];
         };
-        let (team, until) = (team.unwrap_or("the chat"), time(expires));
+        let team = team.unwrap_or("the chat");
+        let until = time(expires);
         let mut lines = vec![
             format!("{code} invites everybody who has it to {team}, until {until}"),
             format!("type it on the sign-in page, or /code {code} in a terminal"),

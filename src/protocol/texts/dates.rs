@@ -318,7 +318,8 @@ fn parse_time_of_day(text: &str) -> Option<Time> {
         return None;
     }
     let mut parts = text.split(':').map(|part| part.parse::<i8>().ok());
-    let (hour, minute) = (parts.next()??, parts.next()??);
+    let hour = parts.next()??;
+    let minute = parts.next()??;
     let second = parts.next().unwrap_or(Some(0))?;
     Time::new(hour, minute, second, 0).ok()
 }

@@ -70,7 +70,9 @@ fn has_inline_markup(line: &str) -> bool {
     // Markup characters within a word have no effect. Letters from U+0E00 on (Thai, Chinese and others) do not count as
     // parts of a word here, because these scripts have no spaces between words.
     let of_word = |c: char| c == '_' || (c.is_alphanumeric() && c < '\u{e00}');
-    let (mut open, mut before, mut rest) = (Vec::new(), ' ', line);
+    let mut open = Vec::new();
+    let mut before = ' ';
+    let mut rest = line;
     while let Some(c) = rest.chars().next() {
         let behind = rest.trim_start_matches(c);
         let length = (rest.len() - behind.len()) / c.len_utf8();
@@ -91,7 +93,8 @@ fn has_inline_markup(line: &str) -> bool {
                 open.push(c);
             }
         }
-        (before, rest) = (c, behind);
+        before = c;
+        rest = behind;
     }
     false
 }
@@ -152,7 +155,8 @@ impl<'a> OpeningFence<'a> {
         let quotes = &line[..line.len() - inner.len()];
         let marks = inner.trim_start_matches(' ');
         let info = marks.trim_start_matches('`');
-        let (indent, ticks) = (inner.len() - marks.len(), marks.len() - info.len());
+        let indent = inner.len() - marks.len();
+        let ticks = marks.len() - info.len();
         let is_fence = indent <= FENCE_INDENT_MAX && ticks >= TICKS_MIN && !info.contains('`');
         is_fence.then_some(OpeningFence {
             quotes,
@@ -227,7 +231,8 @@ impl MessageSplitter {
 
     /// Adds a code block. `block` contains all its lines, with the fences.
     fn push_code(&mut self, fence: &OpeningFence<'_>, block: &[&str]) {
-        let (opening, closing) = (fence.opening(), fence.closing());
+        let opening = fence.opening();
+        let closing = fence.closing();
         let frame = opening.chars().count() + closing.chars().count() + 2;
         let [first, code @ .., last] = block else {
             return;

@@ -54,7 +54,8 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     let Some(panel) = shown(state) else {
         return Vec::new();
     };
-    let (is_table, has_filter) = (panel.screens.is_empty(), !panel.filter.is_empty());
+    let is_table = panel.screens.is_empty();
+    let has_filter = !panel.filter.is_empty();
     match key.code {
         KeyCode::Tab | KeyCode::BackTab if is_table => next_list(state, step),
         KeyCode::Left | KeyCode::Right if is_table && !has_filter => next_list(state, step),
@@ -82,7 +83,8 @@ fn cycled(at: Option<usize>, step: isize, count: usize) -> usize {
 }
 
 fn next_list(state: &mut State, step: isize) {
-    let (tabs, list) = (tabs(state), shown(state).and_then(|panel| panel.list));
+    let tabs = tabs(state);
+    let list = shown(state).and_then(|panel| panel.list);
     show_list(
         state,
         tabs[cycled(
@@ -133,8 +135,9 @@ fn edit(state: &mut State, change: impl FnOnce(&mut Composer)) {
 
 fn reload(state: &mut State) {
     if let Some(panel) = shown(state) {
-        (panel.loading, panel.at, panel.problem) =
-            (Loading::FirstPage { opens: false }, panel.first_row(), None);
+        panel.loading = Loading::FirstPage { opens: false };
+        panel.at = panel.first_row();
+        panel.problem = None;
     }
     load(state);
 }
@@ -170,7 +173,8 @@ fn scroll(state: &mut State, by: isize) {
 
 fn go_back(state: &mut State) {
     let Some(panel) = shown(state) else { return };
-    (panel.awaited, panel.problem) = (None, None);
+    panel.awaited = None;
+    panel.problem = None;
     if panel.screens.pop().is_none() || (panel.list.is_none() && panel.screens.is_empty()) {
         state.panel = None;
     }
@@ -193,7 +197,8 @@ pub(super) fn activate(state: &mut State) -> Vec<Effect> {
             )),
         },
         Some(Entry::Filters) => {
-            let (fields, filter) = (panel.table.filters.clone(), panel.filter.text());
+            let fields = panel.table.filters.clone();
+            let filter = panel.filter.text();
             let value = |key: &str| {
                 filter.split(' ').find_map(|word| {
                     Some(FormValue::Text(

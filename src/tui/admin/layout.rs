@@ -110,7 +110,8 @@ impl Layout<'_> {
     }
 
     fn tabs(&mut self) {
-        let (mut line, mut used) = (Line::default(), 0);
+        let mut line = Line::default();
+        let mut used = 0;
         for (list, title) in super::tabs(self.state) {
             let cells = title.len() + 2;
             if used + cells > self.cells() {
@@ -129,7 +130,9 @@ impl Layout<'_> {
     }
 
     fn table(&mut self, height: usize) {
-        let (panel, table, theme) = (self.panel, &self.panel.table, self.state.theme);
+        let panel = self.panel;
+        let table = &self.panel.table;
+        let theme = self.state.theme;
         self.tabs();
         let count = match (panel.loading, &table.next) {
             (Loading::FirstPage { .. }, _) => "loading…".to_owned(),
@@ -236,8 +239,10 @@ impl Layout<'_> {
     }
 
     fn opened(&mut self, screen: &Screen, height: usize) {
-        let (panel, theme) = (self.panel, self.state.theme);
-        let (entries, (title, text)) = (panel.entries(), self.text_of(&screen.content));
+        let panel = self.panel;
+        let theme = self.state.theme;
+        let entries = panel.entries();
+        let (title, text) = self.text_of(&screen.content);
         let subject = panel
             .screens
             .iter()
@@ -291,16 +296,15 @@ impl Layout<'_> {
     }
 
     fn text_of(&self, content: &Content) -> (String, Vec<Line<'static>>) {
-        let (theme, mut lines) = (self.state.theme, Vec::new());
+        let theme = self.state.theme;
+        let mut lines = Vec::new();
         let title = match content {
             Content::Form(form, _) => form.label.clone(),
             Content::Filters(..) => "Filter".to_owned(),
             Content::Details(item) => {
                 for detail in &item.details {
-                    let ((value, style), title) = (
-                        self.cell(&detail.value, "%Y-%m-%d %H:%M"),
-                        sanitize_text(&detail.column.title, false),
-                    );
+                    let (value, style) = self.cell(&detail.value, "%Y-%m-%d %H:%M");
+                    let title = sanitize_text(&detail.column.title, false);
                     if !value.is_empty() {
                         lines.extend(wrap(
                             &[(&format!("{title:18} "), theme.quiet()), (&value, style)],

@@ -102,7 +102,8 @@ fn shown(state: &mut State) -> Option<&mut AdminPanel> {
 }
 
 fn wanted_page(state: &mut State) -> Option<request::AdminList> {
-    let (zone, panel) = (Some(zone(state)), shown(state)?);
+    let zone = Some(zone(state));
+    let panel = shown(state)?;
     let after = match panel.loading {
         Loading::Done => return None,
         Loading::NextPage => panel.table.next.clone(),
@@ -122,7 +123,8 @@ fn load(state: &mut State) {
     let Some(request) = wanted_page(state).filter(|_| !state.is_asking(Topic::AdminList)) else {
         return;
     };
-    let (answered, failed) = (request.clone(), request.clone());
+    let answered = request.clone();
+    let failed = request.clone();
     let asking = state
         .ask_node(request.clone())
         .about(Topic::AdminList)
@@ -149,8 +151,10 @@ fn page_arrived(state: &mut State, asked: &request::AdminList, page: Result<Tabl
             }
         }
         (Loading::FirstPage { .. }, Err(why)) => {
-            (panel.table.rows, panel.table.next, panel.problem, panel.at) =
-                (Vec::new(), None, Some(why), panel.first_row())
+            panel.table.rows = Vec::new();
+            panel.table.next = None;
+            panel.problem = Some(why);
+            panel.at = panel.first_row();
         }
         (_, Ok(page)) => {
             panel.table.rows.extend(page.rows);
@@ -176,19 +180,18 @@ fn failed(state: &mut State, id: i64, why: String) {
 
 fn note_sent(state: &mut State, id: i64, sent: Outcome) {
     if let Some(panel) = shown(state) {
-        (panel.awaited, panel.problem) = (sent.is_ok().then_some(id), sent.err());
+        panel.awaited = sent.is_ok().then_some(id);
+        panel.problem = sent.err();
     }
 }
 
 fn open_row(state: &mut State, list: ListName, row: String) {
-    let (id, request) = (
-        state.next_request_id,
-        request::AdminItem {
-            list,
-            id: row,
-            zone: Some(zone(state)),
-        },
-    );
+    let id = state.next_request_id;
+    let request = request::AdminItem {
+        list,
+        id: row,
+        zone: Some(zone(state)),
+    };
     let sent = state
         .ask_node(request)
         .on_failure(move |state, failure| failed(state, id, failure.why))
@@ -201,14 +204,12 @@ fn open_row(state: &mut State, list: ListName, row: String) {
 }
 
 fn send_change(state: &mut State, change: FormValues, confirm: bool) {
-    let (id, request) = (
-        state.next_request_id,
-        request::AdminChange {
-            change: change.clone(),
-            confirm: Some(confirm),
-            zone: Some(zone(state)),
-        },
-    );
+    let id = state.next_request_id;
+    let request = request::AdminChange {
+        change: change.clone(),
+        confirm: Some(confirm),
+        zone: Some(zone(state)),
+    };
     let sent = state
         .ask_node(request)
         .on_failure(move |state, failure| failed(state, id, failure.why))

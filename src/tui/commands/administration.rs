@@ -147,7 +147,8 @@ pub(super) fn rename(state: &mut State, arguments: &str) -> Outcome {
             },
         ),
         "keep" => {
-            let (name, keep_former) = (name.to_string(), true);
+            let name = name.to_string();
+            let keep_former = true;
             let request = request::Rename {
                 user,
                 name,
@@ -307,7 +308,8 @@ pub(super) fn audit(state: &mut State, arguments: &str) -> Outcome {
     if before.is_none() {
         state.account.audit_room = shown_private_room(state);
     }
-    let (room, limit) = (state.account.audit_room.clone(), None);
+    let room = state.account.audit_room.clone();
+    let limit = None;
     let released = AccountRequest::Audit {
         before,
         limit,

@@ -97,7 +97,8 @@ pub(super) fn private(state: &mut State, arguments: &str) -> Outcome {
     let Some(room @ RoomRef::Room(_)) = room else {
         return reject("go to an open room first");
     };
-    let (close, keep) = (!arguments.is_empty(), parse_users(state, arguments)?);
+    let close = !arguments.is_empty();
+    let keep = parse_users(state, arguments)?;
     ask(state, AccountRequest::CloseRoom { room, close, keep })
 }
 

@@ -130,7 +130,10 @@ pub(super) fn invite_external(state: &mut State, words: &[&str]) -> Option<Outco
 pub(super) fn external(state: &mut State, arguments: &str) -> Outcome {
     let (name, rest) = split_word(arguments);
     let words = Vec::from_iter(rest.split([' ', ',']).filter(|word| !word.is_empty()));
-    let (mut on, mut until, mut add, mut remove) = (None, None, None, None);
+    let mut on = None;
+    let mut until = None;
+    let mut add = None;
+    let mut remove = None;
     let rooms = |rooms: &[&str]| match rooms {
         [] => named_or_shown(state, None).map(|room| vec![room]),
         rooms => parse_rooms(rooms),

@@ -185,7 +185,9 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
     for word in words {
         let (user, _) = administration::parse_user(state, word)?;
         let note = format!("{} is in this room now", word.trim_start_matches('@'));
-        let (name, room, user) = (room.to_string(), room.clone(), Some(user));
+        let name = room.to_string();
+        let room = room.clone();
+        let user = Some(user);
         state
             .ask_node(request::AddMember { room, user })
             .then(move |state, _| state.add_note(&name, note))?;
@@ -232,7 +234,8 @@ pub(super) fn topic(state: &mut State, arguments: &str) -> Outcome {
             "" => "there is no topic",
             topic => topic,
         };
-        let (name, topic) = (room.name.clone(), topic.to_owned());
+        let name = room.name.clone();
+        let topic = topic.to_owned();
         state.add_note(&name, topic);
         return Ok(Vec::new());
     }

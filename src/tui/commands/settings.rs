@@ -67,7 +67,9 @@ pub(super) fn mute(state: &mut State, arguments: &str) -> Outcome {
             "direct conversations cannot be muted: /notify none turns off their notifications",
         );
     }
-    let (name, title, on) = (room.name.clone(), room.title(), !room.muted);
+    let name = room.name.clone();
+    let title = room.title();
+    let on = !room.muted;
     state.show_flash(match on {
         true => format!("muted {title}: only mentions count; /mute unmutes it"),
         false => format!("unmuted {title}"),

@@ -82,7 +82,8 @@ fn perform_feature(state: &mut State, action: FeatureAction) -> Vec<Effect> {
             Ok(Vec::new())
         }
         FeatureAction::PaneFilter => {
-            (state.monitor.is_typing_filter, state.monitor.detail) = (true, None);
+            state.monitor.is_typing_filter = true;
+            state.monitor.detail = None;
             Ok(Vec::new())
         }
         FeatureAction::PaneHelp => Ok(perform(state, KeyAction::Released(Action::Help))),

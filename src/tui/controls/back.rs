@@ -15,7 +15,8 @@ pub(crate) fn go(state: &mut State) -> Outcome {
     let (at, visit) = std::iter::from_fn(|| visits.pop())
         .find_map(|visit| Some((state.index_of(&visit.room)?, visit)))
         .ok_or("there is no place to go back to")?;
-    (state.overlay, state.monitor.open) = (Overlay::None, false);
+    state.overlay = Overlay::None;
+    state.monitor.open = false;
     let mut effects = selection::leave(state);
     effects.extend(match &visit.anchor {
         Some(id) if state.rooms[at].timeline.position(id).is_none() => {
@@ -28,7 +29,8 @@ pub(crate) fn go(state: &mut State) -> Outcome {
         Some(query) => effects.extend(search::open(state, query)),
         None => {}
     }
-    (state.personal.visits, state.personal.returning) = (visits, Some(visit));
+    state.personal.visits = visits;
+    state.personal.returning = Some(visit);
     Ok(effects)
 }
 
@@ -56,7 +58,8 @@ pub(crate) fn follow_up(state: &mut State) -> Vec<Effect> {
         _ => false,
     };
     let jumped_to = visit.jumped_to.or(visit.anchor.filter(|_| skips_unread));
-    (room.count.opening, room.count.has_jumped) = (Opening::Due, jumped_to.is_some());
+    room.count.opening = Opening::Due;
+    room.count.has_jumped = jumped_to.is_some();
     if let Some(id) = jumped_to {
         reader::mark(room, id);
     }

@@ -10,7 +10,8 @@ use crate::view::help;
 const QUERY_CHARS_MAX: usize = 200;
 
 pub(crate) fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
-    let (page, last) = (help::page_rows(state), help::last_row(state));
+    let page = help::page_rows(state);
+    let last = help::last_row(state);
     let Overlay::Help { row } = &mut state.overlay else {
         return Vec::new();
     };

@@ -183,7 +183,8 @@ pub fn show_author(state: &mut State) -> Outcome {
 /// Pins the selected message, or unpins it.
 pub fn toggle_pin(state: &mut State) -> Outcome {
     let message = &stored_message(state)?.message;
-    let (id, is_pinned) = (message.id.clone(), pins::is_pinned(message));
+    let id = message.id.clone();
+    let is_pinned = pins::is_pinned(message);
     let mut effects = if is_pinned {
         state.ask_to_remove(Removal::Pin, id)?
     } else {
@@ -196,7 +197,8 @@ pub fn toggle_pin(state: &mut State) -> Outcome {
 /// Loads one of the user's messages into the composer: a stored message to edit it, a failed one to send it again.
 fn edit(state: &mut State) -> Outcome {
     if let Some(SelectedMessage::Pending(own)) = chosen(state) {
-        let (text, reply_to) = (own.text().to_owned(), own.reply_to().cloned());
+        let text = own.text().to_owned();
+        let reply_to = own.reply_to().cloned();
         let nonce = failed_message(state)?;
         if !state.composer().is_idle() || state.attached().is_some() {
             return Err("you have a draft here: send or clear it first".to_owned());

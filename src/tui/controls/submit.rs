@@ -34,7 +34,8 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
     let is_in_thread = state.thread.is_some();
     let has_files = state.attached().is_some();
     let composer = state.composer_mut();
-    let (text, purpose) = (composer.text_with_files(), composer.purpose.clone());
+    let text = composer.text_with_files();
+    let purpose = composer.purpose.clone();
     if text.trim().is_empty() && !has_files {
         return Vec::new();
     }

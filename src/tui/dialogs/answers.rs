@@ -39,10 +39,8 @@ pub fn show_lines(state: &mut State, lines: &[String]) {
 /// Opens a panel with a new link, unless a dialog is open or the composer contains text.
 pub fn offer_link(state: &mut State, lines: &[String], url: Option<&String>) {
     if let Some(url) = url.filter(|_| !state.has_dialog() && state.composer().is_empty()) {
-        let (text, url) = (
-            sanitize_text(&lines.join("\n"), true),
-            sanitize_text(url, false),
-        );
+        let text = sanitize_text(&lines.join("\n"), true);
+        let url = sanitize_text(url, false);
         state.overlay = Overlay::Link(Box::new(NewLink { text, url }));
     }
 }
@@ -53,7 +51,8 @@ pub fn account_answer(state: &mut State, answer: &AccountAnswer) {
         AccountAnswer::PasswordReplaced { until } => {
             let is_known = |known: &PasswordNotice| known.until == *until;
             if !state.replaced_password.as_ref().is_some_and(is_known) {
-                let (until, is_shown) = (*until, false);
+                let until = *until;
+                let is_shown = false;
                 state.replaced_password = Some(PasswordNotice { until, is_shown });
             }
             show_replaced_password(state);

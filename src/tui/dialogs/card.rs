@@ -58,7 +58,8 @@ fn show(state: &mut State, uid: Uid) -> Outcome {
             }
         });
     }
-    let (of, asking) = (uid.clone(), state.ask_node(newest).quietly());
+    let of = uid.clone();
+    let asking = state.ask_node(newest).quietly();
     let _ = asking.then(move |state, found| message_found(state, &of, found.messages.first()));
     state.panel = Some(Panel::Card(Box::new(Card {
         uid,

@@ -161,7 +161,8 @@ fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
         typed,
         ..
     } = *prompt;
-    let (code, id) = (Hidden(typed), setup.as_ref().map(|setup| setup.id.clone()));
+    let code = Hidden(typed);
+    let id = setup.as_ref().map(|setup| setup.id.clone());
     let sent = match (purpose, setup) {
         (FactorPurpose::Password, setup) => {
             open(
@@ -213,10 +214,8 @@ fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
                 .outgoing
                 .extend(command.map(AnyCommand::Released));
             remember(state, attempt);
-            (
-                state.account.factor.setup,
-                state.account.factor.has_sent_code,
-            ) = (setup, true);
+            state.account.factor.setup = setup;
+            state.account.factor.has_sent_code = true;
             Ok(Vec::new())
         }
     };

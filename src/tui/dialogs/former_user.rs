@@ -147,7 +147,8 @@ pub fn connection_lost(state: &mut State) {
 /// Tells the user that the guest account's direct conversations have moved to the new account.
 pub fn accepted(state: &mut State) {
     if let (Some(guest), Some(me)) = (&state.former.saved, &state.me) {
-        let (guest, me) = (&guest.name, &me.name);
+        let guest = &guest.name;
+        let me = &me.name;
         let text =
             format!("you are {me} now, with the conversations of {guest}; /former takes you back");
         state.flash_news(text);

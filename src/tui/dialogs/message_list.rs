@@ -96,10 +96,8 @@ pub fn refresh_copied(state: &mut State) {
     else {
         return;
     };
-    let (messages, is_current) = (
-        copied(state, &kind).unwrap_or_default(),
-        state.has_node() && state.offline.sync.is_current && kind != ListKind::Lost,
-    );
+    let messages = copied(state, &kind).unwrap_or_default();
+    let is_current = state.has_node() && state.offline.sync.is_current && kind != ListKind::Lost;
     let Some(list) = shown(state) else { return };
     let at = list.list.chosen().and_then(|chosen| {
         messages
@@ -107,7 +105,8 @@ pub fn refresh_copied(state: &mut State) {
             .position(|message| message.id == chosen.id && message.text == chosen.text)
     });
     list.list.set_items(messages);
-    (list.list.at, list.is_copy) = (at.unwrap_or(0), !is_current);
+    list.list.at = at.unwrap_or(0);
+    list.is_copy = !is_current;
     if let Some(text) = state
         .panel
         .take_if(|panel| at.is_none() && matches!(panel, Panel::Text(..)))
@@ -158,7 +157,9 @@ fn request(state: &mut State, kind: ListKind, before: Option<Ts>) -> Outcome {
 
 fn failed(state: &mut State, kind: &ListKind, before: Option<Ts>, why: String) {
     if let Some(list) = waiting(state, kind, before) {
-        (list.is_loading, list.next, list.failure) = (false, None, Some(why));
+        list.is_loading = false;
+        list.next = None;
+        list.failure = Some(why);
     }
 }
 
@@ -175,7 +176,8 @@ fn load<R: Paged<Answer: Page<Position = Ts> + 'static>>(
         match (copy, waiting(state, &same, before)) {
             (Some(messages), Some(list)) => {
                 list.list.set_items(messages);
-                (list.is_loading, list.is_copy) = (false, true);
+                list.is_loading = false;
+                list.is_copy = true;
             }
             _ => failed(state, &same, before, failure.why),
         }
@@ -290,7 +292,8 @@ fn move_by(state: &mut State, by: isize) {
     let is_near_end = list.list.at + in_sight >= list.list.found.len();
     if is_near_end && list.next.is_some() && !list.is_loading {
         list.is_loading = true;
-        let (kind, before) = (list.kind.clone(), list.next);
+        let kind = list.kind.clone();
+        let before = list.next;
         if let Err(why) = request(state, kind.clone(), before) {
             failed(state, &kind, before, why);
         }
@@ -324,7 +327,8 @@ fn accept(state: &mut State) -> Vec<Effect> {
         && let Some(pin) = list.list.chosen()
         && let Some((_, root)) = state.copied_thread(list, pin)
     {
-        let (root, position) = (root.clone(), position_at(&position_of(pin), 0));
+        let root = root.clone();
+        let position = position_at(&position_of(pin), 0);
         state.panel = None;
         let outcome = pane::open_at(state, root, position);
         return state.flash_if_failed(outcome);

@@ -93,10 +93,8 @@ pub(crate) fn ask_to_sign_in(state: &mut State, name: UserName) -> Result<(), St
         );
     }
     state.ticket = None;
-    let (why, free) = (
-        format!("The password of {name}. A code works too: /code CODE"),
-        name.clone(),
-    );
+    let why = format!("The password of {name}. A code works too: /code CODE");
+    let free = name.clone();
     state.overlay = Overlay::Password(PasswordPrompt::new(
         PasswordPurpose::SignIn { name, free },
         why,
@@ -322,7 +320,9 @@ fn submit(state: &mut State) -> Vec<Effect> {
             sign_in(state, Command::SignIn { name, password })
         }
         PasswordPurpose::Ticket { ticket, name } => {
-            let (ticket, name, password) = (ticket.clone(), name.clone(), Some(password));
+            let ticket = ticket.clone();
+            let name = name.clone();
+            let password = Some(password);
             sign_in(
                 state,
                 Command::UseTicket {
@@ -340,7 +340,8 @@ fn submit(state: &mut State) -> Vec<Effect> {
             Vec::new()
         }
         PasswordPurpose::New { old } => {
-            let (new, old) = (password, old.clone());
+            let new = password;
+            let old = old.clone();
             state.overlay = Overlay::None;
             state.chosen_password = Some(new.clone());
             factor_prompt::remember(state, FactorPurpose::LostPassword(new.clone()));

@@ -202,7 +202,8 @@ fn accept(state: &mut State) -> Vec<Effect> {
     let Some(offer) = over.list.chosen() else {
         return Vec::new();
     };
-    let (id, emoji) = (over.id.clone(), offer.emoji.clone());
+    let id = over.id.clone();
+    let emoji = offer.emoji.clone();
     state.overlay = Overlay::None;
     // React first, because ending the selection may unload this message from the timeline.
     let done = sending::react(state, id, emoji);

@@ -59,7 +59,8 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
 }
 
 pub fn click(state: &mut State, at: Position) -> Vec<Effect> {
-    let (parts, rows) = (search_layout(state).1, layout::result_rows(state.size));
+    let parts = search_layout(state).1;
+    let rows = layout::result_rows(state.size);
     match state.search.list.click(at, &parts, rows) {
         PickerAction::Accept => open_selected(state),
         pressed => perform(state, pressed),
@@ -114,7 +115,8 @@ fn open_selected(state: &mut State) -> Vec<Effect> {
     let Some(message) = state.search.list.chosen() else {
         return Vec::new();
     };
-    let (room, id) = (message.room.clone(), message.id.clone());
+    let room = message.room.clone();
+    let id = message.id.clone();
     state.monitor.open = false;
     // The search closes after the jump, so that going back returns to its results.
     let effects = match state.has_v0_4_requests() {
@@ -130,7 +132,9 @@ fn start_search(state: &mut State) -> Vec<Effect> {
     search.query = search.list.input.text().trim().to_owned();
     search.list.set_items(Vec::new());
     search.notes.clear();
-    (search.more, search.partial, search.by_prefix) = (false, false, false);
+    search.more = false;
+    search.partial = false;
+    search.by_prefix = false;
     search.phase = Phase::Idle;
     if search.query.is_empty() {
         return Vec::new();
@@ -139,7 +143,8 @@ fn start_search(state: &mut State) -> Vec<Effect> {
 }
 
 fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
-    let (online, can_find) = (state.is_online(), state.has_v0_4_requests());
+    let online = state.is_online();
+    let can_find = state.has_v0_4_requests();
     let search = &mut state.search;
     search.request_id = search.request_id.wrapping_add(1);
     if !online {

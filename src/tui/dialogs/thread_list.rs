@@ -60,7 +60,8 @@ fn apply_newest(state: &mut State, mut page: Vec<ThreadState>, next: Option<Ts>)
     let Some(Panel::Threads(threads)) = &mut state.panel else {
         return;
     };
-    let (list, unread) = (&mut threads.list, &state.attention.unread_threads);
+    let list = &mut threads.list;
+    let unread = &state.attention.unread_threads;
     let chosen = list.chosen().map(|thread| thread.id.clone());
     list.found.retain_mut(|known| {
         if let Some(at) = page.iter().position(|thread| thread.id == known.id) {
@@ -119,7 +120,9 @@ fn apply_page(state: &mut State, before: Option<Ts>, page: Vec<ThreadState>, nex
 
 fn failed(state: &mut State, before: Option<Ts>, why: String) {
     if let Some(threads) = waiting(state, before) {
-        (threads.is_loading, threads.next, threads.failure) = (false, None, Some(why));
+        threads.is_loading = false;
+        threads.next = None;
+        threads.failure = Some(why);
     }
 }
 
@@ -147,7 +150,8 @@ pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
         },
         PanelInput::Wheel(by) => move_by(state, by),
         PanelInput::Click(at) => {
-            let (parts, rows) = (layout::search(state.size), layout::result_rows(state.size));
+            let parts = layout::search(state.size);
+            let rows = layout::result_rows(state.size);
             match shown(state).map(|threads| threads.list.click(at, &parts, rows)) {
                 Some(PickerAction::Accept) => return accept(state),
                 Some(PickerAction::Close) => state.panel = None,
@@ -183,6 +187,7 @@ fn accept(state: &mut State) -> Vec<Effect> {
     let Some(thread) = chosen(state) else {
         return Vec::new();
     };
-    (state.panel, state.monitor.open) = (None, false);
+    state.panel = None;
+    state.monitor.open = false;
     pane::open_in(state, &thread.room, thread.id)
 }

@@ -225,7 +225,8 @@ pub(crate) fn resend(state: &mut State) -> Vec<Effect> {
     let files = files.flat_map(|message| &mut message.files);
     let mut has_failed = false;
     for file in files.filter(|file| file.failure().is_some()) {
-        (file.upload, has_failed) = (Upload::Idle, true);
+        file.upload = Upload::Idle;
+        has_failed = true;
     }
     match has_failed {
         true => Vec::new(),
@@ -276,7 +277,8 @@ fn cancel_transfer(state: &mut State) -> Outcome {
 pub(crate) fn take_back(state: &mut State, nonce: &Nonce) -> Option<String> {
     let place = state.composer_place()?;
     let message = state.files.of_message_mut(nonce)?;
-    (message.place, message.is_sent) = (place, false);
+    message.place = place;
+    message.is_sent = false;
     message.words.take()
 }
 

@@ -216,7 +216,8 @@ pub(crate) fn text_arrived(state: &mut State, id: TransferId, result: Result<Str
 /// Fits the shown text to the screen, or ends its download if it is closed. The client calls this after each event.
 pub(crate) fn follow_up(state: &mut State) {
     // The user may have cancelled a file that was to be opened.
-    let (saving, opening) = (&state.files.saving, &mut state.files.opening);
+    let saving = &state.files.saving;
+    let opening = &mut state.files.opening;
     opening.retain(|key| saving.iter().any(|(_, link)| link.key == *key));
     match &mut state.panel {
         Some(Panel::Text(view, _)) => view.fit(state.size.0),

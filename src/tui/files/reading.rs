@@ -173,7 +173,8 @@ pub(crate) fn message_changed(state: &mut State, update: &MessageUpdate) {
 
 /// Fetches the previews that the last screen has lacked, and drops others to make room.
 pub(crate) fn request_previews(state: &mut State) {
-    let (now, is_online) = (state.now, state.is_online());
+    let now = state.now;
+    let is_online = state.is_online();
     let previews = &mut state.files.previews;
     let wanted = previews.wanted.take();
     let is_full = previews.cached.len() >= usize::from(PREVIEWS_MAX);

@@ -64,7 +64,8 @@ impl TestClient {
     }
 
     fn finish(&mut self, (id, nonce): &(TransferId, Nonce), file: &str) {
-        let (line, warning) = (own_line(nonce, file), None);
+        let line = own_line(nonce, file);
+        let warning = None;
         self.file_event(FileEvent::Uploaded(*id, Ok(Uploaded { line, warning })));
     }
 
@@ -327,7 +328,8 @@ fn a_forwarded_message_waits_in_the_other_composer_with_copies_of_its_files() {
 fn the_sender_is_warned_of_a_location_and_of_a_link_that_others_cannot_open() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     let (id, nonce) = alice.attach();
-    let (line, warning) = (own_line(&nonce, OTHER), Some("has a location".to_owned()));
+    let line = own_line(&nonce, OTHER);
+    let warning = Some("has a location".to_owned());
     alice.file_event(FileEvent::Uploaded(id, Ok(Uploaded { line, warning })));
     assert!(alice.screen().contains("plan.png ⚠ has a location"));
     alice.submit(&own_line(&nonce, IMAGE));

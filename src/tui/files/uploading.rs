@@ -63,7 +63,8 @@ pub(crate) fn follow_up(state: &mut State) -> Vec<Effect> {
         if own.is_some_and(|own| own.failed.is_some()) {
             message.is_sent = false;
             for file in &mut message.files {
-                (file.upload, file.breaks) = (Upload::Idle, 0);
+                file.upload = Upload::Idle;
+                file.breaks = 0;
             }
         }
         own.is_some() || message.words.is_none()
@@ -76,7 +77,8 @@ fn start_due(state: &mut State) {
     let Some(me) = state.me.as_ref().filter(|_| state.is_online()) else {
         return;
     };
-    let (uid, now) = (me.uid.clone(), state.now);
+    let uid = me.uid.clone();
+    let now = state.now;
     let files = state.files.unsent.iter().flat_map(|message| &message.files);
     let running = files.filter(|file| matches!(file.upload, Upload::Running(_)));
     let free = UPLOADS_MAX.saturating_sub(running.count());
@@ -129,7 +131,8 @@ pub(crate) fn uploaded(
     id: TransferId,
     result: Result<Uploaded, TransferError>,
 ) -> Vec<Effect> {
-    let (now, is_online) = (state.now, state.is_online());
+    let now = state.now;
+    let is_online = state.is_online();
     let found = state.files.unsent.iter_mut().find_map(|message| {
         let mut files = message.files.iter_mut();
         let file = files.find(|file| file.upload == Upload::Running(id))?;
@@ -174,8 +177,10 @@ fn apply(
                 ("you are another user now".to_owned(), false)
             }
             Some(_) => {
-                (file.stored, file.warning) = (Some(Stored { line, at: now }), warning);
-                (file.upload, file.breaks) = (Upload::Idle, 0);
+                file.stored = Some(Stored { line, at: now });
+                file.warning = warning;
+                file.upload = Upload::Idle;
+                file.breaks = 0;
                 return Ok(());
             }
         },
@@ -186,7 +191,8 @@ fn apply(
         }
         Err(error) => (error.to_string(), false),
     };
-    (file.upload, file.breaks) = (Upload::NotRepeated, 0);
+    file.upload = Upload::NotRepeated;
+    file.breaks = 0;
     if file.line(message, now).is_some() {
         return Ok(());
     }

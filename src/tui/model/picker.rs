@@ -52,7 +52,8 @@ impl<T> Picker<T> {
     /// Replaces the entries and selects the first one.
     pub fn set_items(&mut self, found: Vec<T>) {
         self.found = found;
-        (self.at, self.first_visible) = (0, 0);
+        self.at = 0;
+        self.first_visible = 0;
     }
 
     pub fn chosen(&self) -> Option<&T> {

@@ -334,7 +334,8 @@ impl TuiRoom {
 
     /// Returns how many unread messages are older than all loaded ones.
     pub(crate) fn unread_not_loaded(&self) -> u32 {
-        let (oldest_loaded, first) = (self.timeline.oldest_ts(), self.count.oldest());
+        let oldest_loaded = self.timeline.oldest_ts();
+        let first = self.count.oldest();
         let has_first = oldest_loaded
             .zip(first.as_ref())
             .is_some_and(|(oldest, first)| oldest <= first.ts);

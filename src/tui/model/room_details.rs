@@ -50,6 +50,8 @@ pub(crate) struct Threads {
 impl RoomDetails {
     /// Makes the client ask for everything again. The old details stay on the screen until then.
     pub fn mark_stale(&mut self) {
-        (self.has_members, self.has_pins, self.threads.is_current) = (false, false, false);
+        self.has_members = false;
+        self.has_pins = false;
+        self.threads.is_current = false;
     }
 }

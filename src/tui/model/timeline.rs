@@ -238,7 +238,8 @@ impl Timeline {
         if self.ignored.is_empty() {
             return;
         }
-        let (oldest, newest) = (self.oldest_position(), self.newest_position().cloned());
+        let oldest = self.oldest_position();
+        let newest = self.newest_position().cloned();
         let held = self.items.len();
         let places = &mut self.positions;
         self.items.retain(|place, item| match item {

@@ -58,11 +58,9 @@ pub fn set_level(state: &mut State, level: NotifyLevel) -> Outcome {
     let room = state
         .room()
         .ok_or("no room is open: /join ROOM opens one")?;
-    let (name, title, is_default) = (
-        room.name.clone(),
-        room.title(),
-        level == default_level(room),
-    );
+    let name = room.name.clone();
+    let title = room.title();
+    let is_default = level == default_level(room);
     let room = room
         .to_room_ref()
         .ok_or("no room is open: /join ROOM opens one")?;

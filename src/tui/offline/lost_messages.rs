@@ -17,8 +17,9 @@ use crate::writing::outbox;
 pub(super) fn on_restore(state: &mut State, restore: &Restore) {
     let lost = &mut state.offline.copy.lost;
     let is_news = lost.restored_at != restore.restored_at;
-    (lost.backup_at, lost.restored_at, lost.is_provisional) =
-        (restore.backup_at, restore.restored_at, false);
+    lost.backup_at = restore.backup_at;
+    lost.restored_at = restore.restored_at;
+    lost.is_provisional = false;
     lost.remove(|message| restore.kept.covers(&message.origin, message.seq));
     collect(state, |message| restore.has_lost(message));
     let rest = match state.offline.copy.lost.messages.is_empty() {
@@ -38,7 +39,8 @@ pub(super) fn on_backup(state: &mut State, coverage: &BackupCoverage) {
     if copy.lost.is_provisional && copy.dropped.is_empty() {
         return;
     }
-    (copy.lost.restored_at, copy.lost.is_provisional) = (coverage.until, true);
+    copy.lost.restored_at = coverage.until;
+    copy.lost.is_provisional = true;
     collect(state, |message| coverage.lacks(message));
     state.offline.copy.dropped.clear();
 }

@@ -65,6 +65,7 @@ pub(crate) fn ask_to_sign_in(state: &mut State, name: Option<UserName>) {
 
 /// Closes that prompt, and goes back to waiting for the user's chat.
 pub(crate) fn keep_waiting(state: &mut State) -> Vec<Effect> {
-    (state.overlay, state.ticket) = (Overlay::None, None);
+    state.overlay = Overlay::None;
+    state.ticket = None;
     vec![Effect::Net(Command::Retry)]
 }

@@ -21,10 +21,8 @@ pub(crate) fn follow_up(state: &mut State) {
     if state.ssh.is_in_use {
         return;
     }
-    let (copy, failed) = (
-        &mut state.offline.copy,
-        &mut state.offline.sync.failed_files,
-    );
+    let copy = &mut state.offline.copy;
+    let failed = &mut state.offline.sync.failed_files;
     let is_due = |(at, _): &(Ts, i64)| *at <= state.now;
     if state.files.copying.is_some() || (copy.has_checked_files && !failed.values().any(is_due)) {
         return;

@@ -70,7 +70,8 @@ pub(super) fn withdraw(state: &mut State) {
         }
         room.to_newest();
         room.details.mark_stale();
-        (room.first_unread, room.count.opening) = (None, Opening::Due);
+        room.first_unread = None;
+        room.count.opening = Opening::Due;
         let name = room.name.clone();
         state.drop_page_requests(&name);
     }
@@ -139,7 +140,8 @@ fn fill_shown_room(state: &mut State) {
         }
         Some(oldest) => &newest[..newest.partition_point(|message| message.ts < oldest)],
     };
-    let (missing, topic) = (missing.to_vec(), copy.heading.topic.clone());
+    let missing = missing.to_vec();
+    let topic = copy.heading.topic.clone();
     let pins = copy.pins().map(|message| message.id.clone()).collect();
     let room = &mut state.rooms[state.active];
     room.details.pins = pins;
@@ -164,7 +166,8 @@ fn describe_threads(copy: &RoomCopy, threads: &mut Threads) {
         .broadcasts
         .extend(copy.threads.broadcasts.iter().cloned());
     for message in &copy.messages {
-        let (id, root) = (message.id.clone(), copy.root_of(message));
+        let id = message.id.clone();
+        let root = copy.root_of(message);
         if *root != id {
             threads.roots.entry(id).or_insert_with(|| root.clone());
         } else if let replies @ 1.. = copy.reply_count(root) {

@@ -97,7 +97,8 @@ pub(crate) fn observe_notice(state: &mut State, body: &ExtensionBody) {
             },
         ),
         ExtensionBody::ReplyBroadcast { room, id } => {
-            let (room, id) = (room.clone(), id.clone());
+            let room = room.clone();
+            let id = id.clone();
             change(state, CopyChange::Broadcast { room, id });
         }
         ExtensionBody::Restored(restore) => lost_messages::on_restore(state, restore),
@@ -189,7 +190,8 @@ fn interrupt(state: &mut State) {
 }
 
 fn schedule(state: &mut State, after_us: i64) {
-    let (at, due_at) = (Ts(state.now.0 + after_us), &mut state.offline.sync.due_at);
+    let at = Ts(state.now.0 + after_us);
+    let due_at = &mut state.offline.sync.due_at;
     *due_at = Some(due_at.map_or(at, |earlier| earlier.min(at)));
 }
 
@@ -271,7 +273,8 @@ fn is_joined(state: &State, name: &str) -> bool {
 }
 
 fn ask(state: &mut State) {
-    let (open, copy) = (open_rooms(state), &state.offline.copy);
+    let open = open_rooms(state);
+    let copy = &state.offline.copy;
     // A restart closes the conversations, and `--room` opens only some rooms. Their copies stay.
     let stays = |name: &String| match state.index_of(name).map(|at| state.rooms[at].join_plan) {
         None | Some(JoinPlan::WhenShown) => name.starts_with('@') || !state.opens_own_rooms,
@@ -323,7 +326,9 @@ fn ask(state: &mut State) {
         threads: Some(true),
     };
     let sync = &mut state.offline.sync;
-    (sync.due_at, sync.rooms, sync.overlapped) = (None, open, Some(Vec::new()));
+    sync.due_at = None;
+    sync.rooms = open;
+    sync.overlapped = Some(Vec::new());
     let _ = state
         .ask_node(request)
         .queued(Some(Priority::Low))
@@ -363,7 +368,8 @@ fn apply(state: &mut State, answer: CopyPage) {
         return schedule(state, DELAY_US);
     };
     let offline = &mut state.offline;
-    (offline.may_persist, offline.sync.is_current) = (answer.persist, true);
+    offline.may_persist = answer.persist;
+    offline.sync.is_current = true;
     offline.copy.stamp = Some(Stamp {
         uid: me.uid.clone(),
         contact: state.now,

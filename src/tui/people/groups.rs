@@ -35,7 +35,9 @@ pub fn open(state: &mut State, names: &str, text: &str) -> Outcome {
         .next()
         .map(|name| unknown_room::did_you_mean(state, &format!("@{name}")));
     let departure = Departure::begin(state, &format!("/msg {names}"));
-    let (same, text, unsent) = (departure.clone(), text.to_owned(), text.to_owned());
+    let same = departure.clone();
+    let unsent = text.to_owned();
+    let text = text.to_owned();
     state
         .ask_node(request::Conversation { users })
         .about(Topic::Destination)

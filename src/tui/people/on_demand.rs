@@ -42,7 +42,8 @@ pub fn request(state: &mut State) {
 
 /// Returns whether the node may still find more for the typed name.
 pub fn is_searching(state: &State) -> bool {
-    let (on_demand, word) = (&state.directory.on_demand, typed_name(state));
+    let on_demand = &state.directory.on_demand;
+    let word = typed_name(state);
     (on_demand.lacks_people || on_demand.lacks_rooms)
         && state.is_online()
         && !word.is_empty()
@@ -74,10 +75,8 @@ fn watch_shown(state: &mut State) {
 }
 
 fn shown_people(state: &State) -> BTreeSet<Uid> {
-    let (rows, mut shown) = (
-        usize::from(state.size.1),
-        Vec::from_iter(state.me.iter().map(|me| &me.uid)),
-    );
+    let rows = usize::from(state.size.1);
+    let mut shown = Vec::from_iter(state.me.iter().map(|me| &me.uid));
     if let Some(room) = state.room() {
         shown.extend(&room.with);
         shown.extend(
@@ -104,11 +103,9 @@ fn find_typed(state: &mut State) {
     if std::mem::replace(&mut on_demand.prefix, word.clone()) == word || name.is_empty() {
         return;
     }
-    let (lacks_people, lacks_rooms, prefix) = (
-        on_demand.lacks_people,
-        on_demand.lacks_rooms,
-        Some(name.to_owned()),
-    );
+    let lacks_people = on_demand.lacks_people;
+    let lacks_rooms = on_demand.lacks_rooms;
+    let prefix = Some(name.to_owned());
     if lacks_people && !word.starts_with(['#', '&']) {
         let asking = state.ask_node(request::Directory {
             prefix: prefix.clone(),

@@ -69,7 +69,8 @@ pub fn show_invitation(state: &mut State, invitation: &TeamInvitation) {
         && !state.has_dialog()
         && state.composer().is_empty()
     {
-        let (text, url) = (text.clone(), sanitize_text(url, false));
+        let text = text.clone();
+        let url = sanitize_text(url, false);
         state.overlay = Overlay::Link(Box::new(NewLink { text, url }));
     }
     show(state, text);
@@ -93,7 +94,8 @@ pub fn keep_full_name(state: &mut State) {
     if let (Some((proposal, full_name)), Some(me)) = (typed, &state.me)
         && me.name == proposal.as_str()
     {
-        let (full_name, status) = (Some(full_name), None);
+        let full_name = Some(full_name);
+        let status = None;
         let asking = state.ask_node(request::Profile {
             full_name,
             status,

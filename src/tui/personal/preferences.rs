@@ -206,7 +206,8 @@ pub fn send_muting(state: &mut State) {
     if has_just_failed || state.is_asking(Topic::Muting) {
         return;
     }
-    let (room, on) = (room.clone(), *on);
+    let room = room.clone();
+    let on = *on;
     let Ok(reference) = RoomRef::parse(&room) else {
         return muting_answered(state, &room, on);
     };
@@ -215,7 +216,8 @@ pub fn send_muting(state: &mut State) {
         muted: Some(on),
         ..Default::default()
     };
-    let (same, asking) = (room.clone(), state.ask_node(change).about(Topic::Muting));
+    let same = room.clone();
+    let asking = state.ask_node(change).about(Topic::Muting);
     let _ = asking
         .on_failure(move |state, failure| {
             muting_failed(state, &same, on, failure.code, &failure.why)

@@ -17,7 +17,8 @@ pub fn open_room(state: &mut State) -> Vec<Effect> {
     let at = state.active;
     let is_looking = visibility::is_looking(state, at);
     let is_beside_thread = visibility::is_beside_thread(state, at);
-    let (is_online, is_seeking) = (state.is_online(), state.destination.is_some());
+    let is_online = state.is_online();
+    let is_seeking = state.destination.is_some();
     let awaits_count = is_online && state.counting.source != CountSource::RoomList;
     let Some(room) = state.rooms.get_mut(at) else {
         return Vec::new();
@@ -81,7 +82,8 @@ fn may_begin_earlier(state: &State, place: &ItemPosition) -> bool {
 
 /// Scrolls to `place` unless the view `stays`. Without a place, requests the page with the first unread message.
 fn open_at(state: &mut State, place: Option<ItemPosition>, stays: bool) -> Vec<Effect> {
-    let (at, is_online) = (state.active, state.is_online());
+    let at = state.active;
+    let is_online = state.is_online();
     let room = &mut state.rooms[at];
     room.count.opening = Opening::Done;
     room.count.is_known |= is_online;

@@ -67,11 +67,9 @@ pub fn reopen_at_unread(state: &mut State) -> bool {
         return false;
     }
     room.to_newest();
-    (
-        room.count.opening,
-        room.count.has_jumped,
-        room.count.read_up_to,
-    ) = (Opening::Due, false, None);
+    room.count.opening = Opening::Due;
+    room.count.has_jumped = false;
+    room.count.read_up_to = None;
     true
 }
 

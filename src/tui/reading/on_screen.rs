@@ -80,12 +80,10 @@ fn read_room(state: &mut State) {
     }
     room.count.read_up_to = Some(*bottom);
     if let Some(room) = room.to_room_ref() {
-        let (id, folded) = (
-            id.clone(),
-            state
-                .reads_folded(&state.rooms[state.active])
-                .then_some(true),
-        );
+        let id = id.clone();
+        let folded = state
+            .reads_folded(&state.rooms[state.active])
+            .then_some(true);
         read_part(state, request::ReadUpTo { room, id, folded });
     }
 }

@@ -34,7 +34,8 @@ pub fn prefetch(state: &mut State) -> Vec<Effect> {
     let Some(sheet) = timeline_view(state) else {
         return Vec::new();
     };
-    let (older, newer) = (sheet.wants_older(), sheet.wants_newer());
+    let older = sheet.wants_older();
+    let newer = sheet.wants_newer();
     if !(older || newer) {
         return Vec::new();
     }
@@ -50,7 +51,8 @@ pub fn request_page(state: &mut State, at: usize, older: bool) -> Option<Effect>
     if !room.is_entered() {
         return None;
     }
-    let (oldest, newest) = (room.timeline.oldest_ts(), room.timeline.newest_ts());
+    let oldest = room.timeline.oldest_ts();
+    let newest = room.timeline.newest_ts();
     let (about, range) = match (older, oldest, newest) {
         (true, Some(oldest), _) => (RoomRequest::Older, HistoryRange::Before(oldest)),
         (false, _, Some(newest)) => (RoomRequest::Newer, HistoryRange::After(newest)),

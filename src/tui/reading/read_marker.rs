@@ -59,7 +59,8 @@ fn clear_count(room: &mut TuiRoom) {
 
 /// Marks every received message of the shown room as read.
 fn move_marker(state: &mut State) -> Option<Effect> {
-    let (online, at) = (state.is_online(), state.active);
+    let online = state.is_online();
+    let at = state.active;
     let room = state.rooms.get_mut(at)?;
     if room.holes || (room.read.includes(&room.held) && !room.read_lost) {
         return None;
@@ -95,7 +96,8 @@ pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
         room.read_lost = true;
         return None;
     }
-    (room.read_lost, room.count.was_read_since_asked) = (false, true);
+    room.read_lost = false;
+    room.count.was_read_since_asked = true;
     let name = room.name.clone();
     // `read_up_to` costs the node more than `read`.
     if state.reads_folded(&state.rooms[at]) {

@@ -123,7 +123,8 @@ pub(crate) fn reload(state: &mut State, at: usize) {
     room.timeline.reset(HistoryEdge::More, HistoryEdge::End);
     room.to_newest();
     room.details.mark_stale();
-    (room.count.opening, room.details.copied_until) = (Opening::Due, None);
+    room.count.opening = Opening::Due;
+    room.details.copied_until = None;
     let name = room.name.clone();
     state.drop_page_requests(&name);
 }

@@ -119,7 +119,8 @@ pub(crate) fn by_thread<'a>(
 ) -> HashMap<&'a MessageId, Vec<&'a Message>> {
     let mut replies = Vec::from_iter(messages.filter(|message| message.reply_to.is_some()));
     replies.sort_by_key(|reply| reply.ts);
-    let (mut roots, mut threads) = (HashMap::new(), HashMap::<_, Vec<_>>::new());
+    let mut roots = HashMap::new();
+    let mut threads = HashMap::<_, Vec<_>>::new();
     for reply in replies {
         let by_parent = reply
             .reply_to
@@ -165,7 +166,8 @@ fn pointer(
             .as_ref()
             .is_some_and(|line| position_of(message) >= *line)
     };
-    let (unread, threads) = (state.unread_thread(root), &room.details.threads);
+    let unread = state.unread_thread(root);
+    let threads = &room.details.threads;
     let first_unread =
         unread.and_then(|thread| room.timeline.position(thread.first_unread.as_ref()?));
     let from = replies.iter().position(|reply| match first_unread {
@@ -211,7 +213,8 @@ fn missing_summary(
     replies: &[&Message],
 ) -> Option<ThreadSummary> {
     let replies = Vec::from_iter(replies.iter().filter(|reply| !reply.deleted));
-    let (count, last) = (replies.len() as u32, replies.last()?.ts);
+    let count = replies.len() as u32;
+    let last = replies.last()?.ts;
     if room
         .details
         .threads

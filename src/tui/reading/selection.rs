@@ -118,7 +118,8 @@ pub fn keep_visible(state: &mut State, frequent: bool) {
             .pointers
             .iter()
             .find(|(_, pointer)| pointer.root == root);
-        (*id, selection.deleting) = (pointer.map_or(&root, |(reply, _)| reply).clone(), false);
+        *id = pointer.map_or(&root, |(reply, _)| reply).clone();
+        selection.deleting = false;
     }
     if find_selected(state, &selection.target).is_none() {
         return;

@@ -50,7 +50,9 @@ pub fn set(
     includes: impl Fn(&LiveUnread) -> bool,
 ) {
     let count = &mut room.count;
-    (count.unread, count.mentions, count.first) = (unread, mentions, first);
+    count.unread = unread;
+    count.mentions = mentions;
+    count.first = first;
     count.in_threads = count.in_threads.min(mentions);
     // The node counts the replies in followed threads as mentions, and these may not be loaded.
     room.timeline.may_have_unread_replies |= mentions > 0;
@@ -80,7 +82,8 @@ pub(crate) fn make_mention(room: &mut TuiRoom, id: &MessageId) -> bool {
     let Some(live) = room.count.live.iter_mut().find(|live| live.id == *id) else {
         return false;
     };
-    (live.is_mention, live.is_in_thread) = (true, true);
+    live.is_mention = true;
+    live.is_in_thread = true;
     add_up(room);
     true
 }
@@ -100,7 +103,8 @@ fn add_up(room: &mut TuiRoom) {
 
 /// Sets the counts to zero, because the user has read everything.
 pub fn clear(room: &mut TuiRoom) {
-    (room.count.is_marked, room.count.has_folded) = (false, false);
+    room.count.is_marked = false;
+    room.count.has_folded = false;
     room.count.was_read_since_asked |= room.unread > 0;
     set(room, (0, 0), None, |_| true);
 }

@@ -119,7 +119,8 @@ pub(crate) fn set_number(state: &mut State, typed: &str) -> Outcome {
         .rooms
         .get(state.active)
         .ok_or("no room is open: /join ROOM opens one")?;
-    let (title, own) = (room.title(), state.number_of(state.active));
+    let title = room.title();
+    let own = state.number_of(state.active);
     state
         .device
         .chosen_numbers

@@ -90,7 +90,9 @@ pub fn join(room: &mut TuiRoom, name: &RoomRef) -> Effect {
 }
 
 pub(super) fn join_with(room: &mut TuiRoom, name: &RoomRef, messages: usize) -> Effect {
-    (room.membership, room.join_plan, room.fresh) = (Membership::Joining, JoinPlan::Done, true);
+    room.membership = Membership::Joining;
+    room.join_plan = JoinPlan::Done;
+    room.fresh = true;
     Effect::Net(Command::Join {
         room: name.clone(),
         limit: Some(messages),
@@ -214,10 +216,8 @@ pub fn show_conversation(
     state: &mut State,
     opened: impl FnOnce(&mut State) -> usize,
 ) -> Vec<Effect> {
-    let (count, from) = (
-        state.rooms.len(),
-        state.room().map(|room| room.name.clone()),
-    );
+    let count = state.rooms.len();
+    let from = state.room().map(|room| room.name.clone());
     let at = opened(state);
     if state.rooms.len() > count {
         state.rooms[at].way_back = from;
@@ -251,7 +251,8 @@ pub fn open_outbox_rooms(state: &mut State) -> Vec<Effect> {
             None => state.open(&own.room),
         };
         let room = &mut state.rooms[at];
-        (own.room, own.with) = (room.name.clone(), room.with.clone());
+        own.room = room.name.clone();
+        own.with = room.with.clone();
         if let (false, Ok(name)) = (
             is_open && room.join_plan == JoinPlan::Done,
             RoomRef::parse(&own.room),

@@ -42,8 +42,11 @@ pub fn is_session_full(state: &State, error: &ErrorFrame) -> bool {
 pub fn give_up(state: &mut State, at: usize) {
     refresh::reload(state, at);
     let room = &mut state.rooms[at];
-    (room.join_plan, room.membership) = (JoinPlan::OnDemand, Membership::Joining);
-    (room.fresh, room.caught_up, room.count.is_stale) = (true, false, true);
+    room.join_plan = JoinPlan::OnDemand;
+    room.membership = Membership::Joining;
+    room.fresh = true;
+    room.caught_up = false;
+    room.count.is_stale = true;
     room.people = Default::default();
     let name = room.name.clone();
     state.drop_room_requests(&name);

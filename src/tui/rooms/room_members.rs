@@ -27,7 +27,8 @@ pub fn request(state: &mut State, room: &str) -> Option<Effect> {
 /// Stores the list of members that a node has sent. If the client had an earlier list, adds notes to the timeline about
 /// new and former members.
 pub fn replace(state: &mut State, room: &str, members: Vec<MemberInfo>) {
-    let (now, me) = (state.now, state.me.as_ref().map(|me| me.uid.clone()));
+    let now = state.now;
+    let me = state.me.as_ref().map(|me| me.uid.clone());
     let Some(room) = state.find(room) else {
         return;
     };

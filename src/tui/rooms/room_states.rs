@@ -72,7 +72,8 @@ pub fn renamed(state: &mut State, from: &str, to: &str) -> Vec<Effect> {
     let Some(at) = state.index_of(from) else {
         return Vec::new();
     };
-    let (was_shown, mut effects) = (at == state.active, Vec::new());
+    let was_shown = at == state.active;
+    let mut effects = Vec::new();
     let at = match state.index_of(to) {
         Some(other) => join_entries(state, at, other, &mut effects),
         None => {
@@ -116,7 +117,8 @@ fn join_entries(state: &mut State, former: usize, kept: usize, effects: &mut Vec
         room.composer.restore(written);
     }
     if was_shown {
-        (state.active, state.selection) = (at, None);
+        state.active = at;
+        state.selection = None;
         effects.extend(navigation::show_room(state, at));
     } else if state.active > former {
         state.active -= 1;

@@ -11,7 +11,8 @@ use crate::model::state::State;
 use crate::model::state::asking::Topic;
 
 pub(crate) fn join(state: &mut State, room: RoomRef) -> Outcome {
-    let (name, command) = (room.to_string(), format!("/join {room}"));
+    let name = room.to_string();
+    let command = format!("/join {room}");
     let may_create = matches!(room, RoomRef::Room(_))
         && name != FIRST_ROOM
         && !state.knows_room(&name)
@@ -26,7 +27,8 @@ pub(crate) fn join(state: &mut State, room: RoomRef) -> Outcome {
         ask_user(state, departure, &name, false);
         return Ok(Vec::new());
     }
-    let (same, same_name) = (departure.clone(), name.clone());
+    let same = departure.clone();
+    let same_name = name.clone();
     state
         .ask_node(request::Unread {
             room: Some(room.clone()),

@@ -20,7 +20,8 @@ pub(crate) struct ListRows {
 }
 
 pub(crate) fn lay_out(state: &State, shown: &MessageList) -> ListRows {
-    let (list, usual) = (&shown.list, layout::result_rows(state.size));
+    let list = &shown.list;
+    let usual = layout::result_rows(state.size);
     let height = usize::from(layout::search(state.size).list.height);
     let whole = whole_text(state, shown);
     let chosen = whole.as_ref().map_or(usual, |text| text.len() + 1);
@@ -39,7 +40,8 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
             ListKind::Pins(_) | ListKind::Saved | ListKind::Lost
         )
     })?;
-    let (theme, area) = (state.theme, layout::search(state.size).list);
+    let theme = state.theme;
+    let area = layout::search(state.size).list;
     let renderer = TextRenderer {
         mentions_me: &|_| false,
         theme,

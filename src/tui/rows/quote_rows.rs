@@ -35,11 +35,10 @@ pub(super) fn linked(
     let Some(message) = linked.filter(|message| !message.deleted) else {
         return Vec::new();
     };
-    let (theme, cells) = (state.theme, cells.saturating_sub(2).max(2));
-    let (mark, when) = (
-        state.directory.mark_of(&message.uid),
-        state.format_time(message.ts, "%-d %b %H:%M"),
-    );
+    let theme = state.theme;
+    let cells = cells.saturating_sub(2).max(2);
+    let mark = state.directory.mark_of(&message.uid);
+    let when = state.format_time(message.ts, "%-d %b %H:%M");
     let source = format!(
         "{}{mark} in {} · {when}",
         message.from,
@@ -72,7 +71,8 @@ pub(super) fn pointer(
     above: Option<&MessageId>,
     cells: usize,
 ) -> Vec<Line<'static>> {
-    let (theme, threads) = (state.theme, &room.details.threads);
+    let theme = state.theme;
+    let threads = &room.details.threads;
     let is_new = pointer.new_replies > 0
         || (pointer.first_new.is_some() && threads.seen.get(&pointer.root) < Some(&last));
     let all = threads

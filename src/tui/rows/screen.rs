@@ -51,7 +51,8 @@ pub fn screen_regions(state: &State) -> Regions {
             &mut regions.aside,
             &mut regions.composer,
         ] {
-            (part.x, part.width) = (x, state.size.0 - x);
+            part.x = x;
+            part.width = state.size.0 - x;
         }
     }
     regions

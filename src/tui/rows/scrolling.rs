@@ -110,7 +110,8 @@ impl TimelineView<'_> {
     /// Returns the position that is `rows` rows above the row `row` of the item at `place`. Stops at the first loaded
     /// item.
     fn position_above(&self, place: &ItemPosition, row: usize, rows: usize) -> ScrollPosition {
-        let (mut top, mut row) = (place, row);
+        let mut top = place;
+        let mut row = row;
         let mut above = self.back_from(Some(place));
         while row < rows
             && let Some(context) = above.next()

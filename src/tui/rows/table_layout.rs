@@ -49,7 +49,8 @@ impl TableLayout<'_> {
     /// Returns `None` if the columns do not fit side by side.
     fn column_widths(&self, cells: usize) -> Option<Vec<usize>> {
         let columns = self.alignments.len();
-        let (mut words, mut whole) = (vec![1; columns], vec![1; columns]);
+        let mut words = vec![1; columns];
+        let mut whole = vec![1; columns];
         for (column, cell) in self.rows.iter().flat_map(|row| row.iter().enumerate()) {
             let text = text_of(cell);
             words[column] = text.split(' ').map(width).fold(words[column], usize::max);
@@ -103,7 +104,8 @@ impl TableLayout<'_> {
     }
 
     fn as_lists(&self, cells: usize) -> Vec<Line<'static>> {
-        let (header, body) = (&self.rows[0], &self.rows[1..]);
+        let header = &self.rows[0];
+        let body = &self.rows[1..];
         if body.is_empty() {
             let names = header.iter().flat_map(|name| wrap(&borrowed(name), cells));
             return names.collect();

@@ -81,7 +81,8 @@ impl<'a> TimelineView<'a> {
 
     /// Renders a message or a notice. If `topmost` is true, the author's name always appears.
     pub fn item_rows(&self, context: ItemContext<'_>, topmost: bool) -> Vec<Line<'static>> {
-        let (before, place) = (context.before, context.place);
+        let before = context.before;
+        let place = context.place;
         let mut rows = Vec::new();
         let id_above = before.and_then(|(_, above)| Some(&above.post()?.message.id));
         if let Some(root) = id_above.filter(|id| self.is_own_root(id)) {
@@ -314,7 +315,8 @@ impl<'a> TimelineView<'a> {
             || (self.is_beside_thread() && self.begins_open_thread(&message.id));
         self.push_body(Some(message.ts), writer, text, found, rows);
         self.push_reactions(message, rows);
-        let (state, cells) = (self.state, self.text_cells());
+        let state = self.state;
+        let cells = self.text_cells();
         let mut marks = footer_rows::urgency(state, &message.id, cells);
         marks.extend(footer_rows::replies(state, self.room, &message.id, cells));
         self.push_body(None, None, marks, false, rows);
@@ -448,7 +450,8 @@ impl<'a> TimelineView<'a> {
             Some((_, uid)) if self.state.directory.is_external(uid) => EXTERNAL_MARK,
             Some(_) | None => "",
         };
-        let (mut ts, mut writer) = (ts, writer);
+        let mut ts = ts;
+        let mut writer = writer;
         // The mark must not shorten an app's name, so a long name gets a row for itself.
         if let Some((name, uid)) = writer
             .take_if(|(name, _)| !mark.is_empty() && width(name) + width(mark) > self.name_cells)

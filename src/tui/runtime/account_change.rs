@@ -33,7 +33,8 @@ impl Runtime {
     }
 
     fn reload_texts(&mut self) {
-        let (state, kept) = (&mut self.state, &self.config.kept);
+        let state = &mut self.state;
+        let kept = &self.config.kept;
         state.close_thread();
         state.drafted_threads.clear();
         (self.unsent, state.unsent, _) = SavedItems::open(&kept.unsent);
@@ -65,7 +66,8 @@ impl Runtime {
             has_other_owner || files.last_sign_out() != self.last_sign_out
         });
         if is_signed_out {
-            (self.state.account.ending, self.quit) = (Ending::SignedOutElsewhere, true);
+            self.state.account.ending = Ending::SignedOutElsewhere;
+            self.quit = true;
         }
         is_signed_out
     }

@@ -189,10 +189,8 @@ mod tests {
     #[test]
     fn an_urgent_message_that_outlasts_a_sign_out_is_not_sent_as_an_ordinary_one() {
         let folder = tempfile::tempdir().unwrap();
-        let (files, user) = (
-            AccountFiles::new(folder.path(), "login"),
-            crate::test_support::uid("alice"),
-        );
+        let files = AccountFiles::new(folder.path(), "login");
+        let user = crate::test_support::uid("alice");
         let mut alice = crate::test_support::TestClient::in_lobby(80, 24, Vec::new());
         alice.is_detached = true;
         alice.submit("hello");

@@ -32,8 +32,10 @@ impl Runtime {
                 queue!(self.screen.backend_mut(), Print(MOUSE_ON))?;
             }
         }
-        let (state, uneven) = (&self.state, &mut self.ambiguous_rows);
-        let (links, bytes_max) = (self.screen.backend().links(), self.address_bytes_max);
+        let state = &self.state;
+        let uneven = &mut self.ambiguous_rows;
+        let links = self.screen.backend().links();
+        let bytes_max = self.address_bytes_max;
         self.screen.draw(|frame| {
             view::draw(state, frame);
             uneven.force_redraw(frame.buffer_mut());

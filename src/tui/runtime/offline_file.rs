@@ -82,7 +82,10 @@ impl OfflineFile {
         // Another client may be replacing the files.
         let _lock = path.exists().then(|| Lock::acquire(&path));
         match read(&path).filter(|_| has_token && !is_turned_off) {
-            Some(copy) => (offline.copy, offline.may_persist) = (copy, true),
+            Some(copy) => {
+                offline.copy = copy;
+                offline.may_persist = true;
+            }
             None if path.exists() => offline.copy.clear(),
             None => {}
         }
@@ -333,10 +336,8 @@ mod tests {
     #[test]
     fn a_client_without_a_node_neither_overwrites_a_newer_copy_nor_undoes_a_sign_out() {
         let folder = tempfile::tempdir().unwrap();
-        let (online, offline) = (
-            job(folder.path(), "ann", 0, true),
-            job(folder.path(), "ann", 1, false),
-        );
+        let online = job(folder.path(), "ann", 0, true);
+        let offline = job(folder.path(), "ann", 1, false);
         online.run().unwrap();
         offline.run().unwrap();
         assert_eq!(
@@ -381,7 +382,8 @@ mod tests {
     #[tokio::test]
     async fn turning_off_writes_its_marker_each_time_and_after_a_failure() {
         let folder = tempfile::tempdir().unwrap();
-        let (path, mut alice) = (folder.path().join("alice"), TestClient::new(80, 24));
+        let path = folder.path().join("alice");
+        let mut alice = TestClient::new(80, 24);
         let marker = sibling_path(&path, "off");
         let mut file = OfflineFile::open(path, true, &mut alice.state);
         for _ in 0..2 {

@@ -67,7 +67,8 @@ impl Runtime {
             let has_copy = self.state.offline.copy.stamp.is_some();
             if self.config.monitor && session.guest && has_copy {
                 // The monitor watches another server, so the member's file stays as it is.
-                (self.offline_file, self.state.offline.copy) = (None, OfflineCopy::default());
+                self.offline_file = None;
+                self.state.offline.copy = OfflineCopy::default();
             }
         }
         match KeyEvent::of(event) {

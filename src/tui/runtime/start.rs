@@ -63,10 +63,8 @@ pub async fn run_with(config: Config, options: StartOptions) -> Result<Ending, T
     runtime.state.shell.chat_command = options.chat_command;
     crate::text::theme::set_256_colours(terminal::has_256_colours());
     if !runtime.confinement.is_ssh() {
-        let (path, has_token) = (
-            runtime.config.kept.offline_copy(),
-            runtime.config.token.is_some(),
-        );
+        let path = runtime.config.kept.offline_copy();
+        let has_token = runtime.config.token.is_some();
         runtime.offline_file = Some(OfflineFile::open(path, has_token, &mut runtime.state));
     }
     runtime.wait_for_own_chat(options.expects_own_chat);
@@ -91,7 +89,8 @@ pub async fn run_with(config: Config, options: StartOptions) -> Result<Ending, T
     // Restore the terminal first, because closing the connection may take a moment.
     drop(guard);
     runtime.notice_sign_out();
-    let (ending, mut kept) = (runtime.state.account.ending.clone(), Ok(()));
+    let ending = runtime.state.account.ending.clone();
+    let mut kept = Ok(());
     match ending {
         Ending::Quit => kept = runtime.save_all(),
         Ending::SignedOut { .. } | Ending::SignedOutElsewhere => {

@@ -160,7 +160,8 @@ impl<T: SavedItem> SavedItems<T> {
 
 /// Returns the items in the file and the invalid lines. A missing file counts as empty.
 fn read<T: SavedItem>(path: &Path) -> io::Result<(Vec<T>, Vec<String>)> {
-    let (mut items, mut wrong) = (Vec::new(), Vec::new());
+    let mut items = Vec::new();
+    let mut wrong = Vec::new();
     for line in text(path)?.lines() {
         match parse(line) {
             Some(item) if items.len() < LINES_MAX => items.push(item),
@@ -257,7 +258,8 @@ mod tests {
     }
 
     fn thing(key: &str) -> Thing {
-        let (key, text) = (key.to_owned(), format!("text {key}"));
+        let text = format!("text {key}");
+        let key = key.to_owned();
         Thing { key, text }
     }
 
@@ -288,7 +290,8 @@ mod tests {
     fn two_clients_with_one_file_keep_each_others_saved_items() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("kept");
-        let ((mut one, _), (mut other, _)) = (open(&path), open(&path));
+        let (mut one, _) = open(&path);
+        let (mut other, _) = open(&path);
         one.save(&[thing("a"), thing("b")]).unwrap();
         other.save(&[thing("c")]).unwrap();
         one.save(&[thing("b")]).unwrap();

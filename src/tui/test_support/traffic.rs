@@ -132,12 +132,10 @@ impl TestClient {
 
     /// The client ignores a second answer, so a test that gives one would test nothing.
     fn assert_unanswered(&self, re: Option<&Re>) {
-        let (
-            Traffic {
-                requests, served, ..
-            },
-            re,
-        ) = (&self.traffic, json!(re));
+        let Traffic {
+            requests, served, ..
+        } = &self.traffic;
+        let re = json!(re);
         assert!(
             self.is_detached || !served.contains(&re),
             "the fake node has answered {}: `hold` it",

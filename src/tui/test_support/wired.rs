@@ -32,7 +32,8 @@ impl Wired {
     /// Returns a client that shows the first of these rooms, and has not connected yet.
     pub fn new(rooms: &[&str]) -> Wired {
         let mut alice = TestClient::restarted(110, 24, Vec::new(), rooms, None);
-        (alice.is_detached, alice.state.opens_own_rooms) = (true, true);
+        alice.is_detached = true;
+        alice.state.opens_own_rooms = true;
         let options = Options {
             nodes: vec!["127.0.0.1:1".to_owned()],
             name: UserName::parse("alice").unwrap(),

@@ -64,7 +64,8 @@ fn a_returned_node_counts_as_caught_up_when_it_lacks_few_events() {
     let mut alice = admin_story(120, 24);
     let of = |second: u64, linked, lag| {
         let mut own = figures("n1", second, &["n2"]);
-        (own.peers[0].up, own.peers[0].lag_events) = (linked, lag);
+        own.peers[0].up = linked;
+        own.peers[0].lag_events = lag;
         let other = figures("n2", second, &["n1"]);
         stats(vec![info("n1", true), info("n2", true)], vec![own, other])
     };

@@ -152,7 +152,8 @@ impl Simulation {
             if let Effect::Net(Command::Ask { re, frame }) = effect
                 && let ClientFrame::History { range, limit, .. } = frame
             {
-                let (limit, log) = (limit.unwrap_or(50), self.log.len());
+                let limit = limit.unwrap_or(50);
+                let log = self.log.len();
                 self.requests.push_back(HistoryRequest {
                     re,
                     range,

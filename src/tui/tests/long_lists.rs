@@ -63,10 +63,8 @@ fn people_who_do_not_fit_into_a_line_are_read_in_pages() {
     let re = alice.request_id(|frame| *frame == ClientFrame::Account(AccountRequest::People));
     alice.hear(json!({"type": "error", "re": re, "code": "line_too_long", "message": "long"}));
     for (name, next) in [("gus", Some("gusgus")), ("hana", None)] {
-        let (re, people) = (
-            alice.request("list_people").unwrap()["re"].clone(),
-            [json!({"name": name, "uid": name.repeat(2), "seen": 1})],
-        );
+        let re = alice.request("list_people").unwrap()["re"].clone();
+        let people = [json!({"name": name, "uid": name.repeat(2), "seen": 1})];
         alice.hear(
             json!({"type": "people_page", "re": re, "people": people, "access": "open", "next": next}),
         );

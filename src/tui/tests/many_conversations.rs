@@ -14,7 +14,8 @@ fn store(wire: &mut Wired, room: &str, n: u64) -> Message {
         ..message(n, "bob", &format!("line {n}"))
     };
     if let Some(name) = room.strip_prefix('@') {
-        (said.from, said.uid) = (name.to_owned(), Uid::parse(name).unwrap());
+        said.from = name.to_owned();
+        said.uid = Uid::parse(name).unwrap();
     }
     wire.node
         .fill(room, std::slice::from_ref(&said), &VersionVector::new());

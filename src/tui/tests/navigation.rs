@@ -80,7 +80,8 @@ fn keys_switch_rooms_by_number_by_step_and_to_unread_ones() {
         let at = alice.state.open(&format!("room-{n:x}"));
         let room = &mut alice.state.rooms[at];
         room.membership = Membership::Joined;
-        (room.fresh, room.caught_up) = (false, true);
+        room.fresh = false;
+        room.caught_up = true;
     }
     for number in '1'..='9' {
         alice.alt(KeyCode::Char(number));

@@ -109,7 +109,8 @@ fn a_new_password_is_typed_into_a_field_that_shows_only_dots() {
         alice.submit("coffee at nine");
     }
     let (_, frame) = sent_password(&mut alice).unwrap();
-    let (new, old) = (password("coffee at nine"), Some(password(PASSWORD)));
+    let new = password("coffee at nine");
+    let old = Some(password(PASSWORD));
     assert_eq!(
         frame,
         ClientFrame::Account(AccountRequest::Password { new, old })
@@ -255,7 +256,8 @@ fn a_new_code_is_shown_as_a_link_and_a_qr_code() {
     let corner = buffer.area.positions().find(is_corner).unwrap();
     for y in 0..code.size() {
         for x in 0..code.size() {
-            let (column, row) = (x as u16, y as u16 / 2);
+            let column = x as u16;
+            let row = y as u16 / 2;
             let cell = &buffer[(corner.x + column, corner.y + row)];
             let colour = if y % 2 == 0 { cell.fg } else { cell.bg };
             assert_eq!(colour == Color::Black, code.get_module(x, y), "{x} {y}");
@@ -429,10 +431,8 @@ fn a_code_that_is_typed_as_a_name_signs_in_and_does_not_become_public() {
 #[test]
 fn the_code_of_a_link_signs_in_a_user_whose_former_sign_in_does_not_count_any_more() {
     let mut alice = TestClient::new(80, 20);
-    let (ticket, name) = (
-        TicketCode::parse("K7QF2M4Z").unwrap(),
-        UserName::parse("alice").unwrap(),
-    );
+    let ticket = TicketCode::parse("K7QF2M4Z").unwrap();
+    let name = UserName::parse("alice").unwrap();
     let effects =
         password_prompt::use_code_at_start(&mut alice.state, ticket.clone(), name.clone());
     assert_eq!(effects, []);

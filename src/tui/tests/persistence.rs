@@ -289,7 +289,8 @@ fn a_draft_for_one_user_is_not_given_to_a_later_namesake() {
     membership::open_drafted_conversations(&mut next.state);
     next.online("n1");
     let mut other = message(2, "bob", "it is me");
-    (other.room, other.uid) = ("@bob".to_owned(), uid("mallory"));
+    other.room = "@bob".to_owned();
+    other.uid = uid("mallory");
     next.receive_message(other);
     let room = |uid_of: &str| {
         let with = Some(uid(uid_of));

@@ -115,7 +115,8 @@ fn rereading_messages_moves_nothing_on_the_screen_and_counts_none_as_unread() {
 #[test]
 fn rereading_messages_keeps_deletions_and_the_earlier_position() {
     let mut gone = message(1, "bob", "line 1");
-    (gone.deleted, gone.text) = (true, None);
+    gone.deleted = true;
+    gone.text = None;
     let mut alice = TestClient::in_lobby(
         80,
         24,

@@ -26,7 +26,8 @@ fn disconnected() -> Wired {
 
 #[test]
 fn a_start_has_two_requests_in_flight_and_waiting_is_no_time_out() {
-    let (mut wire, mut asked) = (signed_in(), Vec::new());
+    let mut wire = signed_in();
+    let mut asked = Vec::new();
     assert_eq!(wire.in_flight[2]["short_read"], true);
     wire.alice.wait(3);
     while !wire.in_flight.is_empty() {

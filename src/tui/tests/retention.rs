@@ -119,7 +119,8 @@ fn the_user_who_sets_a_limit_reads_it_once_and_learns_how_to_undo_it() {
             let (re, sent) = request(&mut alice, line).unwrap();
             assert_eq!((sent["room"].as_str(), &sent["days"]), (room, &json!(30)));
             let mut answer = notice(30);
-            (answer["re"], answer["room"]) = (json!(re), json!(room));
+            answer["re"] = json!(re);
+            answer["room"] = json!(room);
             let mut frames = [answer, notice(30)];
             if is_notice_first {
                 frames.reverse();
@@ -231,10 +232,8 @@ fn expired_messages_leave_the_screen_and_the_unread_count() {
     let mut alice = in_lobby();
     enter(&mut alice, "ops", "");
     alice.join("ops");
-    let [old, fresh] = [
-        message(1, "bob", "@alice old news"),
-        message(2, "bob", "fresh news"),
-    ];
+    let old = message(1, "bob", "@alice old news");
+    let fresh = message(2, "bob", "fresh news");
     let notice = json!({"type": "expired", "room": "lobby", "before": fresh.ts});
     alice.receive_message(old);
     alice.receive_message(fresh);

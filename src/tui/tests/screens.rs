@@ -29,7 +29,8 @@ fn a_morning(columns: u16, rows: u16) -> TestClient {
         ("❤\u{fe0f}".to_owned(), vec!["alice".to_owned()]),
     ]);
     let mut deleted = message(6, "carol", "");
-    (deleted.text, deleted.deleted) = (None, true);
+    deleted.text = None;
+    deleted.deleted = true;
     let mut late = message(7, "bob", "I was offline");
     late.late = true;
     let mut yesterday = message(0, "carol", "good night");

@@ -95,7 +95,8 @@ pub fn sample_story(columns: u16, rows: u16) -> TestClient {
     answer.reply_to = Some(message(2, "alice", "").id);
     answer.reactions = BTreeMap::from([("🎉".to_owned(), vec!["bob".to_owned()])]);
     let mut gone = message(4, "bob", "");
-    (gone.text, gone.deleted) = (None, true);
+    gone.text = None;
+    gone.deleted = true;
     let messages = vec![
         message(1, "bob", "is the deploy done?"),
         message(2, "alice", "nearly. when is the\nreview?"),

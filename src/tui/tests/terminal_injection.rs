@@ -73,7 +73,8 @@ fn escape_sequences_in_any_text_of_any_frame_never_reach_the_screen() {
         // Puts the payload at the beginning of one text after the other. Ids with it are refused, as they should be.
         for at in 1..parts.len() {
             let quoted = serde_json::to_string(&payload).unwrap();
-            let (before, after) = (parts[..at].join(r#"":""#), parts[at..].join(r#"":""#));
+            let before = parts[..at].join(r#"":""#);
+            let after = parts[at..].join(r#"":""#);
             let Ok(mut frame) = AnyFrame::decode(&format!(
                 "{before}\":{}{after}",
                 &quoted[..quoted.len() - 1]
@@ -153,7 +154,8 @@ fn check_search(alice: &mut TestClient, payload: &str) {
         check_screen(alice, payload);
 
         let mut found = message(3, "bob", &format!("**x** `{payload}` x"));
-        (found.from, found.room) = (payload.to_owned(), payload.to_owned());
+        found.from = payload.to_owned();
+        found.room = payload.to_owned();
         let re = alice.request("find").map(|it| it["re"].clone());
         // Nothing is left of some payloads once they are pasted.
         assert_eq!(re.is_none(), alice.state.search.query.is_empty());

@@ -90,7 +90,8 @@ fn missed_messages_that_were_deleted_meanwhile_do_not_count_as_unread() {
     alice.receive_message(message(1, "bob", "alice: oh"));
     let gone = |n: u64| {
         let mut gone = message(n, "bob", "");
-        (gone.deleted, gone.text) = (true, None);
+        gone.deleted = true;
+        gone.text = None;
         gone
     };
     let page = History {

@@ -46,7 +46,9 @@ fn path_of(word: &str) -> Option<String> {
 
 /// Splits a line as a POSIX shell does, without expanding anything. Returns `None` if a quote stays open.
 fn shell_words(line: &str) -> Option<Vec<String>> {
-    let (mut words, mut word, mut quote) = (Vec::new(), String::new(), None);
+    let mut words = Vec::new();
+    let mut word = String::new();
+    let mut quote = None;
     let mut chars = line.chars().peekable();
     while let Some(c) = chars.next() {
         match (quote, c) {

@@ -14,7 +14,8 @@ pub(crate) struct FileLine {
 
 /// Splits the text of a message into its words and its files. A link among the words stays a link.
 pub(crate) fn split<'a>(id: &MessageId, text: &'a str) -> (&'a str, Vec<FileLine>) {
-    let (mut words, mut files) = (text, Vec::new());
+    let mut words = text;
+    let mut files = Vec::new();
     while words.ends_with(')') && files.len() < MESSAGE_FILES_MAX {
         let (before, line) = words.rsplit_once('\n').unwrap_or(("", words));
         let Some(link) = parse(line).filter(|link| link.key.message.id() == id) else {
@@ -65,7 +66,8 @@ mod tests {
         let id = message(1, "bob", "").id;
         let file = "9f2c4e0a7d3b92c68e15f0a4b7d6c392-5";
         let line = |id: &str| format!("[a b](https://x/files/files/{id}/{file}/a%20b)");
-        let (own, copied) = (line(id.as_str()), line("uidann.other"));
+        let own = line(id.as_str());
+        let copied = line("uidann.other");
         for (text, words, count) in [
             (own.clone(), "", 1),
             (format!("look\n\n{own}\n{own}"), "look\n", 2),

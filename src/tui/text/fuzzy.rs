@@ -25,7 +25,8 @@ pub struct Match {
 
 impl FuzzyQuery {
     pub fn new(text: &str) -> FuzzyQuery {
-        let (case, accents) = (CaseMatching::Ignore, Normalization::Smart);
+        let case = CaseMatching::Ignore;
+        let accents = Normalization::Smart;
         let text: String = text.nfc().map(normalize).take(LETTERS_MAX).collect();
         FuzzyQuery(Pattern::new(&text, case, accents, AtomKind::Fuzzy))
     }
@@ -36,7 +37,8 @@ impl FuzzyQuery {
 
     /// Matches the name against the query. An empty query matches every name.
     pub fn match_name(&self, name: &str) -> Option<Match> {
-        let (mut letters, mut marks) = (Vec::new(), Vec::new());
+        let mut letters = Vec::new();
+        let mut marks = Vec::new();
         let end = name.char_indices().nth(LETTERS_MAX);
         let name = &name[..end.map_or(name.len(), |(end, _)| end)];
         let name = Utf32Str::new(name, &mut letters);

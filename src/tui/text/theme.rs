@@ -271,7 +271,8 @@ impl Theme {
     /// Returns the colour of a user's name. The colour is derived from the user id, so it is stable across rooms and
     /// restarts.
     pub fn name(self, uid: &Uid) -> Style {
-        let (names, hash) = (self.palette().names, name_hash(uid));
+        let names = self.palette().names;
+        let hash = name_hash(uid);
         self.paint(match HAS_256_COLOURS.load(Ordering::Relaxed) {
             true => Color::Indexed(MUTED_NAMES[hash % MUTED_NAMES.len()]),
             false => names[hash % names.len()],
@@ -320,7 +321,8 @@ mod tests {
             };
             0.2126 * part(16) + 0.7152 * part(8) + 0.0722 * part(0)
         };
-        let (one, other) = (light(one), light(other));
+        let one = light(one);
+        let other = light(other);
         (one.max(other) + 0.05) / (one.min(other) + 0.05)
     }
 

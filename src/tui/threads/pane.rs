@@ -35,10 +35,14 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
         .find(|pointer| pointer.root == root);
     let first_new = pointer.and_then(|pointer| pointer.first_new.clone());
     let mut shown = TuiRoom::new(&room.name);
-    (shown.with, shown.called) = (room.with.clone(), room.called.clone());
-    (shown.group, shown.members) = (room.group.clone(), room.members.clone());
-    (shown.topic, shown.people) = (room.topic.clone(), room.people.clone());
-    (shown.membership, shown.fresh) = (Membership::Joined, false);
+    shown.with = room.with.clone();
+    shown.called = room.called.clone();
+    shown.group = room.group.clone();
+    shown.members = room.members.clone();
+    shown.topic = room.topic.clone();
+    shown.people = room.people.clone();
+    shown.membership = Membership::Joined;
+    shown.fresh = false;
     shown.timeline.ignore(&state.ignored);
     shown
         .timeline
@@ -144,7 +148,8 @@ pub fn refresh_copied(state: &mut State) {
             .chain(replies)
             .cloned(),
     );
-    let (root, now) = (pane.root.clone(), state.now);
+    let root = pane.root.clone();
+    let now = state.now;
     let summary = room.details.threads.summaries.get(&root);
     let all = copy
         .map_or(0, |copy| copy.reply_count(&root))
@@ -207,7 +212,8 @@ fn restore_draft(state: &mut State) {
         .iter()
         .position(|drafted| drafted.root == pane.root);
     if let Some(drafted) = drafted.map(|at| state.drafted_threads.remove(at).room) {
-        (pane.room.composer, pane.room.draft) = (drafted.composer, drafted.draft);
+        pane.room.composer = drafted.composer;
+        pane.room.draft = drafted.draft;
     }
 }
 
@@ -219,7 +225,8 @@ pub fn newest(state: &State) -> Option<MessageId> {
 }
 
 fn request_page(state: &mut State, room: RoomRef, id: MessageId, after: Option<Ts>) -> Outcome {
-    let (root, asked) = (id.clone(), id.clone());
+    let root = id.clone();
+    let asked = id.clone();
     state
         .ask_node(request::Thread { room, id, after })
         .on_failure(move |state, failure| {
@@ -253,7 +260,8 @@ fn apply_page(
         return;
     };
     let after = messages.last().map(|message| message.ts).filter(|_| more);
-    (pane.root, pane.room.holes) = (root.clone(), after.is_some());
+    pane.root = root.clone();
+    pane.room.holes = after.is_some();
     pane.room.timeline.older = HistoryEdge::End;
     for message in messages {
         pane.room.timeline.insert(message);

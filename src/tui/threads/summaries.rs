@@ -67,7 +67,8 @@ pub fn request(state: &mut State) {
     let Some(room) = room.filter(|room| can_ask && room.is_entered()) else {
         return;
     };
-    let (timeline, threads) = (&room.timeline, &mut room.details.threads);
+    let timeline = &room.timeline;
+    let threads = &mut room.details.threads;
     if !std::mem::replace(&mut threads.is_current, true) {
         threads.due = timeline
             .messages_newest_first()
@@ -88,7 +89,9 @@ pub fn request(state: &mut State) {
         .due
         .split_off(threads.due.len().saturating_sub(ASKED_MAX));
     if let Some(reference) = room.to_room_ref().filter(|_| !ids.is_empty()) {
-        let (name, asked, room) = (room.name.clone(), ids.clone(), reference);
+        let name = room.name.clone();
+        let asked = ids.clone();
+        let room = reference;
         let _ = state
             .ask_in_background(request::Threads { room, ids })
             .about(Topic::Threads)
@@ -111,7 +114,8 @@ fn apply(
     roots: BTreeMap<String, MessageId>,
 ) {
     let Some(room) = state.find(room) else { return };
-    let (timeline, threads) = (&room.timeline, &mut room.details.threads);
+    let timeline = &room.timeline;
+    let threads = &mut room.details.threads;
     for id in ids {
         threads.summaries.remove(id);
         if timeline

@@ -53,7 +53,8 @@ impl Speaks {
         variable: impl Fn(&str) -> String,
         ancestors: impl Iterator<Item = u32>,
     ) -> Speaks {
-        let (term, program) = (variable("TERM"), variable("TERM_PROGRAM"));
+        let term = variable("TERM");
+        let program = variable("TERM_PROGRAM");
         let is_vte = !variable("VTE_VERSION").is_empty();
         let knows_9 = ["iTerm.app", "WezTerm", "ghostty"].contains(&program.as_str())
             || term.starts_with("xterm-kitty");
@@ -81,7 +82,8 @@ impl Speaks {
     }
 
     fn draws_joined_emoji(variable: impl Fn(&str) -> String) -> bool {
-        let (term, program) = (variable("TERM"), variable("TERM_PROGRAM"));
+        let term = variable("TERM");
+        let program = variable("TERM_PROGRAM");
         // Multiplexers compute the widths of characters themselves, and may not give such an emoji two cells.
         let between = ["TMUX", "STY", "ZELLIJ"];
         let direct = between.iter().all(|name| variable(name).is_empty());
@@ -228,7 +230,8 @@ mod tests {
             words: "a; b".to_owned(),
         };
         let told = |set: &[(&str, &str)]| speaks(set, &[]).notification(&notice);
-        let (nine, triple) = ("\x1b]9;4,3: a; b\x1b\\", "\x1b]777;notify;4,3;a; b\x1b\\");
+        let nine = "\x1b]9;4,3: a; b\x1b\\";
+        let triple = "\x1b]777;notify;4,3;a; b\x1b\\";
         assert_eq!(
             told(&[("TERM", "xterm-256color")]),
             format!("{nine}{triple}")

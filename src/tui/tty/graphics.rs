@@ -59,7 +59,8 @@ impl ImageSupport {
         variable: impl Fn(&str) -> String,
         run: impl Fn(&str, &[&str]) -> String,
     ) -> ImageSupport {
-        let (term, is_set) = (variable("TERM"), |name| !variable(name).is_empty());
+        let term = variable("TERM");
+        let is_set = |name| !variable(name).is_empty();
         let is_in_tmux = is_set("TMUX") || term.starts_with("tmux");
         let is_in_other = is_set("STY") || is_set("ZELLIJ");
         let is_direct = !is_in_tmux && !is_in_other && !term.starts_with("screen");

@@ -58,7 +58,8 @@ impl Keyboard {
         if let Ok(mut original) = TERMINAL.lock() {
             *original = Some(terminal);
         }
-        let (gone, stopped) = (keyboard.closed.clone(), Arc::clone(&keyboard.stopped));
+        let gone = keyboard.closed.clone();
+        let stopped = Arc::clone(&keyboard.stopped);
         let is_lent = Arc::clone(&keyboard.is_lent);
         let pass_on = move || {
             // Ignore the result: with or without an error, no more input can arrive.

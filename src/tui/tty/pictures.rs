@@ -78,7 +78,8 @@ impl Encoder {
             image = image.thumbnail(width, height);
         }
         let image = in_srgb(image, profile);
-        let (size, is_in_tmux) = (self.size, self.support.is_in_tmux);
+        let size = self.size;
+        let is_in_tmux = self.support.is_in_tmux;
         let preview = match self.support.graphics {
             Graphics::Kitty => return self.placeholders(image),
             Graphics::Off | Graphics::Blocks => {
@@ -113,7 +114,8 @@ impl Encoder {
     fn placeholders(&self, image: DynamicImage) -> Result<Picture, String> {
         let colour = FIRST_IMAGE_COLOUR + self.slot;
         let id = ((std::process::id() % ID_PREFIXES + 1) << 24) | u32::from(colour);
-        let (compress, shares_memory) = (true, false);
+        let compress = true;
+        let shares_memory = false;
         let is_in_tmux = self.support.is_in_tmux;
         let kitty = Kitty::new(image, self.size, id, is_in_tmux, compress, shares_memory);
         let cells = render(&Protocol::Kitty(kitty.map_err(|error| error.to_string())?));
@@ -160,7 +162,8 @@ fn decode(bytes: &[u8]) -> ImageResult<(DynamicImage, Option<Vec<u8>>)> {
     reader.limits(limits.clone());
     let mut decoder = reader.into_decoder()?;
     limits.reserve(decoder.total_bytes())?;
-    let (orientation, profile) = (decoder.orientation(), decoder.icc_profile());
+    let orientation = decoder.orientation();
+    let profile = decoder.icc_profile();
     let mut image = DynamicImage::from_decoder(decoder)?;
     if let Ok(orientation) = orientation {
         image.apply_orientation(orientation);
@@ -173,7 +176,8 @@ fn in_srgb(image: DynamicImage, profile: Option<Vec<u8>>) -> DynamicImage {
     let convert = || {
         let profile = ColorProfile::new_from_slice(&profile?).ok()?;
         (profile.color_space == DataColorSpace::Rgb).then_some(())?;
-        let (srgb, options) = (ColorProfile::new_srgb(), TransformOptions::default());
+        let srgb = ColorProfile::new_srgb();
+        let options = TransformOptions::default();
         let transform = profile.create_transform_8bit(Layout::Rgba, &srgb, Layout::Rgba, options);
         let mut converted = RgbaImage::new(image.width(), image.height());
         let done = transform.ok()?.transform(&image.to_rgba8(), &mut converted);
@@ -214,7 +218,8 @@ fn nearest_of_256(colour: Color) -> Color {
     let Color::Rgb(red, green, blue) = colour else {
         return colour;
     };
-    let (darkest, brightest) = (red.min(green).min(blue), red.max(green).max(blue));
+    let darkest = red.min(green).min(blue);
+    let brightest = red.max(green).max(blue);
     if brightest - darkest < 16 && (4..244).contains(&green) {
         // The 24 greys are 8, 18, … 238.
         return Color::Indexed(232 + ((green - 3) / 10).min(23));

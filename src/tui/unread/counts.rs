@@ -38,7 +38,8 @@ pub fn session_started(state: &mut State) {
         room.details.mark_stale();
     }
 
-    (state.counting.source, state.counting.are_all_stale) = (CountSource::Unknown, true);
+    state.counting.source = CountSource::Unknown;
+    state.counting.are_all_stale = true;
     state.counting.failed_at = None;
     state
         .requests
@@ -51,7 +52,8 @@ pub fn session_started(state: &mut State) {
 
 fn use_room_list(state: &mut State) {
     refresh::origin_named(state, None);
-    (state.counting.source, state.lists_rooms) = (CountSource::RoomList, true);
+    state.counting.source = CountSource::RoomList;
+    state.lists_rooms = true;
     state.attention.support = Support::No;
 }
 
@@ -123,11 +125,13 @@ pub fn request(state: &mut State) {
             counting.are_all_stale = false;
             counting.stale_rooms.clear();
             for room in &mut state.rooms {
-                (room.count.is_stale, room.count.was_read_since_asked) = (false, false);
+                room.count.is_stale = false;
+                room.count.was_read_since_asked = false;
             }
             None
         } else if let Some(room) = due.first().map(|at| &mut state.rooms[*at]) {
-            (room.count.is_stale, room.count.was_read_since_asked) = (false, false);
+            room.count.is_stale = false;
+            room.count.was_read_since_asked = false;
             room.to_room_ref()
         } else {
             let Some(Ok(room)) = counting
@@ -167,13 +171,11 @@ fn ask(state: &mut State, room: Option<RoomRef>, after: Option<String>, mut so_f
         ignore,
         folded: Some(!state.device.shows_replies),
     };
-    let (same, asking) = (
-        name.clone(),
-        state
-            .ask_node(request)
-            .queued(Some(Priority::High))
-            .about(Topic::Unread),
-    );
+    let same = name.clone();
+    let asking = state
+        .ask_node(request)
+        .queued(Some(Priority::High))
+        .about(Topic::Unread);
     let asking =
         asking.on_failure(|state, failure| failed(state, same, failure.code, &failure.why));
     let _ = asking.then(move |state, page| {
@@ -200,13 +202,15 @@ fn apply(
     since: &Arc<VersionVector>,
 ) -> Vec<Effect> {
     if !state.has_current_node() {
-        (state.counting.source, state.lists_rooms) = (CountSource::Node, true);
+        state.counting.source = CountSource::Node;
+        state.lists_rooms = true;
         directory::request(state);
         crate::people::team::request(state);
         state.attention.is_due = true;
     }
     let saved = state.save_rooms();
-    let (mut effects, mut listed) = (Vec::new(), HashSet::new());
+    let mut effects = Vec::new();
+    let mut listed = HashSet::new();
     for (mut entry, since) in entries {
         state.counting.separates_replies = entry.in_threads.is_some();
         // The node may have counted before the client moved to the room's present name.

@@ -23,7 +23,8 @@ pub fn mark_unread(state: &mut State, id: MessageId) -> Outcome {
     )?;
     let room = &mut state.rooms[state.active];
     // A marker that is still due would end the mark.
-    (room.count.is_marked, room.read_lost) = (true, false);
+    room.count.is_marked = true;
+    room.read_lost = false;
     room.count.read_up_to = None;
     room.first_unread = room.timeline.position(&id).cloned();
     state.show_flash("marked as unread, until you come back to this room");

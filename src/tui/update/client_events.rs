@@ -68,7 +68,8 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         ClientEvent::Frame(frame) => return handle_frame(state, *frame),
         ClientEvent::CaughtUp { room } => {
             if let Some(room) = state.find(&room.to_string()) {
-                (room.caught_up, room.holes) = (true, false);
+                room.caught_up = true;
+                room.holes = false;
             }
         }
         ClientEvent::Sent(sent) => return sending::sent(state, sent),
@@ -215,7 +216,8 @@ fn forget_previous_user(state: &mut State) {
     state.directory.groups.clear();
     (state.attention, state.personal) = Default::default();
     for room in &mut state.rooms {
-        (room.read, room.read_lost) = (VersionVector::new(), false);
+        room.read = VersionVector::new();
+        room.read_lost = false;
         if room.is_direct() {
             room.timeline.reset(HistoryEdge::More, HistoryEdge::End);
             room.to_newest();
@@ -368,7 +370,9 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
         ServerFrame::Gap(gap) => {
             state.threads_may_have_fallen(Some(&gap.room));
             if let Some(room) = state.find(&gap.room) {
-                (room.caught_up, room.holes, room.count.is_stale) = (false, true, true);
+                room.caught_up = false;
+                room.holes = true;
+                room.count.is_stale = true;
             }
         }
         ServerFrame::Rooms(list) => {
@@ -387,8 +391,8 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
             state.flash_news(error.message);
         }
         ServerFrame::Connect(connect) => {
-            (state.is_secure, state.shell.is_chat_open) =
-                (connect.secure, connect.access == Access::Open)
+            state.is_secure = connect.secure;
+            state.shell.is_chat_open = connect.access == Access::Open;
         }
         ServerFrame::Session(session) if session.re.is_none() => return moved(state, session.node),
 

@@ -122,7 +122,8 @@ pub(super) fn answer(state: &mut State, pending: Pending, frame: Option<AnyFrame
 }
 
 fn remind_of_sign_on(state: &mut State, body: &ExtensionBody, is_due: bool) {
-    let (now, reminded) = (state.now, &mut state.account.sign_on_reminded);
+    let now = state.now;
+    let reminded = &mut state.account.sign_on_reminded;
     if !is_due {
         if reminded.take().is_some() {
             state.account.sign_on_reminder = None;

@@ -49,7 +49,8 @@ pub(super) fn request(state: &mut State) {
     {
         return;
     }
-    let (id, on) = (MessageId::new(&me.uid, &wish.nonce), Some(true));
+    let id = MessageId::new(&me.uid, &wish.nonce);
+    let on = Some(true);
     match wish.kind {
         FollowUpKind::Urgent => {
             let request = request::Urgent {
@@ -118,7 +119,8 @@ fn failed(state: &mut State, wish: &FollowUp, code: Option<ErrorCode>, why: &str
     if is_passing && wishes[at].refusals < REFUSALS_MAX {
         return;
     }
-    let (room, now) = (wishes.remove(at).room, state.now);
+    let room = wishes.remove(at).room;
+    let now = state.now;
     // The next message may be the corrected one, and must not wait.
     state.attention.follow_up_failed_at = former_failure;
     let lack = match wish.kind {

@@ -30,7 +30,8 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
     }
     room.membership = Membership::Joined;
     room.topic = frame.topic;
-    (room.retention, room.awaits_retention_notice) = (frame.retention, false);
+    room.retention = frame.retention;
+    room.awaits_retention_notice = false;
     room.people.replace(frame.users, frame.total);
     // This client's read marker may be ahead of the node's: the user may have read messages while offline, or the
     // previously connected node may have failed to replicate the marker.
@@ -103,7 +104,8 @@ fn add_first(state: &mut State, at: usize, messages: Vec<Message>) {
 
 fn add_missed(state: &mut State, at: usize, messages: Vec<Message>, updates: &[MessageUpdate]) {
     for message in messages {
-        let (origin, seq) = (message.origin.clone(), message.seq);
+        let origin = message.origin.clone();
+        let seq = message.seq;
         add_message(state, at, message, true);
         // The node also sends old messages that have changed, with their original `seq`. That is harmless here, because
         // `mark_received` ignores numbers below the highest one so far.
@@ -137,7 +139,8 @@ pub(super) fn new_message(state: &mut State, message: Message) -> Vec<Effect> {
     else {
         return Vec::new();
     };
-    let (origin, seq) = (message.origin.clone(), message.seq);
+    let origin = message.origin.clone();
+    let seq = message.seq;
     // Clone only the messages that can cause a notification.
     let copy = attention::is_wanted(state, at, &message).then(|| message.clone());
     let rings = add_message(state, at, message, false);

@@ -75,7 +75,8 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
         TuiEvent::Key(_) | TuiEvent::Paste(_) | TuiEvent::Mouse(_)
     );
     if is_input || matches!(event, TuiEvent::Focus(true)) {
-        (state.has_slept, state.pressed) = (false, Some(state.now));
+        state.has_slept = false;
+        state.pressed = Some(state.now);
     }
     if is_input {
         seen::confirm(state);
@@ -501,7 +502,8 @@ fn insert_text(state: &mut State, text: &str) -> Vec<Effect> {
 
 fn paste(state: &mut State, text: &str) -> Vec<Effect> {
     reader::stop_seeking(state);
-    (state.completion, state.to_confirm) = (None, None);
+    state.completion = None;
+    state.to_confirm = None;
     flash::key_pressed(state, true);
     if state.refused.take() == Some(state.composer().text())
         && !state.has_dialog()

@@ -156,7 +156,8 @@ fn room_request_failed(
                 room.filter(|room| matches!(room.count.opening, Opening::Loading(_)))
             {
                 // The unread messages were not shown, so they stay unread.
-                (room.count.is_marked, room.count.opening) = (true, Opening::Done);
+                room.count.is_marked = true;
+                room.count.opening = Opening::Done;
             }
             reader::stop_seeking_message(state, id);
             state.flash_news(error.message);

@@ -29,10 +29,8 @@ fn announces_presence(state: &State, uid: &Uid, name: &str) -> bool {
 
 pub(super) fn user_join(state: &mut State, joined: UserJoined) {
     directory::came_online(state, &joined.user);
-    let (now, told) = (
-        state.now,
-        announces_presence(state, &joined.user.uid, &joined.user.name),
-    );
+    let now = state.now;
+    let told = announces_presence(state, &joined.user.uid, &joined.user.name);
     if let Some(room) = state.find(&joined.room) {
         let is_announced = room.announced_members.remove(&joined.user.uid);
         if told && !is_announced && !room.people.list.contains_key(&joined.user.uid) {
@@ -51,7 +49,8 @@ pub(super) fn user_leave(state: &mut State, left: UserLeft) {
             .directory
             .set_presence(&left.uid, PersonPresence::Offline);
     }
-    let (now, told) = (state.now, announces_presence(state, &left.uid, &left.user));
+    let now = state.now;
+    let told = announces_presence(state, &left.uid, &left.user);
     if let Some(room) = state.find(&left.room) {
         // If the leaving user was removed from a private room, a note in the room already says so. Add no second
         // notice.
@@ -113,7 +112,8 @@ pub(super) fn away_changed(state: &mut State, away: &AwayChanged) {
 
 pub(crate) fn user_renamed(state: &mut State, renamed: &Renamed) -> Vec<Effect> {
     let Renamed { uid, from, to } = renamed;
-    let (now, mine) = (state.now, state.is_me(uid));
+    let now = state.now;
+    let mine = state.is_me(uid);
     for room in &mut state.rooms {
         // If the user of this client gets a new name, the node sends this frame twice: to everybody in the room, and to
         // the user's own devices. Add only one note.
@@ -121,7 +121,8 @@ pub(crate) fn user_renamed(state: &mut State, renamed: &Renamed) -> Vec<Effect> 
             && user.name != *to
         {
             user.name.clone_from(to);
-            let (from, to) = (sanitize_text(from, false), sanitize_text(to, false));
+            let from = sanitize_text(from, false);
+            let to = sanitize_text(to, false);
             let text = format!("{from} is called {to} now{}", rename_reason(&from, &to));
             room.timeline.add_note(now, text, false);
         }
@@ -182,7 +183,8 @@ pub(super) fn user_typing(state: &mut State, typing: Typing) {
     if state.ignored.hides(&typing.uid, &typing.user) {
         return;
     }
-    let (until, mine) = (Ts(state.now.0 + TYPING_ENDS_US), state.is_me(&typing.uid));
+    let until = Ts(state.now.0 + TYPING_ENDS_US);
+    let mine = state.is_me(&typing.uid);
     let other = (!mine).then(|| OtherUser {
         uid: typing.uid.clone(),
         name: Some(typing.user.clone()),

@@ -23,7 +23,8 @@ pub fn offer(state: &mut State, id: &MessageId, text: &str) {
         .timeline
         .message(id)
         .and_then(|message| message.text.as_deref());
-    let (before, room) = (names_in(before.unwrap_or_default()), room.name.clone());
+    let before = names_in(before.unwrap_or_default());
+    let room = room.name.clone();
     let mut added = names_in(text);
     added.retain(|name| !before.contains(name));
     if !added.is_empty() {

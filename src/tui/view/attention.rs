@@ -57,7 +57,8 @@ pub(crate) fn thread_count_area(state: &State, heading: Rect) -> Rect {
 }
 
 pub fn draw_threads(state: &State, threads: &ThreadList, buffer: &mut Buffer) {
-    let (theme, parts) = (state.theme, layout::search(state.size));
+    let theme = state.theme;
+    let parts = layout::search(state.size);
     Clear.render(
         Rect {
             x: 0,

@@ -30,7 +30,8 @@ pub fn draw(
         FactorPurpose::Password => "•".repeat(prompt.typed.chars().count()),
         _ => sanitize_text(&prompt.typed, false),
     };
-    let (shown, why) = (truncate(&shown, 28), sanitize_text(&prompt.why, false));
+    let shown = truncate(&shown, 28);
+    let why = sanitize_text(&prompt.why, false);
     let cells = width(&shown);
     let Some(setup) = prompt
         .setup
@@ -47,10 +48,8 @@ pub fn draw(
             buffer,
         );
     };
-    let (columns, rows) = (
-        screen.width.saturating_sub(BORDER),
-        screen.height.saturating_sub(BORDER),
-    );
+    let columns = screen.width.saturating_sub(BORDER);
+    let rows = screen.height.saturating_sub(BORDER);
     let fits = |picture: &QrPicture| {
         picture.columns() + 1 + TEXT_COLUMNS.0 <= columns && picture.rows() <= rows
     };
@@ -110,7 +109,8 @@ fn instructions(setup: &FactorSetup, has_picture: bool, has_colour: bool) -> Str
         }
         false => "Give an authenticator app this key:",
     };
-    let (key, codes) = (&setup.key, setup.recovery_codes.join("  "));
+    let key = &setup.key;
+    let codes = setup.recovery_codes.join("  ");
     let text = format!(
         "{how}\n{key}\nSave these recovery codes. Each works once, without the app:\n{codes}\n"
     );

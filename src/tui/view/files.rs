@@ -33,7 +33,8 @@ pub(super) fn draw_attached(state: &State, area: Rect, buffer: &mut Buffer) {
     let mut files: Vec<_> = edited.chain(attached).collect();
     files.sort_by_key(|(_, _, has_failed)| *has_failed);
     let hidden = files.len().saturating_sub(usize::from(area.height));
-    let (theme, count) = (state.theme, files.len());
+    let theme = state.theme;
+    let count = files.len();
     let rows = files.into_iter().enumerate().skip(hidden);
     let lines = rows.map(|(at, (name, details, has_failed))| {
         // Measuring needs a text without control characters.
@@ -72,7 +73,8 @@ pub(super) fn saving(state: &State) -> Option<String> {
 
 /// Draws the viewer over all but the bottom line. An image that is an escape sequence gets empty cells.
 pub(super) fn draw_viewer(state: &State, viewer: &Viewer, buffer: &mut Buffer) {
-    let (link, theme) = (viewer.image(), state.theme);
+    let link = viewer.image();
+    let theme = state.theme;
     let whole = Rect::new(0, 0, state.size.0, screen_regions(state).status.y);
     let whole = whole.intersection(buffer.area);
     Clear.render(whole, buffer);

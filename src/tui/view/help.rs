@@ -144,7 +144,8 @@ pub fn draw(state: &State, row: usize, screen: Rect, buffer: &mut Buffer) {
 
 /// Returns the essentials followed by everything, or else the entries that have all words of the search.
 pub(crate) fn text(state: &State, cells: usize) -> Vec<Line<'static>> {
-    let (theme, query) = (state.theme, state.help_query.trim().to_lowercase());
+    let theme = state.theme;
+    let query = state.help_query.trim().to_lowercase();
     let mut found = entries(state);
     found.retain(|entry| {
         let text = [
@@ -184,10 +185,8 @@ pub(crate) fn text(state: &State, cells: usize) -> Vec<Line<'static>> {
 }
 
 fn essentials(state: &State, cells: usize) -> Vec<Line<'static>> {
-    let (theme, columns) = (
-        state.theme,
-        if cells < TWO_COLUMNS_FROM_CELLS { 1 } else { 2 },
-    );
+    let theme = state.theme;
+    let columns = if cells < TWO_COLUMNS_FROM_CELLS { 1 } else { 2 };
     let cell = |(name, help): (&str, &str)| {
         let binding = state
             .keys
@@ -237,7 +236,8 @@ fn essentials(state: &State, cells: usize) -> Vec<Line<'static>> {
 }
 
 fn entries(state: &State) -> Vec<Entry> {
-    let (mut entries, mut section) = (Vec::new(), "");
+    let mut entries = Vec::new();
+    let mut section = "";
     for command in COMMANDS {
         let begun = COMMAND_SECTIONS
             .iter()

@@ -13,7 +13,8 @@ use crate::text::wrap::wrap;
 const COLUMNS_MAX: u16 = 60;
 
 pub(super) fn draw(state: &State, key: &KeyFingerprint, screen: Rect, buffer: &mut Buffer) {
-    let (theme, width) = (state.theme, screen.width.min(COLUMNS_MAX));
+    let theme = state.theme;
+    let width = screen.width.min(COLUMNS_MAX);
     let name = sanitize_text(state.me.as_ref().map_or("", |me| &me.name), false);
     let effect = format!(
         "\n\nIt then signs you in as {name} without a password. Say no if other people use this key too."

@@ -23,10 +23,8 @@ pub(super) struct QrPicture(QrCode);
 
 pub fn draw(state: &State, link: &NewLink, screen: Rect, buffer: &mut Buffer) {
     let width = screen.width.min(COLUMNS_MAX);
-    let (inner_width, inner_height) = (
-        width.saturating_sub(BORDER),
-        screen.height.saturating_sub(BORDER),
-    );
+    let inner_width = width.saturating_sub(BORDER);
+    let inner_height = screen.height.saturating_sub(BORDER);
     let rows_of = |text: &str| {
         let lines = state.links.on_screen.mark_lines(text, state.theme.plain());
         wrap(&lines, usize::from(inner_width))

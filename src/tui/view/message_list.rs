@@ -20,7 +20,8 @@ use crate::text::sanitize::{pad, truncate, width};
 use crate::text::wrap::wrap;
 
 pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
-    let (theme, parts) = (state.theme, layout::search(state.size));
+    let theme = state.theme;
+    let parts = layout::search(state.size);
     Clear.render(
         Rect {
             x: 0,
@@ -193,7 +194,8 @@ fn heading(
 }
 
 fn text(state: &State, message: &Message, cells: usize) -> Vec<Line<'static>> {
-    let (rows, cells) = (layout::result_rows(state.size) - 1, cells.saturating_sub(3));
+    let rows = layout::result_rows(state.size) - 1;
+    let cells = cells.saturating_sub(3);
     let (words, _) = file_lines::split(&message.id, message.text.as_deref().unwrap_or_default());
     let files = file_lines::files_of(message).into_iter();
     let files = files.map(|link| format!("{FILE_SIGN}{}{} ", link.name, file_rows::details(&link)));

@@ -138,7 +138,8 @@ fn draw_overlay(state: &State, cursor: Option<Position>, frame: &mut Frame<'_>) 
             is_suggestion,
             why,
         } => {
-            let (area, buffer) = (frame.area(), frame.buffer_mut());
+            let area = frame.area();
+            let buffer = frame.buffer_mut();
             name_prompt::draw(state, input, *is_suggestion, why, area, buffer)
         }
         Overlay::Password(prompt) => {

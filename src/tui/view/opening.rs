@@ -18,7 +18,8 @@ use crate::text::sanitize::{pad, truncate, width};
 
 /// Returns the cursor's position.
 pub(super) fn draw_list(state: &State, links: &LinkList, buffer: &mut Buffer) -> Option<Position> {
-    let (theme, parts) = (state.theme, layout::switcher(state.size));
+    let theme = state.theme;
+    let parts = layout::switcher(state.size);
     let opens = key_hint(state, Action::Choice(ListAction::Take), "opens");
     let shows = key_hint(state, Action::Complete, "shows it here");
     let closes = key_hint(state, Action::Choice(ListAction::Leave), "closes");
@@ -64,7 +65,8 @@ pub(super) fn draw_text(state: &State, view: &TextView, buffer: &mut Buffer) {
     let whole = Rect::new(0, 0, state.size.0, screen_regions(state).status.y);
     let whole = whole.intersection(buffer.area);
     Clear.render(whole, buffer);
-    let (height, count) = (text_view_rows(state), view.row_count());
+    let height = text_view_rows(state);
+    let count = view.row_count();
     let mut hints = match view.top > 0 || count > height {
         true => format!(
             " · {}–{} of {count}",

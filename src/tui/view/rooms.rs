@@ -141,7 +141,8 @@ pub fn room_unread_label(room: &TuiRoom, short: bool) -> String {
 }
 
 fn row(state: &State, at: usize, cells: usize) -> Line<'static> {
-    let (theme, room) = (state.theme, &state.rooms[at]);
+    let theme = state.theme;
+    let room = &state.rooms[at];
     let number = state
         .number_of(at)
         .map_or(" ".to_owned(), |number| number.to_string());
@@ -191,7 +192,8 @@ fn has_hidden_draft(state: &State, at: usize) -> bool {
 }
 
 fn title_style(state: &State, at: usize) -> Style {
-    let (theme, room) = (state.theme, &state.rooms[at]);
+    let theme = state.theme;
+    let room = &state.rooms[at];
     if at == state.active {
         theme.chosen()
     } else if room.join_plan == JoinPlan::WhenShown {
@@ -217,7 +219,8 @@ pub fn tabs(state: &State, cells: usize) -> Vec<(Option<usize>, Line<'static>)> 
             room.attention_count() == 0,
         )
     });
-    let (mut left, mut fitting) = (cells, Vec::new());
+    let mut left = cells;
+    let mut fitting = Vec::new();
     for (nth, (place, at)) in rooms.iter().copied().enumerate() {
         let line = tab(state, at);
         let reserved = match &rooms[nth + 1..] {
@@ -256,7 +259,8 @@ fn mentions_among(state: &State, rooms: &[(usize, usize)]) -> String {
 }
 
 fn tab(state: &State, at: usize) -> Line<'static> {
-    let (theme, room) = (state.theme, &state.rooms[at]);
+    let theme = state.theme;
+    let room = &state.rooms[at];
     let number = state
         .number_of(at)
         .map_or(" ".to_owned(), |number| format!(" {number} "));

@@ -41,7 +41,8 @@ pub fn draw(state: &State, buffer: &mut Buffer) -> Option<Position> {
     let parts = regions(state.size);
     Clear.render(parts.frame, buffer);
     let cells = usize::from(parts.frame.width.saturating_sub(4));
-    let (count, hints) = (result_count(state), hints(state));
+    let count = result_count(state);
+    let hints = hints(state);
     // If not all hints fit, leave out the hint for closing the search, because users know that key anyway.
     let fits = |hint: &&String| width(&count) + 2 + width(hint) <= cells;
     let hint = hints.iter().find(fits).cloned().unwrap_or_default();

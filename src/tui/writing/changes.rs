@@ -109,7 +109,8 @@ impl OutboxChange {
         };
         match self {
             OutboxChange::Edit { text, .. } => {
-                (update.text, update.edited) = (Some(text.as_str().to_owned()), Some(place.ts));
+                update.text = Some(text.as_str().to_owned());
+                update.edited = Some(place.ts);
             }
             OutboxChange::Delete { .. } => update.deleted = true,
             OutboxChange::React { emoji, on, .. } => {

@@ -27,7 +27,8 @@ impl OutboxEntry {
                 self.failed = Some("the links of its files do not fit into it".to_owned());
                 return None;
             };
-            (*text, files.is_sent) = (with_links, true);
+            *text = with_links;
+            files.is_sent = true;
         }
         let room = self.room_ref()?;
         let nonce = Some(self.nonce.clone());
@@ -145,7 +146,8 @@ pub(crate) fn send_uploaded(state: &mut State) -> Vec<Effect> {
     let Some(me) = &state.me else {
         return Vec::new();
     };
-    let (mut effects, mut has_failed) = (Vec::new(), false);
+    let mut effects = Vec::new();
+    let mut has_failed = false;
     for own in state.unsent.iter_mut().filter(|own| own.failed.is_none()) {
         if state
             .files

@@ -47,7 +47,8 @@ pub fn request(state: &mut State) {
         .to_room_ref()
         .filter(|_| state.has_current_node() && !is_asking)
     {
-        let (name, room) = (room.name.clone(), reference);
+        let name = room.name.clone();
+        let room = reference;
         state.rooms[state.active].details.has_pins = true;
         let _ = state
             .ask_in_background(request::Pins { room, before: None })

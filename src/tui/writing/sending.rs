@@ -66,7 +66,8 @@ pub(crate) fn send_parts(
         return Err("no room is open: /join ROOM opens one".to_owned());
     };
     if in_thread.is_none() {
-        (room.first_unread, room.count.is_marked) = (None, false);
+        room.first_unread = None;
+        room.count.is_marked = false;
     }
     room.typing_sent = None;
     let mut effects = reader::to_newest(state);
@@ -277,14 +278,13 @@ pub fn failed(state: &mut State, nonce: &Nonce, error: ErrorFrame) -> Vec<Effect
 /// After a change in the composer, tells the others in the room that the user is typing, but at most once per
 /// `TYPING_INTERVAL_US`.
 pub fn send_typing(state: &mut State) -> Vec<Effect> {
-    let (now, online) = (state.now, state.is_online());
+    let now = state.now;
+    let online = state.is_online();
     let Some(room) = state.room_mut() else {
         return Vec::new();
     };
-    let (text, writes) = (
-        room.composer.before_cursor(),
-        room.composer.purpose == Purpose::New,
-    );
+    let text = room.composer.before_cursor();
+    let writes = room.composer.purpose == Purpose::New;
     let command = matches!(TypedLine::parse(&text), TypedLine::Command(_));
     let due = room
         .typing_sent

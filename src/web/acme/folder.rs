@@ -28,7 +28,8 @@ pub(super) struct Unwritten {
 
 impl Folder {
     pub fn of(settings: &Settings) -> Folder {
-        let (host, directory) = (&settings.host, &settings.directory);
+        let host = &settings.host;
+        let directory = &settings.directory;
         let hash = blake3::hash(directory.as_str().as_bytes()).to_hex();
         let name = format!("{}-{}", directory.host(), &hash[..8]);
         let folder = settings.folder.join(name);

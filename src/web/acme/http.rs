@@ -33,7 +33,8 @@ impl Http {
 
     async fn send(self, request: Request<BodyWrapper<Bytes>>) -> Result<BytesResponse, BoxError> {
         let (head, body) = request.into_parts();
-        let (url, is_post) = (head.uri.to_string(), head.method == Method::POST);
+        let url = head.uri.to_string();
+        let is_post = head.method == Method::POST;
         if !is_private(&url.parse()?) {
             return Err(
                 format!("the certificate authority names {url}, which is not https").into(),

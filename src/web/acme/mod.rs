@@ -94,7 +94,8 @@ impl Acme {
             .filter(|own| own != self.settings.host.as_str());
         let source = turns::challenge_source(Arc::downgrade(&app), own_host);
         self.tls.answer_checks(self.hosts(), source);
-        let (origin, redirects) = (self.settings.host.url().origin(), self.settings.redirects);
+        let origin = self.settings.host.url().origin();
+        let redirects = self.settings.redirects;
         let redirecting = async {
             if redirects && listen.port() == 443 {
                 redirect::run(&app, SocketAddr::new(listen.ip(), 80), &origin).await;
@@ -113,7 +114,8 @@ impl Acme {
             let before = self.tls.certificate();
             self.pause = self.order(app, listen).await.err();
             if self.tls.certificate() != before {
-                (self.advice, self.advice_due) = (None, now() + ASK_EVERY_S);
+                self.advice = None;
+                self.advice_due = now() + ASK_EVERY_S;
             }
             match &self.pause {
                 Some(pause) => self
@@ -160,7 +162,8 @@ impl Acme {
         };
         self.advice_due = now() + ASK_EVERY_S;
         if let Some((advice, again_s)) = renewal_info::ask(&self.folder, &certificate).await {
-            (self.advice, self.advice_due) = (Some(advice), now() + again_s);
+            self.advice = Some(advice);
+            self.advice_due = now() + again_s;
         }
     }
 
@@ -186,14 +189,16 @@ impl Acme {
     /// Each step first stores the pause that its failure would cause, so a bridge that keeps crashing does not use up the
     /// authority's limits. That also shows that the folder could keep a certificate.
     async fn order(&self, app: &App, listen: SocketAddr) -> Result<(), Pause> {
-        let (host, authority) = (&self.settings.host, self.settings.directory.host());
+        let host = &self.settings.host;
+        let authority = self.settings.directory.host();
         match self.tls.renews_at() {
             Some(_) => tracing::info!("renewing the certificate for {host} at {authority}"),
             None => tracing::info!(
                 "ordering a certificate for {host} from {authority}; the web app opens when it has arrived"
             ),
         }
-        let (turn, http) = (Turn::take(app).await, Http::default());
+        let turn = Turn::take(app).await;
+        let http = Http::default();
         let pause = |reason| Pause::after(self.pause.as_ref(), reason, http.asked_pause_s(), now());
         let explained = async |error: OrderError| pause(error.explain(listen).await);
         let account = async {
@@ -213,7 +218,8 @@ impl Acme {
             turn: &turn,
         };
         let interrupted = pause(INTERRUPTED.to_owned()).longest();
-        let (mut outcome, mut shortfall) = (self.obtain(&account, &wish, &interrupted).await, None);
+        let mut outcome = self.obtain(&account, &wish, &interrupted).await;
+        let mut shortfall = None;
         // A name that leads nowhere must not keep the bridge from serving the shared one.
         let is_advised = self
             .advice
@@ -282,7 +288,8 @@ impl Acme {
 
     /// Returns what is wrong, for the log and the alarm.
     fn failure(&self) -> Option<String> {
-        let (host, reason) = (&self.settings.host, &self.pause.as_ref()?.reason);
+        let host = &self.settings.host;
+        let reason = &self.pause.as_ref()?.reason;
         let end = date(self.tls.expires());
         Some(match self.tls.renews_at() {
             Some(_) => {
@@ -321,8 +328,10 @@ impl Acme {
 
     /// Tells the operator whether https works, and what comes next.
     fn log_state(&self) {
-        let (host, now) = (&self.settings.host, now());
-        let (end, next) = (date(self.tls.expires()), self.wait_s());
+        let host = &self.settings.host;
+        let now = now();
+        let end = date(self.tls.expires());
+        let next = self.wait_s();
         let (Some(pause), Some(failure)) = (&self.pause, self.failure()) else {
             let renewal = date(now + next);
             tracing::info!(

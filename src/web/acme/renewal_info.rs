@@ -38,7 +38,8 @@ pub(super) async fn ask(
         .inspect_err(|error| tracing::debug!(%error, "no renewal information"))
         .ok()?;
     let window = &info.suggested_window;
-    let (start, end) = (window.start.unix_timestamp(), window.end.unix_timestamp());
+    let start = window.start.unix_timestamp();
+    let end = window.end.unix_timestamp();
     // A time in the window that differs between bridges, and stays the same for one.
     let hash = blake3::hash(certificate);
     let share = i64::from(hash.as_bytes()[0]);

@@ -75,10 +75,12 @@ impl Drop for Turn<'_> {
 pub(super) fn challenge_source(app: Weak<App>, own_host: Option<String>) -> ChallengeSource {
     let last = Arc::new(Mutex::new((Instant::now(), Vec::new())));
     ChallengeSource(Box::new(move |host| {
-        let (app, last) = (app.clone(), Arc::clone(&last));
+        let app = app.clone();
+        let last = Arc::clone(&last);
         let is_shared = own_host.as_ref() != Some(&host);
         Box::pin(async move {
-            let (app, arrived) = (app.upgrade()?, Instant::now());
+            let app = app.upgrade()?;
+            let arrived = Instant::now();
             let own = lock(&app.cluster.order).clone();
             let digest = find(own.as_slice(), &host);
             if digest.is_some() || !is_shared {

@@ -83,10 +83,8 @@ impl<'a> Hook<'a> {
         self.session.ask(joining(self.room.clone())).await?;
         let key = self.hash(&[]);
         let attempt = self.memory.attempt(key, body, Instant::now());
-        let (is_urgent, surprise) = (
-            self.paged.pages_for_text(&notice),
-            self.paged.surprise(&notice),
-        );
+        let is_urgent = self.paged.pages_for_text(&notice);
+        let surprise = self.paged.surprise(&notice);
         match notice {
             HookNotice::Text(parts)
             | HookNotice::Urgent(parts)

@@ -80,13 +80,12 @@ impl Incident<'_> {
         let (hook, Some(leading)) = (self.hook, plan.leading) else {
             return Ok(Shown::Done);
         };
-        let (news, earlier, pages) = (
-            leading.clone(),
-            plan.current
-                .as_ref()
-                .map_or(Vec::new(), |nonce| self.earlier_names(nonce)),
-            hook.paged.pages_for(leading),
-        );
+        let news = leading.clone();
+        let earlier = plan
+            .current
+            .as_ref()
+            .map_or(Vec::new(), |nonce| self.earlier_names(nonce));
+        let pages = hook.paged.pages_for(leading);
         let text = self
             .compose(move |report| report.message(Some(&news), &earlier))
             .await?;
@@ -132,7 +131,8 @@ impl Incident<'_> {
             self.record(message, alerts.clone(), false).await?;
         }
         for (message, ending) in &plan.ended {
-            let (earlier, ended) = (self.earlier_names(&message.nonce), ending.clone());
+            let earlier = self.earlier_names(&message.nonce);
+            let ended = ending.clone();
             let text = self.compose(move |report| match ended {
                 _ if !is_shown => report.message(None, &earlier),
                 Ending::Resolved(alert) => report.message_of_resolved(&alert, &earlier),
@@ -162,7 +162,8 @@ impl Incident<'_> {
         text: &str,
         continued: bool,
     ) -> Result<bool, HttpError> {
-        let (hook, nonce) = (self.hook, self.end_nonce(message));
+        let hook = self.hook;
+        let nonce = self.end_nonce(message);
         let ending = hook.session.ask(request::EndAlerts {
             room: hook.room.clone(),
             group: self.report.group.clone(),
@@ -189,7 +190,8 @@ impl Incident<'_> {
         on: bool,
     ) -> Result<(), HttpError> {
         for alerts in alerts.chunks(RECORDED_ALERTS_MAX) {
-            let (room, group) = (self.hook.room.clone(), self.report.group.clone());
+            let room = self.hook.room.clone();
+            let group = self.report.group.clone();
             let asked = request::RecordAlerts {
                 room,
                 group,
@@ -217,7 +219,8 @@ impl Incident<'_> {
         &self,
         write: impl FnOnce(&Report) -> String + Send + 'static,
     ) -> Result<String, HttpError> {
-        let (report, bots) = (Arc::clone(&self.report), self.hook.bots.clone());
+        let report = Arc::clone(&self.report);
+        let bots = self.hook.bots.clone();
         let text =
             tokio::task::spawn_blocking(move || without_bot_mentions(&write(&report), &bots)).await;
         text.map_err(|_| HttpError::new(ErrorCode::Internal, "the alerts could not be shown"))

@@ -103,7 +103,8 @@ impl<'a> Upload<'a> {
         read: impl FnOnce(&HeaderMap, String) -> Result<T, HttpError> + Send + 'static,
         turn: Option<OwnedSemaphorePermit>,
     ) -> Result<T, HttpError> {
-        let (headers, bytes) = (self.headers.clone(), self.bytes);
+        let headers = self.headers.clone();
+        let bytes = self.bytes;
         let parsed = tokio::task::spawn_blocking(move || {
             // The turn lasts as long as the memory is in use, even if the sender hangs up.
             let _turn = turn;

@@ -57,7 +57,8 @@ pub(super) fn parse(text: &str, limits: Limits) -> Result<Parsed, serde_json::Er
 }
 
 fn parse_strictly(text: &str, limits: Limits) -> Result<Parsed, serde_json::Error> {
-    let (mut used, mut input) = (Usage::default(), serde_json::Deserializer::from_str(text));
+    let mut used = Usage::default();
+    let mut input = serde_json::Deserializer::from_str(text);
     let json = Reader {
         limits,
         used: &mut used,
@@ -70,7 +71,8 @@ fn parse_strictly(text: &str, limits: Limits) -> Result<Parsed, serde_json::Erro
 
 fn with_escaped_controls(text: &str) -> String {
     let mut result = String::with_capacity(text.len());
-    let (mut is_in_string, mut is_escaped) = (false, false);
+    let mut is_in_string = false;
+    let mut is_escaped = false;
     for c in text.chars() {
         match c {
             ..' ' if is_in_string => result.push_str(&format!("\\u{:04x}", u32::from(c))),

@@ -145,7 +145,9 @@ mod tests {
 
     #[test]
     fn the_same_body_is_a_retry_for_one_minute_if_it_was_not_delivered() {
-        let (memory, hash, start) = (Memory::default(), blake3::hash(b"down"), Instant::now());
+        let memory = Memory::default();
+        let hash = blake3::hash(b"down");
+        let start = Instant::now();
         let number = |seconds| {
             memory
                 .attempt(hash, hash, start + Duration::from_secs(seconds))
@@ -158,7 +160,8 @@ mod tests {
 
     #[test]
     fn groups_that_are_no_longer_reported_are_forgotten() {
-        let (memory, group) = (Memory::default(), |n: usize| blake3::hash(&n.to_le_bytes()));
+        let memory = Memory::default();
+        let group = |n: usize| blake3::hash(&n.to_le_bytes());
         (0..=2 * MESSAGES_MIN).for_each(|n| memory.note_left_out(group(n), 7));
         assert_eq!(
             [0, MESSAGES_MIN].map(|n| memory.left_out(&group(n))),

@@ -163,9 +163,11 @@ fn an_alert_has_its_severity_its_description_and_its_runbook() {
 
 #[test]
 fn each_line_of_a_group_has_what_tells_its_alert_apart() {
-    let (mut first, mut second) = (alert("db1"), alert("db2"));
+    let mut first = alert("db1");
+    let mut second = alert("db2");
     first["values"] = json!({"A": 97});
-    (second["status"], second["endsAt"]) = (json!("resolved"), json!("2026-12-24T11:02:00Z"));
+    second["status"] = json!("resolved");
+    second["endsAt"] = json!("2026-12-24T11:02:00Z");
     let text =
         shown(json!({"title": "[FIRING:1]", "message": "Call storage", "alerts": [first, second]}));
     let expected = "(critical)\nCall storage\n\\*nearly\\* full\njob=disks\n\
@@ -184,7 +186,8 @@ fn a_large_group_has_whole_lines_and_counts_the_rest() {
     for (count, truncated) in [(30, 0), (2, 28), (5_000, 0)] {
         let alerts: Vec<Value> = (0..count).map(with_graph).collect();
         let text = shown(json!({"alerts": alerts, "truncatedAlerts": truncated}));
-        let (total, listed) = (count + truncated, text.matches("x)\n").count());
+        let total = count + truncated;
+        let listed = text.matches("x)\n").count();
         assert!(text.starts_with(&format!("🔥 firing ({total})")), "{text}");
         assert!(
             text.contains(&format!("- … and {} more\n", total - listed)),

@@ -325,7 +325,9 @@ mod tests {
     #[test]
     fn only_a_verified_address_claims_an_imported_person_and_only_if_the_operator_wants_that() {
         let address = |claims_imported, flag: bool| {
-            let (allow, admin, external) = (vec![Rule::Any], Vec::new(), Vec::new());
+            let allow = vec![Rule::Any];
+            let admin = Vec::new();
+            let external = Vec::new();
             let rules = Rules {
                 allow,
                 admin,

@@ -82,7 +82,8 @@ impl Issuer {
     }
 
     pub fn document_url(&self) -> Url {
-        let (mut url, path) = (self.url.clone(), self.url.path().trim_end_matches('/'));
+        let mut url = self.url.clone();
+        let path = self.url.path().trim_end_matches('/');
         url.set_path(&format!("{path}/.well-known/openid-configuration"));
         url
     }

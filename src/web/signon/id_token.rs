@@ -129,7 +129,8 @@ mod tests {
 
     impl Signer {
         fn new() -> Signer {
-            let (algorithm, random) = (&ECDSA_P256_SHA256_FIXED_SIGNING, SystemRandom::new());
+            let algorithm = &ECDSA_P256_SHA256_FIXED_SIGNING;
+            let random = SystemRandom::new();
             let document = EcdsaKeyPair::generate_pkcs8(algorithm, &random).unwrap();
             Signer(EcdsaKeyPair::from_pkcs8(algorithm, document.as_ref(), &random).unwrap())
         }
@@ -176,7 +177,8 @@ mod tests {
     #[test]
     fn each_claim_of_the_standard_is_checked() {
         use BadToken::{Audience, Issuer, Nonce, Time};
-        let (signer, now) = (Signer::new(), jsonwebtoken::get_current_timestamp());
+        let signer = Signer::new();
+        let now = jsonwebtoken::get_current_timestamp();
         let missing = |name: &str| Some(BadToken::Missing(name.to_owned()));
         for (claims, expected) in [
             (json!({}), None),
@@ -221,7 +223,9 @@ mod tests {
     #[test]
     fn only_a_listed_signing_key_counts_and_unusable_keys_do_no_harm() {
         use BadToken::{Signature, UnknownKey, Unreadable};
-        let (old, new, other) = (Signer::new(), Signer::new(), Signer::new());
+        let old = Signer::new();
+        let new = Signer::new();
+        let other = Signer::new();
         let keys = [
             json!({"kty": "OKP", "crv": "Ed25519", "x": "AA"}),
             json!({"kty": "RSA", "n": "not base64"}),

@@ -196,7 +196,8 @@ impl Provider {
     }
 
     async fn load_endpoints(&self) -> Result<Arc<Endpoints>, Failure> {
-        let (issuer, url) = (&self.client.issuer, self.client.issuer.document_url());
+        let issuer = &self.client.issuer;
+        let url = self.client.issuer.document_url();
         let document = read_json(&url, &fetch(&url, None, None).await?)?;
         let endpoints = issuer.endpoints(&document).map_err(Failure::unavailable)?;
         Ok(self.endpoints.set(endpoints))

@@ -221,7 +221,8 @@ impl<'a> Visit<'a> {
     }
 
     fn redirect(&self, to: &str, stage: Option<Stage>) -> Answer {
-        let (cookies, id) = (&self.signon.cookies, random()?);
+        let cookies = &self.signon.cookies;
+        let id = random()?;
         let cookie = stage.map(|stage| cookies.seal(self.scheme, &stage, id, now()));
         let cookie = AppendHeaders(cookie.map(|cookie| (header::SET_COOKIE, cookie)));
         let headers = [(header::LOCATION, to), (header::CACHE_CONTROL, "no-store")];

@@ -70,7 +70,8 @@ impl Bot {
 
     pub(super) async fn read_rooms(&mut self) -> Result<(), ApiError> {
         let answer::AppRooms { rooms, read } = self.ask(request::AppRooms {}).await?;
-        (self.rooms, self.may_read) = (rooms, read);
+        self.rooms = rooms;
+        self.may_read = read;
         Ok(())
     }
 
@@ -143,7 +144,8 @@ impl Bot {
         };
         if let Some(room) = by_id.or_else(by_name) {
             self.join(room).await?;
-            let (id, kind) = (ids::channel(&room.id), ChannelKind::Room(room.clone()));
+            let id = ids::channel(&room.id);
+            let kind = ChannelKind::Room(room.clone());
             return Ok(Channel {
                 id,
                 room: RoomRef::parse(&room.room)?,
@@ -154,7 +156,8 @@ impl Bot {
         if let Some(user) = by_id.or_else(|| Some(asked.strip_prefix('@')?.to_owned())) {
             self.check_reads()?;
             if let Some(uid) = People::find(self, [user]).await?.first() {
-                let (id, room) = (ids::direct(uid.as_str()), RoomRef::DirectUid(uid.clone()));
+                let id = ids::direct(uid.as_str());
+                let room = RoomRef::DirectUid(uid.clone());
                 return Ok(Channel {
                     id,
                     room,

@@ -47,7 +47,9 @@ async fn shared_with(call: &Call, user: Option<&Uid>) -> Result<Value, ApiError>
             format!("the types are: {}", TYPES.join(", ")),
         ));
     }
-    let (after, mut channels, mut next) = (arguments.user_cursor()?, Vec::new(), None);
+    let after = arguments.user_cursor()?;
+    let mut channels = Vec::new();
+    let mut next = None;
     let is_asked = |room: &&AppRoom| {
         has_type(if is_private(room) {
             "private_channel"
@@ -123,8 +125,10 @@ pub(super) async fn open(call: &Call) -> Result<Value, ApiError> {
 }
 
 pub(super) async fn members(call: &Call) -> Result<Value, ApiError> {
-    let (channel, limit) = (readable_channel(call).await?, call.arguments.limit()?);
-    let (room, after) = (channel.room, call.arguments.user_cursor()?);
+    let channel = readable_channel(call).await?;
+    let limit = call.arguments.limit()?;
+    let room = channel.room;
+    let after = call.arguments.user_cursor()?;
     let page = call
         .bot
         .ask(request::RoomMembers {
@@ -133,7 +137,8 @@ pub(super) async fn members(call: &Call) -> Result<Value, ApiError> {
             bounded: None,
         })
         .await?;
-    let (mut members, mut next) = (page.members, page.next);
+    let mut members = page.members;
+    let mut next = page.next;
     if members.len() > limit {
         members.truncate(limit);
         next = members.last().map(|member| member.uid.to_string());

@@ -37,11 +37,15 @@ struct Threads {
 /// Lists the messages that the room shows, the newest first. As at Slack, `oldest` without `latest` begins with the
 /// page that is closest to `oldest`, and the cursor leads to newer pages.
 pub(super) async fn history(call: &Call) -> Result<Value, ApiError> {
-    let (bot, channel) = (&call.bot, readable_channel(call).await?);
-    let (range, limit) = (Range::of(&call.arguments)?, call.arguments.limit()?);
+    let bot = &call.bot;
+    let channel = readable_channel(call).await?;
+    let range = Range::of(&call.arguments)?;
+    let limit = call.arguments.limit()?;
     let goes_forward = range.latest.is_none() && range.oldest.0 > 0;
     let mut reached = call.arguments.cursor(ids::parse_ts)?.or(range.latest);
-    let (mut found, mut threads, mut more) = (Vec::new(), Threads::default(), true);
+    let mut found = Vec::new();
+    let mut threads = Threads::default();
+    let mut more = true;
     for _ in 0..PAGES_MAX {
         let request = request::History {
             room: channel.room.clone(),
@@ -94,7 +98,8 @@ pub(super) async fn history(call: &Call) -> Result<Value, ApiError> {
 
 /// Lists a thread, the oldest first. As at Slack, each page begins with the first message.
 pub(super) async fn replies(call: &Call) -> Result<Value, ApiError> {
-    let (bot, channel) = (&call.bot, readable_channel(call).await?);
+    let bot = &call.bot;
+    let channel = readable_channel(call).await?;
     let range = Range::of(&call.arguments)?;
     let limit = call
         .arguments
@@ -104,7 +109,8 @@ pub(super) async fn replies(call: &Call) -> Result<Value, ApiError> {
         .thread_at(&channel, call.arguments.required_ts("ts")?)
         .await?;
     let read = async |after: Option<Ts>| {
-        let (room, id) = (channel.room.clone(), id.clone());
+        let room = channel.room.clone();
+        let id = id.clone();
         let page = bot.ask(request::Thread { room, id, after }).await;
         page.map(|page| (page.messages, page.more))
     };
@@ -145,7 +151,8 @@ pub(super) async fn replies(call: &Call) -> Result<Value, ApiError> {
 
 /// Returns a message with all its reactions.
 pub(super) async fn reactions(call: &Call) -> Result<Value, ApiError> {
-    let (bot, channel) = (&call.bot, readable_channel(call).await?);
+    let bot = &call.bot;
+    let channel = readable_channel(call).await?;
     let (id, _) = bot
         .message_at(&channel, call.arguments.required_ts("timestamp")?)
         .await?;
@@ -203,7 +210,8 @@ impl Threads {
                 };
                 if !first_times.contains_key(id) {
                     // Unlike `linked_message`, this also finds a deleted first message.
-                    let (room, id) = (channel.room.clone(), id.clone());
+                    let room = channel.room.clone();
+                    let id = id.clone();
                     let thread = bot
                         .ask(request::Thread {
                             room,
@@ -225,8 +233,8 @@ impl Threads {
         let thread = self.by_root.get(&message.id);
         let mut shown = view.message(message, thread.map(|_| message.ts));
         if let Some(first) = self.broadcasts.get(&message.id) {
-            (shown["subtype"], shown["thread_ts"]) =
-                (BROADCAST_SUBTYPE.into(), ids::ts(*first).into());
+            shown["subtype"] = BROADCAST_SUBTYPE.into();
+            shown["thread_ts"] = ids::ts(*first).into();
         }
         if let Some(thread) = thread {
             shown["reply_count"] = thread.replies.into();

@@ -19,9 +19,11 @@ const HASH_CHARS: usize = 26;
 /// If the text needs more messages than the post has, the rest follows as replies, which stay near the post.
 pub(super) async fn update(call: &Call) -> Result<Value, ApiError> {
     let (channel, ids) = own_post(call, "cant_update_message").await?;
-    let (bot, parts) = (&call.bot, texts(call).await?);
+    let bot = &call.bot;
+    let parts = texts(call).await?;
     edit(bot, &channel, &ids[0], &parts[0]).await?;
-    let (mut used, mut rest) = (1, &parts[1..]);
+    let mut used = 1;
+    let mut rest = &parts[1..];
     while let (Some(id), Some(text)) = (ids.get(used), rest.first()) {
         used += 1;
         if exists(edit(bot, &channel, id, text).await)? {
@@ -47,7 +49,8 @@ pub(super) async fn update(call: &Call) -> Result<Value, ApiError> {
         shown.push(sent.id);
     }
     delete_all(bot, &channel, &ids[used..]).await?;
-    let (ts, mut message) = (call.arguments.required("ts")?, own_message(call));
+    let ts = call.arguments.required("ts")?;
+    let mut message = own_message(call);
     for id in shown {
         broadcast_if_asked(call, id, &mut message).await?;
         // A post that is no reply cannot be broadcast, and the rest of its text stays in its thread.

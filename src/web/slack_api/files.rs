@@ -11,7 +11,8 @@ use super::uploads::UploadId;
 use super::{Call, ids};
 
 pub(super) async fn info(call: &Call) -> Result<Value, ApiError> {
-    let (bot, asked) = (&call.bot, call.arguments.required("file")?);
+    let bot = &call.bot;
+    let asked = call.arguments.required("file")?;
     bot.check_reads()?;
     let unknown = || {
         ApiError::new(
@@ -68,7 +69,8 @@ fn links(message: &Message) -> Vec<FileLink> {
 
 /// A bot sends its token to `url_private`. So that address is this bridge's, and never the one in the author's text.
 fn describe(bot: &Bot, message: &Message, link: &FileLink, id: String) -> Value {
-    let (name, seconds) = (link.name.as_str(), message.ts.0 / 1_000_000);
+    let name = link.name.as_str();
+    let seconds = message.ts.0 / 1_000_000;
     let url = bot
         .web_url()
         .ok()

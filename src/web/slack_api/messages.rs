@@ -147,10 +147,8 @@ pub(super) async fn to_markdown(bot: &Bot, message: &Value) -> Result<String, Ap
     slack_message(message, &mentioned);
     let users = mentioned.0.into_inner();
     let people = People::find(bot, users).await?;
-    let (view, bots) = (
-        MessageView { bot, people },
-        bot_names(&bot.session.session).await?,
-    );
+    let view = MessageView { bot, people };
+    let bots = bot_names(&bot.session.session).await?;
     Ok(convert_guarding_bots(message, &bots, |message| {
         slack_message(message, &view)
     }))

@@ -96,9 +96,8 @@ pub(super) async fn profile(call: &Call) -> Result<Value, ApiError> {
 
 /// An app that only sends finds only itself.
 pub(super) async fn bot_info(call: &Call) -> Result<Value, ApiError> {
-    let (bot, unknown) = (&call.bot, || {
-        ApiError::new("bot_not_found", "there is no such app")
-    });
+    let bot = &call.bot;
+    let unknown = || ApiError::new("bot_not_found", "there is no such app");
     let asked = call
         .arguments
         .text("bot")
@@ -148,7 +147,9 @@ pub(super) async fn list(call: &Call) -> Result<Value, ApiError> {
             ..Default::default()
         })
         .await?;
-    let (mut people, apps, mut next) = (page.people, page.apps, page.next);
+    let mut people = page.people;
+    let apps = page.apps;
+    let mut next = page.next;
     // Without a limit, Slack lists all that it can.
     let limit = call
         .arguments

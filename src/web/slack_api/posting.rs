@@ -55,7 +55,8 @@ pub(super) async fn post(call: &Call) -> Result<Value, ApiError> {
     let channel = bot
         .writable_channel(&arguments.required("channel")?)
         .await?;
-    let (parts, thread) = (texts(call).await?, arguments.ts("thread_ts")?);
+    let parts = texts(call).await?;
+    let thread = arguments.ts("thread_ts")?;
     let reply_to = match thread {
         Some(ts) => Some(bot.thread_at(&channel, ts).await?),
         None => None,
@@ -204,10 +205,8 @@ pub(super) fn split(markdown: &str) -> Result<Vec<Text>, ApiError> {
 }
 
 pub(super) fn own_message(call: &Call) -> Value {
-    let (uid, text) = (
-        call.bot.uid(),
-        call.arguments.text("text").unwrap_or_default(),
-    );
+    let uid = call.bot.uid();
+    let text = call.arguments.text("text").unwrap_or_default();
     json!({"type": "message", "user": ids::user(uid), "bot_id": ids::bot(uid), "text": text})
 }
 
@@ -258,8 +257,10 @@ mod tests {
 
     #[test]
     fn only_the_retry_of_a_failed_post_has_its_nonce() {
-        let (posts, call) = (UnconfirmedPosts::default(), blake3::hash(b"pong"));
-        let (failed, mut beside) = (posts.begin(call), posts.begin(call));
+        let posts = UnconfirmedPosts::default();
+        let call = blake3::hash(b"pong");
+        let failed = posts.begin(call);
+        let mut beside = posts.begin(call);
         let nonce = failed.nonce.clone();
         assert_ne!(beside.nonce, nonce);
         beside.is_confirmed = true;

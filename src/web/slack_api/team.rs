@@ -51,10 +51,8 @@ pub(super) async fn groups(call: &Call) -> Result<Value, ApiError> {
 
 pub(super) async fn group_members(call: &Call) -> Result<Value, ApiError> {
     call.bot.check_reads()?;
-    let (id, groups) = (
-        call.arguments.required("usergroup")?,
-        call.bot.ask(request::Groups {}).await?.groups,
-    );
+    let id = call.arguments.required("usergroup")?;
+    let groups = call.bot.ask(request::Groups {}).await?.groups;
     let group = groups.iter().find(|group| ids::group(&group.name) == id);
     let group = group.ok_or_else(|| {
         ApiError::new(

@@ -86,10 +86,8 @@ pub(super) async fn receive(
     else {
         return Err(tickets::expired());
     };
-    let (id, deadline) = (
-        UploadId::decode(&file).ok_or_else(tickets::expired)?,
-        app.tuning.body,
-    );
+    let id = UploadId::decode(&file).ok_or_else(tickets::expired)?;
+    let deadline = app.tuning.body;
     let bot = Bot::sign_in(app, caller, &headers, token, Presence::Hidden)
         .await
         .map_err(|error| error.refusal)?;
@@ -285,7 +283,9 @@ impl UploadId {
     }
 
     fn upload<'a>(&'a self, bot: &'a Bot, headers: &'a HeaderMap, room: &'a str) -> AppUpload<'a> {
-        let (app, caller, token) = (&bot.app, bot.caller, &bot.token);
+        let app = &bot.app;
+        let caller = bot.caller;
+        let token = &bot.token;
         AppUpload {
             app,
             caller,

@@ -149,7 +149,8 @@ fn warning_time(certificate: &X509Certificate) -> i64 {
 fn find_warnings(chain: &[&X509Certificate], now: i64) -> Vec<CertificateWarning> {
     let mut doubts = Vec::new();
     for one in without_root(chain) {
-        let (of, at) = (common_name(one.subject()), expiry(one));
+        let of = common_name(one.subject());
+        let at = expiry(one);
         let from = one.validity().not_before.timestamp();
         if at < now {
             doubts.push(CertificateWarning::Expired { of, at });

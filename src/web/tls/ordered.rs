@@ -86,10 +86,8 @@ impl Ordered {
             return Err("it is for another name");
         }
         let validity = own.validity();
-        let (from, until) = (
-            validity.not_before.timestamp(),
-            validity.not_after.timestamp(),
-        );
+        let from = validity.not_before.timestamp();
+        let until = validity.not_after.timestamp();
         let renews_at = until - (until - from) / 3;
         self.resolver.replace(LoadedCertificate {
             key: Arc::new(CertifiedKey::new(chain.certificates.clone(), key)),

@@ -55,7 +55,8 @@ fn load_files(
     key: impl AsRef<[u8]>,
 ) -> (TempDir, Result<Tls, TlsError>) {
     let folder = tempfile::tempdir().unwrap();
-    let (certificate_path, key_path) = (folder.path().join("c.pem"), folder.path().join("k.pem"));
+    let certificate_path = folder.path().join("c.pem");
+    let key_path = folder.path().join("k.pem");
     std::fs::write(&certificate_path, certificate).unwrap();
     std::fs::write(&key_path, key).unwrap();
     let loaded = Tls::load(&certificate_path, &key_path);
@@ -94,7 +95,9 @@ fn load_error(certificate: impl AsRef<[u8]>, key: impl AsRef<[u8]>) -> String {
 #[test]
 fn certificates_in_any_order_and_encoding_are_served_in_the_right_order() {
     let office = TestAuthority::new();
-    let (server, intermediate, key) = (&office.server, &office.intermediate, &office.key);
+    let server = &office.server;
+    let intermediate = &office.intermediate;
+    let key = &office.key;
     for (how, file) in [
         ("right", office.chain()),
         (
@@ -201,7 +204,8 @@ fn pem_section(label: &str) -> String {
 #[test]
 fn an_invalid_certificate_file_is_reported_with_advice() {
     let office = TestAuthority::new();
-    let (certificate, key) = (office.chain(), office.key.clone());
+    let certificate = office.chain();
+    let key = office.key.clone();
     for (certificate, words) in [
         (Vec::new(), "c.pem: the file is empty"),
         (b"hello".to_vec(), "c.pem: there is no certificate in it"),
@@ -242,7 +246,8 @@ fn an_invalid_certificate_file_is_reported_with_advice() {
 #[test]
 fn an_invalid_key_file_is_reported_with_advice() {
     let office = TestAuthority::new();
-    let (certificate, key) = (office.chain(), office.key.clone());
+    let certificate = office.chain();
+    let key = office.key.clone();
     let old_style = "-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\
         DEK-Info: AES-256-CBC,00\n\nAAAA\n-----END RSA PRIVATE KEY-----\n";
     for (key, words) in [
@@ -307,11 +312,10 @@ fn a_certificate_for_six_days_is_fresh_until_near_its_end() {
             date_time_ymd(1970, 1, 1)
                 + std::time::Duration::from_secs((super::now() + offset * 86_400).unsigned_abs())
         };
-        let (mut params, key) = (
-            certificate_params("chat", vec!["chat.example".to_owned()]),
-            KeyPair::generate().unwrap(),
-        );
-        (params.not_before, params.not_after) = (day(days_left - 6), day(days_left));
+        let mut params = certificate_params("chat", vec!["chat.example".to_owned()]);
+        let key = KeyPair::generate().unwrap();
+        params.not_before = day(days_left - 6);
+        params.not_after = day(days_left);
         let (_folder, tls) =
             load_files(params.self_signed(&key).unwrap().pem(), key.serialize_pem());
         assert_eq!(tls.unwrap().is_fresh(), is_fresh);

@@ -38,7 +38,8 @@ impl Framing {
         while self == Framing::Parts && frame.len() > PART_BYTES {
             let (part, rest) = frame.split_at(frame.floor_char_boundary(PART_BYTES));
             text_message(MORE_FOLLOWS, part, bytes)?;
-            (frame, last_prefix) = (rest, LAST_PART);
+            frame = rest;
+            last_prefix = LAST_PART;
         }
         text_message(last_prefix, frame, bytes)
     }

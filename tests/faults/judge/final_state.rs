@@ -142,7 +142,8 @@ fn nothing_is_doubled_or_out_of_order(node: &NodeSnapshot, found: &mut Vec<Viola
         }
         for pair in messages.windows(2) {
             if pair[0].position >= pair[1].position {
-                let (one, other) = (&pair[0].position, &pair[1].position);
+                let one = &pair[0].position;
+                let other = &pair[1].position;
                 let what = format!("{} shows {one} before {other} in {room}", node.name);
                 found.push(Violation::new("reordered", what));
             }
@@ -202,7 +203,8 @@ fn nodes_agree(one: &NodeSnapshot, other: &NodeSnapshot, found: &mut Vec<Violati
         .map(|event| ((event.position.origin.as_str(), event.position.seq), event))
         .collect();
     if one.log.len() != other.log.len() {
-        let (a, b) = (one.log.len(), other.log.len());
+        let a = one.log.len();
+        let b = other.log.len();
         found.push(Violation::new(
             "differ",
             format!("{names} hold {a} and {b} events"),
@@ -229,7 +231,8 @@ fn nodes_agree(one: &NodeSnapshot, other: &NodeSnapshot, found: &mut Vec<Violati
             found.push(Violation::new("differ", what));
         }
         if one.topics.get(room) != other.topics.get(room) {
-            let (a, b) = (one.topics.get(room), other.topics.get(room));
+            let a = one.topics.get(room);
+            let b = other.topics.get(room);
             let what = format!("{names} have topics {a:?} and {b:?} of {room}");
             found.push(Violation::new("differ", what));
         }

@@ -207,7 +207,8 @@ impl RoomView {
                 found.push(Violation::new("repeated", what));
             }
             if place > known.message.position && known.session == self.session && !in_page {
-                let (id, before) = (&shown.id, &known.message.position);
+                let id = &shown.id;
+                let before = &known.message.position;
                 let what = format!("in {}: {id} went from {before} back to {place}", self.room);
                 found.push(Violation::new("reordered", what));
             }

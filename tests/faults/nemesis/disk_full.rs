@@ -44,7 +44,8 @@ pub async fn fill_disk(world: &mut Cluster) -> Result<Option<Instant>> {
     world.log(format!("full-disk {name} has no room"));
     let begun = Instant::now();
     let hold = Duration::from_millis(world.rng.between(1_000, 3_000));
-    let (mut stored, mut refused) = (0, 0);
+    let mut stored = 0;
+    let mut refused = 0;
     while begun.elapsed() < hold || (refused == 0 && begun.elapsed() < REFUSAL_DEADLINE) {
         let length = if refused == 0 { LONG_TEXT_CHARS } else { 1 };
         match probe.send_message(world, length).await {

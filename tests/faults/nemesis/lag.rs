@@ -51,7 +51,8 @@ async fn write_in_bulk(recorder: &Recorder, node: usize) -> Result<(), Connectio
     for first in (0..LAG_EVENTS).step_by(IN_FLIGHT as usize) {
         let mut unanswered = std::collections::HashMap::new();
         for number in first..first + IN_FLIGHT {
-            let (nonce, text) = (number.to_string(), format!("message {number}"));
+            let nonce = number.to_string();
+            let text = format!("message {number}");
             let re = wire
                 .send(json!({"type": "send", "room": BULK_ROOM, "nonce": nonce, "text": text}))
                 .await?;

@@ -31,7 +31,8 @@ const RETRY_PAUSE: Duration = Duration::from_millis(50);
 
 pub async fn restore_before_late_peers(world: &mut Cluster) -> Result<Option<Instant>> {
     let at = world.random_node();
-    let (name, data) = (world.nodes[at].name.clone(), world.nodes[at].disk.data());
+    let name = world.nodes[at].name.clone();
+    let data = world.nodes[at].disk.data();
     let backup = world.nodes[at].disk.copy_name("chat-backup");
     let mut user = User::new(format!("gone{}", world.faults.len()));
     wait_for_sign_in(at, &mut user, true).await?;
@@ -110,7 +111,8 @@ pub(super) async fn wait_for_sign_in(node: usize, user: &mut User, succeeds: boo
 
 /// Tries to sign in again and again, and returns whether that ever succeeds.
 async fn gets_in(node: usize, user: &mut User, time: Duration) -> bool {
-    let (until, mut got_in) = (Instant::now() + time, false);
+    let until = Instant::now() + time;
+    let mut got_in = false;
     while Instant::now() < until {
         got_in |= Connection::open(network::client_address(node), user)
             .await

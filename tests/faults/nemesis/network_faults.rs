@@ -9,7 +9,8 @@ use crate::network::{self, NetworkFault};
 
 pub async fn partition(world: &mut Cluster) -> Result<Option<Instant>> {
     let (one, other) = world.two_random_nodes();
-    let (a, b) = (network::node_name(one), network::node_name(other));
+    let a = network::node_name(one);
+    let b = network::node_name(other);
     let cuts = [NetworkFault::FromNode(other), NetworkFault::ToNode(other)];
     cut(
         world,
@@ -22,7 +23,8 @@ pub async fn partition(world: &mut Cluster) -> Result<Option<Instant>> {
 
 pub async fn one_way(world: &mut Cluster) -> Result<Option<Instant>> {
     let (one, other) = world.two_random_nodes();
-    let (a, b) = (network::node_name(one), network::node_name(other));
+    let a = network::node_name(one);
+    let b = network::node_name(other);
     let cuts = [NetworkFault::FromNode(other)];
     cut(
         world,

@@ -35,7 +35,8 @@ pub fn webp(input: &[u8]) {
 }
 
 pub fn heif(input: &[u8]) {
-    let (file, mut copy) = (file_with(input), Vec::new());
+    let file = file_with(input);
+    let mut copy = Vec::new();
     // An error would tell the sender that the disk is full.
     let finding = location::find(&file).unwrap();
     location::copy_with(&file, finding.blanks, &mut copy).unwrap();

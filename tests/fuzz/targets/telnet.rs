@@ -13,7 +13,8 @@ const LINE_BYTES_MAX: usize = 300;
 pub fn run(input: &[u8]) {
     let lines = split(input, usize::MAX);
     assert_eq!(lines, split(input, 1), "the lines depend on the packets");
-    let (mut mode, mut screen) = (TextMode::new(TimeZone::UTC, Ts(0)), Vec::new());
+    let mut mode = TextMode::new(TimeZone::UTC, Ts(0));
+    let mut screen = Vec::new();
     for line in lines {
         let Line::Text(line) = line else { continue };
         let _ = AnyRequest::decode(&line);
@@ -33,7 +34,8 @@ pub fn run(input: &[u8]) {
 }
 
 fn split(input: &[u8], packet_bytes: usize) -> Vec<Line> {
-    let (mut buffer, mut lines) = (LineBuffer::new(LINE_BYTES_MAX), Vec::new());
+    let mut buffer = LineBuffer::new(LINE_BYTES_MAX);
+    let mut lines = Vec::new();
     for mut packet in input.chunks(packet_bytes) {
         lines.extend(std::iter::from_fn(|| buffer.next(&mut packet)));
     }

@@ -107,7 +107,8 @@ async fn accounts_follow_their_provider_to_a_new_issuer_by_command_and_a_slash_c
         question["issuer"] = json!(issuer);
         ask_as_bridge(node.node.listen, b's', question).await
     };
-    let (former, new) = ("https://id.example/o", "https://sso.example");
+    let former = "https://id.example/o";
+    let new = "https://sso.example";
     at_issuer(former, json!({"name": "ann"})).await;
     assert!(at_issuer("https://id.example/o/", Value::Null).await["token"].is_string());
     assert_eq!(at_issuer(new, Value::Null).await["new"], true);

@@ -62,7 +62,8 @@ fn user_at(home: &Workspace, address: &str) -> Value {
 
 #[test]
 fn a_node_and_two_bridges_share_one_sign_in_which_survives_a_rotation() {
-    let (space, home) = (Workspace::new(), Workspace::new());
+    let space = Workspace::new();
+    let home = Workspace::new();
     let first = node(&space, "n1", b'a', &[]);
     let user = user_at(&home, &first.address());
     for _ in 0..2 {
@@ -115,7 +116,8 @@ fn a_bridge_whose_node_comes_too_late_for_the_proof_names_no_node() {
 
 #[test]
 fn a_copied_token_does_not_go_to_a_local_port_that_proves_no_key() {
-    let (space, copy) = (Workspace::new(), Workspace::new());
+    let space = Workspace::new();
+    let copy = Workspace::new();
     let own = node(&space, "n1", b'a', &[]);
     let user = user_at(&space, &own.address());
     std::fs::create_dir_all(copy.path(TOKENS)).unwrap();
@@ -129,7 +131,8 @@ fn a_copied_token_does_not_go_to_a_local_port_that_proves_no_key() {
         .lines()
         .next();
     let mut greeting: Value = serde_json::from_str(&line.unwrap().unwrap()).unwrap();
-    (greeting["tls"], greeting["server"]) = (Value::Null, json!("chat 0.1.0"));
+    greeting["tls"] = Value::Null;
+    greeting["server"] = json!("chat 0.1.0");
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap().to_string();
     let other = std::thread::spawn(move || {
@@ -148,7 +151,8 @@ fn a_copied_token_does_not_go_to_a_local_port_that_proves_no_key() {
 
 #[test]
 fn an_apps_token_goes_to_a_given_address_unless_that_proves_another_chat() {
-    let (space, home) = (Workspace::new(), Workspace::new());
+    let space = Workspace::new();
+    let home = Workspace::new();
     let own = node(&space, "n1", b'a', &[]);
     user_at(&space, &own.address());
     let app = space
@@ -221,8 +225,10 @@ fn a_bridge_signs_no_challenge_for_another_address() {
 
 #[test]
 fn the_terminal_is_one_user_at_all_addresses_of_its_chat_and_keeps_that_token_from_another() {
-    let (space, home) = (Workspace::new(), HomeDir::new());
-    let (own, other) = (node(&space, "n1", b'a', &[]), node(&space, "n2", b'b', &[]));
+    let space = Workspace::new();
+    let home = HomeDir::new();
+    let own = node(&space, "n1", b'a', &[]);
+    let other = node(&space, "n2", b'b', &[]);
     let (_bridge, url) = bridge(&space, &own, b'a', &[]);
     for address in [own.address(), other.address(), url, own.address()] {
         let arguments = ["--name", "ann", &address].map(str::to_owned);

@@ -20,10 +20,8 @@ struct Split {
 impl Split {
     async fn start() -> Split {
         let (one, two) = linked_pair().await;
-        let (mut olga, mut adam) = (
-            member(one.node.listen, "olga").await,
-            member(two.node.listen, "adam").await,
-        );
+        let mut olga = member(one.node.listen, "olga").await;
+        let mut adam = member(two.node.listen, "adam").await;
         shell(&one, rank("olga", "owner")).await;
         shell(&two, rank("adam", "administrator")).await;
         for room in ["design", "finance"] {
@@ -246,10 +244,8 @@ async fn a_required_second_factor_wins_against_a_later_concurrent_decision() {
 #[tokio::test]
 async fn a_session_that_skipped_the_second_factor_ends_with_all_that_it_has_added() {
     let mut chat = Split::start().await;
-    let (cut_off, password) = (
-        chat.two.node.listen,
-        json!({"name": "olga", "password": PASSWORD}),
-    );
+    let cut_off = chat.two.node.listen;
+    let password = json!({"name": "olga", "password": PASSWORD});
     chat.cut().await;
     Authenticator::set_up(&mut chat.olga).await;
     let mut thief = connect(cut_off, password.clone()).await;
@@ -357,7 +353,8 @@ async fn a_void_reset_link_and_a_second_password_take_over_no_account() {
 #[tokio::test]
 async fn a_void_reset_link_leaves_no_sign_on_link_and_no_second_factor_behind() {
     let mut chat = Split::start().await;
-    let (one, two) = (chat.one.node.listen, chat.two.node.listen);
+    let one = chat.one.node.listen;
+    let two = chat.two.node.listen;
     connect(one, invitation(&mut chat.olga, "vera", for_member()).await).await;
     let reset = json!({"type": "ticket", "for": "password", "user": "vera"});
     chat.cut().await;

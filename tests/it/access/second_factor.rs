@@ -177,7 +177,8 @@ async fn where_it_is_required_members_and_newcomers_set_it_up_to_get_in() {
 async fn the_data_holds_no_seed_and_no_recovery_code() {
     let node = TestNode::start().await;
     let (_ann, mut app) = ann_with_app(node.node.listen).await;
-    let (key, code) = (app.setup["key"].clone(), app.recovery_code());
+    let key = app.setup["key"].clone();
+    let code = app.recovery_code();
     for secret in [key.as_str().unwrap(), &code, &code.replace('-', "")] {
         assert!(files_with(data(&node), secret).is_empty(), "{secret}");
     }
@@ -186,10 +187,12 @@ async fn the_data_holds_no_seed_and_no_recovery_code() {
 #[tokio::test]
 async fn seeds_outlive_an_ordinary_change_of_the_secret() {
     let space = Workspace::new();
-    let (old, new) = (space.path("old"), space.path("new"));
+    let old = space.path("old");
+    let new = space.path("new");
     std::fs::write(&old, [b'o'; 32]).unwrap();
     std::fs::write(&new, [b'n'; 32]).unwrap();
-    let (old, new) = (path_str(&old), path_str(&new));
+    let old = path_str(&old);
+    let new = path_str(&new);
     let node = space.node("n1", &["--secret-file", old]);
     let (_, app) = ann_with_app(node.address().parse().unwrap()).await;
     node.stop();

@@ -116,10 +116,8 @@ async fn removing_a_room_demotes_no_full_member_and_a_demotion_says_what_it_cost
 async fn people_delete_their_messages_where_they_may_no_longer_write() {
     let mut team = Team::start().await;
     team.bob.join("launch").await;
-    let (own, other) = (
-        team.bob.say("launch", "a password").await,
-        team.bob.say("launch", "another").await,
-    );
+    let own = team.bob.say("launch", "a password").await;
+    let other = team.bob.say("launch", "another").await;
     let direct = team.cleo.say("@bob", "a password").await;
     team.run(&["room", "archive", "launch"]).assert_success();
     accepted(

@@ -73,7 +73,8 @@ async fn two_days_ago(space: &Workspace, days: u32) -> ([Value; 2], Value) {
         ..Tuning::default()
     };
     let node = Node::start_tuned(config, tuning).await.unwrap();
-    let (at, data) = (node.listen, space.path("n1"));
+    let at = node.listen;
+    let data = space.path("n1");
     let mut olga = member(at, "olga").await;
     at_shell(
         &data,
@@ -245,7 +246,8 @@ impl Scene {
     }
 
     async fn works(&mut self, row: &str) -> bool {
-        let (at, credentials) = (self.address(), &self.credentials);
+        let at = self.address();
+        let credentials = &self.credentials;
         match row {
             "tokens of other devices" => self.lets_in(json!({"token": credentials.token})).await,
             "file cookies" => {
@@ -290,7 +292,8 @@ impl Scene {
 
     /// Checks that exactly the credentials work whose cell is `stays`. After `undo`, those that pause must work again.
     async fn assert_column(mut self, column: &str, undo: Option<Value>) {
-        let (mut wanted, mut seen) = (cells_of(column), Vec::new());
+        let mut wanted = cells_of(column);
+        let mut seen = Vec::new();
         // A sign-on ends a lapse, so it is tried last.
         wanted.sort_by_key(|(row, _)| [FIRST_LINK, PASSWORD_LINK].contains(row));
         for (row, _) in &wanted {

@@ -79,10 +79,8 @@ async fn an_administrators_addition_replaces_the_token() {
 #[tokio::test]
 async fn across_a_partition_an_addition_undoes_neither_a_removal_nor_a_new_token() {
     let (one, two) = linked_pair().await;
-    let (mut here, mut there) = (
-        Client::connect(one.node.listen).await,
-        Client::connect(two.node.listen).await,
-    );
+    let mut here = Client::connect(one.node.listen).await;
+    let mut there = Client::connect(two.node.listen).await;
     here.user_join(json!({"name": "bob"})).await;
     accepted(&mut here, json!({"type": "password", "new": PASSWORD})).await;
     wait_agreed(&[&one, &two]).await;

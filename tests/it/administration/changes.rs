@@ -39,7 +39,8 @@ async fn a_risky_change_waits_for_its_confirmation_and_is_stored_once() {
     let mut team = Team::start().await;
     apply(&mut team.olga, new_app("robot", "webhook", &["ops"])).await;
     for (change, sets_value) in risky_changes() {
-        let (before, asked) = (team.stored(), attempt(&mut team.olga, &change, false).await);
+        let before = team.stored();
+        let asked = attempt(&mut team.olga, &change, false).await;
         assert!(
             asked["question"].is_object() && team.stored() == before,
             "{change}: {asked}"
@@ -155,11 +156,9 @@ async fn bad_input_gets_an_error_and_changes_nothing() {
 #[tokio::test]
 async fn a_guest_who_takes_a_name_after_the_question_does_not_stay() {
     let node = TestNode::start().await;
-    let (mut olga, mut sam, mut other) = (
-        ranked(&node, "olga", "owner").await,
-        node.connect().await,
-        node.connect().await,
-    );
+    let mut olga = ranked(&node, "olga", "owner").await;
+    let mut sam = node.connect().await;
+    let mut other = node.connect().await;
     sam.user_join(json!({"name": "sam"})).await;
     let asked = attempt(
         &mut olga,

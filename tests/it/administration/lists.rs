@@ -67,11 +67,9 @@ async fn small_pages_give_the_same_rows_as_one_page() {
                     .map(|it| it["cells"][0].clone()),
             )
         };
-        let (whole, mut paged, mut after) = (
-            accepted(&mut team.olga, json!({"type": "admin_list", "list": list})).await,
-            Vec::new(),
-            Value::Null,
-        );
+        let whole = accepted(&mut team.olga, json!({"type": "admin_list", "list": list})).await;
+        let mut paged = Vec::new();
+        let mut after = Value::Null;
         while paged.is_empty() || !after.is_null() {
             let page = accepted(
                 &mut team.olga,
@@ -98,7 +96,8 @@ async fn looking_changes_nothing_and_shows_no_credential() {
     ] {
         secrets.push(apply(&mut team.olga, change).await);
     }
-    let (before, shown) = (team.stored(), everything(&mut team.olga).await);
+    let before = team.stored();
+    let shown = everything(&mut team.olga).await;
     assert_eq!(team.stored(), before);
     for expected in [
         "pager",

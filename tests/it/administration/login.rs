@@ -136,7 +136,8 @@ async fn a_login_at_another_address_replaces_the_previous_one() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_sign_in_of_another_chat_does_not_count_after_logout() {
-    let (team, elsewhere) = (Team::start().await, Workspace::new());
+    let team = Team::start().await;
+    let elsewhere = Workspace::new();
     let other = elsewhere.node("other", &[]);
     let address = other.address();
     let mut bob = Client::connect(address.parse().unwrap()).await;

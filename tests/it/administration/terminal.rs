@@ -22,7 +22,8 @@ fn choose(terminal: &mut Terminal, label: &str) {
             .lines()
             .position(|line| starts.iter().any(|it| line.starts_with(it)))
     };
-    let (plain, selected) = (format!("  {label}"), format!("› {label}"));
+    let plain = format!("  {label}");
+    let selected = format!("› {label}");
     terminal.wait_until(label, |screen| {
         row_of(screen, &[&plain, &selected]).is_some() && screen.contains("↑↓")
     });
@@ -45,7 +46,8 @@ fn choose(terminal: &mut Terminal, label: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_owner_bans_a_leaver_and_replaces_their_webhook() {
-    let (mut team, home) = (Team::start().await, HomeDir::new());
+    let mut team = Team::start().await;
+    let home = HomeDir::new();
     apply(&mut team.bob, new_app("pager", "webhook", &["ops"])).await;
     let mut olga = as_olga(&team, &home);
     olga.say("/admin");
@@ -65,7 +67,8 @@ async fn an_owner_bans_a_leaver_and_replaces_their_webhook() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_form_keeps_its_input_after_an_error() {
-    let (mut team, home) = (Team::start().await, HomeDir::new());
+    let mut team = Team::start().await;
+    let home = HomeDir::new();
     let mut olga = as_olga(&team, &home);
     olga.say("/admin invitations");
     choose(&mut olga, "Invite an external");
@@ -87,7 +90,8 @@ async fn a_form_keeps_its_input_after_an_error() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_sentence_does_not_confirm_the_replacement_of_an_app() {
-    let (mut team, home) = (Team::start().await, HomeDir::new());
+    let mut team = Team::start().await;
+    let home = HomeDir::new();
     apply(&mut team.bob, new_app("pager", "webhook", &["ops"])).await;
     let mut olga = as_olga(&team, &home);
     olga.say("/app pager ops");
@@ -105,7 +109,8 @@ async fn a_sentence_does_not_confirm_the_replacement_of_an_app() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_invitation_with_a_last_day_does_not_admit_a_full_member() {
-    let (mut team, home) = (Team::start().await, HomeDir::new());
+    let mut team = Team::start().await;
+    let home = HomeDir::new();
     let mut olga = as_olga(&team, &home);
     olga.say("/invite design until 2099-01-31");
     olga.wait_for_text("no room until");

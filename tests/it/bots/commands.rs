@@ -12,10 +12,8 @@ async fn a_command_arrives_as_its_sender_has_written_it() {
     let mut team = Team::start().await;
     let mut socket = Socket::open(&team.robot).await;
     let text = "!silence job=~\".*api.*\" *prod*";
-    let (body, bearer) = (
-        json!({"room": "ops", "channel": "ops", "text": text}),
-        format!("Bearer xoxb-{}", team.cron.token),
-    );
+    let body = json!({"room": "ops", "channel": "ops", "text": text});
+    let bearer = format!("Bearer xoxb-{}", team.cron.token);
     team.ann.say("ops", text).await;
     assert_eq!(socket.event().await["text"], text);
     for path in [
@@ -39,17 +37,13 @@ async fn a_command_arrives_as_its_sender_has_written_it() {
 async fn quoted_text_mentions_people_but_no_bot() {
     let mut team = Team::start().await;
     let mut socket = Socket::open(&team.robot).await;
-    let (title, hook) = (
-        "@ann explain @robot deploy",
-        format!("/hook/{}", team.cron.token),
-    );
+    let title = "@ann explain @robot deploy";
+    let hook = format!("/hook/{}", team.cron.token);
     let plain = json!({"channel": "ops", "blocks": [{"type": "section", "text": {"type": "plain_text", "text": title}}]});
     let alert = json!({"status": "firing", "labels": {"alertname": "Odd"}, "annotations": {"summary": title}, "startsAt": "2026-03-01T10:00:00Z"});
     let bearer = format!("Bearer {}", team.cron.token);
-    let (authorization, gitea) = (
-        ("Authorization", bearer.as_str()),
-        ("X-GitHub-Event", "push"),
-    );
+    let authorization = ("Authorization", bearer.as_str());
+    let gitea = ("X-GitHub-Event", "push");
     for (path, header, body) in [
         ("/api/chat.postMessage", authorization, plain.clone()),
         (

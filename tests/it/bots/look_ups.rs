@@ -9,7 +9,8 @@ use crate::web_support::request;
 #[tokio::test]
 async fn a_bot_looks_up_roles_groups_and_only_its_own_channels() {
     let mut team = Team::start().await;
-    let (robot, ann) = (team.robot.clone(), user_id(&team.ann));
+    let robot = team.robot.clone();
+    let ann = user_id(&team.ann);
     let bob = user_id(&ranked(&team.node, "bob", "member").await);
     for (user, is_admin, rooms) in [(&ann, true, json!(["ops"])), (&bob, false, json!([]))] {
         assert_eq!(
@@ -91,7 +92,8 @@ async fn a_bot_looks_up_roles_groups_and_only_its_own_channels() {
 #[tokio::test]
 async fn a_bot_reads_a_file_of_its_room_by_slacks_token_until_it_loses_the_room() {
     let mut team = Team::start().await;
-    let (robot, bridge) = (team.robot.clone(), team.bridge.address);
+    let robot = team.robot.clone();
+    let bridge = team.bridge.address;
     let mut socket = super::socket_mode::Socket::open(&robot).await;
     let bearer = |token| format!("Bearer xoxb-{token}");
     request(
@@ -149,7 +151,8 @@ async fn a_bot_reads_a_file_of_its_room_by_slacks_token_until_it_loses_the_room(
 #[tokio::test]
 async fn a_bot_finds_its_question_from_oldest_on_and_sees_who_has_approved_it() {
     let team = Team::start().await;
-    let (robot, mut times) = (&team.robot, Vec::new());
+    let robot = &team.robot;
+    let mut times = Vec::new();
     for text in ["staging?", "production?", "done"] {
         let mut posted = robot
             .call(

@@ -143,10 +143,8 @@ async fn ask_everything(client: &mut Client, rooms: &[&str], sent: &Value) -> St
 #[tokio::test]
 async fn a_bot_learns_nothing_of_another_room_and_an_app_that_only_sends_reads_nothing() {
     let mut team = Team::start().await;
-    let (mut robot, mut cron) = (
-        signed_in(&team, &team.robot).await,
-        signed_in(&team, &team.cron).await,
-    );
+    let mut robot = signed_in(&team, &team.robot).await;
+    let mut cron = signed_in(&team, &team.cron).await;
     accepted(&mut robot, json!({"type": "directory"})).await;
     accepted(
         &mut team.ann,

@@ -68,7 +68,8 @@ async fn a_bot_hears_of_messages_mentions_reactions_edits_and_deletions_in_its_r
         .as_str()
         .unwrap()
         .to_owned();
-    let (mut socket, ann) = (Socket::open(&team.robot).await, user_id(&team.ann));
+    let mut socket = Socket::open(&team.robot).await;
+    let ann = user_id(&team.ann);
     team.ann.say("finance", "@robot the takeover").await;
     let root = team.ann.say("ops", &format!("<@{me}> is no mention")).await;
     let event = socket.event().await;

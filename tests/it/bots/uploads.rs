@@ -31,13 +31,11 @@ async fn upload(app: &Api, path: &str, kind: &str, body: &str) -> Response {
 async fn a_graph_is_uploaded_at_one_bridge_and_sent_into_a_thread_at_another() {
     let mut team = Team::start().await;
     let other_bridge = bridge_to(&[team.node.node.listen]).await;
-    let (cron, there) = (
-        team.cron.clone(),
-        Api {
-            bridge: other_bridge.address,
-            ..team.cron.clone()
-        },
-    );
+    let cron = team.cron.clone();
+    let there = Api {
+        bridge: other_bridge.address,
+        ..team.cron.clone()
+    };
     let alert = cron
         .call(
             "chat.postMessage",

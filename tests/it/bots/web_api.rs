@@ -16,7 +16,8 @@ async fn a_tool_that_only_sends_posts_answers_itself_updates_and_deletes() {
             json!({"channel": "#ops", "text": "*syncing*"}),
         )
         .await;
-    let (channel, first) = (&posted["channel"], &posted["ts"]);
+    let channel = &posted["channel"];
+    let first = &posted["ts"];
     let reply = cron
         .call(
             "chat.postMessage",
@@ -88,7 +89,8 @@ async fn a_long_post_is_updated_and_deleted_as_one() {
 #[tokio::test]
 async fn history_pages_leave_replies_to_their_thread_and_name_people_by_id() {
     let mut team = Team::start().await;
-    let (robot, ann) = (team.robot.clone(), user_id(&team.ann));
+    let robot = team.robot.clone();
+    let ann = user_id(&team.ann);
     let root = team.ann.say("ops", "one").await;
     for text in ["first reply", "second reply"] {
         accepted(
@@ -164,7 +166,8 @@ async fn history_pages_leave_replies_to_their_thread_and_name_people_by_id() {
 #[tokio::test]
 async fn a_bot_lists_people_and_writes_to_one() {
     let mut team = Team::start().await;
-    let (robot, ann) = (team.robot.clone(), user_id(&team.ann));
+    let robot = team.robot.clone();
+    let ann = user_id(&team.ann);
     accepted(
         &mut team.ann,
         json!({"type": "profile", "full_name": "Ann Berg"}),
@@ -237,7 +240,8 @@ async fn each_wrong_call_gets_slacks_error_and_changes_nothing() {
     let mut team = Team::start().await;
     let of_ann = ts(&team.ann.say("ops", "hello").await);
     let token = team.ann.session["token"].as_str().unwrap().to_owned();
-    let (robot, cron) = (&team.robot, &team.cron);
+    let robot = &team.robot;
+    let cron = &team.cron;
     let person = Api {
         token,
         ..robot.clone()

@@ -23,11 +23,10 @@ async fn wait_for_texts(client: &mut Client, room: &str, expected: &[&str]) {
 
 #[tokio::test]
 async fn an_undone_import_leaves_all_nodes_keeps_what_people_wrote_and_can_come_again() {
-    let (space, (one, two)) = (Workspace::new(), linked_pair().await);
-    let (first, second) = (
-        &one.node.shared().config.data,
-        &two.node.shared().config.data,
-    );
+    let space = Workspace::new();
+    let (one, two) = linked_pair().await;
+    let first = &one.node.shared().config.data;
+    let second = &two.node.shared().config.data;
     let mut far = two.user_in("far", "ops").await;
     let export = slack_export(&space, &[]);
     let summary = import(&space, first, "slack", &export).await;
@@ -73,7 +72,8 @@ async fn an_undone_import_leaves_all_nodes_keeps_what_people_wrote_and_can_come_
 
 #[tokio::test]
 async fn an_undo_takes_only_its_own_run_with_its_rooms_and_unclaimed_people() {
-    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let space = Workspace::new();
+    let node = TestNode::start().await;
     let mut reader = node.user_in("reader", "ops").await;
     let earlier = import(&space, data(&node), "slack", &slack_export(&space, &[])).await;
     let more = [
@@ -127,7 +127,8 @@ async fn an_undo_takes_only_its_own_run_with_its_rooms_and_unclaimed_people() {
 
 #[tokio::test]
 async fn an_undo_keeps_the_people_of_an_export_that_came_again() {
-    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let space = Workspace::new();
+    let node = TestNode::start().await;
     let silent = [("b/users.json", r#"[{"id": "U4", "name": "silent"}]"#)];
     let export = slack_export(&space, &silent);
     let first = import(&space, data(&node), "slack", &export).await;
@@ -145,13 +146,15 @@ async fn an_undo_keeps_the_people_of_an_export_that_came_again() {
 
 #[tokio::test]
 async fn the_code_for_a_claim_still_works_after_an_undo() {
-    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let space = Workspace::new();
+    let node = TestNode::start().await;
     let summary = import(&space, data(&node), "slack", &slack_export(&space, &[])).await;
     let claimed = chat(&space, data(&node), &["claim", "ann", "--json"]).await;
     let answer: Value = serde_json::from_str(&claimed.assert_success()).unwrap();
     undo(&space, data(&node), run_of(&summary)).await;
 
-    let (mut ann, code) = (node.connect().await, &answer["ticket"]["ticket"]);
+    let mut ann = node.connect().await;
+    let code = &answer["ticket"]["ticket"];
     let session = sign_in(&mut ann, json!({"ticket": code, "password": PASSWORD})).await;
     assert_eq!(session["user"], "ann", "{session}");
     node.stop().await;

@@ -24,7 +24,8 @@ fn cookie(chat: &Chat, user: &Client) -> String {
 async fn somebody_outside_a_private_room_gets_the_answer_for_an_invented_link() {
     let chat = start_chat(&[]);
     let node = chat.node.address().parse().unwrap();
-    let (mut ann, mut carol) = (chat.user("ann").await, chat.user("carol").await);
+    let mut ann = chat.user("ann").await;
+    let mut carol = chat.user("carol").await;
     let mut dan = chat.user("dan").await;
     promote(&chat.data(), &mut dan, "dan", "owner").await;
     // The password has ended the first token.
@@ -34,7 +35,8 @@ async fn somebody_outside_a_private_room_gets_the_answer_for_an_invented_link() 
     room_with(&mut ann, &["carol"]).await;
     let file = at_node::post(node, &mut ann, LEADS, "a", b"the plan").await;
     let url = format!("{}{}", chat.url(), file.path);
-    let (token, cookie) = (bearer(&carol), cookie(&chat, &carol));
+    let token = bearer(&carol);
+    let cookie = cookie(&chat, &carol);
     for credentials in [&token, &cookie] {
         assert_eq!(curl(&["-H", credentials, &url]).body, b"the plan");
     }
@@ -58,9 +60,11 @@ async fn somebody_outside_a_private_room_gets_the_answer_for_an_invented_link() 
 async fn the_cookie_only_reads_files_and_ends_with_its_user() {
     let chat = start_chat(&[]);
     let node = chat.node.address().parse().unwrap();
-    let (mut ann, bob) = (chat.user("ann").await, chat.user("bob").await);
+    let mut ann = chat.user("ann").await;
+    let bob = chat.user("bob").await;
     let file = at_node::post(node, &mut ann, "@bob", "a", b"for bob").await;
-    let (url, cookie) = (format!("{}{}", chat.url(), file.path), cookie(&chat, &bob));
+    let url = format!("{}{}", chat.url(), file.path);
+    let cookie = cookie(&chat, &bob);
     assert_eq!(curl(&["-H", &cookie, &url]).body, b"for bob");
     assert_eq!(
         chat.put("a?room=ops&nonce=a", b"x", &["-H", &cookie])
@@ -85,7 +89,8 @@ async fn an_app_keeps_to_its_rooms_and_a_closed_chat_needs_a_sign_in() {
         let app = json!({"type": "app", "name": name, "rooms": ["ops"], "read": read});
         bearer_of(&at_shell(&chat.data(), app).await)
     };
-    let (reader, writer) = (app("reader", true).await, app("writer", false).await);
+    let reader = app("reader", true).await;
+    let writer = app("writer", false).await;
     assert_eq!(curl(&[&url]).status, 200);
     assert_eq!(curl(&["-H", &writer, &url]).status, 404);
     let elsewhere = chat.put("a?room=lobby&nonce=a", b"x", &["-H", &writer]);

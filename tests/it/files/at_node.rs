@@ -22,7 +22,8 @@ pub struct PostedFile {
 /// Sends the first line, and returns the connection and the node's answer.
 pub async fn open(node: SocketAddr, hello: Value) -> (TcpStream, Value) {
     let mut stream = BufReader::new(TcpStream::connect(node).await.unwrap());
-    let (hello, mut line) = (format!("{hello}\n"), String::new());
+    let hello = format!("{hello}\n");
+    let mut line = String::new();
     stream.read_line(&mut line).await.unwrap();
     stream.write_all(hello.as_bytes()).await.unwrap();
     line.clear();
@@ -40,7 +41,8 @@ pub async fn begin(node: SocketAddr, head: &str, body: &[u8]) -> TcpStream {
 }
 
 pub fn upload_head(user: &Client, room: &str, nonce: &str, size: usize) -> String {
-    let (room, bearer) = (room.replace('&', "%26"), bearer(user));
+    let room = room.replace('&', "%26");
+    let bearer = bearer(user);
     format!(
         "PUT /files/a.bin?room={room}&nonce={nonce} HTTP/1.1\r\n{bearer}\r\nContent-Length: {size}"
     )

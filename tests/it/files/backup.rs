@@ -9,7 +9,8 @@ use crate::people_support::accepted;
 use crate::programs::{ProgramOutput, path_str};
 
 fn backup(chat: &Chat, name: &str, more: &[&str]) -> ProgramOutput {
-    let (file, data) = (chat.space.path(name), chat.data());
+    let file = chat.space.path(name);
+    let data = chat.data();
     let arguments = [
         &["backup", path_str(&file), "--data", path_str(&data)],
         more,
@@ -21,7 +22,8 @@ fn backup(chat: &Chat, name: &str, more: &[&str]) -> ProgramOutput {
 #[tokio::test]
 async fn a_restored_node_serves_the_same_bytes_and_has_nothing_that_was_deleted() {
     let chat = start_chat(&[]);
-    let (node, mut ann) = (chat.node.address().parse().unwrap(), chat.user("ann").await);
+    let node = chat.node.address().parse().unwrap();
+    let mut ann = chat.user("ann").await;
     let mut files = Vec::new();
     for size in [0, 1 << 20, 2_500_000] {
         let file = at_node::post(node, &mut ann, "ops", &size.to_string(), &content(size)).await;
@@ -40,7 +42,8 @@ async fn a_restored_node_serves_the_same_bytes_and_has_nothing_that_was_deleted(
     let size_of = |name: &str| chat.space.path(name).metadata().unwrap().len();
     assert!(size_of("small") < 1 << 20);
 
-    let (file, folder) = (chat.space.path("all"), chat.space.path("n2"));
+    let file = chat.space.path("all");
+    let folder = chat.space.path("n2");
     let restore = ["restore", path_str(&file), "--data", path_str(&folder)];
     chat.space.run("chat", &restore).assert_success();
     assert!(size_of("n2/log.sqlite3") < 1 << 20, "the log has no files");
@@ -65,7 +68,8 @@ async fn an_older_log_keeps_the_files_of_the_messages_that_it_lacks() {
         is_marked(&chat.data())
     })
     .await;
-    let (file, folder) = (chat.space.path("early"), chat.space.path("n2"));
+    let file = chat.space.path("early");
+    let folder = chat.space.path("n2");
     let restore = ["restore", path_str(&file), "--data", path_str(&folder)];
     chat.space.run("chat", &restore).assert_success();
     std::fs::rename(chat.data().join("files"), folder.join("files")).unwrap();
@@ -97,7 +101,9 @@ fn a_backup_names_the_files_that_are_missing_or_damaged() {
 
 #[tokio::test]
 async fn an_export_links_to_its_files_and_an_import_brings_them_until_it_is_undone() {
-    let (old, new, bytes) = (start_chat(&[]), start_chat(&[]), content(2_500_000));
+    let old = start_chat(&[]);
+    let new = start_chat(&[]);
+    let bytes = content(2_500_000);
     let url = old.post("a%20b.bin", &bytes);
     old.post("empty", b"");
     let export = |format: &str| {
@@ -109,7 +115,8 @@ async fn an_export_links_to_its_files_and_an_import_brings_them_until_it_is_undo
     assert!(export("markdown").contains(&format!("(<saved/{path}>)")));
 
     let lines = old.write("chat.jsonl", export("json").as_bytes());
-    let (folder, data) = (old.space.path("saved"), new.data());
+    let folder = old.space.path("saved");
+    let data = new.data();
     let import = [
         "import",
         "json",

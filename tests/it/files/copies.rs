@@ -43,7 +43,8 @@ fn after_the_loss_of_its_node_a_download_continues_at_another() {
 #[tokio::test]
 async fn a_damaged_copy_is_not_served_but_replaced() {
     let (one, two) = linked_pair().await;
-    let (mut ann, bytes) = (one.user_in("ann", "ops").await, content(200_000));
+    let mut ann = one.user_in("ann", "ops").await;
+    let bytes = content(200_000);
     let file = at_node::post(one.node.listen, &mut ann, "ops", "a", &bytes).await;
     let copy = stored_in(&two.node.shared().config.data).remove(0);
     let mut damaged = bytes.clone();
@@ -71,10 +72,8 @@ async fn an_upload_during_a_partition_has_one_copy_and_gets_the_second_afterward
 #[tokio::test]
 async fn a_file_that_no_node_has_is_unavailable_and_listed_as_wanted() {
     let chat = start_chat(&[]);
-    let (kept, lost) = (
-        chat.post("kept", &content(2048)),
-        chat.post("lost", b"lost"),
-    );
+    let kept = chat.post("kept", &content(2048));
+    let lost = chat.post("lost", b"lost");
     let is_lost = |path: &&std::path::PathBuf| path_str(path).ends_with("-4");
     std::fs::write(stored_in(&chat.data()).iter().find(is_lost).unwrap(), "los").unwrap();
     assert_eq!(curl(&[&lost]).error(), (503, "unavailable".to_owned()));
@@ -93,8 +92,10 @@ fn list(space: &Workspace, data: &Path) -> String {
 async fn a_cache_counts_as_no_copy_and_drops_what_was_read_longest_ago() {
     let chat = start_chat(&["--copies", "2"]);
     let cache = join(&chat, "n2", &["--file-cache", "250kB", "--copies", "1"]);
-    let (address, data) = (cache.address().parse().unwrap(), chat.space.path("n2"));
-    let (mut ann, mut paths) = (chat.user("ann").await, Vec::new());
+    let address = cache.address().parse().unwrap();
+    let data = chat.space.path("n2");
+    let mut ann = chat.user("ann").await;
+    let mut paths = Vec::new();
     for (nonce, size) in [("a", 100_001), ("b", 100_002), ("c", 100_003)] {
         let node = chat.node.address().parse().unwrap();
         let file = at_node::post(node, &mut ann, "ops", nonce, &content(size)).await;
@@ -114,7 +115,8 @@ async fn only_an_administrator_gets_the_figures_of_all_nodes() {
     let chat = start_chat(&[]);
     let _other = join(&chat, "n2", &[]);
     chat.post("a", b"seven b");
-    let (mut ann, ask) = (chat.user("ann").await, json!({"type": "extra_figures"}));
+    let mut ann = chat.user("ann").await;
+    let ask = json!({"type": "extra_figures"});
     assert_eq!(ann.request(ask.clone()).await["code"], "forbidden");
     let token = std::fs::read_to_string(chat.data().join("admin-token")).unwrap();
     let mut admin = Client::connect(chat.node.address().parse().unwrap()).await;

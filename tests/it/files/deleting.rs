@@ -37,7 +37,8 @@ async fn a_deleted_file_and_its_preview_leave_a_node_that_was_down() {
 #[tokio::test]
 async fn an_edit_removes_only_the_file_whose_link_it_drops() {
     let node = TestNode::start().await;
-    let (address, mut ann) = (node.node.listen, node.user_in("ann", "ops").await);
+    let address = node.node.listen;
+    let mut ann = node.user_in("ann", "ops").await;
     let kept = at_node::post(address, &mut ann, "ops", "a", b"kept").await;
     let dropped = at_node::post(address, &mut ann, "ops", "b", b"dropped").await;
     for file in [&kept, &dropped] {

@@ -54,7 +54,8 @@ async fn only_a_reader_of_a_file_can_copy_it() {
 async fn a_sender_learns_whether_a_room_can_open_a_link() {
     let chat = start_chat(&[]);
     let (ann, _, private) = with_private_file(&chat).await;
-    let (open, _bob) = (chat.post("a.txt", b"a"), chat.user("bob").await);
+    let open = chat.post("a.txt", b"a");
+    let _bob = chat.user("bob").await;
     for (address, room, status) in [
         (&private, "ops", 403),
         (&private, "@bob", 403),
@@ -87,7 +88,8 @@ async fn an_app_copies_only_what_it_reads_and_asks_only_about_its_rooms() {
         let app = json!({"type": "app", "name": name, "rooms": ["ops"], "read": read});
         bearer_of(&at_shell(&chat.data(), app).await)
     };
-    let (reader, writer) = (app("reader", true).await, app("writer", false).await);
+    let reader = app("reader", true).await;
+    let writer = app("writer", false).await;
     let copied = chat.put(&copy_target(&file), b"", &["-H", &writer]);
     assert_eq!(copied.status, 404);
     let ask = |room: &str| curl(&["-I", &format!("{file}?readers={room}"), "-H", &reader]).status;
@@ -101,7 +103,8 @@ async fn an_external_member_counts_as_a_reader_until_their_removal() {
     let mut olga = chat.user("olga").await;
     promote(&chat.data(), &mut olga, "olga", "owner").await;
     let node = chat.node.address().parse().unwrap();
-    let (mut olga, mut cleo) = (Client::connect(node).await, Client::connect(node).await);
+    let mut olga = Client::connect(node).await;
+    let mut cleo = Client::connect(node).await;
     olga.user_join(json!({"name": "olga", "password": PASSWORD}))
         .await;
     accepted(&mut olga, json!({"type": "access", "access": "closed"})).await;

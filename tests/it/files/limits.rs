@@ -82,8 +82,10 @@ async fn asking_whether_a_file_would_be_taken_stores_nothing_and_costs_no_quota(
 #[tokio::test]
 async fn a_password_brings_a_quota_of_ones_own_only_in_an_invite_only_chat() {
     let chat = start_chat(&["--files-per-day", "100KiB"]);
-    let (node, bytes) = (chat.node.address().parse().unwrap(), content(100 << 10));
-    let (mut ann, mut olga) = (chat.user("ann").await, chat.user("olga").await);
+    let node = chat.node.address().parse().unwrap();
+    let bytes = content(100 << 10);
+    let mut ann = chat.user("ann").await;
+    let mut olga = chat.user("olga").await;
     at_node::post(node, &mut ann, "ops", "first", &bytes).await;
     accepted(&mut ann, json!({"type": "password", "new": PASSWORD})).await;
     let mut ann = Client::connect(node).await;
@@ -141,8 +143,10 @@ async fn wrong_names_nonces_and_options_are_refused_in_words() {
 #[tokio::test]
 async fn an_upload_that_breaks_off_leaves_nothing_and_its_repetition_gives_the_same_link() {
     let node = TestNode::start().await;
-    let (address, data) = (node.node.listen, &node.node.shared().config.data);
-    let (ann, bytes) = (node.user("ann").await, content(2 << 20));
+    let address = node.node.listen;
+    let data = &node.node.shared().config.data;
+    let ann = node.user("ann").await;
+    let bytes = content(2 << 20);
     let head = at_node::upload_head(&ann, "ops", "a", bytes.len());
     let half = at_node::begin(address, &head, &bytes[..1 << 20]).await;
     wait_until("a draft exists", async || stored_in(data).len() == 1).await;

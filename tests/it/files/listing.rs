@@ -27,7 +27,8 @@ fn nonces(answer: &Value) -> Vec<&str> {
 #[tokio::test]
 async fn a_room_lists_its_own_current_files_newest_first() {
     let node = TestNode::start().await;
-    let (mut ann, at) = (node.user_in("ann", "ops").await, node.node.listen);
+    let mut ann = node.user_in("ann", "ops").await;
+    let at = node.node.listen;
     let mut bob = node.user_in("bob", "ops").await;
     room_with(&mut ann, &[]).await;
     let mut posted = Vec::new();

@@ -44,7 +44,8 @@ fn export(files: &[(&str, &[u8])]) -> Vec<u8> {
 #[tokio::test]
 async fn attached_files_come_once_and_those_that_cannot_are_named() {
     let chat = start_chat(&["--file-max", "2MiB"]);
-    let (plain, report) = (image(ImageFormat::Jpeg, 40, 30), content(2 << 20));
+    let plain = image(ImageFormat::Jpeg, 40, 30);
+    let report = content(2 << 20);
     let photo = [&plain[..2], b"\xff\xe1\0\x08Berlin", &plain[2..]].concat();
     let film = content((2 << 20) + 1);
     let zip = export(&[
@@ -52,7 +53,8 @@ async fn attached_files_come_once_and_those_that_cannot_are_named() {
         ("report.bin", &report),
         ("film.mp4", &film),
     ]);
-    let (zip, data) = (chat.write("export.zip", &zip), chat.data());
+    let zip = chat.write("export.zip", &zip);
+    let data = chat.data();
     let import = |more: &[&str]| {
         let arguments = [
             &["import", "mattermost", &zip, "--data", path_str(&data)],

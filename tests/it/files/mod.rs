@@ -118,7 +118,8 @@ fn image(format: image::ImageFormat, width: u32, height: u32) -> Vec<u8> {
 
 /// Returns everything with content below a node's `files`: files, previews and drafts.
 pub fn stored_in(data: &Path) -> Vec<PathBuf> {
-    let (mut found, mut folders) = (Vec::new(), vec![data.join("files")]);
+    let mut found = Vec::new();
+    let mut folders = vec![data.join("files")];
     while let Some(folder) = folders.pop() {
         for entry in std::fs::read_dir(folder).into_iter().flatten().flatten() {
             match entry.metadata() {

@@ -19,7 +19,8 @@ fn newest_text(chat: &Chat) -> Value {
 #[test]
 fn a_file_goes_from_a_script_to_a_script_through_a_node_and_a_bridge() {
     let chat = start_chat(&[]);
-    let (bytes, name) = (content(3_000_000), "Größe (2) [final].pdf");
+    let bytes = content(3_000_000);
+    let name = "Größe (2) [final].pdf";
     let file = chat.write("source", &bytes);
     for (server, user) in [(chat.node.address(), "ann"), (chat.url(), "bob")] {
         let options = [
@@ -56,7 +57,8 @@ fn a_file_goes_from_a_script_to_a_script_through_a_node_and_a_bridge() {
 #[test]
 fn standard_input_and_an_empty_file_share_a_message() {
     let chat = start_chat(&[]);
-    let (node, empty) = (chat.node.address(), chat.write("empty.txt", b""));
+    let node = chat.node.address();
+    let empty = chat.write("empty.txt", b"");
     let files = ["--file", &empty, "--file", "-", "--file-name", "out.log"];
     let send = [&["send", "--node", &node, "--room", "ops"][..], &files].concat();
     chat.space
@@ -71,7 +73,8 @@ fn standard_input_and_an_empty_file_share_a_message() {
 #[test]
 fn a_wrong_command_line_or_a_missing_file_sends_nothing() {
     let chat = start_chat(&[]);
-    let (node, file) = (chat.node.address(), chat.write("a.txt", b"a"));
+    let node = chat.node.address();
+    let file = chat.write("a.txt", b"a");
     let send = |more: &[&str]| chat.run("send", &node, &[&["--room", "ops"], more].concat());
     send(&["--file", &file, "--file", "nowhere"]).assert_error(1, &["nowhere"]);
     send(&["--file", "-"]).assert_error(2, &["--file-name"]);

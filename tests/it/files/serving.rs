@@ -101,7 +101,8 @@ fn an_image_that_cannot_be_decoded_is_tried_once() {
 async fn a_nearly_full_disk_serves_an_image_and_makes_its_preview_later() {
     let chat = start_chat(&[]);
     let url = chat.post("a.png", &image(ImageFormat::Png, 20, 20));
-    let (path, mut node) = (url.replace(&chat.url(), ""), chat.node);
+    let path = url.replace(&chat.url(), "");
+    let mut node = chat.node;
     for (keep_free, status) in [("10000TiB", 503), ("0", 200)] {
         node.kill();
         node = chat.space.node("n1", &["--keep-free", keep_free]);

@@ -26,8 +26,10 @@ fn has_printed(terminal: &Terminal, bytes: &str) -> bool {
 
 #[test]
 fn files_go_in_through_a_node_and_come_out_through_a_bridge() {
-    let (chat, home) = (start_chat(&[]), HomeDir::new());
-    let (report, shot) = (content(300_000), image(ImageFormat::Png, 64, 32));
+    let chat = start_chat(&[]);
+    let home = HomeDir::new();
+    let report = content(300_000);
+    let shot = image(ImageFormat::Png, 64, 32);
     let path = chat.write("Größe (2) [final].pdf", &report);
     let script = format!("#!/bin/sh\nexec /bin/cat '{}'\n", chat.write("shot", &shot));
     let xclip = chat.write("xclip", script.as_bytes());
@@ -63,7 +65,8 @@ fn files_go_in_through_a_node_and_come_out_through_a_bridge() {
 
 #[test]
 fn the_desktop_gets_addresses_and_a_pdf_but_no_script_under_any_name() {
-    let (chat, home) = (start_chat(&[]), HomeDir::new());
+    let chat = start_chat(&[]);
+    let home = HomeDir::new();
     let opener = chat.write("xdg-open", b"#!/bin/sh\necho \"$@\" >> \"$HOME/opened\"\n");
     std::fs::set_permissions(opener, PermissionsExt::from_mode(0o755)).unwrap();
     let folder = chat.space.path("");
@@ -93,7 +96,8 @@ fn the_desktop_gets_addresses_and_a_pdf_but_no_script_under_any_name() {
 
 #[test]
 fn a_message_whose_file_was_not_uploaded_is_sent_after_the_next_start() {
-    let (chat, home) = (start_chat(&[]), HomeDir::new());
+    let chat = start_chat(&[]);
+    let home = HomeDir::new();
     let mut ann = open(&home, "ann", &chat.node.address(), &[]);
     ann.say("hello");
     ann.wait_for_text("hello ✓");
@@ -122,7 +126,8 @@ fn photo(orientation: u8) -> Vec<u8> {
 
 #[test]
 fn photos_of_all_orientations_are_upright() {
-    let (chat, home) = (start_chat(&[]), HomeDir::new());
+    let chat = start_chat(&[]);
+    let home = HomeDir::new();
     let mut bob = open(&home, "bob", &chat.node.address(), &[]);
     for orientation in 1..=8 {
         let name = format!("{orientation}.jpg");
@@ -138,7 +143,8 @@ fn photos_of_all_orientations_are_upright() {
 
 #[test]
 fn each_kind_of_terminal_gets_its_own_encoding_and_no_byte_of_a_file() {
-    let (chat, home) = (start_chat(&[]), HomeDir::new());
+    let chat = start_chat(&[]);
+    let home = HomeDir::new();
     let hostile = "\x1b]52;c;aGk=\x07\x1b[31;41mred\u{9b}6n";
     chat.post("notes.txt", hostile.as_bytes());
     let gif = [&image(ImageFormat::Gif, 900, 40), hostile.as_bytes()].concat();

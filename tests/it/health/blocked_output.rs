@@ -40,7 +40,8 @@ async fn a_node_and_a_bridge_serve_warn_and_stop_while_nobody_reads_their_logs()
 
 #[tokio::test(flavor = "multi_thread")]
 async fn chat_up_serves_and_stops_while_nobody_reads_its_output() {
-    let (space, (_reader, pipe)) = (Workspace::new(), full_pipe());
+    let space = Workspace::new();
+    let (_reader, pipe) = full_pipe();
     // The notice that it is ready goes to standard error, which the shell swaps with the blocked standard output.
     let up = space.command("chat", &[]);
     let script = r#"exec "$0" up --ports 0 --no-web --ready-fd 2 3>&1 1>&2 2>&3"#;

@@ -61,7 +61,8 @@ impl Scene {
     }
 
     fn add_webhook(&self) {
-        let (data, url) = (self.space.path("n1"), self.service.url("hook"));
+        let data = self.space.path("n1");
+        let url = self.service.url("hook");
         let place = ["forward", "bot", "--room", "ops", "--data", path_str(&data)];
         let receiver = ["--to", &url, "--allow", "127.0.0.1"];
         self.space

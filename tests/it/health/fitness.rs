@@ -53,7 +53,8 @@ async fn a_bridge_leaves_a_hung_disk_with_the_waiting_message_and_does_not_come_
 #[tokio::test(flavor = "multi_thread")]
 async fn the_only_node_tells_its_clients_the_load_balancer_and_the_owners_phone_that_its_disk_hangs()
  {
-    let (space, service) = (Workspace::new(), Service::start().await);
+    let space = Workspace::new();
+    let service = Service::start().await;
     let options = [
         "--push-allow",
         "127.0.0.0/8",

@@ -70,7 +70,8 @@ async fn each_night_has_a_backup_and_only_the_nodes_own_old_ones_are_removed() {
 #[tokio::test(flavor = "multi_thread")]
 async fn incomplete_backups_are_an_alarm_and_do_not_replace_the_last_complete_one() {
     let space = Workspace::new();
-    let (folder, key) = (space.path("backups"), space.path("key"));
+    let folder = space.path("backups");
+    let key = space.path("key");
     fs::write(&key, "a key").unwrap();
     let settings =
         format!("[node]\nbackup-dir = {folder:?}\nbackup-keep = 1\n[web]\ntls-key = {key:?}\n");
@@ -166,7 +167,9 @@ fn one_file_brings_back_the_settings_and_the_files_that_they_name() {
          [web]\noidc-secret-file = {password:?}\n"
     );
     let n1 = node_with_settings(&space, &settings);
-    let (data, whole, bare) = (space.path("n1"), space.path("whole"), space.path("bare"));
+    let data = space.path("n1");
+    let whole = space.path("whole");
+    let bare = space.path("bare");
     let back_up = |file: &Path, more: &[&str]| {
         let arguments = ["backup", path_str(file), "--data", path_str(&data)];
         space

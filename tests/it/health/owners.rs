@@ -14,7 +14,8 @@ async fn three_nodes(space: &Workspace, options: &[&str]) -> ([RunningProgram; 3
     let n1 = node(space, "n1", options);
     let peer = n1.peer_address();
     let options = [options, &["--join", &peer]].concat();
-    let (n2, n3) = (node(space, "n2", &options), node(space, "n3", &options));
+    let n2 = node(space, "n2", &options);
+    let n3 = node(space, "n3", &options);
     let mut olga = person(space, &n1, "olga", "owner").await;
     wait_for_states(&mut olga, "nodes", &["up"; 3]).await;
     ([n1, n2, n3], olga)
@@ -41,7 +42,8 @@ async fn assert_nothing_more_is_told(owner: &mut Client, told: &[&Value]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_owners_phone_names_the_dead_node_once_and_then_its_return() {
-    let (space, service) = (Workspace::new(), Service::start().await);
+    let space = Workspace::new();
+    let service = Service::start().await;
     let waits = "idle=0,active=0,settle=0,room=0,request=30000";
     let options = ["--push-allow", "127.0.0.0/8", "--notify-waits", waits];
     let ([n1, _n2, n3], mut olga) = three_nodes(&space, &options).await;

@@ -46,7 +46,8 @@ async fn page(client: &mut Client) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_page_that_the_service_rejects_is_an_alarm_until_somebody_acknowledges_it() {
-    let (space, service) = (Workspace::new(), Service::start().await);
+    let space = Workspace::new();
+    let service = Service::start().await;
     let (_n1, mut olga, mut ann) = team(&space).await;
     add_phone(&mut ann, &service).await;
     page(&mut olga).await;
@@ -69,7 +70,8 @@ async fn a_page_that_the_service_rejects_is_an_alarm_until_somebody_acknowledges
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_page_for_somebody_without_a_phone_wakes_the_owner_who_lets_alarms_pass() {
-    let (space, service) = (Workspace::new(), Service::start().await);
+    let space = Workspace::new();
+    let service = Service::start().await;
     let (_n1, mut olga, mut ann) = team(&space).await;
     add_phone(&mut olga, &service).await;
     accepted(&mut olga, json!({"type": "notify", "pause": 60})).await;

@@ -12,7 +12,8 @@ async fn a_sign_on_provider_that_is_dead_is_an_alarm() {
     let space = Workspace::new();
     let n1 = node(&space, "n1", &[]);
     let mut olga = person(&space, &n1, "olga", "owner").await;
-    let (issuer, secret) = (format!("http://{}", reusable_address()), space.path("oidc"));
+    let issuer = format!("http://{}", reusable_address());
+    let secret = space.path("oidc");
     std::fs::write(&secret, "the client's secret").unwrap();
     let provider = [
         "--oidc-issuer",
@@ -33,7 +34,8 @@ async fn a_sign_on_provider_that_is_dead_is_an_alarm() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_dead_mail_server_is_an_alarm_before_anybody_needs_it() {
-    let (space, server) = (Workspace::new(), format!("smtp://{}", reusable_address()));
+    let space = Workspace::new();
+    let server = format!("smtp://{}", reusable_address());
     let n1 = node(
         &space,
         "n1",

@@ -16,7 +16,8 @@ use crate::web_support::get;
 async fn a_node_that_does_not_return_from_a_power_cut_is_missed_until_it_is_forgotten() {
     let space = Workspace::new();
     let n1 = node(&space, "n1", &[]);
-    let (n2, n3) = (joining(&space, "n2", &n1), joining(&space, "n3", &n1));
+    let n2 = joining(&space, "n2", &n1);
+    let n3 = joining(&space, "n3", &n1);
     let mut olga = person(&space, &n1, "olga", "owner").await;
     wait_for_states(&mut olga, "nodes", &["up"; 3]).await;
     crate::cluster::wait_until("the nodes have saved whom they know", async || {

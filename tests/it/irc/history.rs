@@ -32,7 +32,8 @@ async fn unread_in_ops(client: &mut Client) -> Value {
 #[tokio::test]
 async fn unread_messages_are_played_once_and_stay_unread_until_one_writes() {
     let chat = start_chat();
-    let (mut phone, mut carol) = (chat.member("alice").await, chat.member("carol").await);
+    let mut phone = chat.member("alice").await;
+    let mut carol = chat.member("carol").await;
     let mut expected = write_numbers(&mut carol, 30).await;
     carol.say("@alice", "call me").await;
     expected.insert(0, "call me".to_owned());
@@ -73,11 +74,13 @@ async fn unread_messages_are_played_once_and_stay_unread_until_one_writes() {
 #[tokio::test]
 async fn what_a_client_has_got_does_not_come_again_at_another_machine() {
     let first = start_chat();
-    let (space, peer) = (&first.space, first.node.peer_address());
+    let space = &first.space;
+    let peer = first.node.peer_address();
     let n2 = space.node("n2", &["--join", &peer]);
     let secret = space.path(".local/share/chat/secret");
     let second = chat_with_node(Workspace::new(), n2, &["--secret-file", path_str(&secret)]);
-    let (_phone, mut carol) = (first.member("alice").await, first.member("carol").await);
+    let _phone = first.member("alice").await;
+    let mut carol = first.member("carol").await;
     write_numbers(&mut carol, 3).await;
     let mut irc = first.irc_member("alice", PASSWORD, "").await;
     assert_eq!(texts(&irc.ask("").await).len(), 3);
@@ -99,7 +102,8 @@ async fn what_a_client_has_got_does_not_come_again_at_another_machine() {
 #[tokio::test]
 async fn a_mention_from_another_room_waits_for_the_client_and_joining_shows_what_was_said() {
     let chat = start_chat();
-    let (_phone, mut carol) = (chat.member("alice").await, chat.member("carol").await);
+    let _phone = chat.member("alice").await;
+    let mut carol = chat.member("carol").await;
     carol.join("billing").await;
     carol.say("billing", "@alice the invoices are stuck").await;
     let mut irc = chat.irc_member("alice", PASSWORD, "").await;
@@ -125,7 +129,8 @@ async fn a_mention_from_another_room_waits_for_the_client_and_joining_shows_what
 #[tokio::test]
 async fn playback_has_two_hundred_messages_and_says_that_there_are_more() {
     let chat = start_chat();
-    let (_phone, mut carol) = (chat.member("alice").await, chat.member("carol").await);
+    let _phone = chat.member("alice").await;
+    let mut carol = chat.member("carol").await;
     let numbers = write_numbers(&mut carol, 201).await;
     let lines = chat
         .irc_member("alice", PASSWORD, "server-time")
@@ -177,7 +182,8 @@ async fn chathistory_pages_through_a_thousand_messages_in_both_directions() {
 #[tokio::test]
 async fn a_member_who_has_never_read_the_lobby_is_in_it_until_they_leave_it() {
     let chat = start_chat();
-    let (mut terminal, mut carol) = (chat.member("alice").await, chat.member("carol").await);
+    let mut terminal = chat.member("alice").await;
+    let mut carol = chat.member("carol").await;
     terminal.join("lobby").await;
     carol.join("lobby").await;
     carol.say("lobby", "alice: are you here?").await;
@@ -197,7 +203,8 @@ async fn a_member_who_has_never_read_the_lobby_is_in_it_until_they_leave_it() {
 #[tokio::test]
 async fn chathistory_finds_the_messages_around_one_and_between_two() {
     let chat = start_chat();
-    let (mut carol, mut after) = (chat.member("carol").await, 0);
+    let mut carol = chat.member("carol").await;
+    let mut after = 0;
     for number in 0..7 {
         // `after` gives each message another millisecond.
         let send =
@@ -225,10 +232,12 @@ async fn chathistory_finds_the_messages_around_one_and_between_two() {
 #[tokio::test]
 async fn read_markers_move_between_irc_and_other_devices() {
     let chat = start_chat();
-    let (mut phone, mut carol) = (chat.member("alice").await, chat.member("carol").await);
+    let mut phone = chat.member("alice").await;
+    let mut carol = chat.member("carol").await;
     let mut irc = chat.irc_member("alice", PASSWORD, ALL).await;
     assert!(has(&irc.ask("").await, " MARKREAD #ops *"));
-    let (mut times, mut last) = (Vec::new(), json!({"ts": 0}));
+    let mut times = Vec::new();
+    let mut last = json!({"ts": 0});
     for text in ["one", "two", "three"] {
         // `after` gives each message another millisecond.
         let after = last["ts"].as_i64().unwrap() + 1_000;

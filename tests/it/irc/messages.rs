@@ -57,7 +57,8 @@ async fn long_texts_and_code_arrive_whole_and_no_text_is_a_command() {
     let mut carol = chat.member("carol").await;
     let mut plain = chat.irc_guest("plain", "", "#ops").await;
     let mut modern = chat.irc_guest("modern", ALL, "#ops").await;
-    let (code, long) = ("```\nif a {\n\n\tb\n}\n```", "größer 👍🏽 ".repeat(400));
+    let code = "```\nif a {\n\n\tb\n}\n```";
+    let long = "größer 👍🏽 ".repeat(400);
     for message in [code, &long, "hello\r\nQUIT :bye\n:x KICK #ops plain"] {
         carol.say("ops", message).await;
     }
@@ -200,7 +201,8 @@ async fn an_irc_client_replies_reacts_types_and_deletes() {
 #[tokio::test]
 async fn what_one_writes_on_another_device_arrives_under_ones_own_nick() {
     let chat = start_chat();
-    let (mut phone, _bob) = (chat.member("alice").await, chat.member("bob").await);
+    let mut phone = chat.member("alice").await;
+    let _bob = chat.member("bob").await;
     let mut irc = chat.irc_member("alice", PASSWORD, "").await;
     irc.line(" 366 ").await;
     phone.say("@bob", "from the phone").await;
@@ -257,7 +259,8 @@ async fn a_large_room_lists_everybody_and_names_those_who_leave() {
 #[tokio::test]
 async fn an_urgent_message_comes_from_the_gateway_too_and_is_acknowledged_there() {
     let chat = start_chat();
-    let (mut ann, _bob) = (chat.member("ann").await, chat.member("bob").await);
+    let mut ann = chat.member("ann").await;
+    let _bob = chat.member("bob").await;
     let mut irc = chat
         .irc_member("bob", crate::people_support::PASSWORD, "")
         .await;

@@ -71,7 +71,8 @@ async fn a_client_that_did_not_read_for_a_while_misses_nothing() {
         let mut lines = metrics.lines().filter(|line| line.starts_with("chat_web_"));
         lines.any(|line| line.contains("left_out") && !line.ends_with(" 0"))
     };
-    let (filler, mut count) = ("👍".repeat(3_900), 0);
+    let filler = "👍".repeat(3_900);
+    let mut count = 0;
     while !has_dropped().await {
         assert!(count < 5_000, "the outbox never filled");
         for number in count..count + 50 {
@@ -96,7 +97,8 @@ async fn a_client_that_did_not_read_for_a_while_misses_nothing() {
 #[tokio::test]
 async fn a_message_waits_while_the_only_node_restarts() {
     let space = Workspace::new();
-    let (listen, data) = (reusable_address().to_string(), space.path("n1"));
+    let listen = reusable_address().to_string();
+    let data = space.path("n1");
     let arguments = [
         "--listen",
         &listen,

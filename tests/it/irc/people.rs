@@ -28,7 +28,8 @@ async fn others_see_who_is_online_and_who_is_away() {
 #[tokio::test]
 async fn an_offline_colleague_is_found_and_invited_but_not_by_an_external_member() {
     let chat = start_chat();
-    let (mut web_app, mut bob) = (chat.member("alice").await, chat.member("bob").await);
+    let mut web_app = chat.member("alice").await;
+    let mut bob = chat.member("bob").await;
     let _cleo = chat.member("cleo").await;
     accepted(
         &mut bob,

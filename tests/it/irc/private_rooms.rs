@@ -132,7 +132,8 @@ async fn an_administrator_silences_and_bans() {
 #[tokio::test]
 async fn rooms_that_one_was_added_to_while_offline_are_joined_and_left_ones_are_not() {
     let chat = start_chat();
-    let (mut phone, _dan) = (chat.member("alice").await, chat.member("dan").await);
+    let mut phone = chat.member("alice").await;
+    let _dan = chat.member("dan").await;
     let mut carol = chat.member("carol").await;
     room_with(&mut carol, &["alice"]).await;
     carol.say(LEADS, "welcome").await;

@@ -47,10 +47,13 @@ async fn a_guest_needs_a_free_and_valid_nick_and_has_it_again_after_reconnecting
 
 #[tokio::test]
 async fn sasl_over_tls_takes_a_password_and_the_nick_becomes_the_name() {
-    let (space, files) = (Workspace::new(), CertificateFiles::new());
+    let space = Workspace::new();
+    let files = CertificateFiles::new();
     let mut roots = RootCertStore::empty();
     roots.add(files.renew()).unwrap();
-    let (certificate, key, node) = (files.certificate(), files.key(), space.node("n1", &[]));
+    let certificate = files.certificate();
+    let key = files.key();
+    let node = space.node("n1", &[]);
     let options = [
         "--irc-tls",
         "127.0.0.1:0",

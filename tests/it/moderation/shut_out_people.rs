@@ -27,7 +27,8 @@ async fn managers(client: &mut Client) -> Vec<String> {
 #[tokio::test]
 async fn the_longest_member_who_can_get_in_follows_a_manager_who_is_shut_out() {
     let node = TestNode::start().await;
-    let (mut gail, _gus) = (node.user("gail").await, node.user("gus").await);
+    let mut gail = node.user("gail").await;
+    let _gus = node.user("gus").await;
     let mut cleo = ranked(&node, "cleo", "member").await;
     let mut dina = ranked(&node, "dina", "member").await;
     room_with(&mut gail, &["gus", "cleo", "dina"]).await;

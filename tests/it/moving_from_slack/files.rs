@@ -12,14 +12,13 @@ use crate::files::stored_in;
 /// Serves files until the test ends. Returns its address, and the heads of the requests.
 async fn serve() -> (String, Arc<Mutex<Vec<String>>>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let (address, heads) = (
-        listener.local_addr().unwrap(),
-        Arc::<Mutex<Vec<String>>>::default(),
-    );
+    let address = listener.local_addr().unwrap();
+    let heads = Arc::<Mutex<Vec<String>>>::default();
     let seen = Arc::clone(&heads);
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
-            let (mut stream, mut head) = (BufReader::new(stream), String::new());
+            let mut stream = BufReader::new(stream);
+            let mut head = String::new();
             while !head.ends_with("\r\n\r\n") && stream.read_line(&mut head).await.unwrap() > 0 {}
             // The operator allows only the address of this listener, and not its neighbour on loopback.
             let away = format!(
@@ -69,13 +68,15 @@ fn stored(chat: &Move) -> Vec<String> {
 
 #[tokio::test]
 async fn downloads_resume_get_no_token_and_complete_the_messages_of_an_earlier_run() {
-    let (chat, (server, heads)) = (Move::start().await, serve().await);
+    let chat = Move::start().await;
+    let (server, heads) = serve().await;
     let export = export(&server, &["moved", "breaks", "gone"]);
     assert_contains(
         &chat.import(&export, &[]).await,
         &["--download DIR fetches them): 3"],
     );
-    let (folder, token) = (chat.space.path("downloads"), chat.space.path("token"));
+    let folder = chat.space.path("downloads");
+    let token = chat.space.path("token");
     fs::write(&token, "xoxb-3\n").unwrap();
     let options = [
         "--download",
@@ -122,11 +123,10 @@ async fn downloads_resume_get_no_token_and_complete_the_messages_of_an_earlier_r
 
 #[tokio::test]
 async fn an_address_that_is_not_allowed_and_a_sign_in_page_bring_no_file() {
-    let (chat, (server, heads)) = (Move::start().await, serve().await);
-    let (export, folder) = (
-        export(&server, &["away", "page"]).write(&chat.space),
-        chat.space.path("downloads"),
-    );
+    let chat = Move::start().await;
+    let (server, heads) = serve().await;
+    let export = export(&server, &["away", "page"]).write(&chat.space);
+    let folder = chat.space.path("downloads");
     let import = [
         "import",
         "slack",
@@ -156,7 +156,8 @@ async fn an_address_that_is_not_allowed_and_a_sign_in_page_bring_no_file() {
 
 #[tokio::test]
 async fn the_files_of_an_export_come_again_after_an_undo() {
-    let (chat, mut export) = (Move::start().await, export("", &["plan"]));
+    let chat = Move::start().await;
+    let mut export = export("", &["plan"]);
     export.0["__uploads/Fplan/plan.txt"] = json!("the plan");
     let trial = chat.import(&export, &[]).await;
     chat.run(&["import", "--undo", run_of(&trial)]).await;

@@ -69,7 +69,8 @@ async fn a_channel_that_has_become_private_closes_its_room_for_good() {
     let chat = Move::start().await;
     let public = export(&[("channels", "C1", "plans")]);
     chat.import(&public, &[]).await;
-    let (mut ann, mut kim) = (chat.claim("aash").await, chat.member("kim").await);
+    let mut ann = chat.claim("aash").await;
+    let mut kim = chat.member("kim").await;
     kim.join("plans").await;
     let summary = chat
         .import(&export(&[("groups", "C1", "plans")]), &[])
@@ -89,7 +90,8 @@ async fn a_channel_that_has_become_private_closes_its_room_for_good() {
 
 #[tokio::test]
 async fn an_unclaimed_person_gets_their_new_name_and_a_leaver_with_a_link_is_reported() {
-    let (chat, help) = (Move::start().await, json!({"id": "C1", "name": "help"}));
+    let chat = Move::start().await;
+    let help = json!({"id": "C1", "name": "help"});
     let mut export = Export::new().with(
         "channels",
         help,
@@ -99,7 +101,8 @@ async fn an_unclaimed_person_gets_their_new_name_and_a_leaver_with_a_link_is_rep
     chat.run(&["claim", "bberg"]).await;
     let users = &mut export.0["users.json"];
     users[0]["profile"]["display_name"] = "kestrel".into();
-    (users[1]["deleted"], users[2]["deleted"]) = (true.into(), true.into());
+    users[1]["deleted"] = true.into();
+    users[2]["deleted"] = true.into();
     let summary = chat.import(&export, &[]).await;
     assert_contains(&summary, &["aash to kestrel", "bberg is deactivated"]);
     assert!(!summary.contains("carl is deactivated"), "{summary}");
@@ -111,10 +114,8 @@ async fn an_unclaimed_person_gets_their_new_name_and_a_leaver_with_a_link_is_rep
 #[tokio::test]
 async fn a_channel_in_two_rooms_is_united_with_its_members_and_both_names() {
     let chat = split_chat().await;
-    let (mut kim, last) = (
-        chat.member("kim").await,
-        split_channels::export("liftoff", 4),
-    );
+    let mut kim = chat.member("kim").await;
+    let last = split_channels::export("liftoff", 4);
     kim.join("launch").await;
     let plan = [
         "(3) move from #launch to #liftoff; #launch closes",

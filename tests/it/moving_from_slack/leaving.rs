@@ -10,10 +10,8 @@ async fn exported(chat: &Move) -> impl Fn(&str) -> Vec<Value> {
     let users: Vec<Value> = serde_json::from_reader(zip.by_name("users.json").unwrap()).unwrap();
     let files = Vec::from_iter((0..zip.len()).map(|at| {
         let file = zip.by_index(at).unwrap();
-        let (name, text) = (
-            file.name().to_owned(),
-            std::io::read_to_string(file).unwrap(),
-        );
+        let name = file.name().to_owned();
+        let text = std::io::read_to_string(file).unwrap();
         let named = |text: String, user: &Value| {
             text.replace(&user["id"].to_string(), &user["name"].to_string())
         };
@@ -124,10 +122,8 @@ async fn an_export_lists_claimed_and_expected_people_in_their_rooms_and_banned_o
 #[tokio::test]
 async fn an_export_keeps_a_thread_together_without_its_deleted_messages() {
     let chat = Move::start().await;
-    let (mut ann, mut bob) = (
-        chat.node.user_in("ann", "ops").await,
-        chat.node.user_in("bob", "ops").await,
-    );
+    let mut ann = chat.node.user_in("ann", "ops").await;
+    let mut bob = chat.node.user_in("bob", "ops").await;
     let mut ids = Vec::<Value>::new();
     for text in ["question", "mistake", "answer", "thanks"] {
         let send = json!({"type": "send", "room": "ops", "text": text, "reply_to": ids.last()});

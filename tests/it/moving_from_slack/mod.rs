@@ -87,7 +87,8 @@ impl Export {
 
 impl Move {
     async fn start() -> Move {
-        let (space, node) = (Workspace::new(), TestNode::start().await);
+        let space = Workspace::new();
+        let node = TestNode::start().await;
         Move { space, node }
     }
 

@@ -32,11 +32,9 @@ fn export() -> Export {
 #[tokio::test]
 async fn people_who_joined_before_the_import_have_one_history_with_each_other() {
     let chat = Move::start().await;
-    let (mut ann, mut bob, _carl) = (
-        chat.member("ann").await,
-        chat.member("bob").await,
-        chat.member("carl").await,
-    );
+    let mut ann = chat.member("ann").await;
+    let mut bob = chat.member("bob").await;
+    let _carl = chat.member("carl").await;
     let three = conversation(&mut ann, &["bob", "carl"]).await;
     ann.join(&three).await;
     ann.say(&three, "here now").await;
@@ -88,12 +86,11 @@ async fn people_who_joined_before_the_import_have_one_history_with_each_other() 
 
 #[tokio::test]
 async fn all_nodes_show_a_claimers_edits_and_a_later_import_leaves_them() {
-    let (space, (one, two)) = (Workspace::new(), linked_pair().await);
+    let space = Workspace::new();
+    let (one, two) = linked_pair().await;
     let data = &one.node.shared().config.data;
-    let (mut ann, mut far) = (
-        one.user_in("ann", "ops").await,
-        two.user_in("far", "ops").await,
-    );
+    let mut ann = one.user_in("ann", "ops").await;
+    let mut far = two.user_in("far", "ops").await;
     let import = async |export: Export| {
         chat(
             &space,
@@ -140,7 +137,8 @@ async fn all_nodes_show_a_claimers_edits_and_a_later_import_leaves_them() {
 async fn a_conversation_goes_on_when_its_last_person_is_claimed_for_an_account() {
     let chat = Move::start().await;
     chat.import(&export(), &[]).await;
-    let (mut ann, mut bob) = (chat.claim("aash").await, chat.claim("bberg").await);
+    let mut ann = chat.claim("aash").await;
+    let mut bob = chat.claim("bberg").await;
     chat.run(&["claim", "carl"]).await;
     let before = conversation(&mut ann, &["bberg", "carl"]).await;
     ann.join(&before).await;
@@ -170,7 +168,8 @@ async fn a_conversation_goes_on_when_its_last_person_is_claimed_for_an_account()
 async fn a_mistaken_claim_for_an_account_is_undone_with_all_that_it_opened() {
     let chat = Move::start().await;
     chat.import(&export(), &[]).await;
-    let (mut intern, mut bob) = (chat.member("intern").await, chat.claim("bberg").await);
+    let mut intern = chat.member("intern").await;
+    let mut bob = chat.claim("bberg").await;
     chat.run(&["claim", "aash", "--by", "intern"]).await;
     assert_eq!(
         sidebar(&mut intern).await,
@@ -245,10 +244,8 @@ async fn erasing_and_undoing_leave_no_address_and_no_full_name() {
 
 #[tokio::test]
 async fn people_who_are_still_to_come_have_their_names_and_full_names() {
-    let (chat, dm) = (
-        Move::start().await,
-        json!({"id": "D1", "members": ["A", "B"]}),
-    );
+    let chat = Move::start().await;
+    let dm = json!({"id": "D1", "members": ["A", "B"]});
     let export = Export::new().with("dms", dm, json!([["B", "psst"]])).with(
         "channels",
         json!({"id": "C1", "name": "silent"}),
@@ -286,10 +283,8 @@ async fn an_external_member_does_not_get_an_employees_rooms_by_their_name() {
 
 #[tokio::test]
 async fn a_code_for_a_deactivated_person_lets_colleagues_reach_them_by_name() {
-    let (chat, dm) = (
-        Move::start().await,
-        json!({"id": "D1", "members": ["A", "X"]}),
-    );
+    let chat = Move::start().await;
+    let dm = json!({"id": "D1", "members": ["A", "X"]});
     chat.import(&Export::new().with("dms", dm, json!([["X", "bye"]])), &[])
         .await;
     let mut kim = chat.node.user("kim").await;

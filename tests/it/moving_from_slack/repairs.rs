@@ -9,7 +9,8 @@ fn channel(name: &str) -> Value {
 
 #[tokio::test]
 async fn a_sign_in_page_is_not_stored_as_a_file_and_a_stored_one_is_replaced() {
-    let (page, real) = ("<!DOCTYPE html><title>Slack</title>", "the plan");
+    let page = "<!DOCTYPE html><title>Slack</title>";
+    let real = "the plan";
     let export = |content: &str, size: usize| {
         let message = json!({"user": "A", "text": "see", "files": [{"id": "F1", "name": "plan.txt", "size": size}]});
         let mut export = Export::new().with("channels", channel("help"), json!([message]));
@@ -38,10 +39,8 @@ async fn people_get_their_display_names_unless_they_have_an_account() {
         ["B", "thanks <@A>, says <@B>"],
         ["B", "bye <@A>"]
     ]);
-    let (chat, mut export) = (
-        Move::start().await,
-        Export::new().with("channels", channel("help"), messages),
-    );
+    let chat = Move::start().await;
+    let mut export = Export::new().with("channels", channel("help"), messages);
     chat.import(&export, &[]).await;
     let mut bob = chat.claim("bberg").await;
     let id = open(&mut bob, "help").await["messages"][2]["id"].clone();

@@ -42,7 +42,8 @@ async fn the_newest_export_decides_about_members_but_not_over_people_here() {
         .await,
         "forbidden"
     );
-    let (mut ann, mut carl) = (chat.claim("aash").await, chat.claim("carl").await);
+    let mut ann = chat.claim("aash").await;
+    let mut carl = chat.claim("carl").await;
     accepted(
         &mut ann,
         json!({"type": "member", "room": "&leads", "user": "carl", "manager": true}),
@@ -168,7 +169,8 @@ async fn real_pins_are_pins_and_follow_the_export_until_somebody_unpins_here() {
 async fn somebody_in_very_many_channels_can_still_open_a_room() {
     let chat = Move::start().await;
     let export = (0..220).fold(Export::new(), |export, number| {
-        let (listing, id) = (["channels", "groups"][number % 2], format!("C{number}"));
+        let listing = ["channels", "groups"][number % 2];
+        let id = format!("C{number}");
         export.with(
             listing,
             channel(&id, &format!("room{number}"), &["A"]),

@@ -57,7 +57,8 @@ async fn team() -> (Move, Vec<Client>) {
         );
     export.0["__uploads/F1/größe 1.txt"] = "the plan".into();
     let chat = Move::start().await;
-    let (mut kim, mut max) = (chat.member("kim").await, chat.member("max").await);
+    let mut kim = chat.member("kim").await;
+    let mut max = chat.member("max").await;
     max.say("@kim", "spam").await;
     for command in [&["owner", "kim"][..], &["invite-only"], &["ban", "max"]] {
         chat.run(command).await;
@@ -124,7 +125,8 @@ async fn act(client: &mut Client, random: &mut Rng) {
     let target = messages
         .get(random.index(messages.len().max(1)))
         .unwrap_or(&Value::Null);
-    let (id, text) = (&target["id"], TEXTS[random.index(TEXTS.len())]);
+    let id = &target["id"];
+    let text = TEXTS[random.index(TEXTS.len())];
     let is_changeable = !target["text"].to_string().contains("files/")
         && *target != messages.first().cloned().unwrap_or_default();
     let mut request = match random.index(9) {
@@ -145,7 +147,8 @@ async fn act(client: &mut Client, random: &mut Rng) {
 
 /// Returns the rooms with their topics and messages, without the ids.
 async fn view(client: &mut Client) -> BTreeMap<String, Value> {
-    let (mut all, mut listed) = (BTreeMap::new(), sidebar(client).await);
+    let mut all = BTreeMap::new();
+    let mut listed = sidebar(client).await;
     for room in rooms(client).await {
         let name = room["room"].as_str().unwrap();
         if is_with_chat(&room) {
@@ -201,7 +204,8 @@ async fn each_person_sees_the_same_after_an_export_and_an_import() {
     for _ in 0..300 {
         act(&mut people[random.index(NAMES.len())], &mut random).await;
     }
-    let (new, path) = (Move::invite_only().await, old.space.path("team.zip"));
+    let new = Move::invite_only().await;
+    let path = old.space.path("team.zip");
     assert_contains(
         &old.run(&["export", "--all", path_str(&path)]).await,
         &["files: 1"],
@@ -211,7 +215,8 @@ async fn each_person_sees_the_same_after_an_export_and_an_import() {
     people.push(old.claim("carl").await);
     for (name, before) in NAMES.into_iter().chain(["carl"]).zip(&mut people) {
         let mut after = new.claim(name).await;
-        let (expected, found) = (view(before).await, view(&mut after).await);
+        let expected = view(before).await;
+        let found = view(&mut after).await;
         assert_eq!(
             Vec::from_iter(found.keys()),
             Vec::from_iter(expected.keys()),
@@ -243,10 +248,8 @@ async fn an_export_is_private_audited_and_without_credentials() {
         &chat.run(&["audit-log"]).await,
         &["exported the whole chat"],
     );
-    let (mut zip, mut all) = (
-        zip::ZipArchive::new(fs::File::open(&path).unwrap()).unwrap(),
-        String::new(),
-    );
+    let mut zip = zip::ZipArchive::new(fs::File::open(&path).unwrap()).unwrap();
+    let mut all = String::new();
     for at in 0..zip.len() {
         zip.by_index(at).unwrap().read_to_string(&mut all).unwrap();
     }

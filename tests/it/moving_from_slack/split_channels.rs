@@ -31,7 +31,8 @@ pub(super) async fn split_chat() -> Move {
 #[tokio::test]
 async fn both_names_lead_to_one_room_with_all_that_people_did_to_its_messages() {
     let chat = split_chat().await;
-    let (mut ann, mut kim) = (chat.claim("aash").await, chat.member("kim").await);
+    let mut ann = chat.claim("aash").await;
+    let mut kim = chat.member("kim").await;
     let old = open(&mut ann, "launch").await["messages"].clone();
     assert_eq!(said(&mut kim, "launch").await.len(), 3);
     for change in [
@@ -111,10 +112,8 @@ async fn a_topic_keeps_its_room_and_a_run_whose_messages_have_moved_is_not_undon
 #[tokio::test]
 async fn no_message_leaves_a_private_room() {
     let chat = Move::start().await;
-    let (channel, first) = (
-        json!({"id": "C1", "name": "leads", "members": ["A"]}),
-        json!(["A", "inner"]),
-    );
+    let channel = json!({"id": "C1", "name": "leads", "members": ["A"]});
+    let first = json!(["A", "inner"]);
     let private = Export::new().with("groups", channel.clone(), json!([first]));
     chat.import(&private, &[]).await;
     let public = Export::new().with("channels", channel, json!([first, ["A", "outer"]]));

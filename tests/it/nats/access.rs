@@ -77,7 +77,8 @@ fn user_who_may(publish: &str, subscribe: &str) -> String {
 #[tokio::test]
 #[ignore = "needs nats-server: ./test nats"]
 async fn refused_subjects_fail_the_status_until_the_server_permits_them() {
-    let (space, address) = (Workspace::new(), reusable_address().to_string());
+    let space = Workspace::new();
+    let address = reusable_address().to_string();
     let server = start_server(&address, &user_who_may("other", "other")).await;
     let url = format!("nats://chat:pw@{address}");
     let [one, two] = ["n1", "n2"].map(|name| LoggedNode::start(&space, name, &["--nats", &url]));
@@ -94,7 +95,8 @@ async fn refused_subjects_fail_the_status_until_the_server_permits_them() {
 #[tokio::test]
 #[ignore = "needs nats-server: ./test nats"]
 async fn a_node_that_may_not_publish_its_events_says_so_although_it_is_linked() {
-    let (space, address) = (Workspace::new(), reusable_address().to_string());
+    let space = Workspace::new();
+    let address = reusable_address().to_string();
     let user = user_who_may(r#"{deny: "chat.main.events.>"}"#, r#"">""#);
     let _server = start_server(&address, &user).await;
     let url = format!("nats://chat:pw@{address}");
@@ -192,7 +194,8 @@ async fn nodes_sign_in_with_a_password_in_a_file() {
 #[tokio::test]
 #[ignore = "needs nats-server: ./test nats"]
 async fn nodes_sign_in_with_an_nkey_seed() {
-    let (user, address) = (Key::new('U'), reusable_address().to_string());
+    let user = Key::new('U');
+    let address = reusable_address().to_string();
     let config = format!("authorization {{ users: [{{nkey: {}}}] }}", user.public());
     let _server = start_server(&address, &config).await;
     link_with_login(&address, &user.seed()).await;
@@ -201,8 +204,10 @@ async fn nodes_sign_in_with_an_nkey_seed() {
 #[tokio::test]
 #[ignore = "needs nats-server: ./test nats"]
 async fn nodes_sign_in_with_a_jwt_and_take_a_renewed_one_without_a_restart() {
-    let (space, address) = (Workspace::new(), reusable_address().to_string());
-    let (first, second) = (Operator::new(), Operator::new());
+    let space = Workspace::new();
+    let address = reusable_address().to_string();
+    let first = Operator::new();
+    let second = Operator::new();
     let server = start_server(&address, &first.server_config()).await;
     let file = write_login(&space, &second.credentials());
     let options = ["--nats", &address, "--nats-credentials", &file];
@@ -226,11 +231,13 @@ async fn nodes_sign_in_with_a_jwt_and_take_a_renewed_one_without_a_restart() {
 #[tokio::test]
 #[ignore = "needs nats-server: ./test nats"]
 async fn a_certificate_that_is_its_own_authority_is_explained() {
-    let (space, address) = (Workspace::new(), reusable_address().to_string());
+    let space = Workspace::new();
+    let address = reusable_address().to_string();
     let key = rcgen::KeyPair::generate().unwrap();
     let mut params = rcgen::CertificateParams::new(["127.0.0.1".to_owned()]).unwrap();
     params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
-    let (cert_file, key_file) = (space.path("cert.pem"), space.path("key.pem"));
+    let cert_file = space.path("cert.pem");
+    let key_file = space.path("key.pem");
     fs::write(&cert_file, params.self_signed(&key).unwrap().pem()).unwrap();
     fs::write(&key_file, key.serialize_pem()).unwrap();
     let config = format!("tls {{ cert_file: {cert_file:?}, key_file: {key_file:?} }}");
@@ -257,7 +264,8 @@ fn a_login_file_that_cannot_be_used_is_wrong_usage() {
 #[test]
 fn a_password_in_a_file_that_all_can_read_gets_a_warning() {
     let space = Workspace::new();
-    let (config, login) = (space.path("config.toml"), write_login(&space, "chat:pw"));
+    let config = space.path("config.toml");
+    let login = write_login(&space, "chat:pw");
     for (settings, file) in [
         ("nats = 'chat:pw@127.0.0.1'".to_owned(), path_str(&config)),
         (

@@ -62,7 +62,8 @@ impl Operator {
         let operator = self.key.issue(&self.key, json!({"type": "operator"}));
         let limits = json!({"subs": -1, "data": -1, "payload": -1, "conn": -1});
         let claims = json!({"type": "account", "limits": limits});
-        let (name, account) = (self.account.public(), self.key.issue(&self.account, claims));
+        let name = self.account.public();
+        let account = self.key.issue(&self.account, claims);
         format!("operator: {operator}\nresolver: MEMORY\nresolver_preload: {{ {name}: {account} }}")
     }
 

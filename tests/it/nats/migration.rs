@@ -33,7 +33,8 @@ async fn start(
     all: &[Machine],
     servers: &[NatsServer],
 ) -> Node {
-    let (address, search) = (machine.peer, false);
+    let address = machine.peer;
+    let search = false;
     let config = Config {
         name: machine.name.to_owned(),
         peer: (engines != Engines::Nats).then_some(PeerPort { address, search }),
@@ -94,7 +95,8 @@ async fn a_cluster_changes_to_nats_and_back_node_by_node_while_people_talk() {
         folder: tempfile::tempdir().unwrap(),
         peer: reusable_address(),
     });
-    let (mut nodes, mut users) = (Vec::new(), Vec::new());
+    let mut nodes = Vec::new();
+    let mut users = Vec::new();
     for machine in &machines {
         nodes.push(start(machine, Engines::Mesh, &machines, &servers).await);
     }

@@ -101,7 +101,8 @@ impl NatsServers {
         let start = |index| ServerProcess::start(&documented_config(index, &self.addresses));
         self.processes = (0..3).map(start).collect();
         for index in 0..3 {
-            let (sender, receiver) = (self.client(index).await, self.client(index + 1).await);
+            let sender = self.client(index).await;
+            let receiver = self.client(index + 1).await;
             let mut messages = receiver.subscribe("trial").await.unwrap();
             wait_until("the servers are connected", async || {
                 self.processes

@@ -24,7 +24,8 @@ fn node(space: &Workspace, name: &str, nats: &str) -> RunningProgram {
 }
 
 async fn assert_cut_off_until_healed(direction: Direction) {
-    let (space, servers) = (Workspace::new(), NatsServers::started().await);
+    let space = Workspace::new();
+    let servers = NatsServers::started().await;
     let relay = Relay::start(servers.address(0)).await;
     relay.set_fault(Fault::LosesLargePackets(direction));
     let n1 = node(&space, "n1", &servers.urls());

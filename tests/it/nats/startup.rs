@@ -50,7 +50,8 @@ async fn a_server_that_takes_only_small_messages_is_refused_in_one_line() {
 #[tokio::test]
 #[ignore = "needs nats-server: ./test nats"]
 async fn new_nodes_start_while_nats_is_down_and_begin_a_chat_when_it_is_back() {
-    let (mut servers, workspace) = (NatsServers::stopped(), Workspace::new());
+    let mut servers = NatsServers::stopped();
+    let workspace = Workspace::new();
     let urls = servers.urls();
     let start = |name| {
         workspace.start(
@@ -118,7 +119,8 @@ fn an_error_about_a_url_does_not_show_its_password() {
 #[tokio::test]
 #[ignore = "needs nats-server: ./test nats"]
 async fn a_new_node_waits_for_a_node_that_hangs_on_nats() {
-    let (servers, workspace) = (NatsServers::started().await, Workspace::new());
+    let servers = NatsServers::started().await;
+    let workspace = Workspace::new();
     let urls = servers.urls();
     let start = |name| {
         let options = ["--name", name, "--listen", "127.0.0.1:0", "--nats", &urls];
@@ -143,7 +145,8 @@ async fn a_new_node_waits_for_a_node_that_hangs_on_nats() {
 #[tokio::test]
 #[ignore = "needs nats-server: ./test nats"]
 async fn a_new_node_can_replace_the_old_one_after_the_wait() {
-    let (servers, space) = (NatsServers::started().await, Workspace::new());
+    let servers = NatsServers::started().await;
+    let space = Workspace::new();
     let urls = servers.urls();
     let start = |name| {
         let data = space.path(name);

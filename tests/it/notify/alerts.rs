@@ -81,7 +81,8 @@ async fn a_report_ends_the_alerts_that_have_vanished_but_no_newer_one_and_none_o
 
 #[tokio::test]
 async fn a_page_ends_with_its_critical_alert_although_a_warning_goes_on() {
-    let (mut team, mut warning) = (Team::start(REAL_ROUND_MS).await, firing("db2", 0));
+    let mut team = Team::start(REAL_ROUND_MS).await;
+    let mut warning = firing("db2", 0);
     warning["labels"]["severity"] = json!("warning");
     team.page(&[firing("db1", 0), warning.clone()]).await;
     team.page(&[resolved("db1", 0), warning]).await;
@@ -91,10 +92,8 @@ async fn a_page_ends_with_its_critical_alert_although_a_warning_goes_on() {
 
 #[tokio::test]
 async fn alerts_that_could_not_page_share_one_message_which_pages_at_a_later_report() {
-    let (mut team, alerts) = (
-        Team::start(REAL_ROUND_MS).await,
-        [firing("db1", 0), firing("db2", 1)],
-    );
+    let mut team = Team::start(REAL_ROUND_MS).await;
+    let alerts = [firing("db1", 0), firing("db2", 1)];
     for count in [1, 2, 2] {
         team.post("?urgent=dba", report(&alerts[..count])).await;
     }
@@ -135,7 +134,8 @@ async fn seventy_past_pages_block_no_new_one_and_all_open_pages_share_a_notifica
 
 #[tokio::test]
 async fn the_open_message_of_a_bridge_of_0_5_0_neither_pages_twice_nor_stays_open() {
-    let (mut team, alert) = (Team::start(REAL_ROUND_MS).await, firing("db1", 0));
+    let mut team = Team::start(REAL_ROUND_MS).await;
+    let alert = firing("db1", 0);
     let hash = |parts: &[&[u8]]| {
         let all = [&[team.token.as_bytes()], parts].concat();
         blake3::hash(&Vec::from_iter(
@@ -166,7 +166,8 @@ async fn the_open_message_of_a_bridge_of_0_5_0_neither_pages_twice_nor_stays_ope
 
 #[tokio::test]
 async fn the_url_chooses_what_pages_and_the_room_hears_once_of_each_mistake_in_it() {
-    let (mut team, mut alert) = (Team::start(REAL_ROUND_MS).await, firing("db1", 0));
+    let mut team = Team::start(REAL_ROUND_MS).await;
+    let mut alert = firing("db1", 0);
     alert["labels"]["severity"] = json!("Page");
     let alert = report(&[alert]);
     for body in [

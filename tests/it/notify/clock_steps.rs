@@ -39,7 +39,8 @@ impl Machine {
         join: &[&Machine],
         trusts_clock: bool,
     ) -> Machine {
-        let (mut config, mut features) = (config(&folder), Features::default());
+        let mut config = config(&folder);
+        let mut features = Features::default();
         config.name = name.to_owned();
         config.peer = Some(PeerPort {
             address: config.listen,
@@ -133,11 +134,10 @@ async fn texts_in_ops(client: &mut Client) -> Vec<String> {
 #[tokio::test]
 async fn mentions_and_pages_arrive_after_a_step_in_either_direction() {
     for error_us in [-DAY_US, DAY_US] {
-        let (machine, service) = (
-            Machine::start("n1", error_us, &[]).await,
-            Service::start().await,
-        );
-        let (mut ann, mut bob) = (machine.member("ann").await, machine.member("bob").await);
+        let machine = Machine::start("n1", error_us, &[]).await;
+        let service = Service::start().await;
+        let mut ann = machine.member("ann").await;
+        let mut bob = machine.member("bob").await;
         add_topic(&mut ann, &service.url("ann")).await;
         bob.say("ops", "@ann before").await;
         assert_eq!(service.take().await.text, "@ann before");
@@ -161,10 +161,8 @@ async fn mentions_and_pages_arrive_after_a_step_in_either_direction() {
 #[tokio::test]
 async fn after_a_start_a_day_ahead_an_alarm_explains_the_dates_until_the_operator_trusts_the_clock()
 {
-    let (machine, service) = (
-        Machine::start("n1", DAY_US, &[]).await,
-        Service::start().await,
-    );
+    let machine = Machine::start("n1", DAY_US, &[]).await;
+    let service = Service::start().await;
     let mut bob = machine.member("bob").await;
     bob.say("ops", "tomorrow").await;
     add_topic(&mut machine.member("ann").await, &service.url("ann")).await;

@@ -81,7 +81,8 @@ async fn assert_one_push_each(service: &Service, count: usize, text: &str) {
 pub async fn a_hundred_mentions_give_a_hundred_pushes_although_a_node_is_killed(
     nats: Option<&str>,
 ) {
-    let (space, service) = (Workspace::new(), Service::start().await);
+    let space = Workspace::new();
+    let service = Service::start().await;
     let start = |name: &str, join: Option<&RunningProgram>| match (nats, join) {
         (None, None) => start_node(&space, name, WAITS, &[]),
         (None, Some(other)) => start_node(&space, name, WAITS, &["--join", &other.peer_address()]),
@@ -103,7 +104,8 @@ pub async fn a_hundred_mentions_give_a_hundred_pushes_although_a_node_is_killed(
         }
     };
     let one = start("n1", None);
-    let (two, three) = (start("n2", Some(&one)), start("n3", Some(&one)));
+    let two = start("n2", Some(&one));
+    let three = start("n3", Some(&one));
     wait_up(&[&one, &two, &three]).await;
     let mut writer = guest(&one, "writer").await;
     let mut people = people(100, &[&two, &three], &service, &mut writer).await;
@@ -131,7 +133,8 @@ async fn on_the_mesh_each_mention_is_pushed_once() {
 /// A node of an older version is as silent as this one.
 #[tokio::test]
 async fn a_node_that_never_sends_only_costs_its_turn() {
-    let (space, service) = (Workspace::new(), Service::start().await);
+    let space = Workspace::new();
+    let service = Service::start().await;
     let silent = space.node("n1", &["--no-push"]);
     let waits = "idle=0,active=0,turn=300,settle=0,request=30000";
     let sender = start_node(&space, "n2", waits, &["--join", &silent.peer_address()]);

@@ -117,10 +117,8 @@ pub(super) fn firing(host: &str, minute: u8) -> Value {
 /// Returns the same alert, which has ended a minute later.
 pub(super) fn resolved(host: &str, minute: u8) -> Value {
     let mut alert = firing(host, minute);
-    (alert["status"], alert["endsAt"]) = (
-        json!("resolved"),
-        firing(host, minute + 1)["startsAt"].take(),
-    );
+    alert["status"] = json!("resolved");
+    alert["endsAt"] = firing(host, minute + 1)["startsAt"].take();
     alert
 }
 

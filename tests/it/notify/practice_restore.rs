@@ -39,7 +39,8 @@ async fn a_practice_copy_serves_the_backup_and_contacts_nobody_even_if_its_setti
     );
 
     let usual = ["--config", config, "--listen", "127.0.0.1:0"];
-    let (smtp, nats) = (format!("smtp://{address}"), format!("nats://{address}"));
+    let smtp = format!("smtp://{address}");
+    let nats = format!("nats://{address}");
     let peers = ["--join", address, "--nats", &nats];
     let mail = ["--smtp", &smtp, "--mail-from", "chat@example.org"];
     let node = real.space.start(

@@ -30,7 +30,8 @@ impl Drop for Server {
 }
 
 async fn start_ntfy(space: &Workspace) -> (Server, String) {
-    let (address, config) = (reusable_address().to_string(), space.path("ntfy.yml"));
+    let address = reusable_address().to_string();
+    let config = space.path("ntfy.yml");
     std::fs::write(
         &config,
         format!("listen-http: {address}\nvisitor-request-limit-burst: 100000\n"),
@@ -135,10 +136,8 @@ fn settings_of_the_manual(hook: &str) -> String {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs the ntfy server and Alertmanager: ./test ntfy"]
 async fn a_page_outlives_a_sleeper_and_its_machine_and_then_the_death_of_alertmanager_pages() {
-    let (space, waits) = (
-        Workspace::new(),
-        "idle=500,settle=500,turn=1000,retry=500,urgent=4000",
-    );
+    let space = Workspace::new();
+    let waits = "idle=500,settle=500,turn=1000,retry=500,urgent=4000";
     let (_ntfy, ntfy) = start_ntfy(&space).await;
     let n1 = start_node(&space, "n1", waits, &[]);
     let [n2, n3] =
@@ -148,7 +147,8 @@ async fn a_page_outlives_a_sleeper_and_its_machine_and_then_the_death_of_alertma
         "chat-web",
         &["--listen", "127.0.0.1:0", "--node", &n1.address()],
     );
-    let (mut ann, mut bo) = (member(&n3, "ann").await, member(&n3, "bo").await);
+    let mut ann = member(&n3, "ann").await;
+    let mut bo = member(&n3, "bo").await;
     add_topic(&mut ann, &format!("http://{ntfy}/ann")).await;
     add_topic(&mut bo, &format!("http://{ntfy}/bo")).await;
     let run = |line| {

@@ -45,10 +45,8 @@ async fn a_name_a_keyword_a_reply_a_mention_of_the_room_and_a_direct_message_are
 #[tokio::test]
 async fn code_an_import_an_ignored_person_here_and_a_guests_room_push_nothing() {
     let mut scene = Scene::new(AT_ONCE).await;
-    let (mut eve, mut gus) = (
-        member(&scene.node, "eve").await,
-        guest(&scene.node, "gus").await,
-    );
+    let mut eve = member(&scene.node, "eve").await;
+    let mut gus = guest(&scene.node, "gus").await;
     notify(&mut scene.ann, json!({"ignore": ["eve"]})).await;
     let bob = &mut scene.bob;
     bob.say("ops", "run `ann --help`").await;
@@ -61,7 +59,8 @@ async fn code_an_import_an_ignored_person_here_and_a_guests_room_push_nothing() 
     let mut listed = rooms["rooms"].as_array().unwrap().iter();
     let rooms = json!({"type": "rooms", "rooms": [listed.find(|listed| listed["room"] == "ops")]});
     let message = json!({"type": "new_message", "room": "ops", "id": "oldtom.1", "from": "tom", "uid": "oldtom", "ts": now, "origin": "old-a", "seq": 1, "nonce": "1", "text": "@ann from elsewhere"});
-    let (file, data) = (scene.space.path("old.jsonl"), scene.space.path("n1"));
+    let file = scene.space.path("old.jsonl");
+    let data = scene.space.path("n1");
     std::fs::write(&file, format!("{rooms}\n{message}\n")).unwrap();
     let import = ["import", "json", path_str(&file), "--data", path_str(&data)];
     scene.space.run("chat", &import).assert_success();

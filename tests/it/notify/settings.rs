@@ -26,7 +26,8 @@ async fn settings_reach_a_device_at_another_node_and_others_see_a_pause_and_quie
     let mut page = one.user_in("ann", "ops").await;
     accepted(&mut page, json!({"type": "password", "new": PASSWORD})).await;
     wait_agreed(&[&one, &two]).await;
-    let (mut terminal, mut bob) = (two.connect().await, two.user("bob").await);
+    let mut terminal = two.connect().await;
+    let mut bob = two.user("bob").await;
     terminal
         .user_join(json!({"name": "ann", "password": PASSWORD}))
         .await;
@@ -109,10 +110,8 @@ async fn two_changes_in_a_partition_end_as_the_later() {
 #[tokio::test]
 async fn levels_and_a_pause_outlast_a_restart_and_name_no_room_that_ann_has_lost() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        node.user_in("ann", "ops").await,
-        ranked(&node, "bob", "member").await,
-    );
+    let mut ann = node.user_in("ann", "ops").await;
+    let mut bob = ranked(&node, "bob", "member").await;
     room_with(&mut bob, &["ann"]).await;
     for (room, level) in [
         ("ops", "all"),
@@ -172,7 +171,8 @@ async fn a_wrong_field_refuses_the_whole_change() {
 #[tokio::test]
 async fn repeating_the_settings_writes_nothing() {
     let node = TestNode::start().await;
-    let (mut ann, shared) = (ranked(&node, "ann", "member").await, node.node.shared());
+    let mut ann = ranked(&node, "ann", "member").await;
+    let shared = node.node.shared();
     let settings = json!({"words": ["oncall"], "quiet": "22-7", "zone": "Europe/Berlin"});
     assert_eq!(
         notify(&mut ann, settings.clone()).await["quiet"],

@@ -185,10 +185,8 @@ async fn a_removed_address_and_all_settings_of_an_erased_person_leave_every_disk
         .space
         .node("n2", &["--join", &scene.node.peer_address()]);
     super::cluster::wait_up(&[&scene.node, &two]).await;
-    let (ann, folders) = (
-        &mut scene.ann,
-        ["n1", "n2"].map(|name| scene.space.path(name)),
-    );
+    let ann = &mut scene.ann;
+    let folders = ["n1", "n2"].map(|name| scene.space.path(name));
     let old = add_topic(ann, &scene.service.url("zanzibar4711")).await;
     add_topic(ann, &scene.service.url("quagga0815")).await;
     accepted(ann, json!({"type": "profile", "full_name": "Ann Okapi"})).await;

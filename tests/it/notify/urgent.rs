@@ -46,11 +46,13 @@ pub(super) async fn next_page(service: &Service) -> String {
 async fn it_repeats_through_a_pause_and_the_death_of_its_node_until_somebody_named_acknowledges_it()
 {
     let waits = "idle=0,active=0,settle=0,room=0,turn=500,retry=500,request=500,urgent=3000";
-    let (space, service) = (Workspace::new(), Service::start().await);
+    let space = Workspace::new();
+    let service = Service::start().await;
     let first = start_node(&space, "n1", waits, &[]);
     let second = start_node(&space, "n2", waits, &["--join", &first.peer_address()]);
     wait_up(&[&first, &second]).await;
-    let (mut ann, mut bob) = (member(&first, "ann").await, member(&first, "bob").await);
+    let mut ann = member(&first, "ann").await;
+    let mut bob = member(&first, "bob").await;
     add_topic(&mut ann, &service.url("ann")).await;
     notify(
         &mut ann,
@@ -62,10 +64,8 @@ async fn it_repeats_through_a_pause_and_the_death_of_its_node_until_somebody_nam
     for _ in 0..3 {
         assert_eq!(next_page(&service).await, "@ann the shop is down");
     }
-    let (mut ann, mut bob) = (
-        same_device(&second, &ann).await,
-        same_device(&second, &bob).await,
-    );
+    let mut ann = same_device(&second, &ann).await;
+    let mut bob = same_device(&second, &bob).await;
     let tick = json!({"type": "react", "room": "ops", "id": urgent["messages"][0]["id"], "emoji": "✅", "on": true});
     accepted(&mut bob, tick).await;
     assert_eq!(states(&mut bob).await, ["open"]);
@@ -89,7 +89,8 @@ async fn assert_only_the_second_repeats(service: &Service) {
 
 #[tokio::test]
 async fn the_pages_stop_although_the_first_node_cannot_store_the_acknowledgement() {
-    let (space, service) = (Workspace::new(), Service::start().await);
+    let space = Workspace::new();
+    let service = Service::start().await;
     let (first, disk) = SickDisk::node(&space, "n1", &options(SHORT_ROUNDS));
     let second = start_node(
         &space,
@@ -98,7 +99,8 @@ async fn the_pages_stop_although_the_first_node_cannot_store_the_acknowledgement
         &["--join", &first.peer_address()],
     );
     wait_up(&[&first, &second]).await;
-    let (mut ann, mut bob) = (member(&second, "ann").await, member(&second, "bob").await);
+    let mut ann = member(&second, "ann").await;
+    let mut bob = member(&second, "bob").await;
     add_topic(&mut ann, &service.url("ann")).await;
     let id = send_urgent(&mut bob, "@ann first").await["messages"][0]["id"].clone();
     assert_eq!(next_page(&service).await, "@ann first");
@@ -110,9 +112,11 @@ async fn the_pages_stop_although_the_first_node_cannot_store_the_acknowledgement
 
 #[tokio::test]
 async fn the_only_node_stops_at_an_acknowledgement_and_stores_it_when_its_disk_works_again() {
-    let (space, service) = (Workspace::new(), Service::start().await);
+    let space = Workspace::new();
+    let service = Service::start().await;
     let (node, disk) = SickDisk::node(&space, "n1", &options(SHORT_ROUNDS));
-    let (mut ann, mut bob) = (member(&node, "ann").await, member(&node, "bob").await);
+    let mut ann = member(&node, "ann").await;
+    let mut bob = member(&node, "bob").await;
     add_topic(&mut ann, &service.url("ann")).await;
     let id = send_urgent(&mut bob, "@ann first").await["messages"][0]["id"].clone();
     send_urgent(&mut bob, "@ann second").await;
@@ -189,7 +193,8 @@ async fn a_new_critical_alert_pages_beside_an_acknowledged_one_whichever_bridge_
         let web = bridge.ready["web"].as_str().unwrap().parse().unwrap();
         assert_eq!(request(web, &path, &[], &body).await.status, 200);
     };
-    let (on, off) = ("firing", "resolved");
+    let on = "firing";
+    let off = "resolved";
     report(&[(2, on), (3, on)]).await;
     accepted(&mut scene.ann, json!({"type": "acknowledge"})).await;
     report(&[(2, on), (3, on)]).await;
@@ -285,7 +290,8 @@ async fn a_script_pages_a_group_whose_member_acknowledges_by_telnet_but_not_afte
         json!({"type": "app", "name": "cron", "rooms": ["ops"]}),
     )
     .await;
-    let (token, node) = (scene.space.path("token"), scene.node.address());
+    let token = scene.space.path("token");
+    let node = scene.node.address();
     std::fs::write(&token, app["token"].as_str().unwrap()).unwrap();
     let send = [
         "send",
@@ -325,10 +331,8 @@ async fn a_critical_alert_is_urgent_until_it_resolves_and_so_is_a_body_with_matt
         "chat-web",
         &["--listen", "127.0.0.1:0", "--node", &scene.node.address()],
     );
-    let (web, token) = (
-        bridge.ready["web"].as_str().unwrap().parse().unwrap(),
-        app["token"].as_str().unwrap(),
-    );
+    let web = bridge.ready["web"].as_str().unwrap().parse().unwrap();
+    let token = app["token"].as_str().unwrap();
     let post = async |query: &str, body: Value| {
         let path = format!("POST /hooks/{token}{query}");
         wait_until("the bridge takes it", async || {

@@ -31,7 +31,8 @@ async fn an_invitation_is_made_as_asked_or_refused() {
         );
     }
     invite(365, 10_000).await;
-    let (shared, now) = (node.node.shared(), node.node.shared().now());
+    let shared = node.node.shared();
+    let now = node.node.shared().now();
     let made: Vec<_> = shared.accounts.look(|accounts| {
         let tickets = accounts.tickets(now);
         tickets
@@ -172,7 +173,8 @@ async fn a_message_shows_all_its_reactions_and_refuses_one_too_many() {
 #[tokio::test]
 async fn a_session_beyond_its_rate_can_still_expel_and_leave() {
     let node = TestNode::start_with(|config| config.rate = 5, Tuning::default()).await;
-    let (mut alice, _bob) = (node.user("alice").await, node.user("bob").await);
+    let mut alice = node.user("alice").await;
+    let _bob = node.user("bob").await;
     room_with(&mut alice, &["bob"]).await;
     let mut lines = "{\"type\":\"ping\"}\n".repeat(600);
     for (re, user) in [("expel", "bob"), ("leave", "alice")] {

@@ -19,7 +19,8 @@ fn set_aside(folder: &Path) -> Vec<PathBuf> {
 #[tokio::test]
 async fn a_backup_goes_through_pipes_into_the_folder_that_the_node_reads() {
     let space = Workspace::new();
-    let (n1, temporary) = (space.node("n1", &[]), space.path("tmp"));
+    let n1 = space.node("n1", &[]);
+    let temporary = space.path("tmp");
     let mut ann = in_ops(&n1, json!({"name": "ann"})).await;
     accepted(&mut ann, json!({"type": "password", "new": PASSWORD})).await;
     ann.say("ops", "the runbook").await;
@@ -147,7 +148,8 @@ async fn a_restore_replaces_the_secret_that_a_start_with_an_empty_volume_has_gen
             &[&["up", "--ports", "0", "--no-web"], more].concat(),
         )
     };
-    let (chat, file) = (up(&[]), space.path("backup"));
+    let chat = up(&[]);
+    let file = space.path("backup");
     let mut ann = in_ops(&chat, json!({"name": "ann"})).await;
     ann.say("ops", "the runbook").await;
     let ann = ann.session;

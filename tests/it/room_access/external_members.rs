@@ -536,7 +536,8 @@ async fn a_rule_of_sign_on_makes_an_external_member_and_undoes_only_that() {
     let Team { node, mut olga, .. } = Team::start().await;
     let sign_on = async |subject: &str, external: bool, choice: Value| {
         let mut question = crate::access::sign_on(subject, 14, choice);
-        (question["external"], question["admin"]) = (json!(external), json!(true));
+        question["external"] = json!(external);
+        question["admin"] = json!(true);
         let token = &crate::access::ask_as_bridge(node.node.listen, b's', question).await["token"];
         let mut client = node.connect().await;
         client.user_join(json!({"token": token})).await;

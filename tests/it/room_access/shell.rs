@@ -6,7 +6,8 @@ use crate::programs::{Workspace, path_str};
 fn an_operator_tidies_rooms_and_invites_an_external_member() {
     let place = Workspace::new();
     let node = place.node("n1", &[]);
-    let (data, address) = (place.path("n1"), node.address());
+    let data = place.path("n1");
+    let address = node.address();
     let operator = |line: &str| {
         place.run(
             "chat",

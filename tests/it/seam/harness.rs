@@ -188,7 +188,8 @@ impl<G: EngineUnderTest> Cluster<G> {
 
     /// Cuts only the link between these two nodes.
     pub async fn cut_between(&self, one: &str, other: &str) {
-        let (one, other) = (self.node(one), self.node(other));
+        let one = self.node(one);
+        let other = self.node(other);
         self.engine.cut(one, other);
         wait_until("the two are cut off", async || {
             !nodes_up(one).contains(&other.name) && !nodes_up(other).contains(&one.name)

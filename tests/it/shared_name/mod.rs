@@ -18,7 +18,8 @@ struct Site {
 
 impl Site {
     fn new(machines: &[u8]) -> Site {
-        let (space, address) = (Workspace::new(), reusable_address());
+        let space = Workspace::new();
+        let address = reusable_address();
         let site = Site {
             space,
             port: address.port(),
@@ -90,7 +91,8 @@ impl Site {
 
     /// Starts a bridge that shows a trusted certificate for the name `certified`.
     fn bridge(&self, machine: u8, node: &str, certified: &str) -> RunningProgram {
-        let (port, url) = (self.port, self.url());
+        let port = self.port;
+        let url = self.url();
         let options = format!(
             "--listen 127.0.0.{machine}:{port} --node {node} --public-url {url} --own-name m{machine}.chat.test --ready-fd 1"
         );

@@ -140,10 +140,8 @@ async fn each_sign_on_sets_the_rank_except_an_owner_s_and_the_audit_log_says_why
 async fn a_first_sign_on_on_both_sides_of_a_partition_makes_one_user_whose_devices_stay() {
     let (one, two) = linked_pair().await;
     cut_link(&one, &two).await;
-    let (mut laptop, mut phone) = (
-        sign_on(&one.node, "dora").await,
-        sign_on(&two.node, "dora").await,
-    );
+    let mut laptop = sign_on(&one.node, "dora").await;
+    let mut phone = sign_on(&two.node, "dora").await;
     for (device, text) in [
         (&mut laptop, "from the laptop"),
         (&mut phone, "from the phone"),

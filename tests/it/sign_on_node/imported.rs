@@ -8,7 +8,8 @@ use crate::support::texts;
 
 #[tokio::test]
 async fn an_address_claims_its_only_active_person_once_whether_or_not_its_owner_has_joined() {
-    let (space, node) = (Workspace::new(), TestNode::start().await);
+    let space = Workspace::new();
+    let node = TestNode::start().await;
     sign_on(&node.node, "bob").await;
     let export = Export::new().with(
         "dms",

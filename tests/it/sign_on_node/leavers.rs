@@ -20,7 +20,8 @@ async fn carol_lapses_when_alice_signs_on_and_her_own_sign_on_brings_everything_
     room_with(&mut carol, &["olga"]).await;
     let app = json!({"type": "app", "name": "reader", "rooms": [LEADS], "read": true});
     let app = accepted(&mut carol, app).await["token"].clone();
-    let (node, terminal) = (node.restart().await, carol.session["token"].clone());
+    let node = node.restart().await;
+    let terminal = carol.session["token"].clone();
     let mut carol = connect_with(&node.node, &terminal).await;
     let mut reader = connect_with(&node.node, &app).await;
 
@@ -266,7 +267,8 @@ async fn a_direct_message_tells_a_member_that_their_sign_on_runs_out() {
     let TestNode { node, folder } = node_in_the_past(12 * DAY_US).await;
     let token = sign_on(&node, "carol").await.session["token"].clone();
     node.stop().await;
-    let (space, config) = (Workspace::new(), config(&folder));
+    let space = Workspace::new();
+    let config = config(&folder);
     let secret = space.path("secret");
     std::fs::write(&secret, crate::support::test_secret_text(b's')).unwrap();
     std::fs::rename(config.data, space.path("n1")).unwrap();

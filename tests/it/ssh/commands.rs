@@ -14,7 +14,8 @@ use crate::support::{Client, test_secret_text, texts};
 async fn send_stores_what_chat_send_stores() {
     let (node, bridge) = node_and_bridge().await;
     let sam = Person::guest("sam", &bridge).await;
-    let (space, address) = (Workspace::new(), node.node.listen.to_string());
+    let space = Workspace::new();
+    let address = node.node.listen.to_string();
     let mut reader = node.user("bea").await;
     let long: String = (0..3000)
         .map(|n| format!("line {n}\tof the *log* ü\n"))

@@ -60,7 +60,8 @@ async fn a_message_is_forwarded_with_a_copy_of_its_file() {
     let (node, bridge) = node_and_bridge().await;
     let mut bea = node.user_in("bea", "ops").await;
     let sam = Person::new("sam", &bridge).await;
-    let (file, address) = (sam.space.path("plan.txt"), node.node.listen.to_string());
+    let file = sam.space.path("plan.txt");
+    let address = node.node.listen.to_string();
     std::fs::write(&file, "first the roof").unwrap();
     let words = ["send", "--node", &address, "--room", "lobby", "--file"];
     sam.space

@@ -26,7 +26,8 @@ pub enum SecurityKey {
 
 impl SecurityKey {
     pub fn of_each_kind() -> [SecurityKey; 2] {
-        let (curve, random) = (&ECDSA_P256_SHA256_FIXED_SIGNING, &SystemRandom::new());
+        let curve = &ECDSA_P256_SHA256_FIXED_SIGNING;
+        let random = &SystemRandom::new();
         let ecdsa = EcdsaKeyPair::generate_pkcs8(curve, random).unwrap();
         [
             SecurityKey::Ed25519(Ed25519KeyPair::from_seed_unchecked(&[7; 32]).unwrap()),

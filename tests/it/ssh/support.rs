@@ -72,7 +72,8 @@ impl SshBridge {
             .stderr(Stdio::inherit());
         let program = RunningProgram::new(&mut command);
         let address = |key: &str| program.ready[key].as_str().unwrap().parse().unwrap();
-        let (ssh, web) = (address("ssh"), address("web"));
+        let ssh = address("ssh");
+        let web = address("web");
         SshBridge {
             program,
             ssh,
@@ -129,7 +130,8 @@ impl Person {
         let space = Workspace::new();
         let key = String::from_utf8(get(bridge.web, "/ssh-key").await.body).unwrap();
         fs::write(space.path("known_hosts"), format!("{HOST} {key}")).unwrap();
-        let (login, keys) = (login.to_owned(), Vec::new());
+        let login = login.to_owned();
+        let keys = Vec::new();
         Person { space, login, keys }
     }
 

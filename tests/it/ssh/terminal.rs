@@ -110,7 +110,8 @@ async fn a_bridge_that_stops_restores_the_terminal_and_says_why() {
 async fn an_image_is_shown_in_half_blocks() {
     let (node, bridge) = node_and_bridge().await;
     let sam = Person::new("sam", &bridge).await;
-    let (file, address) = (sam.space.path("plan.png"), node.node.listen.to_string());
+    let file = sam.space.path("plan.png");
+    let address = node.node.listen.to_string();
     let stripes = RgbImage::from_fn(64, 32, |_, row| {
         Rgb([(row * 8) as u8, 0, (row % 4 * 80) as u8])
     });

@@ -18,7 +18,8 @@ async fn open(client: &mut Client, users: &[&str]) -> String {
 #[tokio::test]
 async fn the_same_people_find_their_conversation_again_and_one_more_begins_a_new_one() {
     let node = TestNode::start().await;
-    let (mut maya, mut ivo) = (node.user("maya").await, node.user("ivo").await);
+    let mut maya = node.user("maya").await;
+    let mut ivo = node.user("ivo").await;
     let _others = (node.user("lena").await, node.user("ben").await);
     let three = open(&mut maya, &["lena", "ivo"]).await;
     maya.say(&three, "among the three of us").await;
@@ -44,10 +45,8 @@ async fn the_same_people_find_their_conversation_again_and_one_more_begins_a_new
 async fn a_conversation_takes_no_further_people_and_no_apps() {
     let node = TestNode::start().await;
     let mut maya = ranked(&node, "maya", "owner").await;
-    let (mut ivo, _others) = (
-        node.user("ivo").await,
-        (node.user("lena").await, node.user("ben").await),
-    );
+    let mut ivo = node.user("ivo").await;
+    let _others = (node.user("lena").await, node.user("ben").await);
     let room = open(&mut maya, &["ivo", "lena"]).await;
     let begin = json!({"type": "conversation", "users": ["maya", "ben"]});
     assert_eq!(
@@ -79,15 +78,11 @@ async fn a_conversation_takes_no_further_people_and_no_apps() {
 #[tokio::test]
 async fn a_closed_conversation_opens_again_with_its_next_message() {
     let node = TestNode::start().await;
-    let (mut maya, mut ivo, _lena) = (
-        node.user("maya").await,
-        node.user("ivo").await,
-        node.user("lena").await,
-    );
-    let (hers, his) = (
-        open(&mut maya, &["ivo", "lena"]).await,
-        open(&mut ivo, &["maya", "lena"]).await,
-    );
+    let mut maya = node.user("maya").await;
+    let mut ivo = node.user("ivo").await;
+    let _lena = node.user("lena").await;
+    let hers = open(&mut maya, &["ivo", "lena"]).await;
+    let his = open(&mut ivo, &["maya", "lena"]).await;
     for text in ["one", "two"] {
         accepted(&mut ivo, json!({"type": "leave", "room": his})).await;
         assert_eq!(entry(&mut ivo, &his).await["membership"], "left");
@@ -107,10 +102,8 @@ async fn a_closed_conversation_opens_again_with_its_next_message() {
 #[tokio::test]
 async fn a_conversation_that_begins_on_both_sides_of_a_partition_is_one() {
     let (one, two) = linked_pair().await;
-    let (mut maya, mut ivo) = (
-        one.user_in("maya", "lobby").await,
-        two.user_in("ivo", "lobby").await,
-    );
+    let mut maya = one.user_in("maya", "lobby").await;
+    let mut ivo = two.user_in("ivo", "lobby").await;
     let _lena = one.user_in("lena", "lobby").await;
     for client in [&mut maya, &mut ivo] {
         crate::cluster::wait_until("all know each other", async || {
@@ -119,10 +112,8 @@ async fn a_conversation_that_begins_on_both_sides_of_a_partition_is_one() {
         .await;
     }
     cut_link(&one, &two).await;
-    let (hers, his) = (
-        open(&mut maya, &["ivo", "lena"]).await,
-        open(&mut ivo, &["maya", "lena"]).await,
-    );
+    let hers = open(&mut maya, &["ivo", "lena"]).await;
+    let his = open(&mut ivo, &["maya", "lena"]).await;
     maya.say(&hers, "here").await;
     ivo.say(&his, "there").await;
     mend(&one, &two).await;
@@ -139,10 +130,8 @@ async fn a_conversation_that_begins_on_both_sides_of_a_partition_is_one() {
 async fn a_conversation_with_an_unknown_person_or_with_thirteen_is_not_begun() {
     let node = TestNode::start().await;
     let mut maya = node.user("maya").await;
-    let (names, mut clients) = (
-        Vec::from_iter((0..12).map(|n| format!("user{n}"))),
-        Vec::new(),
-    );
+    let names = Vec::from_iter((0..12).map(|n| format!("user{n}")));
+    let mut clients = Vec::new();
     for name in &names {
         clients.push(node.user(name).await);
     }

@@ -142,7 +142,8 @@ async fn each_start_prints_a_link_until_one_of_them_has_made_the_owner() {
     drop(up);
 
     let (up, second, ready) = start();
-    let (first, second) = (code_in(&first), code_in(&second));
+    let first = code_in(&first);
+    let second = code_in(&second);
     assert_ne!(first, second);
     let mut maya = client_of(&ready, 0).await;
     let link = accepted(&mut maya, json!({"type": "ticket", "ticket": second})).await;
@@ -216,7 +217,8 @@ async fn the_start_text_names_every_port_and_warns_of_an_open_chat_with_a_public
     }
     assert!(!text.contains("This chat is open"), "{text}");
 
-    let (space, public) = (Workspace::new(), "https://chat.example/");
+    let space = Workspace::new();
+    let public = "https://chat.example/";
     let mut up = Up::spawn(&space, "0", &["--public-url", public]);
     let (text, ready) = up.started();
     for words in [public, ready["web"].as_str().unwrap(), "This chat is open"] {
@@ -250,7 +252,8 @@ async fn the_start_text_names_every_port_and_warns_of_an_open_chat_with_a_public
 fn a_bridge_with_a_public_address_warns_of_an_open_chat() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);
-    let (address, public) = (node.address(), "https://chat.example/");
+    let address = node.address();
+    let public = "https://chat.example/";
     let options = [
         "--listen",
         "127.0.0.1:0",

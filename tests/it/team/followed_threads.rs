@@ -38,14 +38,10 @@ async fn unread_threads(client: &mut Client) -> Vec<Value> {
 #[tokio::test]
 async fn whoever_asked_or_was_named_is_notified_by_each_answer_at_any_node() {
     let (one, two) = linked_pair().await;
-    let (mut maya, mut ben) = (
-        one.user_in("maya", "ops").await,
-        two.user_in("ben", "ops").await,
-    );
-    let (mut noor, mut ivo) = (
-        one.user_in("noor", "ops").await,
-        one.user_in("ivo", "ops").await,
-    );
+    let mut maya = one.user_in("maya", "ops").await;
+    let mut ben = two.user_in("ben", "ops").await;
+    let mut noor = one.user_in("noor", "ops").await;
+    let mut ivo = one.user_in("ivo", "ops").await;
     entry(&mut maya, "ops").await;
     let question = maya.say("ops", "Why does checkout fail?").await;
     ben.next("new_message").await;
@@ -245,7 +241,8 @@ async fn a_thread_with_folded_and_new_replies_is_listed_once_until_its_room_is_m
 #[tokio::test]
 async fn a_reply_that_names_a_follower_outside_the_room_counts_once() {
     let node = TestNode::start().await;
-    let (mut ben, mut cyd) = (node.user_in("ben", "ops").await, node.user("cyd").await);
+    let mut ben = node.user_in("ben", "ops").await;
+    let mut cyd = node.user("cyd").await;
     let question = ben.say("ops", "@cyd why?").await;
     let named = reply(&mut ben, "ops", "@cyd please", &question).await;
     reply(&mut ben, "ops", "found it", &question).await;

@@ -41,7 +41,8 @@ async fn keep_one_of_each(ann: &mut Client, message: &Value) {
 #[tokio::test]
 async fn favourites_muting_and_saved_messages_follow_the_person_to_another_node() {
     let (one, two) = linked_pair().await;
-    let (mut laptop, mut phone) = (one.user_in("ann", "ops").await, two.connect().await);
+    let mut laptop = one.user_in("ann", "ops").await;
+    let mut phone = two.connect().await;
     phone
         .user_join(json!({"token": laptop.session["token"]}))
         .await;
@@ -66,10 +67,8 @@ async fn favourites_muting_and_saved_messages_follow_the_person_to_another_node(
 #[tokio::test]
 async fn the_saved_list_has_pages_and_drops_what_one_may_not_read_any_more() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        ranked(&node, "ann", "member").await,
-        ranked(&node, "bob", "member").await,
-    );
+    let mut ann = ranked(&node, "ann", "member").await;
+    let mut bob = ranked(&node, "bob", "member").await;
     room_with(&mut bob, &["ann"]).await;
     for number in 0..25 {
         let sent = bob
@@ -94,10 +93,8 @@ async fn the_saved_list_has_pages_and_drops_what_one_may_not_read_any_more() {
 #[tokio::test]
 async fn a_former_picture_is_overwritten_and_erasing_a_person_takes_all_that_they_kept() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        ranked(&node, "ann", "member").await,
-        ranked(&node, "bob", "member").await,
-    );
+    let mut ann = ranked(&node, "ann", "member").await;
+    let mut bob = ranked(&node, "bob", "member").await;
     let no_jpeg = json!({"type": "set_picture", "data": STANDARD.encode("<svg/>")});
     assert_eq!(ann.error_code(no_jpeg).await, "bad_frame");
     let former = jpeg("the former face");
@@ -143,7 +140,8 @@ async fn a_backup_brings_back_pictures_groups_favourites_saved_messages_and_foll
         json!({"type": "set_group", "name": "oncall", "users": ["ann"]}),
     )
     .await;
-    let (file, folder) = (space.path("backup"), space.path("n1"));
+    let file = space.path("backup");
+    let folder = space.path("n1");
     let chat = |command| {
         space
             .run(
@@ -207,11 +205,10 @@ async fn each_preference_changes_alone_and_leaves_the_others() {
 #[tokio::test]
 async fn a_member_keeps_a_picture_reminders_and_receipts_within_limits_and_a_guest_none() {
     let node = TestNode::start().await;
-    let (mut ann, mut guest) = (
-        ranked(&node, "ann", "member").await,
-        node.user_in("guest", "lobby").await,
-    );
-    let (sent, now) = (ann.say("lobby", "hello").await, node.node.shared().now().0);
+    let mut ann = ranked(&node, "ann", "member").await;
+    let mut guest = node.user_in("guest", "lobby").await;
+    let sent = ann.say("lobby", "hello").await;
+    let now = node.node.shared().now().0;
     let picture =
         |bytes: usize| json!({"type": "set_picture", "data": jpeg(&"x".repeat(bytes - 3))});
     let reminder =

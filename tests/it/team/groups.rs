@@ -11,10 +11,8 @@ use crate::support::{Client, TestNode};
 #[tokio::test]
 async fn a_group_notifies_who_was_in_it_then_also_outside_the_room_but_nobody_who_may_not_read() {
     let node = TestNode::start().await;
-    let (mut ann, mut bo) = (
-        ranked(&node, "ann", "member").await,
-        ranked(&node, "bo", "member").await,
-    );
+    let mut ann = ranked(&node, "ann", "member").await;
+    let mut bo = ranked(&node, "bo", "member").await;
     let mut maya = ranked(&node, "maya", "administrator").await;
     let set = |users: &[&str]| json!({"type": "set_group", "name": "oncall", "users": users});
     assert_eq!(ann.error_code(set(&["ann"])).await, "forbidden");

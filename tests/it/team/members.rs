@@ -18,10 +18,8 @@ async fn members(client: &mut Client, room: &str) -> Value {
 #[tokio::test]
 async fn a_member_who_is_offline_stays_in_the_directory_and_in_her_rooms() {
     let node = TestNode::start().await;
-    let (mut ann, mut lena) = (
-        ranked(&node, "ann", "member").await,
-        ranked(&node, "lena", "member").await,
-    );
+    let mut ann = ranked(&node, "ann", "member").await;
+    let mut lena = ranked(&node, "lena", "member").await;
     lena.join("ops").await;
     accepted(
         &mut lena,
@@ -69,7 +67,8 @@ async fn the_directory_tells_of_new_members_new_names_and_removals() {
 #[tokio::test]
 async fn only_those_who_can_meet_an_app_learn_of_it_also_after_it_is_revoked() {
     let node = TestNode::start().await;
-    let (mut mia, mut ann) = (ranked(&node, "mia", "member").await, node.user("ann").await);
+    let mut mia = ranked(&node, "mia", "member").await;
+    let mut ann = node.user("ann").await;
     room_with(&mut mia, &[]).await;
     let made = accepted(
         &mut mia,
@@ -99,7 +98,8 @@ async fn only_those_who_can_meet_an_app_learn_of_it_also_after_it_is_revoked() {
 #[tokio::test]
 async fn somebody_who_has_closed_a_private_room_is_a_member_when_added_again() {
     let node = TestNode::start().await;
-    let (mut mia, mut bob) = (node.user("mia").await, node.user("bob").await);
+    let mut mia = node.user("mia").await;
+    let mut bob = node.user("bob").await;
     room_with(&mut mia, &["bob"]).await;
     for _ in 0..2 {
         bob.join("&leads").await;
@@ -128,11 +128,10 @@ async fn somebody_who_has_closed_a_private_room_is_a_member_when_added_again() {
 #[tokio::test]
 async fn a_room_that_was_left_in_version_0_2_0_and_is_still_used_stays_open() {
     let node = TestNode::start().await;
-    let (mut una, _bob) = (node.user("una").await, node.user_in("bob", "ops").await);
-    let (uid, room) = (
-        Uid::parse(&una.uid()).unwrap(),
-        RoomName::parse("ops").unwrap(),
-    );
+    let mut una = node.user("una").await;
+    let _bob = node.user_in("bob", "ops").await;
+    let uid = Uid::parse(&una.uid()).unwrap();
+    let room = RoomName::parse("ops").unwrap();
     let left = SoftRow::own_room(uid, room, 2);
     node.node.shared().store_rows(vec![left]).await.unwrap();
     assert_eq!(entry(&mut una, "ops").await, Value::Null);
@@ -190,7 +189,8 @@ async fn leaving_and_joining_in_one_session_makes_a_member_again() {
 #[tokio::test]
 async fn somebody_is_brought_into_a_room_on_another_node() {
     let (one, two) = linked_pair().await;
-    let (mut maya, mut ben) = (one.user_in("maya", "ops").await, two.user("ben").await);
+    let mut maya = one.user_in("maya", "ops").await;
+    let mut ben = two.user("ben").await;
     promote(&one.node.shared().config.data, &mut maya, "maya", "member").await;
     promote(&two.node.shared().config.data, &mut ben, "ben", "member").await;
     crate::people_support::wait_agreed(&[&one, &two]).await;

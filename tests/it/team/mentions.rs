@@ -10,10 +10,8 @@ use crate::support::{TestNode, fill, texts};
 #[tokio::test]
 async fn a_reply_mentions_the_author() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        node.user_in("ann", "dev").await,
-        node.user_in("bob", "dev").await,
-    );
+    let mut ann = node.user_in("ann", "dev").await;
+    let mut bob = node.user_in("bob", "dev").await;
     let question = ann.say("dev", "which port?").await;
     reply(&mut bob, "dev", "9001", &question).await;
     bob.say("dev", "lunch?").await;
@@ -23,10 +21,8 @@ async fn a_reply_mentions_the_author() {
 #[tokio::test]
 async fn here_mentions_the_people_online_and_room_mentions_all_members() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        node.user_in("ann", "ops").await,
-        node.user_in("bob", "ops").await,
-    );
+    let mut ann = node.user_in("ann", "ops").await;
+    let mut bob = node.user_in("bob", "ops").await;
     let away = node.user_in("lena", "ops").await;
     let token = away.session["token"].clone();
     drop(away);
@@ -77,7 +73,8 @@ async fn a_name_with_an_at_sign_reaches_somebody_outside_the_room_until_the_mess
 #[tokio::test]
 async fn somebody_who_is_added_after_a_mention_still_has_it() {
     let node = TestNode::start().await;
-    let (mut ben, mut noor) = (node.user("ben").await, node.user("noor").await);
+    let mut ben = node.user("ben").await;
+    let mut noor = node.user("noor").await;
     room_with(&mut ben, &[]).await;
     ben.say("&leads", "the plan").await;
     ben.say("&leads", "@noor should know").await;
@@ -94,10 +91,8 @@ async fn somebody_who_is_added_after_a_mention_still_has_it() {
 #[tokio::test]
 async fn one_list_has_the_mentions_and_replies_of_all_rooms() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        node.user_in("ann", "dev").await,
-        node.user_in("bob", "dev").await,
-    );
+    let mut ann = node.user_in("ann", "dev").await;
+    let mut bob = node.user_in("bob", "dev").await;
     bob.join("ops").await;
     let question = ann.say("dev", "ann asks").await;
     let answer = reply(&mut bob, "dev", "an answer", &question).await;
@@ -117,10 +112,8 @@ async fn one_list_has_the_mentions_and_replies_of_all_rooms() {
 #[tokio::test]
 async fn the_list_of_mentions_comes_in_pages_and_skips_none() {
     let node = TestNode::start_with(|config| config.rate = 0, Default::default()).await;
-    let (mut ann, mut bob) = (
-        node.user_in("ann", "dev").await,
-        node.user_in("bob", "dev").await,
-    );
+    let mut ann = node.user_in("ann", "dev").await;
+    let mut bob = node.user_in("bob", "dev").await;
     for number in 0..60 {
         bob.say("dev", &format!("ann {number}")).await;
         if number == 30 {
@@ -131,7 +124,8 @@ async fn the_list_of_mentions_comes_in_pages_and_skips_none() {
         counts(&mut ann, "dev").await.0 == 1_000
     })
     .await;
-    let (mut found, mut before) = (Vec::new(), Value::Null);
+    let mut found = Vec::new();
+    let mut before = Value::Null;
     loop {
         let page = accepted(&mut ann, json!({"type": "mentions", "before": before})).await;
         found.extend(texts(&page));
@@ -149,7 +143,8 @@ async fn the_list_of_mentions_comes_in_pages_and_skips_none() {
 #[tokio::test]
 async fn a_client_that_has_not_asked_gets_no_new_notices() {
     let node = TestNode::start().await;
-    let (mut old, mut new) = (node.user("ann").await, node.user("noor").await);
+    let mut old = node.user("ann").await;
+    let mut new = node.user("noor").await;
     counts(&mut new, "ops").await;
     let mut bob = node.user_in("bob", "ops").await;
     bob.say("ops", "@ann @noor").await;

@@ -93,17 +93,13 @@ async fn the_copy_has_old_pins_saved_messages_and_the_newest_once_each_and_then_
 #[tokio::test]
 async fn a_private_room_leaves_the_copy_and_the_previews_with_the_membership() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        ranked(&node, "ann", "owner").await,
-        ranked(&node, "bob", "member").await,
-    );
+    let mut ann = ranked(&node, "ann", "owner").await;
+    let mut bob = ranked(&node, "bob", "member").await;
     room_with(&mut ann, &["bob"]).await;
     let id = write(&mut ann, LEADS, "salaries").await;
     accepted(&mut bob, json!({"type": "save", "id": id})).await;
-    let (first, preview) = (
-        copy(&mut bob, &[LEADS], None).await,
-        json!({"type": "linked_message", "id": id}),
-    );
+    let first = copy(&mut bob, &[LEADS], None).await;
+    let preview = json!({"type": "linked_message", "id": id});
     assert_eq!(texts(&first), ["salaries"]);
     assert_eq!(
         accepted(&mut bob, preview.clone()).await["message"]["room"],
@@ -137,10 +133,8 @@ async fn a_new_retention_reaches_a_room_without_new_events() {
 #[tokio::test]
 async fn only_members_may_store_the_copy_and_only_an_owner_turns_that_off() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        ranked(&node, "ann", "owner").await,
-        ranked(&node, "bob", "administrator").await,
-    );
+    let mut ann = ranked(&node, "ann", "owner").await;
+    let mut bob = ranked(&node, "bob", "administrator").await;
     assert_eq!(
         copy(&mut node.user_in("guest", "ops").await, &[], None).await["persist"],
         false

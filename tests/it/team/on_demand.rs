@@ -23,10 +23,8 @@ async fn large_chat() -> (TestNode, Client) {
             json!({"kind": "name", "uid": format!("member{at}"), "name": format!("person{at}")}),
         ]
     });
-    let (shared, changes) = (
-        node.node.shared(),
-        serde_json::from_value(members.collect()).unwrap(),
-    );
+    let shared = node.node.shared();
+    let changes = serde_json::from_value(members.collect()).unwrap();
     shared.decide(Author::Machine, "", changes).await.unwrap();
     let room = |at| SoftRow::Room {
         room: RoomName::parse(&format!("room{at}")).unwrap(),

@@ -23,10 +23,8 @@ async fn browse(client: &mut Client) -> Vec<String> {
 #[tokio::test]
 async fn browsing_counts_in_no_room_or_only_in_the_users_own() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        node.user_in("ann", "dev").await,
-        node.user_in("bob", "dev").await,
-    );
+    let mut ann = node.user_in("ann", "dev").await;
+    let mut bob = node.user_in("bob", "dev").await;
     accepted(&mut bob, json!({"type": "join", "room": "ops"})).await;
     bob.say("dev", "one").await;
     bob.say("ops", "two").await;
@@ -71,10 +69,8 @@ async fn a_client_hears_that_a_room_has_come_or_gone_on_another_node() {
 #[tokio::test]
 async fn a_user_who_is_taken_out_of_a_closed_private_room_hears_that_the_list_has_changed() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        node.user_in("ann", "lobby").await,
-        node.user_in("bob", "lobby").await,
-    );
+    let mut ann = node.user_in("ann", "lobby").await;
+    let mut bob = node.user_in("bob", "lobby").await;
     room_with(&mut ann, &["bob"]).await;
     counts(&mut bob, "lobby").await;
     assert!(browse(&mut bob).await.contains(&"&leads 0".to_owned()));

@@ -19,10 +19,8 @@ async fn pins(client: &mut Client, room: &str) -> Vec<String> {
 #[tokio::test]
 async fn a_thread_has_the_replies_of_its_own_room_that_are_not_deleted() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        node.user_in("ann", "dev").await,
-        node.user_in("bob", "dev").await,
-    );
+    let mut ann = node.user_in("ann", "dev").await;
+    let mut bob = node.user_in("bob", "dev").await;
     bob.join("ops").await;
     let root = ann.say("dev", "which port?").await;
     let wrong = reply(&mut bob, "dev", "9000", &root).await;
@@ -135,10 +133,8 @@ async fn a_room_lists_its_own_pins_and_forgets_a_deleted_message() {
 async fn only_a_moderator_removes_the_pin_of_somebody_else() {
     let node = TestNode::start().await;
     let mut olga = ranked(&node, "olga", "owner").await;
-    let (mut ann, mut bob) = (
-        node.user_in("ann", "lobby").await,
-        node.user_in("bob", "lobby").await,
-    );
+    let mut ann = node.user_in("ann", "lobby").await;
+    let mut bob = node.user_in("bob", "lobby").await;
     let said = ann.say("lobby", "runbook").await;
     pin(&mut ann, "lobby", &said).await;
     pin(&mut bob, "lobby", &said).await;
@@ -155,11 +151,9 @@ async fn only_a_moderator_removes_the_pin_of_somebody_else() {
 #[tokio::test]
 async fn a_link_leads_each_reader_to_their_name_of_the_room_and_others_nowhere() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob, mut eve) = (
-        node.user("ann").await,
-        node.user("bob").await,
-        node.user("eve").await,
-    );
+    let mut ann = node.user("ann").await;
+    let mut bob = node.user("bob").await;
+    let mut eve = node.user("eve").await;
     room_with(&mut ann, &["bob"]).await;
     let missing = json!({"type": "locate", "id": format!("{}.none", ann.uid())});
     let missing = eve.request(missing).await;

@@ -39,12 +39,11 @@ async fn what_was_written_before_somebody_joined_is_not_unread() {
 #[tokio::test]
 async fn own_and_deleted_messages_are_not_unread_and_an_edit_changes_the_mentions() {
     let node = TestNode::start().await;
-    let (mut uma, mut ben) = (
-        node.user_in("uma", "dev").await,
-        node.user_in("ben", "dev").await,
-    );
+    let mut uma = node.user_in("uma", "dev").await;
+    let mut ben = node.user_in("ben", "dev").await;
     uma.say("dev", "uma here").await;
-    let (gone, hey) = (ben.say("dev", "uma!").await, ben.say("dev", "hey").await);
+    let gone = ben.say("dev", "uma!").await;
+    let hey = ben.say("dev", "hey").await;
     accepted(
         &mut ben,
         json!({"type": "delete", "room": "dev", "id": gone["id"]}),
@@ -65,10 +64,8 @@ async fn own_and_deleted_messages_are_not_unread_and_an_edit_changes_the_mention
 #[tokio::test]
 async fn counting_stops_at_a_thousand_but_a_later_mention_is_found() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        node.user_in("ann", "dev").await,
-        node.user_in("bob", "dev").await,
-    );
+    let mut ann = node.user_in("ann", "dev").await;
+    let mut bob = node.user_in("bob", "dev").await;
     fill(&node.node, "dev", 0..1_001).await;
     bob.say("dev", "@ann at last").await;
     assert_eq!(counts(&mut ann, "dev").await, (1_000, 1));
@@ -77,16 +74,15 @@ async fn counting_stops_at_a_thousand_but_a_later_mention_is_found() {
 #[tokio::test]
 async fn a_message_is_marked_as_unread_on_all_devices_until_the_room_is_read_again() {
     let (one, two) = linked_pair().await;
-    let (mut laptop, mut bob) = (
-        one.user_in("ann", "dev").await,
-        one.user_in("bob", "dev").await,
-    );
+    let mut laptop = one.user_in("ann", "dev").await;
+    let mut bob = one.user_in("bob", "dev").await;
     let mut phone = two.connect().await;
     phone
         .user_join(json!({"token": laptop.session["token"]}))
         .await;
     bob.say("dev", "one").await;
-    let (second, third) = (bob.say("dev", "two").await, bob.say("dev", "three").await);
+    let second = bob.say("dev", "two").await;
+    let third = bob.say("dev", "three").await;
     read_up_to(&mut laptop, "dev", &third).await;
     counts(&mut phone, "dev").await;
 
@@ -112,10 +108,8 @@ async fn a_message_is_marked_as_unread_on_all_devices_until_the_room_is_read_aga
 #[tokio::test]
 async fn marking_everything_as_read_does_not_join_the_room_of_a_mention() {
     let node = TestNode::start().await;
-    let (mut ann, mut bob) = (
-        node.user_in("ann", "dev").await,
-        node.user_in("bob", "dev").await,
-    );
+    let mut ann = node.user_in("ann", "dev").await;
+    let mut bob = node.user_in("bob", "dev").await;
     bob.join("ops").await;
     for room in ["dev", "ops", "@ann"] {
         bob.say(room, "@ann look").await;
@@ -131,10 +125,8 @@ async fn marking_everything_as_read_does_not_join_the_room_of_a_mention() {
 async fn keywords_and_ignored_people_follow_a_member_to_another_node_and_through_a_new_name() {
     let (one, two) = linked_pair().await;
     let data = &one.node.shared().config.data;
-    let (mut uma, mut cal) = (
-        one.user_in("uma", "dev").await,
-        one.user_in("cal", "dev").await,
-    );
+    let mut uma = one.user_in("uma", "dev").await;
+    let mut cal = one.user_in("cal", "dev").await;
     promote(data, &mut uma, "uma", "member").await;
     promote(data, &mut cal, "cal", "member").await;
     assert_eq!(

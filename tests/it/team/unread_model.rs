@@ -126,7 +126,8 @@ impl Run {
     }
 
     async fn step(&mut self) {
-        let (node, room) = (self.rng.index(2), self.rng.index(2));
+        let node = self.rng.index(2);
+        let room = self.rng.index(2);
         match self.rng.index(25) {
             0..=8 => self.send(node, ROOMS[room]).await,
             9..=12 => self.change(node).await,
@@ -152,7 +153,8 @@ impl Run {
     }
 
     async fn send(&mut self, node: usize, room: &'static str) {
-        let (is_own, text) = (self.rng.index(5) == 0, TEXTS[self.rng.index(TEXTS.len())]);
+        let is_own = self.rng.index(5) == 0;
+        let text = TEXTS[self.rng.index(TEXTS.len())];
         let parent = self.choose(node).filter(|_| self.rng.index(3) > 0);
         let room = parent
             .filter(|_| self.rng.index(5) > 0)
@@ -177,9 +179,11 @@ impl Run {
     /// Edits or deletes a message.
     async fn change(&mut self, node: usize) {
         let Some(at) = self.choose(node) else { return };
-        let (deletes, text) = (self.rng.index(3) == 0, TEXTS[self.rng.index(TEXTS.len())]);
+        let deletes = self.rng.index(3) == 0;
+        let text = TEXTS[self.rng.index(TEXTS.len())];
         let message = &mut self.messages[at];
-        (message.is_gone, message.text) = (deletes, text);
+        message.is_gone = deletes;
+        message.text = text;
         let kind = if deletes { "delete" } else { "edit" };
         let request =
             json!({"type": kind, "room": message.room, "id": message.sent["id"], "text": text});
@@ -224,10 +228,8 @@ impl Run {
     /// Lets the messages of a room expire that are older than a chosen one.
     async fn expire(&mut self, node: usize) {
         let Some(at) = self.choose(node) else { return };
-        let (room, cutoff) = (
-            self.messages[at].room,
-            self.messages[at].sent["ts"].as_i64(),
-        );
+        let room = self.messages[at].room;
+        let cutoff = self.messages[at].sent["ts"].as_i64();
         let key = RoomKey::Room(RoomName::parse(room).unwrap());
         for node in &self.nodes {
             let store = &node.node.shared().store;
@@ -281,7 +283,8 @@ impl Run {
     }
 
     fn notifies_ann(&self, at: usize) -> bool {
-        let (message, root) = (&self.messages[at], self.root(at));
+        let message = &self.messages[at];
+        let root = self.root(at);
         let makes_ann_follow = |(other, earlier): (usize, &Written)| {
             let is_by_ann = earlier.is_own && (other == root || !earlier.is_gone);
             self.root(other) == root
@@ -330,10 +333,8 @@ impl Run {
         .await;
         for (node, room) in [(0, 0), (0, 1), (1, 0), (1, 1)] {
             let expected = self.expected(room);
-            let (device, what) = (
-                &mut self.devices[node],
-                format!("{what}: {expected} in {}", ROOMS[room]),
-            );
+            let device = &mut self.devices[node];
+            let what = format!("{what}: {expected} in {}", ROOMS[room]);
             wait_until(&what, async || {
                 let entry = super::entry(device, ROOMS[room]).await;
                 json!([entry["count"], entry["mentions"], entry["first"]["id"]]) == expected

@@ -20,14 +20,10 @@ async fn found(client: &mut Client, query: &str) -> Vec<String> {
 #[tokio::test]
 async fn rooms_that_one_is_not_in_are_searched_with_longer_forms_and_the_filters_of_slack() {
     let node = TestNode::start().await;
-    let (mut maya, mut noor) = (
-        node.user_in("maya", "dev").await,
-        node.user_in("noor.haddad", "apollo").await,
-    );
-    let (long, short) = (
-        "Migrations: https://wiki.example/db",
-        "the migration is done",
-    );
+    let mut maya = node.user_in("maya", "dev").await;
+    let mut noor = node.user_in("noor.haddad", "apollo").await;
+    let long = "Migrations: https://wiki.example/db";
+    let short = "the migration is done";
     noor.say("apollo", long).await;
     maya.say("dev", short).await;
     wait_until("both are found", async || {

@@ -18,7 +18,8 @@ use crate::support::{Client, config, test_secret};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_paused_node_does_not_push_a_message_that_was_deleted_meanwhile() {
-    let (space, service) = (Workspace::new(), Service::start().await);
+    let space = Workspace::new();
+    let service = Service::start().await;
     let pushing = [
         "--push-allow",
         "127.0.0.0/8",
@@ -30,7 +31,8 @@ async fn a_paused_node_does_not_push_a_message_that_was_deleted_meanwhile() {
         "n2",
         &[&pushing[..], &["--join", &one.peer_address()]].concat(),
     );
-    let (mut ann, mut bob) = (member(&one, "ann").await, member(&one, "bob").await);
+    let mut ann = member(&one, "ann").await;
+    let mut bob = member(&one, "bob").await;
     accepted(
         &mut ann,
         json!({"type": "notify_target", "kind": "ntfy", "url": service.url("ann")}),
@@ -57,7 +59,8 @@ struct Machine(&'static str, TempDir);
 impl Machine {
     async fn start(&self, day: i64, join: Option<&Node>) -> Node {
         let mut config = config(&self.1);
-        (config.name, config.secret) = (self.0.to_owned(), test_secret(b's'));
+        config.name = self.0.to_owned();
+        config.secret = test_secret(b's');
         config.join = Vec::from_iter(join.map(|node| node.peer.unwrap().to_string()));
         config.peer = Some(PeerPort {
             address: crate::support::reusable_address(),

@@ -55,7 +55,8 @@ async fn the_wait_fails_if_the_new_node_has_no_space_for_a_file() {
 }
 
 fn upload(space: &Workspace, node: &RunningProgram, size: usize) {
-    let (file, address) = (space.path("upload"), node.address());
+    let file = space.path("upload");
+    let address = node.address();
     std::fs::write(&file, content(size)).unwrap();
     let send = ["send", "--node", &address, "--room", "ops", "--file"];
     space

@@ -55,7 +55,8 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
     let alarm: Arc<Mutex<Option<Alarm>>> = Arc::default();
     let raised = Arc::clone(&alarm);
     node.add_alarms(move || Vec::from_iter(lock(&raised).clone()));
-    let (config, minute) = (&node.shared().config, schedule.minute);
+    let config = &node.shared().config;
+    let minute = schedule.minute;
     let job = Job {
         schedule,
         node: node.name.clone(),
@@ -72,7 +73,8 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
         sleep(minute).await;
     }
     loop {
-        let (job, space) = (job.clone(), node.space());
+        let job = job.clone();
+        let space = node.space();
         let behind = node.why_incomplete();
         let outcome = tokio::task::spawn_blocking(move || job.back_up_if_due(space, behind)).await;
         let failure = outcome
@@ -100,11 +102,10 @@ impl Job {
         space: chat_node::Space,
         behind: Option<String>,
     ) -> Result<(), Failure> {
-        let (now, mut made) = (Zoned::now(), self.read_list());
-        let (now_s, night_s) = (
-            now.timestamp().as_second(),
-            last_night(&now, self.schedule.at).as_second(),
-        );
+        let now = Zoned::now();
+        let mut made = self.read_list();
+        let now_s = now.timestamp().as_second();
+        let night_s = last_night(&now, self.schedule.at).as_second();
         let in_folder = |backup: &&Made| backup.file.parent() == Some(&self.schedule.folder);
         let is_recent = |backup: &Made| (night_s..=now_s).contains(&backup.at);
         // The operator may have moved a finished backup elsewhere, and that needs no new one.
@@ -240,7 +241,9 @@ impl Job {
         if free >= needed {
             return Ok(is_below_keep);
         }
-        let (folder, free, needed) = (folder.display(), ByteSize(free), ByteSize(needed));
+        let folder = folder.display();
+        let free = ByteSize(free);
+        let needed = ByteSize(needed);
         Err(Failure {
             alarm: failed(format!("{folder} has {free} free, and needs {needed}")).with_fix(
                 format!("on that machine, enlarge the disk, or remove files from {folder}"),
@@ -275,10 +278,8 @@ impl Job {
     }
 
     fn write_list(&self, made: &[Made]) -> Result<(), Failure> {
-        let (file, text) = (
-            self.data.join(LIST_FILE),
-            serde_json::to_string(made).map_err(Failure::of)?,
-        );
+        let file = self.data.join(LIST_FILE);
+        let text = serde_json::to_string(made).map_err(Failure::of)?;
         private_file::replace(&file, &text).map_err(|error| Failure {
             wait_minutes: RECHECK_MINUTES,
             ..Failure::of(format!("{}: {error}", file.display()))

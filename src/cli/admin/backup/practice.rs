@@ -20,7 +20,8 @@ const NODE_ADDRESS: &str = "127.0.0.1:9180";
 const WEB_ADDRESS: &str = "127.0.0.1:8180";
 
 pub(super) fn restore(source: &Source<'_>, data: Option<&Path>) -> Result<(), ExitError> {
-    let (label, bundle) = (source.label, source.settings);
+    let label = source.label;
+    let bundle = source.settings;
     let folder = data.unwrap_or(Path::new(DEFAULT_FOLDER));
     let folder = std::path::absolute(folder).map_err(failure)?;
     backup::restore(source.file, &folder).map_err(failure)?;

@@ -45,7 +45,8 @@ pub(super) fn to_free<'a>(
     missing_bytes: u64,
     size_of: impl Fn(&Made) -> u64,
 ) -> Option<Vec<&'a Made>> {
-    let (mut old, mut freed) = (beyond(made, KEPT_WHEN_SHORT), 0);
+    let mut old = beyond(made, KEPT_WHEN_SHORT);
+    let mut freed = 0;
     old.retain(|backup| size_of(backup) > 0);
     let last = old.iter().position(|backup| {
         freed += size_of(backup);

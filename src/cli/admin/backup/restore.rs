@@ -114,7 +114,9 @@ fn reject_folder(path: &Path) -> Result<(), ExitError> {
 }
 
 fn for_service(source: &Source<'_>, may_replace: bool) -> Result<(), ExitError> {
-    let (service, label, bundle) = (Service::read()?, source.label, source.settings);
+    let service = Service::read()?;
+    let label = source.label;
+    let bundle = source.settings;
     let folder = &service.data;
     // The restore also changes the secret and the settings, which the bridge reads too.
     if local_nodes::is_running(folder) {
@@ -143,7 +145,8 @@ fn for_service(source: &Source<'_>, may_replace: bool) -> Result<(), ExitError> 
 }
 
 fn install_settings(service: &Service, bundle: &SettingsBundle) -> Result<(), ExitError> {
-    let (settings, config) = (service.unpack(bundle)?, Path::new(dirs::SERVICE_CONFIG));
+    let settings = service.unpack(bundle)?;
+    let config = Path::new(dirs::SERVICE_CONFIG);
     if settings.has_same_values(&service.settings) {
         return Ok(());
     }
@@ -174,12 +177,14 @@ fn for_user(
     data: Option<&PathBuf>,
     may_replace: bool,
 ) -> Result<(), ExitError> {
-    let (info, named) = (&source.label.info, source.named_folder(data)?);
+    let info = &source.label.info;
+    let named = source.named_folder(data)?;
     let folder = match &named {
         Some(folder) => folder.clone(),
         None => dirs::node_dir(None, &info.node)?,
     };
-    let (secret_file, earlier_chat) = (folder.join("secret"), local_nodes::saved_cluster(&folder));
+    let secret_file = folder.join("secret");
+    let earlier_chat = local_nodes::saved_cluster(&folder);
     let fingerprint = info
         .secret
         .as_deref()
@@ -236,7 +241,9 @@ fn for_user(
     let options = options
         .iter()
         .map(|(option, value)| format!(" {option} {}", shell_word(value)));
-    let (node, options, folder) = (&info.node, String::from_iter(options), folder.display());
+    let node = &info.node;
+    let options = String::from_iter(options);
+    let folder = folder.display();
     match replaced {
         Replaced::Now(_) => {
             println!("{node} is in {folder} again; start it with: {program}{options}")

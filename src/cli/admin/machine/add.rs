@@ -44,7 +44,8 @@ const ADDRESS_KEYS: [(&str, &str); 8] = [
 ];
 
 pub(super) async fn run(file: &Path, own_name: Option<&HostName>) -> Result<(), ExitError> {
-    let (export, service) = (read_export(file)?, Service::read()?);
+    let export = read_export(file)?;
+    let service = Service::read()?;
     let bytes = STANDARD.decode(&export.secret).unwrap_or_default();
     let secret = Secret::new(&bytes).ok_or_else(|| failure("the export has no secret"))?;
     let is_member = check_data(&service, &secret)?;
@@ -230,7 +231,8 @@ fn install(service: &Service, settings: &Settings) -> Result<bool, ExitError> {
 }
 
 fn systemctl(arguments: &[&str]) -> Result<(), ExitError> {
-    let (command, service) = (arguments.join(" "), arguments.last().unwrap_or(&""));
+    let command = arguments.join(" ");
+    let service = arguments.last().unwrap_or(&"");
     match Command::new("systemctl").args(arguments).status() {
         Ok(status) if status.success() => Ok(()),
         Ok(_) => Err(failure(format!(

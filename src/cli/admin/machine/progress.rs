@@ -49,7 +49,8 @@ pub(super) async fn wait_for_node(data: &PathBuf) -> Result<(), ExitError> {
 
 /// Returns the node's name.
 async fn wait_for_link(data: &PathBuf) -> Result<String, ExitError> {
-    let (began, mut told_at) = (Instant::now(), Instant::now());
+    let began = Instant::now();
+    let mut told_at = Instant::now();
     while began.elapsed() < STALL_MAX {
         if let Some(checkup) = checkup(data).await.ok().filter(has_joined) {
             return Ok(checkup.stats.node);
@@ -79,7 +80,8 @@ pub(super) async fn wait_for_bridge(
     data: &PathBuf,
     orders_certificate: bool,
 ) -> Result<(), ExitError> {
-    let (began, host) = (Instant::now(), host_name());
+    let began = Instant::now();
+    let host = host_name();
     while began.elapsed() < STALL_MAX {
         let health = checkup(data).await?.health.unwrap_or_default();
         let mut bridges = health.bridges.iter();

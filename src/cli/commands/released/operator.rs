@@ -43,7 +43,8 @@ pub(crate) async fn sign_on_links(args: &SignOnLinksArgs) -> Result<(), ExitErro
 }
 
 pub(crate) async fn erase(args: &EraseArgs) -> Result<(), ExitError> {
-    let (user, confirm) = (args.name.clone(), Some(!args.dry_run));
+    let user = args.name.clone();
+    let confirm = Some(!args.dry_run);
     run_extension(&args.shell, request::Erase { user, confirm }).await
 }
 
@@ -192,7 +193,9 @@ fn sign_on_line(link: &SignOnInfo) -> String {
         (SignOnState::Lapsed, _) => "has run out".to_owned(),
         (SignOnState::Banned, _) => "banned".to_owned(),
     };
-    let (name, last) = (link.name.as_str(), local_time(link.last));
-    let (subject, issuer) = (&link.subject, &link.issuer);
+    let name = link.name.as_str();
+    let last = local_time(link.last);
+    let subject = &link.subject;
+    let issuer = &link.issuer;
     format!("{name:<20} signed on {last}  {state:<22}  {subject} at {issuer}")
 }

@@ -45,7 +45,9 @@ pub(crate) async fn room(args: &RoomArgs) -> Result<(), ExitError> {
 
 pub(crate) async fn external(args: &ExternalArgs) -> Result<(), ExitError> {
     let some = |rooms: &Vec<RoomRef>| (!rooms.is_empty()).then(|| rooms.clone());
-    let (add, remove, until) = (some(&args.add), some(&args.remove), args.until);
+    let add = some(&args.add);
+    let remove = some(&args.remove);
+    let until = args.until;
     let changes = args.off || add.is_some() || remove.is_some() || until.is_some();
     if let Some(user) = args.name.clone().filter(|_| changes) {
         let on = args.off.then_some(false);

@@ -150,7 +150,8 @@ fn move_files(from: &Path, to: &Path) -> io::Result<()> {
         .chain(OTHER_KINDS)
         .filter(|kind| from.join(kind).is_dir())
     {
-        let (from, to) = (from.join(kind), to.join(kind));
+        let from = from.join(kind);
+        let to = to.join(kind);
         // A running client takes these locks when it saves.
         let _locks = (lock_folder(&from)?, lock_folder(&to)?);
         for file in std::fs::read_dir(from)?.flatten() {
@@ -160,7 +161,8 @@ fn move_files(from: &Path, to: &Path) -> io::Result<()> {
             } else if kind == OFFLINE_FOLDER {
                 std::fs::remove_file(file.path())?;
             } else if LISTS.contains(&kind) {
-                let (there, moved) = (text_file::read(&target)?, text_file::read(&file.path())?);
+                let there = text_file::read(&target)?;
+                let moved = text_file::read(&file.path())?;
                 let mut lines = Vec::from_iter(there.lines());
                 add_new(&mut lines, moved.lines());
                 private_file::replace(&target, &(lines.join("\n") + "\n"))?;

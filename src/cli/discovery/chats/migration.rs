@@ -29,13 +29,11 @@ pub(super) fn read(state: &Path) -> KnownChats {
         {
             let folder = folder.strip_prefix("./").filter(|path| !path.is_empty());
             let chat = with_folder(&mut chats, folder.unwrap_or("."));
-            let (name, addresses) = (
-                name.to_owned(),
-                addresses
-                    .iter()
-                    .map(|address| (*address).to_owned())
-                    .collect(),
-            );
+            let name = name.to_owned();
+            let addresses = addresses
+                .iter()
+                .map(|address| (*address).to_owned())
+                .collect();
             chat.names
                 .extend(UserName::parse(user).map(|user| ChatName {
                     name,

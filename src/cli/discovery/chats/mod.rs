@@ -129,7 +129,8 @@ impl KnownChats {
 
     /// Records a sign-in at the server, and returns the record of its chat.
     pub(crate) fn enter(&mut self, server: &Server) -> &mut KnownChat {
-        let (found, address) = (self.position(server), &server.address);
+        let found = self.position(server);
+        let address = &server.address;
         let mut chat = found.map_or_else(KnownChat::default, |at| self.0.remove(at));
         let is_same_chat = |other: &mut KnownChat| match (&other.key, other.signed_in_at.is_empty())
         {

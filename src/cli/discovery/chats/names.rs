@@ -204,7 +204,9 @@ pub(crate) fn keeper(
             "--save-as: {name} is the host of a node; choose another name"
         )));
     }
-    let (state, identity, addresses) = (dirs::state_dir()?, identity.clone(), addresses.to_vec());
+    let state = dirs::state_dir()?;
+    let identity = identity.clone();
+    let addresses = addresses.to_vec();
     Ok(Box::new(move |team| {
         let Some(server) = identity.first_server() else {
             return Ok(());

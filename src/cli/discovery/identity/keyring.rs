@@ -110,7 +110,8 @@ impl Held {
 
 impl Keyring for SavedIdentity {
     fn saved_token(&self, server: &Server) -> Option<String> {
-        let (chats, mut files) = (self.chats(), self.files());
+        let chats = self.chats();
+        let mut files = self.files();
         files.retain(|file| {
             self.is_candidate(file, &chats)
                 && self.allows(&file.token, chats.issuer_of(&file.entry()), server)
@@ -129,7 +130,8 @@ impl Keyring for SavedIdentity {
     }
 
     fn may_send(&self, token: &str, server: &Server) -> bool {
-        let (chats, mut held) = (self.chats(), lock(&self.held));
+        let chats = self.chats();
+        let mut held = lock(&self.held);
         let may_send = match held.origin(token, &chats) {
             Some(Origin::Read(entry)) => self.allows(token, chats.issuer_of(&entry), server),
             // Nodes of 0.1.0 have no key, so only their own list says which others belong to their chat.
@@ -184,7 +186,8 @@ impl SavedIdentity {
     /// Returns the token of the chat that was last at these addresses, or else any other one. A client that has a token
     /// does not join a chat that it has only come across.
     pub(super) fn likeliest_token(&self, nodes: &[String]) -> Option<String> {
-        let (chats, mut files) = (self.chats(), self.files());
+        let chats = self.chats();
+        let mut files = self.files();
         files.retain(|file| self.is_candidate(file, &chats));
         let last = Vec::from_iter(nodes.iter().filter_map(|node| chats.last_at(node)));
         let file = files.into_iter().min_by_key(|file| {

@@ -158,7 +158,8 @@ impl SavedIdentity {
     /// # Errors
     /// When a file cannot be written. The program then signs in as a different user at its next start.
     pub(crate) fn store_token(&mut self, token: &str) -> io::Result<()> {
-        let (server, user) = (lock(&self.held).issuer(token).cloned(), token_user(token));
+        let server = lock(&self.held).issuer(token).cloned();
+        let user = token_user(token);
         let before = self.token.replace(token.to_owned());
         let stored = match (&self.source, self.state.as_deref().zip(server)) {
             (Source::File(file), _)
@@ -197,7 +198,8 @@ impl SavedIdentity {
         token: &str,
         server: &Server,
     ) -> io::Result<()> {
-        let (mut files, user) = (self.files(), token_user(token));
+        let mut files = self.files();
+        let user = token_user(token);
         // A program that outlives `chat logout` must not sign the machine in again.
         if lock(&self.held).has_read_file_of(&user)
             && files.iter().all(|file| file.entry().user != user)

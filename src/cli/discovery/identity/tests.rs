@@ -32,7 +32,8 @@ impl Home {
     }
 
     fn start(&self, name: &str, address: &str) -> SavedIdentity {
-        let (name, login) = (UserName::parse(name).unwrap(), UserName::parse("tom").ok());
+        let name = UserName::parse(name).unwrap();
+        let login = UserName::parse("tom").ok();
         SavedIdentity::find_for_login(Some(self.0.path()), name, login, &[address.to_owned()])
     }
 
@@ -64,7 +65,8 @@ impl Home {
 #[test]
 fn a_token_goes_where_its_key_is_proved_and_where_it_has_worked() {
     for chat in [Some("A"), None] {
-        let (home, token) = (Home::new(), token("aaaa", chat));
+        let home = Home::new();
+        let token = token("aaaa", chat);
         home.sign_in(&server("a:1", &["A"]), &token);
         home.sign_in(&server("https://own", &["A"]), &token);
         for allowed in [
@@ -86,12 +88,11 @@ fn a_token_goes_where_its_key_is_proved_and_where_it_has_worked() {
 
 #[test]
 fn a_server_gains_nothing_by_issuing_a_token_that_names_another_chat_and_its_user() {
-    let (home, real) = (Home::new(), token("aaaa", Some("A")));
-    let (own, other, forged) = (
-        server("a:1", &["A"]),
-        server("https://b", &[]),
-        real.clone() + "x",
-    );
+    let home = Home::new();
+    let real = token("aaaa", Some("A"));
+    let own = server("a:1", &["A"]);
+    let other = server("https://b", &[]);
+    let forged = real.clone() + "x";
     home.write("tokens/tom", &real);
     for _ in 0..2 {
         home.sign_in(&other, &forged);
@@ -103,7 +104,8 @@ fn a_server_gains_nothing_by_issuing_a_token_that_names_another_chat_and_its_use
 
 #[test]
 fn a_token_that_is_copied_over_another_does_not_inherit_its_addresses() {
-    let (home, bridge) = (Home::new(), server("https://b", &[]));
+    let home = Home::new();
+    let bridge = server("https://b", &[]);
     home.sign_in(&bridge, &token("bbbb", Some("B")));
     home.write("tokens/tom", &token("aaaa", Some("A")));
     assert_eq!(home.sent_to(&bridge), None);
@@ -111,10 +113,8 @@ fn a_token_that_is_copied_over_another_does_not_inherit_its_addresses() {
 
 #[test]
 fn a_sign_in_at_a_second_bridge_without_proof_leaves_the_first_signed_in() {
-    let (home, bridges) = (
-        Home::new(),
-        ["https://one", "https://two"].map(|it| server(it, &[])),
-    );
+    let home = Home::new();
+    let bridges = ["https://one", "https://two"].map(|it| server(it, &[]));
     bridges
         .iter()
         .for_each(|it| home.sign_in(it, &token("aaaa", None)));
@@ -132,7 +132,8 @@ fn after_a_rotation_the_previous_key_alone_gets_no_token() {
 
 #[test]
 fn two_records_of_version_0_4_become_one_without_losing_a_name_or_an_unsent_message() {
-    let (home, token) = (Home::new(), token("aaaa", None));
+    let home = Home::new();
+    let token = token("aaaa", None);
     home.write("tokens/tom", &token);
     home.write("token_issuers", "aaaa https://two\n");
     home.write("chats/index", "https://one .\nhttps://two chats/2\n");
@@ -160,14 +161,17 @@ fn two_records_of_version_0_4_become_one_without_losing_a_name_or_an_unsent_mess
 
 #[test]
 fn the_files_of_version_0_3_stay_with_the_usual_chat() {
-    let (home, usual) = (Home::new(), ["a:1".to_owned()]);
+    let home = Home::new();
+    let usual = ["a:1".to_owned()];
     assert_ne!(home.folder(&server("b:1", &["B"]), &usual), home.0.path());
     assert_eq!(home.folder(&server("a:1", &["A"]), &usual), home.0.path());
 }
 
 #[test]
 fn a_saved_token_is_found_under_the_file_names_of_earlier_versions() {
-    let (home, here, there) = (Home::new(), token("aaaa", None), token("bbbb", None));
+    let home = Home::new();
+    let here = token("aaaa", None);
+    let there = token("bbbb", None);
     home.write("tokens/torn", &here);
     assert_eq!(home.sent_to(&server("a:1", &[])).as_ref(), Some(&here));
     home.sign_in(&server("a:1", &[]), &here);
@@ -179,7 +183,8 @@ fn a_saved_token_is_found_under_the_file_names_of_earlier_versions() {
 
 #[test]
 fn a_copied_token_is_the_same_whatever_an_editor_or_a_shell_made_of_it() {
-    let (home, token) = (Home::new(), token("aaaa", None));
+    let home = Home::new();
+    let token = token("aaaa", None);
     let utf16 = String::from_iter(token.chars().flat_map(|c| [c, '\0']));
     for copy in [format!("\u{feff}{token}"), format!("  {token}\r\n"), utf16] {
         home.write("tokens/Alice", &copy);
@@ -189,7 +194,8 @@ fn a_copied_token_is_the_same_whatever_an_editor_or_a_shell_made_of_it() {
 
 #[test]
 fn a_name_that_was_chosen_at_the_prompt_finds_the_token_of_the_login() {
-    let (home, token) = (Home::new(), token("aaaa", None));
+    let home = Home::new();
+    let token = token("aaaa", None);
     home.sign_in(&server("a:1", &[]), &token);
     assert_eq!(home.start("X", "a:1").token, Some(token));
     assert_eq!(home.start("x", "a:1").saved_as.as_str(), "tom");
@@ -198,7 +204,8 @@ fn a_name_that_was_chosen_at_the_prompt_finds_the_token_of_the_login() {
 
 #[test]
 fn a_new_token_replaces_one_that_the_chat_has_rejected() {
-    let (home, node) = (Home::new(), server("a:1", &["A"]));
+    let home = Home::new();
+    let node = server("a:1", &["A"]);
     home.sign_in(&node, &token("aaaa", Some("A")));
     home.sign_in(&node, &token("bbbb", Some("A")));
     assert_eq!(
@@ -209,12 +216,11 @@ fn a_new_token_replaces_one_that_the_chat_has_rejected() {
 
 #[test]
 fn when_two_programs_save_tokens_at_once_the_first_token_stays() {
-    let (home, node) = (Home::new(), server("a:1", &["A"]));
-    let (mut slower, first, second) = (
-        home.start("tom", "a:1"),
-        token("aaaa", Some("A")),
-        token("bbbb", Some("A")),
-    );
+    let home = Home::new();
+    let node = server("a:1", &["A"]);
+    let mut slower = home.start("tom", "a:1");
+    let first = token("aaaa", Some("A"));
+    let second = token("bbbb", Some("A"));
     home.sign_in(&node, &first);
     slower.issued(&second, &node);
     slower.store_token(&second).unwrap();
@@ -224,7 +230,8 @@ fn when_two_programs_save_tokens_at_once_the_first_token_stays() {
 #[test]
 fn another_chat_that_takes_over_a_bridges_address_does_not_replace_the_token() {
     for (before, after) in [(&["A"][..], &[][..]), (&[], &[]), (&[], &["B"])] {
-        let (home, own) = (Home::new(), token("aaaa", Some("A")));
+        let home = Home::new();
+        let own = token("aaaa", Some("A"));
         home.sign_in(&server("http://localhost:8080", before), &own);
         home.sign_in(
             &server("http://localhost:8080", after),
@@ -236,16 +243,21 @@ fn another_chat_that_takes_over_a_bridges_address_does_not_replace_the_token() {
 
 #[test]
 fn the_token_of_a_former_guest_stays_with_its_chat() {
-    let (home, own, other) = (Home::new(), server("a:1", &["A"]), server("a:1", &[]));
+    let home = Home::new();
+    let own = server("a:1", &["A"]);
+    let other = server("a:1", &[]);
     home.sign_in(&own, &token("aaaa", Some("A")));
-    let (tom, former) = (home.start("tom", "a:1"), token("ffff", Some("A")));
+    let tom = home.start("tom", "a:1");
+    let former = token("ffff", Some("A"));
     tom.issued(&token("bbbb", None), &other);
     assert!(tom.may_send(&former, &own) && !tom.may_send(&former, &other));
 }
 
 #[test]
 fn a_copied_token_that_its_chat_rejects_is_replaced() {
-    let (home, node, new) = (Home::new(), server("a:1", &["A"]), token("bbbb", Some("A")));
+    let home = Home::new();
+    let node = server("a:1", &["A"]);
+    let new = token("bbbb", Some("A"));
     home.write("tokens/tom", &token("aaaa", Some("A")));
     home.sign_in(&node, &new);
     assert_eq!(home.sent_to(&node), Some(new));

@@ -150,7 +150,8 @@ pub(in crate::cli::scripts) fn link_into(folder: &Path, message: &Message, block
             let own = FileLink::all_in(&link.address).find_map(own);
             if let Some(FileLink { key, name }) = own {
                 let folder = folder.trim_end_matches('/');
-                (link.address, link.host) = (format!("{folder}/{key}/{}", name.encoded()), None);
+                link.address = format!("{folder}/{key}/{}", name.encoded());
+                link.host = None;
             }
         }
     }

@@ -36,7 +36,8 @@ async fn servers_of_session(
 ) -> Result<FileServers, ExitError> {
     let (address, session) = script.session().await?;
     let mut servers = FileServers::of_session(&address, session.node_key, session.token).await;
-    let (every, node) = (None, None);
+    let every = None;
+    let node = None;
     if servers.takes_other_nodes()
         && let Ok(stats) = script.ask(request::Stats { every, node }).await?
     {

@@ -60,7 +60,8 @@ pub(in crate::cli::scripts) fn open_all(
         };
         let (file, size) =
             opened.map_err(|error| failure(format!("{}: {error}", path.display())))?;
-        let (name, file) = (FileName::nearest(&wanted), Arc::new(file));
+        let name = FileName::nearest(&wanted);
+        let file = Arc::new(file);
         if name.as_str() != wanted {
             print_notice("chat send", &format!("{wanted} is sent as {name}"));
         }

@@ -119,7 +119,8 @@ fn the_client_tries_to_leave_again_if_the_node_was_too_busy_for_the_join_before(
     for _ in 0..2 {
         let leave = harness.take_written("leave");
         harness.respond(&leave, error("not_in_room"));
-        let (join, leave) = (harness.take_written("join"), harness.take_written("leave"));
+        let join = harness.take_written("join");
+        let leave = harness.take_written("leave");
         harness.respond(&join, error("rate_limited"));
         harness.respond(&leave, error("not_in_room"));
         assert!(!harness.has_written("leave"));

@@ -99,7 +99,8 @@ fn clients_spread_their_return_after_all_nodes_were_down() {
 fn a_client_dials_the_name_of_a_silent_bridge_again_at_once() {
     for seed in 0..50 {
         let mut harness = ClientHarness::new(&["https://chat.example.org"]);
-        (harness.machine.has_extensions, harness.machine.rng) = (true, Rng::new(seed));
+        harness.machine.has_extensions = true;
+        harness.machine.rng = Rng::new(seed);
         harness.open_session();
         harness.clear();
         for ms in [connection::SILENCE_MS, connection::PROBE_TIMEOUT_MS, 200] {

@@ -80,7 +80,8 @@ impl Translator {
     }
 
     fn write_edit(&mut self, edit: &Edit) {
-        let (id, uid) = (&edit.id, edit.id.uid());
+        let id = &edit.id;
+        let uid = edit.id.uid();
         let Some(at) = self.find_room(&edit.room) else {
             return;
         };

@@ -69,8 +69,11 @@ impl Translator {
         if !is_shown || self.is_own_change(&update.id) {
             return;
         }
-        let (is_edit, has_reactions) = (update.text.is_some(), reactions.is_some());
-        let (id, ts, is_deletion) = (update.id.clone(), update.ts, update.deleted);
+        let is_edit = update.text.is_some();
+        let has_reactions = reactions.is_some();
+        let id = update.id.clone();
+        let ts = update.ts;
+        let is_deletion = update.deleted;
         let is_queued = self.look_up(at, &update.id, move |this, at, found| match found {
             Ok(message) => this.show_fetched(at, message, is_edit, has_reactions),
             Err(ErrorCode::NoSuchMessage) => {}
@@ -146,9 +149,11 @@ impl Translator {
         id: &MessageId,
         then: impl FnOnce(&mut Translator, usize, Result<&Message, ErrorCode>) + Send + 'static,
     ) -> bool {
-        let (room, id) = (self.rooms[at].id.clone(), id.clone());
+        let room = self.rooms[at].id.clone();
+        let id = id.clone();
         self.queue_job(move |this| {
-            let (label, range) = (room.to_string(), HistoryRange::UpTo(id.clone()));
+            let label = room.to_string();
+            let range = HistoryRange::UpTo(id.clone());
             this.ask_history(room, range, 1, move |this, page| {
                 let found = page.map_err(|refusal| refusal.code).and_then(|page| {
                     let found = page.messages.iter().find(|message| message.id == id);
@@ -187,14 +192,16 @@ impl Translator {
         }
         let mut changed = KnownMessage::clone(&known);
         if change.deleted {
-            (changed.deleted, changed.quote) = (true, Box::default());
+            changed.deleted = true;
+            changed.quote = Box::default();
             if !self.is_own_change(&known.id) {
                 self.show_deletion(at, &known.id, &known.from, Some(known.ts), change.ts);
             }
             return self.rooms[at].replace(Arc::new(changed));
         }
         if let Some((ts, text)) = change.edit.filter(|(ts, _)| Some(*ts) > known.edited) {
-            (changed.edited, changed.quote) = (Some(ts), quote(&known.id, text).into());
+            changed.edited = Some(ts);
+            changed.quote = quote(&known.id, text).into();
             self.show_edit(at, &known.id, &known.from, text, ts);
         }
         if let Some(after) = change.reactions {
@@ -295,7 +302,8 @@ fn only_in<'a>(
         let others = other.get(emoji).map_or(&[][..], Vec::as_slice);
         // A change concerns one name, so the lists begin and end alike.
         let same_start = names.iter().zip(others).take_while(|(a, b)| a == b).count();
-        let (names, others) = (&names[same_start..], &others[same_start..]);
+        let names = &names[same_start..];
+        let others = &others[same_start..];
         let ends = names.iter().rev().zip(others.iter().rev());
         let same_end = ends.take_while(|(a, b)| a == b).count();
         let new = names[..names.len() - same_end].iter();

@@ -89,10 +89,8 @@ mod tests {
     #[test]
     fn leaving_a_private_room_affects_one_user_and_closing_a_room_everybody() {
         let [bob, carol] = ["uidbob", "uidcarol"].map(|uid| Uid::parse(uid).unwrap());
-        let (origin, room) = (
-            Origin::parse("n1-a").unwrap(),
-            RoomName::parse("ops").unwrap(),
-        );
+        let origin = Origin::parse("n1-a").unwrap();
+        let room = RoomName::parse("ops").unwrap();
         let fact = |change| {
             [Arc::new(Facts::default().draft(
                 &origin,

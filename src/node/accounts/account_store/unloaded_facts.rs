@@ -122,8 +122,10 @@ impl AccountStore {
     }
 
     fn stubs_of(&self, id: &MessageId) -> Vec<Arc<Fact>> {
-        let (facts, unloaded) = (lock(&self.facts), lock(&self.unloaded));
-        let (all, hash) = (facts.all(), unloaded.hasher.hash_one(id));
+        let facts = lock(&self.facts);
+        let unloaded = lock(&self.unloaded);
+        let all = facts.all();
+        let hash = unloaded.hasher.hash_one(id);
         let times = unloaded
             .times
             .range((hash, Ts(i64::MIN))..=(hash, Ts(i64::MAX)));
@@ -201,13 +203,12 @@ mod tests {
                 .unwrap();
         }
         running.unload_resolved(Ts(START.0 + LOADED_US)).await;
-        let (nothing, later) = (VersionVector::new(), Ts(START.0 + 2 * LOADED_US));
-        let (facts, urgent) = (
-            running.missing_from(&nothing, 9),
-            running
-                .look(|it| it.urgent.get(&resolved).cloned())
-                .unwrap(),
-        );
+        let nothing = VersionVector::new();
+        let later = Ts(START.0 + 2 * LOADED_US);
+        let facts = running.missing_from(&nothing, 9);
+        let urgent = running
+            .look(|it| it.urgent.get(&resolved).cloned())
+            .unwrap();
 
         running.unload_resolved(later).await;
         for accounts in [running, AccountStore::load_recent(&store, later).unwrap()] {

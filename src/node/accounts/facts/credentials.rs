@@ -144,7 +144,8 @@ impl Accounts {
         let mut changes = Vec::new();
         if occasion.needs_change(CredentialKind::Devices) {
             // No device has signed in at this very microsecond.
-            let (uid, kept) = (uid.clone(), device.unwrap_or(now));
+            let uid = uid.clone();
+            let kept = device.unwrap_or(now);
             changes.push(Change::OtherDevicesSignedOut { uid, kept });
         }
         let kind_of = |by_password| {

@@ -185,7 +185,8 @@ impl ImportedPeople {
             let former = self.0.former_names.entry(profile.uid.clone()).or_default();
             former.push(std::mem::replace(&mut person.name, profile.name.clone()));
         }
-        let (uid, email) = (profile.uid.clone(), profile.email.clone());
+        let uid = profile.uid.clone();
+        let email = profile.email.clone();
         let before = self.0.profiles.insert(uid.clone(), profile);
         if let Some(before) = before.filter(|before| before.email != email) {
             self.0
@@ -201,7 +202,8 @@ impl ImportedPeople {
         for uid in std::mem::take(&mut state.left) {
             members.remove(&uid);
         }
-        let (id, log) = (state.id.clone(), log.to_owned());
+        let id = state.id.clone();
+        let log = log.to_owned();
         self.0.rooms.insert(
             id,
             ListedRoom {
@@ -268,7 +270,8 @@ impl ImportedPeople {
     }
 
     fn link_conversations(&mut self, former: &FormerUserRecords) {
-        let (mut shown_in, mut earlier) = (HashMap::new(), HashMap::<_, Vec<_>>::new());
+        let mut shown_in = HashMap::new();
+        let mut earlier = HashMap::<_, Vec<_>>::new();
         for ListedRoom { state, members, .. } in self.rooms() {
             if state.access == ImportedAccess::Conversation {
                 let people = members.iter().map(|uid| self.holder(uid, former).clone());
@@ -279,7 +282,8 @@ impl ImportedPeople {
                 }
             }
         }
-        (self.0.shown_in, self.0.earlier) = (shown_in, earlier);
+        self.0.shown_in = shown_in;
+        self.0.earlier = earlier;
     }
 }
 

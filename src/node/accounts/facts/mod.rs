@@ -103,7 +103,8 @@ impl State {
         known.extend(new.iter().map(|new| Arc::clone(&new.fact)));
         known.sort_by(|one, other| one.position().cmp(&other.position()));
         let (judge, counts) = Judge::of(&known);
-        let (mut history, mut accounts) = (History::default(), Accounts::default());
+        let mut history = History::default();
+        let mut accounts = Accounts::default();
         for (fact, counts) in known.iter().zip(counts) {
             if counts {
                 history.add(fact);

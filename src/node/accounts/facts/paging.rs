@@ -45,8 +45,10 @@ pub(crate) struct Urgent {
 
 impl Groups {
     pub(super) fn update(&mut self, key: &str, decisions: &Decisions) {
-        let (mut group, mut scheduling) = (GroupHistory::default(), Vec::new());
-        let (mut last_set, mut last_stop) = (None, None::<&Fact>);
+        let mut group = GroupHistory::default();
+        let mut scheduling = Vec::new();
+        let mut last_set = None;
+        let mut last_stop = None::<&Fact>;
         for decision in &decisions.additions {
             match decision.change().extension() {
                 // A node that was cut off has gone on rotating, and no job would correct that.
@@ -196,7 +198,8 @@ impl Urgent {
         id: &MessageId,
         changes: impl Iterator<Item = (Ts, &'a Change)>,
     ) -> Option<Urgent> {
-        let (mut first, mut resolved_at) = (None, None);
+        let mut first = None;
+        let mut resolved_at = None;
         for (ts, change) in changes {
             match change.extension() {
                 Some(ExtensionChange::Urgent {

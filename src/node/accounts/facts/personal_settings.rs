@@ -52,7 +52,8 @@ impl PersonalSettings {
                 }) => {
                     settings.full_name = full_name.or(settings.full_name);
                     if let Some(status) = status {
-                        (settings.status, settings.status_until) = (status, status_until);
+                        settings.status = status;
+                        settings.status_until = status_until;
                     }
                 }
                 Some(ExtensionChange::NotifySettings {

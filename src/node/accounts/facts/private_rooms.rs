@@ -250,12 +250,15 @@ fn claims<'a>(
     decisions: &'a Decisions,
     history: &'a History,
 ) -> (Vec<Claim<'a>>, BTreeMap<&'a RoomName, RoomName>) {
-    let (mut claims, mut later, mut rooms) = (Vec::new(), Vec::new(), BTreeSet::new());
+    let mut claims = Vec::new();
+    let mut later = Vec::new();
+    let mut rooms = BTreeSet::new();
     for decision in &decisions.additions {
         let Change::RoomRole { room, label, .. } = decision.change() else {
             continue;
         };
-        let (fact, label) = (&*decision.fact, label.clone());
+        let fact = &*decision.fact;
+        let label = label.clone();
         claims.push(Claim { fact, room, label });
         if rooms.insert(room) {
             later.extend(renames_while_member(decisions, history, room, fact));

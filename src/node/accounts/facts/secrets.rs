@@ -85,7 +85,8 @@ impl Secrets {
     }
 
     pub(super) fn update(&mut self, decisions: &Decisions) {
-        (self.replacements, self.retirements) = (Vec::new(), Vec::new());
+        self.replacements = Vec::new();
+        self.retirements = Vec::new();
         for decision in &decisions.additions {
             match decision.change().extension() {
                 Some(ExtensionChange::SecretReplaced {

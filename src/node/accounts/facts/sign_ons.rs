@@ -106,8 +106,9 @@ impl SignOns {
                     .iter_mut()
                     .filter(|link| link.issuer == from && !link.is_ended)
                 {
-                    (by_password, moved.is_ended, moved.runs_out) =
-                        (moved.by_password, true, false);
+                    by_password = moved.by_password;
+                    moved.is_ended = true;
+                    moved.runs_out = false;
                 }
                 self.moves.insert((from, issuer.clone()));
             }
@@ -174,7 +175,8 @@ impl SignOns {
 
     /// Returns all names that this issuer has had.
     pub(crate) fn names_of(&self, issuer: &str) -> Vec<String> {
-        let (mut names, mut at) = (vec![issuer.to_owned()], 0);
+        let mut names = vec![issuer.to_owned()];
+        let mut at = 0;
         while let Some(name) = names.get(at).cloned() {
             let moves = self.moves.iter().filter(|(_, to)| *to == name);
             for other in self.spellings(&name).chain(moves.map(|(from, _)| from)) {
@@ -269,7 +271,8 @@ impl Accounts {
 
     /// Like [`Accounts::was_linked_with_banned`], by what does not depend on the cluster's secret.
     pub(crate) fn is_barred(&self, issuer: &str, subject: &str) -> bool {
-        let (mut links, mut barred) = (self.sign_ons.links.iter(), self.sign_ons.barred.iter());
+        let mut links = self.sign_ons.links.iter();
+        let mut barred = self.sign_ons.barred.iter();
         let names =
             |(key, hashes): &KeyedHashes| hashes.contains(&person_hash(key, issuer, subject));
         links.any(|(uid, all)| {

@@ -425,7 +425,8 @@ impl Cluster {
             Step::Role(node, by, of, new) => {
                 let room = self.accounts(node).rooms.get(&private_rooms::room("r"));
                 let may = |room: &PrivateRoom| {
-                    let (by, of) = (uid(PEOPLE[by]), uid(PEOPLE[of]));
+                    let by = uid(PEOPLE[by]);
+                    let of = uid(PEOPLE[of]);
                     room.is_manager(&by) && (by == of || !room.is_manager(&of))
                 };
                 if room.is_some_and(may) {

@@ -35,7 +35,8 @@ struct Pending {
 impl Accounts {
     /// Calculates these subjects again, and those that depend on them.
     pub(super) fn update(&mut self, history: &History, subjects: BTreeSet<Subject>) {
-        let (imported, named) = (Arc::clone(&self.imported), users_in(&subjects));
+        let imported = Arc::clone(&self.imported);
+        let named = users_in(&subjects);
         let mut pending = Pending {
             subjects,
             has_name_conflict: false,
@@ -142,7 +143,8 @@ impl Accounts {
         history: &History,
         pending: &mut Pending,
     ) {
-        let (was_guest, was_away) = (self.is_guest(uid), self.is_away(uid));
+        let was_guest = self.is_guest(uid);
+        let was_away = self.is_away(uid);
         let before = self.users.remove(uid).unwrap_or_default();
         let (mut account, wanted) = current_values(decisions);
         self.externals.remove(uid);
@@ -157,7 +159,8 @@ impl Accounts {
         if let Some(mut external) = external {
             external.is_removal_stored = account.removed && !account.has_lapsed;
             if external.has_expired(self.time) {
-                (account.removed, account.has_lapsed) = (true, false);
+                account.removed = true;
+                account.has_lapsed = false;
                 // A restored node stores the removal long after the date.
                 account.removed_at = account
                     .removed_at
@@ -169,7 +172,8 @@ impl Accounts {
         }
         // These follow from decisions about other subjects.
         account.sign_outs.used_ticket_twice = before.sign_outs.used_ticket_twice;
-        (account.name, account.chosen_name) = (before.name, before.chosen_name);
+        account.name = before.name;
+        account.chosen_name = before.chosen_name;
         if !decisions.current.is_empty() || account != Account::default() {
             self.users.insert(uid.clone(), account);
         }
@@ -268,7 +272,8 @@ fn users_in(subjects: &BTreeSet<Subject>) -> Vec<Uid> {
 
 /// Returns an account with the current values of one user's registers, and the name that the user has chosen, and when.
 fn current_values(decisions: &Decisions) -> (Account, Option<(Ts, UserName)>) {
-    let (mut account, mut wanted) = (Account::default(), None);
+    let mut account = Account::default();
+    let mut wanted = None;
     for decision in decisions.current.values() {
         match decision.change() {
             Change::Password { hash, .. } => {
@@ -279,7 +284,8 @@ fn current_values(decisions: &Decisions) -> (Account, Option<(Ts, UserName)>) {
             }
             Change::Name { name, .. } => wanted = Some((decision.fact.ts, name.clone())),
             Change::Rank { rank, .. } => {
-                (account.rank, account.rank_set_at) = (*rank, decision.fact.ts)
+                account.rank = *rank;
+                account.rank_set_at = decision.fact.ts;
             }
             Change::Removed { removed: true, .. } => account.removed = true,
             Change::Removed { removed: false, .. } => account.let_in_at = decision.fact.ts,

@@ -35,7 +35,8 @@ impl RefusalRate {
         const MINUTE: Duration = Duration::from_secs(60);
         if now >= self.began + MINUTE {
             self.last_minute = self.total - self.total_before;
-            (self.total_before, self.began) = (self.total, now);
+            self.total_before = self.total;
+            self.began = now;
         }
     }
 
@@ -70,7 +71,8 @@ impl KnownNodes {
             alarms.push(Alarm::new(AlarmKind::DuplicateName, text).about(name));
         }
         for known in self.listed() {
-            let (name, address) = (&known.hello.node, &known.hello.peer_address);
+            let name = &known.hello.node;
+            let address = &known.hello.peer_address;
             if !known.is_linked() {
                 let text = format!("{NO_LINK}{name} ({address})");
                 alarms.push(Alarm::new(AlarmKind::NoLink, text).about(name));

@@ -293,7 +293,9 @@ impl KnownNodes {
 
     /// Raises an alarm because a piece of a log differs between this node and `node`, and logs it the first time.
     pub fn report_diverged_piece(&mut self, node: &str, piece: &Piece) {
-        let (origin, first, last) = (&piece.origin, piece.after + 1, piece.up_to);
+        let origin = &piece.origin;
+        let first = piece.after + 1;
+        let last = piece.up_to;
         if self.diverged.len() < DIVERGED_MAX
             && self.diverged.insert((node.to_owned(), origin.clone()))
         {

@@ -90,7 +90,8 @@ impl OriginRenewal {
             LastAttempt::Ended(at) if at.elapsed() < NEW_ORIGIN_PAUSE => return false,
             LastAttempt::Never | LastAttempt::Ended(_) => *attempt = LastAttempt::Running,
         }
-        let (node, attempt) = (self.node.clone(), Arc::clone(&self.attempt));
+        let node = self.node.clone();
+        let attempt = Arc::clone(&self.attempt);
         self.tasks.spawn_boxed(async move {
             if let Err(error) = node.begin_new_origin().await {
                 tracing::warn!(%error, "cannot begin a new origin yet");

@@ -154,7 +154,8 @@ impl SoftProgress {
         let progress = self.nodes.entry(node.clone()).or_default();
         // Up to version 0.4.0, a node keeps its origin after a rollback that has lost only soft rows.
         if !std::mem::replace(&mut progress.has_announced, true) && rev < progress.stored_rev {
-            (progress.stored_rev, progress.complete_rev) = (0, 0);
+            progress.stored_rev = 0;
+            progress.complete_rev = 0;
         }
         if rev == progress.stored_rev {
             progress.complete_rev = rev;

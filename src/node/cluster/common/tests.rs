@@ -43,7 +43,8 @@ fn linked() -> KnownNodes {
 #[test]
 fn a_node_is_up_while_it_has_a_link_and_listed_for_an_hour_after_it() {
     let mut nodes = KnownNodes::default();
-    let (hello, health) = (hello(), Arc::new(PingStats::default()));
+    let hello = hello();
+    let health = Arc::new(PingStats::default());
     nodes.link_up(LinkId(1), &hello, health.clone());
     nodes.link_up(LinkId(2), &hello, health);
     let now = SECOND * 9;

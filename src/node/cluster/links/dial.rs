@@ -204,7 +204,8 @@ impl AddressBook {
         let mut due = Vec::new();
         for (address, entry) in &mut self.entries {
             if entry.is_needed(&is_linked) && !entry.is_dialing && now >= entry.next_attempt {
-                (entry.is_dialing, entry.is_in_doubt) = (true, false);
+                entry.is_dialing = true;
+                entry.is_in_doubt = false;
                 due.push(address.clone());
             }
         }
@@ -391,7 +392,8 @@ mod tests {
 
     #[test]
     fn a_learned_address_is_dialed_after_a_long_outage_until_others_need_its_place() {
-        let (mut book, address) = (AddressBook::default(), "10.0.0.1:9999");
+        let mut book = AddressBook::default();
+        let address = "10.0.0.1:9999";
         book.add(address, DialSource::Learned);
         let now = Instant::now();
         for _ in 0..LEARNED_FAILURES_MAX + 10 {
@@ -409,7 +411,8 @@ mod tests {
     #[test]
     fn another_clusters_node_on_a_searched_port_is_reported_only_once() {
         let mut book = AddressBook::default();
-        let (searched, named) = ("127.0.0.1:9999", "10.0.0.1:9999");
+        let searched = "127.0.0.1:9999";
+        let named = "10.0.0.1:9999";
         book.add(searched, DialSource::Searched);
         book.add(named, DialSource::Named);
         assert_eq!(

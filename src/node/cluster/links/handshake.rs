@@ -139,7 +139,8 @@ pub async fn open(
     socket: TcpStream,
     side: LinkDirection,
 ) -> Result<OpenedLink, LinkError> {
-    let (probe_bytes, mut buffer) = (probe_bytes(&socket), PeerBuffer::default());
+    let probe_bytes = probe_bytes(&socket);
+    let mut buffer = PeerBuffer::default();
     let greeting = shake_hands(shared, socket, &side, &mut buffer);
     let greeted = timeout(shared.timing.handshake, greeting).await;
     let (mut stream, ours, hello) = greeted.unwrap_or(Err(LinkError::Timeout))?;
@@ -282,7 +283,8 @@ fn admit_link(
         dial,
         peer_address: hello.peer_address.clone(),
     };
-    let (id, stop) = (shared.next_link_id(), shared.stop.child_token());
+    let id = shared.next_link_id();
+    let stop = shared.stop.child_token();
     {
         let mut table = shared.table();
         // The origin in this node's `Hello` may be outdated, so check it while the table is locked. `Links::renew`

@@ -36,7 +36,8 @@ pub async fn run(shared: Arc<LinksState>, opened: OpenedLink) {
         stop,
     } = opened;
     let node = hello.node.clone();
-    let (origin, incarnation) = (hello.origin.clone(), hello.incarnation);
+    let origin = hello.origin.clone();
+    let incarnation = hello.incarnation;
     if again {
         tracing::debug!(
             node,

@@ -101,7 +101,8 @@ mod tests {
 
     #[test]
     fn a_step_of_either_clock_shows_at_once() {
-        let (pings, clock) = (PingStats::default(), Arc::new(NodeClock::start()));
+        let pings = PingStats::default();
+        let clock = Arc::new(NodeClock::start());
         let hours = || (pings.clock_offset_us().unwrap() as f64 / HOUR_US as f64).round() as i64;
         pings.measure(0, 100, clock.own(), &clock);
         clock.prepare(std::time::Duration::ZERO, false);

@@ -40,10 +40,13 @@ pub(super) async fn run(
     buffer: &mut PeerBuffer,
     probe_bytes: usize,
 ) -> io::Result<Vec<Bytes>> {
-    let (ping, timing) = (PROBE.encode().map_err(io::Error::other)?, shared.timing);
+    let ping = PROBE.encode().map_err(io::Error::other)?;
+    let timing = shared.timing;
     let mut unanswered = probe_bytes.div_ceil(ping.len());
     let mut output = ping.repeat(unanswered);
-    let (mut early, mut early_bytes, mut heard_at) = (Vec::new(), 0, Instant::now());
+    let mut early = Vec::new();
+    let mut early_bytes = 0;
+    let mut heard_at = Instant::now();
     let mut pings = interval_at(heard_at + timing.ping, timing.ping);
     loop {
         // The burst leaves in one write, and so do the answers to the other node's burst.

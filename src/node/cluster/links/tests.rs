@@ -337,7 +337,8 @@ async fn nodes_with_only_small_packets_in_one_direction_have_no_link_and_both_ra
         while one.links.alarms().is_empty() || two.links.alarms().is_empty() {
             let (mut near, _) = listener.accept().await.unwrap();
             let mut far = TcpStream::connect(one.address).await.unwrap();
-            let ((from_near, mut to_near), (mut from_far, to_far)) = (near.split(), far.split());
+            let (from_near, mut to_near) = near.split();
+            let (mut from_far, to_far) = far.split();
             tokio::select! {
                 _ = copy_small_packets(from_near, to_far) => {}
                 _ = tokio::io::copy(&mut from_far, &mut to_near) => {}
@@ -467,11 +468,9 @@ async fn a_node_with_decisions_about_people_refuses_an_older_one_that_cannot_sto
 
 #[tokio::test]
 async fn every_address_of_a_name_is_dialed_also_after_it_has_led_to_the_node_itself() {
-    let (one, mut two, mut three) = (
-        start_node("n1", 'a', &[]).await,
-        start_node("n2", 'a', &[]).await,
-        start_node("n3", 'a', &[]).await,
-    );
+    let one = start_node("n1", 'a', &[]).await;
+    let mut two = start_node("n2", 'a', &[]).await;
+    let mut three = start_node("n3", 'a', &[]).await;
     let resolve_to = async |nodes: &[&TestNode]| {
         let addresses = nodes.iter().map(|it| it.address.to_string()).collect();
         one.links

@@ -91,14 +91,17 @@ mod tests {
 
     #[test]
     fn nodes_with_the_same_secret_trust_each_other() {
-        let (one, other) = (PeerTls::new(&secret('a')), PeerTls::new(&secret('a')));
+        let one = PeerTls::new(&secret('a'));
+        let other = PeerTls::new(&secret('a'));
         shake_hands(one.unwrap().client, other.unwrap().server).unwrap();
     }
 
     #[test]
     fn a_node_with_another_secret_is_refused_by_client_and_server() {
-        let (ours, theirs) = (PeerTls::new(&secret('a')), PeerTls::new(&secret('b')));
-        let (ours, theirs) = (ours.unwrap(), theirs.unwrap());
+        let ours = PeerTls::new(&secret('a'));
+        let theirs = PeerTls::new(&secret('b'));
+        let ours = ours.unwrap();
+        let theirs = theirs.unwrap();
         let refused = Error::from(CertificateError::ApplicationVerificationFailure);
         assert_eq!(
             shake_hands(ours.client.clone(), theirs.server.clone()),

@@ -149,8 +149,9 @@ impl Driver {
         stop_links: CancellationToken,
     ) {
         let mut next_tick = pin!(ticks::pause(Duration::ZERO));
-        let (mut leaves_by, mut quiet_from, wake) =
-            (None, QUIET_AFTER, Arc::clone(&self.inputs.wake));
+        let mut leaves_by = None;
+        let mut quiet_from = QUIET_AFTER;
+        let wake = Arc::clone(&self.inputs.wake);
         loop {
             let is_work = tokio::select! {
                 Some(event) = events.recv() => {

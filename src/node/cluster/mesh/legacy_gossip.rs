@@ -170,14 +170,17 @@ fn announcement(me: &OwnNode, address: SocketAddr, heartbeat: u64) -> Vec<u8> {
     ]
     .concat();
     // The version up to which this node has deleted values, and the version after which the delta starts.
-    let (deleted_to, delta_after) = (number(0), number(0));
+    let deleted_to = number(0);
+    let delta_after = number(0);
     // The delta names the node (tag 0), and then has each value (tag 1) with its version and its status (0: set).
     let mut delta = [vec![0], id.clone(), deleted_to.clone(), delta_after].concat();
     for (version, (key, value)) in (1..).zip(&values) {
-        let (key, value) = (counted(key.as_bytes()), counted(value.as_bytes()));
+        let key = counted(key.as_bytes());
+        let value = counted(value.as_bytes());
         delta.extend([vec![1], key, value, number(version), vec![0]].concat());
     }
-    let (nodes, newest_version) = (1_u16.to_le_bytes().to_vec(), number(values.len() as u64));
+    let nodes = 1_u16.to_le_bytes().to_vec();
+    let newest_version = number(values.len() as u64);
     let digest = [nodes, id, number(heartbeat), deleted_to, newest_version].concat();
     // The delta is one uncompressed block (2), and no further one follows (0).
     [SYN_ACK.to_vec(), digest, vec![2], counted(&delta), vec![0]].concat()
@@ -237,16 +240,19 @@ mod tests {
         let here = socket().await.local_addr().unwrap();
         let stop = CancellationToken::new();
         let answering = tokio::spawn(answer_gossip(KEY, me("n1", 1), here, None, stop.clone()));
-        let (old_node, library_at) = (socket().await, socket().await.local_addr().unwrap());
+        let old_node = socket().await;
+        let library_at = socket().await.local_addr().unwrap();
         let library = start_library(library_at).await;
         let live_nodes = library.chitchat().lock().await.live_nodes_watcher();
         let is_whole = |node: &chitchat::NodeState| {
             node.get("node") == Some("n1") && node.get("started") == Some("5")
         };
 
-        let (to_library, mut buffer) = (socket().await, [0; 2048]);
+        let to_library = socket().await;
+        let mut buffer = [0; 2048];
         let gossip = async {
-            let (mut asked_count, mut answered_count) = (0, 0);
+            let mut asked_count = 0;
+            let mut answered_count = 0;
             while !live_nodes.borrow().values().any(is_whole) {
                 asked_count += 1;
                 let asked = seal(&KEY, [2, 0, asked_count], b"any message");
@@ -273,7 +279,8 @@ mod tests {
 
     #[test]
     fn forged_and_replayed_datagrams_and_those_of_upgraded_nodes_get_no_answer() {
-        let (mut nodes, now) = (OldNodes::default(), Instant::now());
+        let mut nodes = OldNodes::default();
+        let now = Instant::now();
         let gossip = seal(&KEY, [2, 0, 1], b"any message");
         let upgraded = seal(&KEY, [3, 1, 1], &announcement(&me("n3", 3), address(3), 1));
         let forged = seal(&[8; 32], [4, 0, 1], b"any message");
@@ -287,7 +294,8 @@ mod tests {
 
     #[test]
     fn a_full_list_keeps_the_nodes_that_go_on_and_forgets_the_silent_ones() {
-        let (mut nodes, start) = (OldNodes::default(), Instant::now());
+        let mut nodes = OldNodes::default();
+        let start = Instant::now();
         for sender in 0..=OLD_NODES_MAX as u64 {
             nodes.hear(&KEY, address(1), &seal(&KEY, [sender, 0, 1], b""), start);
         }

@@ -156,7 +156,8 @@ impl Mesh {
     /// `Tls` if the links cannot be encrypted; `CannotListen` if the system does not tell the address of the listener.
     fn start(node: &NodeHandle, peer: PeerListener) -> Result<Mesh, MeshError> {
         let Config { join, secret, .. } = node.config();
-        let (stop, stop_links) = (CancellationToken::new(), CancellationToken::new());
+        let stop = CancellationToken::new();
+        let stop_links = CancellationToken::new();
         let (to_driver, events) = mpsc::channel(EVENTS_MAX);
         let me = OwnNode {
             node: node.name().to_owned(),
@@ -187,9 +188,11 @@ impl Mesh {
         )
         .map_err(|reason| MeshError::CannotListen { address, reason })?;
         links.pass_direct_frames_to(node.direct_frames());
-        let (probing, alarming) = (links.clone(), Arc::clone(&nodes));
+        let probing = links.clone();
+        let alarming = Arc::clone(&nodes);
         node.report_alarms(move || [probing.alarms(), lock(&alarming).alarms()].concat());
-        let (dialed, heard) = (links.clone(), Arc::clone(&nodes));
+        let dialed = links.clone();
+        let heard = Arc::clone(&nodes);
         node.report_search(move || dialed.search(|other| lock(&heard).has_announced(other)));
         let (inputs, waiting) = input::input_channel();
         let acks = Arc::new(Acks::default());
@@ -298,7 +301,8 @@ impl Replicator for Mesh {
     }
 
     fn copies(&self, placed: &WriteReceipt) -> Later<u32> {
-        let (origin, seq) = (placed.place.origin.clone(), placed.place.seq);
+        let origin = placed.place.origin.clone();
+        let seq = placed.place.seq;
         let wait_max = self.copies_wait_max;
         if placed.repeated {
             // The client has retried a write, and the first attempt's event may be in another node's log. So ask the
@@ -385,7 +389,8 @@ impl Replicator for Mesh {
     /// the nodes that responded. A starting node does this before it serves clients, so that messages get correct
     /// timestamps.
     fn first_contact(&self) -> Later<()> {
-        let (links, clock) = (self.links.clone(), Arc::clone(&self.clock));
+        let links = self.links.clone();
+        let clock = Arc::clone(&self.clock);
         Box::pin(async move {
             links.first_round().await;
             while links.addresses().len() + 1 > clock.clock_count() {
@@ -395,7 +400,8 @@ impl Replicator for Mesh {
     }
 
     fn stop(&self) -> Later<()> {
-        let (tasks, links) = (self.tasks.clone(), self.links.clone());
+        let tasks = self.tasks.clone();
+        let links = self.links.clone();
         self.stop.cancel();
         tasks.close();
         Box::pin(async move {

@@ -73,7 +73,8 @@ impl Driver {
             PeerFrame::PresenceAll(part) => self.handle_presence_snapshot(link, part),
             PeerFrame::Presence(changes) => self.handle_presence_changes(link, &origin, changes),
             PeerFrame::Soft(page) => {
-                let (node, started) = (self.node.clone(), self.started);
+                let node = self.node.clone();
+                let started = self.started;
                 let progress = Arc::clone(&self.soft_progress);
                 self.spawn_job(link, async move {
                     store_soft_page(&node, &progress, started, &origin, page).await

@@ -96,7 +96,8 @@ pub async fn keep_saved(
     stop: CancellationToken,
 ) {
     let changed = Arc::clone(&lock(&nodes).changed);
-    let (mut unsaved, mut warned) = (false, false);
+    let mut unsaved = false;
+    let mut warned = false;
     loop {
         tokio::select! {
             () = stop.cancelled() => return,
@@ -110,7 +111,8 @@ pub async fn keep_saved(
         for peer in peers {
             saved.add(peer);
         }
-        let (content, folder) = (saved.clone(), folder.clone());
+        let content = saved.clone();
+        let folder = folder.clone();
         let write = move || content.save(&folder).and_then(|()| seen.save(&folder));
         let written = tokio::task::spawn_blocking(write).await;
         let error = written.map_err(io::Error::other).flatten().err();
@@ -119,7 +121,8 @@ pub async fn keep_saved(
         {
             tracing::warn!(%error, "the addresses of other nodes cannot be saved");
         }
-        (unsaved, warned) = (error.is_some(), error.is_some());
+        unsaved = error.is_some();
+        warned = error.is_some();
     }
 }
 

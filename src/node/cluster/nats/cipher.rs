@@ -115,7 +115,8 @@ mod tests {
 
     #[test]
     fn a_raised_format_spreads_and_shuts_out_the_messages_of_older_nodes() {
-        let (first, second) = (cipher(b'a'), cipher(b'a'));
+        let first = cipher(b'a');
+        let second = cipher(b'a');
         let old = second.seal("one", b"before").unwrap();
         first.gate.raise_format(NEWEST_FORMAT);
         let new = first.seal("one", b"after").unwrap();

@@ -150,7 +150,8 @@ impl Connector {
     /// Tries all servers, and chooses a good one for the next connection. Returns the failures of the others.
     async fn choose_server(&self) -> Vec<Failure> {
         let trial = |address| self.try_server(address);
-        let (mut good, mut failures) = (Vec::new(), Vec::new());
+        let mut good = Vec::new();
+        let mut failures = Vec::new();
         for result in join_all(self.addresses.iter().map(trial)).await {
             match result {
                 Ok(address) => good.push(address),
@@ -222,7 +223,9 @@ impl Connector {
 
     /// Returns the options of the connection that the node keeps.
     fn lasting_options(&self, log: &Arc<ConnectionLog>) -> ConnectOptions {
-        let (events, attempts, next) = (Arc::clone(log), Arc::clone(log), Arc::clone(&self.next));
+        let events = Arc::clone(log);
+        let attempts = Arc::clone(log);
+        let next = Arc::clone(&self.next);
         let before_attempt = move |servers: Vec<Server>, _| {
             for server in servers {
                 if let Some(reason) = &server.last_error {
@@ -255,7 +258,8 @@ pub fn check_server(client: &Client) -> Result<(), String> {
     let Some(info) = client.try_server_info() else {
         return Ok(());
     };
-    let (name, version) = (&info.server_name, &info.version);
+    let name = &info.server_name;
+    let version = &info.version;
     let (major, minor, patch) = SERVER_VERSION_MIN;
     if !client.is_server_compatible(major, minor, patch) {
         return Err(format!(

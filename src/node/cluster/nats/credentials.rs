@@ -35,7 +35,8 @@ impl NatsCredentials {
         match self.clone() {
             NatsCredentials::Token(token) => auth.token = Some(token),
             NatsCredentials::Password { user, password } => {
-                (auth.username, auth.password) = (Some(user), Some(password));
+                auth.username = Some(user);
+                auth.password = Some(password);
             }
             NatsCredentials::Key { seed, jwt } => {
                 let key = UserKey::from_seed(&seed)?;

@@ -174,7 +174,8 @@ impl NatsDriver {
         stop: CancellationToken,
     ) {
         let mut ticks = ticks::every(TICK_INTERVAL);
-        let (mut leaves_by, broker) = (None, self.parts.broker.clone());
+        let mut leaves_by = None;
+        let broker = self.parts.broker.clone();
         while leaves_by.is_none_or(|by| self.now() < by && !self.has_handed_over()) {
             // Direct packets come first, so that a greeting is read before the broadcasts that follow it.
             tokio::select! {
@@ -203,7 +204,8 @@ impl NatsDriver {
             holdings,
             ..
         } = &*self.parts;
-        let (facts, origin) = (node.facts_held(), node.origin());
+        let facts = node.facts_held();
+        let origin = node.origin();
         (facts.is_empty() || lock(nodes).peers_have_facts(&facts))
             && !holdings.expects_copy(&origin, node.last_seq(&origin))
     }
@@ -344,7 +346,8 @@ impl NatsDriver {
             self.parts.node.refusals().links.inc();
             return;
         };
-        let (id, now) = (fragment.sender, self.now());
+        let id = fragment.sender;
+        let now = self.now();
         if id == self.parts.id {
             // Somebody has published this node's own packet again. A link with itself would count as a second disk.
             return;
@@ -425,7 +428,8 @@ impl NatsDriver {
 
     fn greet(&self, id: LinkId, sent: u64) {
         let node = &self.parts.node;
-        let (address, time) = (client_address(&self.parts), node.clock().own());
+        let address = client_address(&self.parts);
+        let time = node.clock().own();
         let hello = Hello {
             protocol: PEER_PROTOCOL_WITH_FACTS,
             node: node.name().to_owned(),
@@ -456,15 +460,14 @@ impl NatsDriver {
     }
 
     fn link_up(&mut self, id: LinkId, hello: &Hello) {
-        let (who, version) = (
-            format!("the node {}", hello.node),
-            Version::of_server(&hello.server),
-        );
+        let who = format!("the node {}", hello.node);
+        let version = Version::of_server(&hello.server);
         if self.peers.contains_key(&id) || !self.parts.node.version_gate().admits(&who, version) {
             return;
         }
         let sender = self.senders.entry(id).or_default();
-        (sender.broadcasts, sender.greeting_asked_at) = (Reassembly::after(hello.dial), None);
+        sender.broadcasts = Reassembly::after(hello.dial);
+        sender.greeting_asked_at = None;
         sender.has_asked = false;
         let peer = NatsPeer {
             name: hello.node.clone(),

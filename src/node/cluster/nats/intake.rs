@@ -64,7 +64,8 @@ impl Intake {
                 self.parts.node.refusals().links.inc();
                 continue;
             };
-            let (origin, bytes) = (batch.origin().clone(), message.payload.len());
+            let origin = batch.origin().clone();
+            let bytes = message.payload.len();
             if origin == self.parts.node.origin() {
                 self.parts.origin_renewal.check_log(&origin, batch.last());
                 continue;

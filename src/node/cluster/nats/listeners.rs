@@ -31,14 +31,16 @@ pub(super) fn start(parts: &Arc<EngineParts>) {
 
 async fn watch(parts: Arc<EngineParts>, found: Arc<Mutex<PeerSearch>>) {
     let place = format!("NATS ({})", parts.broker.servers());
-    let (mut connected_at, mut was_down) = (Instant::now(), false);
+    let mut connected_at = Instant::now();
+    let mut was_down = false;
     while !parts.node.is_ready() {
         let mut search = PeerSearch {
             is_told: true,
             ..PeerSearch::default()
         };
         if !parts.broker.is_connected() {
-            (connected_at, was_down) = (Instant::now(), true);
+            connected_at = Instant::now();
+            was_down = true;
             search.unreached.push(place.clone());
         } else if lock(&parts.nodes).hellos().next().is_some() {
             search.is_trying = connected_at.elapsed() < GREETINGS_WAIT;
@@ -48,8 +50,10 @@ async fn watch(parts: Arc<EngineParts>, found: Arc<Mutex<PeerSearch>>) {
         // On refused subjects, silence does not show that this node is the first.
         if parts.broker.refused_subjects().is_some() && lock(&parts.nodes).hellos().next().is_none()
         {
-            (connected_at, was_down) = (Instant::now(), true);
-            (search.unreached, search.silent) = (vec![place.clone()], Vec::new());
+            connected_at = Instant::now();
+            was_down = true;
+            search.unreached = vec![place.clone()];
+            search.silent = Vec::new();
         }
         // After an outage of NATS, the other nodes need time to connect too.
         search.is_trying |= was_down && connected_at.elapsed() < ALONE_WAIT;
@@ -62,7 +66,8 @@ async fn has_silent_node(parts: &EngineParts, connected_for: Duration) -> bool {
     // No packet has the number 0, so a linked node drops this one as a repetition. Any other asks for a greeting.
     let ping = packet::encode_frames(&[PeerFrame::Ping { sent: 0 }]).unwrap_or_default();
     let probe = packet::split(parts.id, 0, &ping).concat();
-    let (broker, name) = (&parts.broker, parts.node.name());
+    let broker = &parts.broker;
+    let name = parts.node.name();
     if !broker.has_listener(subjects::broadcast(name), &probe).await {
         return false;
     }

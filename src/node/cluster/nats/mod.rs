@@ -123,7 +123,8 @@ impl Engine for NatsEngine {
 
         let mut nodes = KnownNodes::new(node.name(), &node.client_address().to_string());
         nodes.seen = SeenNodes::load(&node.config().data, node.clock().now(), std::iter::empty());
-        let (nodes, tasks) = (Arc::new(Mutex::new(nodes)), TaskTracker::new());
+        let nodes = Arc::new(Mutex::new(nodes));
+        let tasks = TaskTracker::new();
         let (outbox, packets) = PacketOutbox::new(id, node.name());
         let parts = Arc::new(EngineParts {
             origin_renewal: OriginRenewal::new(node.clone(), Arc::clone(&nodes), tasks.clone()),
@@ -178,10 +179,8 @@ async fn save_seen_nodes(parts: Arc<EngineParts>) {
     let changed = Arc::clone(&lock(&parts.nodes).changed);
     loop {
         changed.notified().await;
-        let (seen, folder) = (
-            lock(&parts.nodes).seen.clone(),
-            parts.node.config().data.clone(),
-        );
+        let seen = lock(&parts.nodes).seen.clone();
+        let folder = parts.node.config().data.clone();
         if let Ok(Err(error)) = parts.tasks.spawn_blocking(move || seen.save(&folder)).await {
             tracing::warn!(%error, "the list of seen nodes cannot be saved");
             tokio::time::sleep(SAVE_RETRY_PAUSE).await;

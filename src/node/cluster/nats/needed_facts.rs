@@ -49,7 +49,8 @@ mod tests {
 
     #[test]
     fn a_fact_is_named_until_a_commit_that_is_surely_younger_has_named_it() {
-        let (mut needed, start) = (NeededFacts::default(), Instant::now());
+        let mut needed = NeededFacts::default();
+        let start = Instant::now();
         let facts: VersionVector = [(Origin::parse("n1-a").unwrap(), 1)].into_iter().collect();
         let mut names_it = |received_s, now_s| {
             let [received_at, now] = [received_s, now_s].map(|s| start + Duration::from_secs(s));

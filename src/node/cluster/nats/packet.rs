@@ -112,7 +112,8 @@ impl Reassembly {
 
     /// Adds a fragment, and returns its packet if that is complete now. Ignores old and repeated fragments.
     pub fn add(&mut self, fragment: &Fragment) -> Option<WholePacket> {
-        let (number, index) = (fragment.number, usize::from(fragment.index));
+        let number = fragment.number;
+        let index = usize::from(fragment.index);
         if number <= self.last {
             return None;
         }
@@ -168,7 +169,8 @@ mod tests {
 
     #[test]
     fn recorded_fragments_that_are_published_again_change_nothing() {
-        let (one, two) = (fragments(1), fragments(2));
+        let one = fragments(1);
+        let two = fragments(2);
         let all = [&one[..], &two[..2], &one[..], &two[..], &two[..]].concat();
         assert_eq!(receive(&all), [(1, true), (2, true)]);
     }

@@ -20,7 +20,8 @@ pub struct OwnCommit {
 }
 
 pub async fn publish_commits(parts: Arc<EngineParts>, mut commits: mpsc::Receiver<OwnCommit>) {
-    let (mut log, mut needed_facts) = (None, NeededFacts::default());
+    let mut log = None;
+    let mut needed_facts = NeededFacts::default();
     while let Some(OwnCommit {
         events,
         received_at,
@@ -31,7 +32,8 @@ pub async fn publish_commits(parts: Arc<EngineParts>, mut commits: mpsc::Receive
             .filter(|last| log.as_ref() != Some(&last.origin))
         {
             // A new log has no earlier event that implies a fact.
-            (log, needed_facts) = (Some(last.origin.clone()), NeededFacts::default());
+            log = Some(last.origin.clone());
+            needed_facts = NeededFacts::default();
         }
         let facts = needed_facts.for_commit(parts.node.facts_held(), received_at, Instant::now());
         for events in batch::split(events) {

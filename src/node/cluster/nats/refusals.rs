@@ -111,7 +111,8 @@ mod tests {
 
     #[test]
     fn a_refusal_lasts_until_the_same_kind_of_subject_is_accepted() {
-        let (mut refusals, start) = (Refusals::default(), Instant::now());
+        let mut refusals = Refusals::default();
+        let start = Instant::now();
         let at = |seconds| start + Duration::from_secs(seconds);
         assert!(refusals.record(Action::Publish, "chat.main.events.a", at(0)));
         refusals.published("chat.main.all.n1", at(1));
@@ -126,7 +127,8 @@ mod tests {
 
     #[test]
     fn a_subject_that_only_shortens_a_start_raises_no_alarm() {
-        let (mut refusals, now) = (Refusals::default(), Instant::now());
+        let mut refusals = Refusals::default();
+        let now = Instant::now();
         refusals.record(Action::Subscribe, "chat.main.inbox.x.*", now);
         assert_eq!(refusals.alarm(now), None);
     }

@@ -86,7 +86,8 @@ impl Replicator for NatsReplicator {
     }
 
     fn copies(&self, placed: &WriteReceipt) -> Later<u32> {
-        let (origin, seq) = (placed.place.origin.clone(), placed.place.seq);
+        let origin = placed.place.origin.clone();
+        let seq = placed.place.seq;
         let holdings = Arc::clone(&self.holdings);
         // Nobody is asked to confirm a repeated event, so nobody is slow if no confirmation comes.
         let is_asked = !placed.repeated;

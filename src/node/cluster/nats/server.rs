@@ -121,7 +121,8 @@ mod tests {
     #[test]
     fn a_password_is_decoded_and_never_shown() {
         let server: NatsServer = "nats://chat:a%40b+c@10.0.0.5".parse().unwrap();
-        let (user, password) = ("chat".to_owned(), "a@b+c".to_owned());
+        let user = "chat".to_owned();
+        let password = "a@b+c".to_owned();
         assert!(server.credentials == Some(NatsCredentials::Password { user, password }));
         let shown = format!("{server} {server:?}");
         assert_eq!(shown, "nats://10.0.0.5:4222 nats://10.0.0.5:4222");

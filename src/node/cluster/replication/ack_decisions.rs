@@ -185,7 +185,8 @@ mod tests {
 
     #[test]
     fn the_first_peer_to_confirm_is_enough_for_two_copies() {
-        let (mut copies, mut peers) = (CopyTracker::new(2), peers(2));
+        let mut copies = CopyTracker::new(2);
+        let mut peers = peers(2);
         copies.committed(Moment::ZERO, &origin(0), 5);
         assert_eq!(copies.take_acknowledged(Moment::ZERO, &mut peers), []);
         confirm(&mut peers, 2, 4);
@@ -199,7 +200,8 @@ mod tests {
 
     #[test]
     fn an_acknowledgement_does_not_wait_for_peers_that_were_sent_nothing() {
-        let (mut copies, mut peers) = (CopyTracker::new(2), peers(1));
+        let mut copies = CopyTracker::new(2);
+        let mut peers = peers(1);
         copies.committed(Moment::ZERO, &origin(0), 11);
         assert_eq!(
             copies.take_acknowledged(Moment::ZERO, &mut peers),
@@ -240,7 +242,8 @@ mod tests {
 
     #[test]
     fn a_silent_peer_delays_only_one_acknowledgement_until_it_answers_again() {
-        let (mut copies, mut peers) = (CopyTracker::new(2), peers(1));
+        let mut copies = CopyTracker::new(2);
+        let mut peers = peers(1);
         copies.committed(Moment::ZERO, &origin(0), 5);
         let just_before = COPIES_WAIT - Duration::from_millis(1);
         assert_eq!(copies.take_acknowledged(just_before, &mut peers), []);
@@ -266,7 +269,8 @@ mod tests {
 
     #[test]
     fn an_acknowledgement_does_not_wait_for_a_disconnected_peer() {
-        let (mut copies, mut peers) = (CopyTracker::new(3), peers(2));
+        let mut copies = CopyTracker::new(3);
+        let mut peers = peers(2);
         copies.committed(Moment::ZERO, &origin(0), 5);
         confirm(&mut peers, 1, 5);
         assert_eq!(copies.take_acknowledged(Moment::ZERO, &mut peers), []);

@@ -167,7 +167,8 @@ impl Replication {
     pub fn link_up(&mut self, now: Moment, link: LinkId, origin: Origin) -> Vec<Effect> {
         if self.recent.may_have_erased_texts() {
             // The new peer pulls from the store instead, where these texts are erased.
-            let (held, peers) = (&self.held, &self.peers);
+            let held = &self.held;
+            let peers = &self.peers;
             self.recent.forget_until(|origin| {
                 let confirmed = peers.values().map(|peer| peer.held_seq(origin));
                 confirmed.fold(held.get(origin), Seq::min)
@@ -398,7 +399,8 @@ impl Replication {
         for link in links {
             if let Some(peer) = self.peers.get_mut(link) {
                 peer.vector_due = now + VECTOR_EVERY;
-                let (held, linked) = (self.held.clone(), linked.clone());
+                let held = self.held.clone();
+                let linked = linked.clone();
                 let frame = PeerFrame::Vector { held, linked };
                 effects.push(Effect::Send { to: *link, frame });
             }
@@ -426,7 +428,8 @@ impl Replication {
         let mut pulls_backlog =
             (missing.iter()).any(|origin| self.pulls.is_pending(origin) && has_backlog(origin));
         for origin in missing {
-            let (after, is_backlog) = (self.inbox.last_seq(&origin), has_backlog(&origin));
+            let after = self.inbox.last_seq(&origin);
+            let is_backlog = has_backlog(&origin);
             if is_backlog && pulls_backlog {
                 continue;
             }

@@ -88,7 +88,8 @@ impl Replication {
             return Vec::new();
         };
         let mut effects = Vec::new();
-        let (own, theirs) = (self.handed_out, held.get(&self.origin));
+        let own = self.handed_out;
+        let theirs = held.get(&self.origin);
         if theirs > own {
             effects.push(Effect::OwnLogIsBehind {
                 held: own,

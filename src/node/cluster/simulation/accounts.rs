@@ -242,7 +242,8 @@ impl AccountProcess {
             Verdict::Wait(_) => return,
             Verdict::Unconfirmed => {}
             Verdict::Ready => {
-                (self.readiness.provenance, self.state) = (Provenance::Own, PeerState::Ready)
+                self.readiness.provenance = Provenance::Own;
+                self.state = PeerState::Ready;
             }
         }
         self.store.set_current();
@@ -271,7 +272,8 @@ impl AccountProcess {
 
     /// Creates an account fact, for example the removal of a user from the chat.
     pub fn decide(&mut self, by: Author, changes: Vec<Change>) {
-        let (store, writes) = (Arc::clone(&self.store), self.writes.clone());
+        let store = Arc::clone(&self.store);
+        let writes = self.writes.clone();
         let now = self.now();
         self.running.push(Box::pin(async move {
             Finished::Decided(store.decide(&writes, now, by, "", changes).await)
@@ -309,7 +311,8 @@ impl AccountProcess {
                 }
             }
             PeerFrame::Facts { facts, more } => {
-                let (store, writes) = (Arc::clone(&self.store), self.writes.clone());
+                let store = Arc::clone(&self.store);
+                let writes = self.writes.clone();
                 self.running.push(Box::pin(async move {
                     let taken = store.take(&writes, facts).await;
                     let result = taken.map(|new| !new.is_empty());

@@ -172,7 +172,8 @@ fn wrongly_let_in(accounts: &AccountStore) -> Vec<Uid> {
 /// Returns the rooms that cannot be reached by one of their names, with that name. Two rooms with one name are among them.
 fn wrong_names(accounts: &AccountStore) -> Vec<(RoomName, RoomName)> {
     accounts.look(|accounts| {
-        let (names, mut wrong) = (&accounts.room_names, Vec::new());
+        let names = &accounts.room_names;
+        let mut wrong = Vec::new();
         for room in ROOM_NAMES.map(|name| RoomName::parse(name).unwrap()) {
             let all = names
                 .all_names(&room)

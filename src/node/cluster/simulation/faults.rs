@@ -106,7 +106,8 @@ pub fn plan(
             1 => Fault::Empty { node: restored },
             _ => Fault::LongAbsence { node, days },
         };
-        let (at, lasts) = (from + chance.millis(0, 6_000), chance.millis(2_000, 7_000));
+        let at = from + chance.millis(0, 6_000);
+        let lasts = chance.millis(2_000, 7_000);
         planned.push(PlannedFault { at, lasts, fault });
     }
     planned.sort_by_key(|planned| planned.at);

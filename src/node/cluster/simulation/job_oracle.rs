@@ -65,8 +65,10 @@ impl JobOracle {
     pub fn started(&mut self, node: usize, now: Moment, all: &[Holdings]) {
         let missed = self.of_majority(all);
         let watched = &mut self.nodes[node];
-        (watched.missed, watched.checked_at) = (missed, now);
-        (watched.has_sent, watched.patient_until) = (false, now);
+        watched.missed = missed;
+        watched.checked_at = now;
+        watched.has_sent = false;
+        watched.patient_until = now;
     }
 
     pub fn link_opened(&mut self, node: usize, link: LinkId, of_peer: Holdings) {
@@ -98,8 +100,10 @@ impl JobOracle {
             self.started(node, now, all);
             self.nodes[node].patient_until += PATIENCE * u32::from(has_sent);
         }
-        (self.nodes[node].checked_at, self.nodes[node].has_sent) = (now, does.sends);
-        let (watched, own) = (&self.nodes[node], &all[node]);
+        self.nodes[node].checked_at = now;
+        self.nodes[node].has_sent = does.sends;
+        let watched = &self.nodes[node];
+        let own = &all[node];
         let lacks_data_of = |(link, soft_rev): &(LinkId, u64)| {
             let theirs = &self.links[&(node, *link)];
             !own.events.includes(&theirs.events)

@@ -160,7 +160,8 @@ impl Node {
     pub fn kill(&mut self) {
         let process = self.process.take();
         if process.is_some() {
-            let (time, steps) = (self.clock.now(), self.discipline.steps);
+            let time = self.clock.now();
+            let steps = self.discipline.steps;
             self.clock_record = Some(ClockRecord { time, steps });
         }
         if let Some(accounts) = process.and_then(|process| process.accounts) {
@@ -171,7 +172,8 @@ impl Node {
 
     /// Gives the stopped node a new or restored data folder, which remembers no other node and no time.
     pub fn replace_folder(&mut self, provenance: Provenance) {
-        (self.provenance, self.known_nodes) = (provenance, KnownNodes::default());
+        self.provenance = provenance;
+        self.known_nodes = KnownNodes::default();
         self.clock_record = None;
     }
 

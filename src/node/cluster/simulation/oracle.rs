@@ -310,7 +310,8 @@ impl Log {
                 continue;
             };
             let mut text = Some(text.as_str().to_owned());
-            let (mut deleted, mut reactions) = (false, BTreeMap::new());
+            let mut deleted = false;
+            let mut reactions = BTreeMap::new();
             for update in standing
                 .iter()
                 .filter(|update| update.message_id().as_ref() == Some(&id))
@@ -371,8 +372,8 @@ fn position(event: &Event) -> (Ts, Origin, u64) {
 
 /// Returns the lines in which the contents of two stores, written as text, differ.
 fn diff_lines(one: &str, other: &str) -> String {
-    let (one, other): (BTreeSet<&str>, BTreeSet<&str>) =
-        (one.lines().collect(), other.lines().collect());
+    let one: BTreeSet<&str> = one.lines().collect();
+    let other: BTreeSet<&str> = other.lines().collect();
     let only = one.difference(&other).map(|line| format!("  n0: {line}"));
     let only_other = other
         .difference(&one)

@@ -142,7 +142,8 @@ fn any_room_name(chance: &mut Rng) -> RoomName {
 
 /// Sometimes renames or archives the room. A new name is one that this node takes for free.
 fn tidy(accounts: &Accounts, room: &RoomName, chance: &mut Rng) -> Option<Change> {
-    let (room, name) = (room.clone(), any_room_name(chance));
+    let room = room.clone();
+    let name = any_room_name(chance);
     let private = room.is_of_private_room();
     let is_free = private
         || accounts
@@ -181,7 +182,8 @@ fn own_decision(
     let hash = format!("{:x}", chance.next_u64());
     let mut changes = new_member(&uid, name, &hash);
     if let Some(id) = invitation.filter(|_| is_guest) {
-        let (id, uid) = (id.clone(), uid.clone());
+        let id = id.clone();
+        let uid = uid.clone();
         changes.push(Change::TicketUsed { id, uid });
     }
     Some((Author::Self_ { uid }, changes))

@@ -150,7 +150,8 @@ impl Reader {
         message.late = false;
         if let Some(known) = self.messages.get(&message.id) {
             if sort_key(known) < sort_key(&message) {
-                (message.ts, message.seq) = (known.ts, known.seq);
+                message.ts = known.ts;
+                message.seq = known.seq;
                 message.origin = known.origin.clone();
             }
             if known.deleted {

@@ -42,7 +42,8 @@ fn run_seed(seed: u64) -> Result<World, String> {
     if wrong.is_empty() {
         return Ok(world);
     }
-    let (nodes, trace) = (world.nodes.len(), world.trace.text());
+    let nodes = world.nodes.len();
+    let trace = world.trace.text();
     let wrong = wrong.join("\n- ");
     Err(format!(
         "{trace}\n\nseed {seed}, {nodes} nodes:\n- {wrong}\n(again: ./test simulation --seed {seed})"
@@ -58,7 +59,8 @@ fn no_acknowledged_message_is_lost_and_all_nodes_converge() {
         return;
     }
     let seeds = env_number("CHAT_SIMULATION_SEEDS").unwrap_or(sample_size(SEEDS).into());
-    let (next, acknowledged) = (AtomicU64::new(0), AtomicUsize::new(0));
+    let next = AtomicU64::new(0);
+    let acknowledged = AtomicUsize::new(0);
     let decided = AtomicUsize::new(0);
     let failed = Mutex::new(None);
     std::thread::scope(|scope| {

@@ -250,7 +250,8 @@ impl World {
         let Some(process) = &self.nodes[node].process else {
             return;
         };
-        let (origin, held) = (process.store.origin(), process.store.held());
+        let origin = process.store.origin();
+        let held = process.store.held();
         self.trace.record(self.now, || {
             format!("n{node} starts under {origin} with {held:?}")
         });
@@ -392,7 +393,9 @@ impl World {
         for item in committed {
             let event = &item.event;
             self.trace.record(self.now, || {
-                let (origin, seq, ts) = (&event.origin, event.seq, event.ts.0);
+                let origin = &event.origin;
+                let seq = event.seq;
+                let ts = event.ts.0;
                 format!(
                     "n{node} stores {origin}:{seq} at {ts}: {}/{} {:?}",
                     event.uid, event.nonce, event.body

@@ -54,7 +54,9 @@ pub(in crate::dispatch) async fn end(
     context: &RequestContext,
     id: Option<String>,
 ) -> Result<answer::AccessEnded, Refusal> {
-    let (shared, uid, mut before) = (&context.shared, &context.user.uid, entries(context)?);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
+    let mut before = entries(context)?;
     let changes = match id {
         Some(id) => {
             let found = before
@@ -91,11 +93,9 @@ pub(in crate::dispatch) async fn end(
 
 /// Without a new password, a client that has saved the former one would come straight back.
 fn all_endings(context: &RequestContext) -> Result<Vec<Change>, Refusal> {
-    let (uid, device, now) = (
-        &context.user.uid,
-        context.user.sign_in().at,
-        context.shared.now(),
-    );
+    let uid = &context.user.uid;
+    let device = context.user.sign_in().at;
+    let now = context.shared.now();
     context.shared.accounts.look(|accounts| {
         if accounts.needs_new_password(Occasion::Secure, uid)
             && now.0 - accounts.password_at(uid).0 > AFTER_PASSWORD_US
@@ -110,7 +110,9 @@ fn all_endings(context: &RequestContext) -> Result<Vec<Change>, Refusal> {
 }
 
 fn entries(context: &RequestContext) -> Result<Vec<Entry>, Refusal> {
-    let (shared, uid, now) = (&context.shared, &context.user.uid, context.shared.now());
+    let shared = &context.shared;
+    let uid = &context.user.uid;
+    let now = context.shared.now();
     Actor::of(context).require_password("list their sessions, keys and tokens")?;
     let (mut entries, apps) = shared.accounts.look(|accounts| {
         let mut entries = sign_in_entries(accounts, uid);

@@ -39,9 +39,11 @@ pub(in crate::dispatch) async fn make_room_for_device(
         .read(move |reader| reader.devices(&asked))
         .await?;
     devices.sort_by_key(|device| std::cmp::Reverse(device.signed_in_at));
-    let (mut staying, mut sign_outs) = (0, Vec::new());
+    let mut staying = 0;
+    let mut sign_outs = Vec::new();
     for (later_sign_ins, device) in (1..).zip(devices) {
-        let (uid, signed_in_at) = (uid.clone(), device.signed_in_at);
+        let uid = uid.clone();
+        let signed_in_at = device.signed_in_at;
         if !is_signed_in(shared, &device) {
             continue;
         }
@@ -133,8 +135,10 @@ pub(super) async fn sign_out(
     others: bool,
 ) -> Result<Answer, RequestError> {
     require_password(&context)?;
-    let (shared, user) = (&context.shared, &context.user);
-    let (uid, this) = (user.uid.clone(), user.sign_in().at);
+    let shared = &context.shared;
+    let user = &context.user;
+    let uid = user.uid.clone();
+    let this = user.sign_in().at;
     let by = Author::Self_ { uid: uid.clone() };
     let unknown = || {
         Refusal::new(

@@ -55,7 +55,8 @@ pub(in crate::dispatch) async fn erase(
         .store
         .read(move |reader| reader.traces(&counted))
         .await?;
-    let (mut nodes, mut invitations) = (Vec::new(), None);
+    let mut nodes = Vec::new();
+    let mut invitations = None;
     if is_confirmed {
         keep_pins_and_acknowledgements(shared, &accounts).await?;
         let (mut endings, ended) = removal_endings(shared, Occasion::Erase, &uid);

@@ -98,7 +98,8 @@ pub(in crate::dispatch) async fn set(
     actor: &Actor,
     request: request::SetExternal,
 ) -> Result<answer::ExternalSet, Refusal> {
-    let (user, until) = (&request.user, request.until);
+    let user = &request.user;
+    let until = request.until;
     if request.on == Some(false) {
         return match (until, &request.add, &request.remove) {
             (None, None, None) => make_full_member(shared, actor, user).await,
@@ -123,14 +124,13 @@ pub(in crate::dispatch) async fn set(
         (end.0 > 0).then_some(end)
     });
     check_end_date(shared, until.and(end_date))?;
-    let (add, remove) = (
-        find_rooms(shared, actor, add).await?,
-        find_rooms(shared, actor, remove).await?,
-    );
+    let add = find_rooms(shared, actor, add).await?;
+    let remove = find_rooms(shared, actor, remove).await?;
     if add.iter().any(|room| remove.contains(room)) {
         return Err(Refusal::field("remove", "has a room that is also added"));
     }
-    let (mut changes, mut invitations) = (Vec::new(), EndedInvitations::default());
+    let mut changes = Vec::new();
+    let mut invitations = EndedInvitations::default();
     if before.is_none() {
         (_, invitations) = removal_endings(shared, Occasion::Ban, &uid);
         let now = shared.now();

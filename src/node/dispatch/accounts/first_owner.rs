@@ -10,7 +10,8 @@ pub(in crate::dispatch) async fn become_owner(
     context: &RequestContext,
     code: &str,
 ) -> Result<answer::Done, Refusal> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     if !shared.accounts.look(|accounts| accounts.is_member(uid)) {
         return Err(Refusal::new(
             ErrorCode::Forbidden,

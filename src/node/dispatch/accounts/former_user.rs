@@ -25,7 +25,8 @@ pub(super) async fn claim(
     context: &RequestContext,
     token: &SessionToken,
 ) -> Result<AccountOutcome, Refusal> {
-    let (shared, user) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let user = &context.user.uid;
     shared.check_facts_possible()?;
     let former = token_user(shared, &token.0)?.uid;
     if former == *user {
@@ -47,7 +48,8 @@ pub(super) async fn claim(
             uid: former.clone(),
             successor: Some(user.clone()),
             name: {
-                let (people, now) = (shared.people(), shared.now());
+                let people = shared.people();
+                let now = shared.now();
                 let is_free = people.names.still_free(&former, &people.presence, now);
                 let name = people.name(&former).cloned();
                 name.filter(|_| is_free.is_ok())

@@ -33,10 +33,8 @@ pub(crate) async fn end_everybodys(
         check_secret_has_ended(shared).await?;
     }
     shared.check_facts_possible()?;
-    let (now, versions) = (
-        shared.now(),
-        shared.check_versions(FOR_SECOND_FACTOR, "").await,
-    );
+    let now = shared.now();
+    let versions = shared.check_versions(FOR_SECOND_FACTOR, "").await;
     let (mut ended, mut groups) = shared
         .accounts
         .look(|accounts| (summary(accounts), everybodys_endings(accounts, now)));

@@ -63,8 +63,11 @@ pub(in crate::dispatch) fn not_secure() -> Refusal {
 /// Undoes a password reset that another device of the user has made without entering the old password. The old password
 /// becomes valid again.
 pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError> {
-    let (shared, uid, now) = (&context.shared, &context.user.uid, context.shared.now());
-    let (sign_in, by) = (context.user.sign_in(), Author::Self_ { uid: uid.clone() });
+    let shared = &context.shared;
+    let uid = &context.user.uid;
+    let now = context.shared.now();
+    let sign_in = context.user.sign_in();
+    let by = Author::Self_ { uid: uid.clone() };
     let (replacement, is_undone) = shared.accounts.look(|accounts| {
         let replacement = accounts.undoable_replacement(uid, sign_in, now);
         (replacement, accounts.has_undone_replacement(uid, now))
@@ -78,7 +81,8 @@ pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError
             let factor = factor.filter(|factor| factor.made.fact.ts > replacement.since);
             let removal = factor.map(|_| second_factor::removal(uid));
             let removes_factor = removal.is_some();
-            let (uid, device) = (uid.clone(), replacement.device);
+            let uid = uid.clone();
+            let device = replacement.device;
             let changes = [Change::PasswordUndone { uid, device }]
                 .into_iter()
                 .chain(removal);
@@ -102,7 +106,8 @@ pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError
 /// If another device of the user has reset the password without entering the old one, returns the deadline by which
 /// this device can undo the reset. Returns `None` if there is nothing to undo, or if this device may not undo it.
 pub(in crate::dispatch) fn undo_until(shared: &Shared, user: &User) -> Option<Ts> {
-    let (sign_in, now) = (user.sign_in(), shared.now());
+    let sign_in = user.sign_in();
+    let now = shared.now();
     let replacement = shared
         .accounts
         .look(|accounts| accounts.undoable_replacement(&user.uid, sign_in, now));
@@ -117,7 +122,8 @@ impl RequestContext {
         from: IpAddr,
         exchange: Arc<CodeExchange>,
     ) -> Result<Answer, RequestError> {
-        let (shared, uid) = (&self.shared, &self.user.uid);
+        let shared = &self.shared;
+        let uid = &self.user.uid;
         shared.check_facts_possible()?;
         let current = shared.accounts.look(|accounts| {
             let account = accounts.get(uid);
@@ -186,7 +192,8 @@ impl RequestContext {
         // Limits the attempts to guess the current password. A request without the old password counts too, because
         // its answer reveals whether `new` is the current password. Sign-in attempts have a separate counter, so
         // that a stranger's failed sign-ins cannot block a password change.
-        let (shared, tries) = (&self.shared, password_change_key(&self.user.uid));
+        let shared = &self.shared;
+        let tries = password_change_key(&self.user.uid);
         shared.begin_sign_in(&tries)?;
         let find = || {
             shared
@@ -216,7 +223,8 @@ impl RequestContext {
         password: Password,
         from: IpAddr,
     ) -> Result<(), Refusal> {
-        let (shared, uid) = (&self.shared, &self.user.uid);
+        let shared = &self.shared;
+        let uid = &self.user.uid;
         let current = shared
             .accounts
             .look(|accounts| accounts.get(uid)?.password.clone());
@@ -233,7 +241,9 @@ impl RequestContext {
     /// # Errors
     /// `bad_password`.
     async fn check_replaceable(&self) -> Result<(), Refusal> {
-        let (uid, sign_in, now) = (&self.user.uid, self.user.sign_in(), self.shared.now());
+        let uid = &self.user.uid;
+        let sign_in = self.user.sign_in();
+        let now = self.shared.now();
         let is_random = self.has_random_password();
         if self.is_device_exposed().await? {
             let message = match is_random {
@@ -289,7 +299,8 @@ impl RequestContext {
 
     /// Returns the user's name, if it can be reserved for the user.
     fn reservable_name(&self) -> Result<UserName, Refusal> {
-        let (people, now) = (self.shared.people(), self.shared.now());
+        let people = self.shared.people();
+        let now = self.shared.now();
         people
             .names
             .still_free(&self.user.uid, &people.presence, now)?;
@@ -322,7 +333,8 @@ impl RequestContext {
 
     /// Returns the response: a `session` frame with this device's new token.
     fn member_session(&self) -> Result<Answer, RequestError> {
-        let (shared, uid) = (&self.shared, &self.user.uid);
+        let shared = &self.shared;
+        let uid = &self.user.uid;
         let record = shared.people().names.record(uid).cloned();
         let record = record
             .ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "this account no longer exists"))?;

@@ -34,7 +34,8 @@ fn token_of(shared: &Shared, key: &KeyFingerprint) -> Option<String> {
             tie.sign_in,
         ))
     })?;
-    let (known, now) = (shared.people().names.record(&uid).cloned(), shared.now());
+    let known = shared.people().names.record(&uid).cloned();
+    let now = shared.now();
     let record = known.unwrap_or(UserRecord {
         uid,
         name,
@@ -47,7 +48,8 @@ fn token_of(shared: &Shared, key: &KeyFingerprint) -> Option<String> {
 async fn tie(shared: &Shared, key: &KeyFingerprint, token: &str) -> Result<(), Refusal> {
     let last_seen = |uid: &Uid| shared.people().names.last_seen(uid);
     let user = check_token(shared, &shared.tokens, token, last_seen)?;
-    let (uid, sign_in) = (user.uid, user.sign_in);
+    let uid = user.uid;
+    let sign_in = user.sign_in;
     let (rank, is_tied, sign_outs) = shared.accounts.look(|accounts| {
         let current = accounts.ssh_key_tie(key);
         let is_tied = current

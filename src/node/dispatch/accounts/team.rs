@@ -132,7 +132,8 @@ pub(in crate::dispatch) async fn invitation(
 
 /// There are several only if nodes have made one without knowing of each other.
 pub(crate) fn valid_invitations(shared: &Shared) -> Vec<(TicketId, TicketCode, Ts)> {
-    let (secret, now) = (&shared.config.secret, shared.now());
+    let secret = &shared.config.secret;
+    let now = shared.now();
     shared.accounts.look(|accounts| {
         let valid = accounts.team.invitations.iter().filter_map(|(id, salt)| {
             let expires = accounts.ticket(id, now)?.expires;
@@ -163,7 +164,8 @@ pub async fn owner_link(shared: &Shared) -> Result<TicketInfo, Refusal> {
                        reset-password NAME` lets one choose a new password";
         return Err(forbidden(message.to_owned()));
     }
-    let (code, expires) = (random_code(CLICKED_CHARS)?, Ts(shared.now().0 + DAY_US));
+    let code = random_code(CLICKED_CHARS)?;
+    let expires = Ts(shared.now().0 + DAY_US);
     let id = TicketId::of_owner_link(&hash_of(shared, &code));
     let purpose = TicketPurpose::Invite { rooms: Vec::new() };
     let info = TicketInfo {

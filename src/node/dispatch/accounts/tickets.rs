@@ -350,10 +350,8 @@ pub(in crate::dispatch) async fn redeem(
         }
         TicketPurpose::Password { uid } => {
             let name = name_of(shared, &uid)?;
-            let (mut changes, now) = (
-                new_password(shared, &uid, &name, password, from).await?,
-                shared.now(),
-            );
+            let mut changes = new_password(shared, &uid, &name, password, from).await?;
+            let now = shared.now();
             changes.extend(second_factor::at_sign_in(shared, &uid, &name, exchange).await?);
             changes.extend(
                 shared
@@ -363,7 +361,8 @@ pub(in crate::dispatch) async fn redeem(
             (uid, name, changes)
         }
         TicketPurpose::Invite { .. } => {
-            let (uid, name) = (random_uid()?, name.ok_or_else(|| needs_name(shared))?);
+            let uid = random_uid()?;
+            let name = name.ok_or_else(|| needs_name(shared))?;
             shared.check_name_free(&uid, &name)?;
             if password.is_none() {
                 return Err(welcome(shared, &id, &name));
@@ -501,7 +500,8 @@ async fn new_password(
     let password = password
         .ok_or_else(|| Refusal::new(ErrorCode::BadPassword, password_request(shared, name)))?;
     password.check_new_with(name, shared.passwords.chars_min())?;
-    let (uid, name) = (uid.clone(), name.clone());
+    let uid = uid.clone();
+    let name = name.clone();
     let hash = when_queue_has_room(|| shared.passwords.hash(password.clone(), from)).await?;
     let password = Change::Password {
         uid: uid.clone(),

@@ -40,7 +40,8 @@ impl Admin<'_> {
     }
 
     pub(super) fn may_cover(&self, group: &Rotating) -> bool {
-        let (schedule, now) = (&group.schedule, self.shared.now());
+        let schedule = &group.schedule;
+        let now = self.shared.now();
         let mut people = schedule
             .people_since(now)
             .chain(schedule.covers_after(now).map(|(_, cover)| &cover.uid));

@@ -82,7 +82,8 @@ pub(in crate::dispatch) fn page(
     let facts = shared.accounts.facts_before(before.unwrap_or(Ts(i64::MAX)));
     let void = shared.accounts.look(|accounts| accounts.void().to_vec());
     let tickets = tickets_for_others(&facts);
-    let (mut entries, mut more) = (Vec::new(), false);
+    let mut entries = Vec::new();
+    let mut more = false;
     for fact in &facts {
         let is_void = void.iter().any(|void| Arc::ptr_eq(void, fact));
         let is_listed = |change: &&Change| match &room {
@@ -253,7 +254,8 @@ fn entry(
             successor: Some(owner),
             ..
         } => {
-            let (person, owner) = (name_of(uid), name_of(owner));
+            let person = name_of(uid);
+            let owner = name_of(owner);
             (Decision::Claimed { person, owner }, None)
         }
         Change::Name { uid, .. } if let Some(person) = claimed_name(shared, fact, uid) => {
@@ -371,7 +373,8 @@ fn describe(
                 Some(room) if room.is_of_private_room() => "the room".to_owned(),
                 Some(room) => named(room),
             };
-            let (days, at_once) = (*days, *at_once);
+            let days = *days;
+            let at_once = *at_once;
             (
                 Decision::RetentionSet {
                     place,
@@ -382,7 +385,8 @@ fn describe(
             )
         }
         Change::Forward { name, to } => {
-            let (name, room) = (name.to_string(), to.as_ref().map(|to| named(&to.room)));
+            let name = name.to_string();
+            let room = to.as_ref().map(|to| named(&to.room));
             (Decision::OutgoingWebhookSet { name, room }, None)
         }
         Change::Password { .. }
@@ -501,7 +505,8 @@ fn describe_extension(
             Some((Decision::ImportFinished { run }, None))
         }
         ExtensionChange::ClaimUndone { uid, owner } => {
-            let (person, owner) = (name_of(&uid), name_of(&owner));
+            let person = name_of(&uid);
+            let owner = name_of(&owner);
             Some((Decision::ClaimUndone { person, owner }, None))
         }
         ExtensionChange::SignOn(sign_on) if sign_on.links => Some((

@@ -61,7 +61,8 @@ pub(in crate::dispatch) async fn events(
     since: VersionVector,
     done: Option<VersionVector>,
 ) -> Result<answer::AppEvents, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let token_made_at = shared
         .accounts
         .look(|accounts| Some(accounts.app_account(uid)?.token_made_at()));
@@ -124,7 +125,9 @@ impl EventPage {
         start.merge(&reader.register(&Register::app_progress(&self.app))?);
         start.merge(&self.since);
         let (events, more) = reader.events_by_time(&start, after, &self.shared.store.held())?;
-        let (mut bytes, mut held_up, mut visible) = (0, Vec::new(), HashMap::new());
+        let mut bytes = 0;
+        let mut held_up = Vec::new();
+        let mut visible = HashMap::new();
         for event in &events {
             if bytes > PAGE_BYTES_MAX || held_up.contains(&&event.origin) {
                 continue;

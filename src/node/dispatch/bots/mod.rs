@@ -16,7 +16,8 @@ use crate::store::StoreError;
 const ROOM_ID_CHARS: usize = 12;
 
 pub(super) async fn rooms(context: &RequestContext) -> Result<answer::AppRooms, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let Rights::App { rooms, read } = shared
         .accounts
         .look(|accounts| super::login::rights_of(accounts, uid))
@@ -57,7 +58,8 @@ pub(super) async fn conversations(
     context: &RequestContext,
     after: Option<String>,
 ) -> Result<answer::AppConversations, RequestError> {
-    let (app, asked) = (&context.user.uid, context.user.uid.clone());
+    let app = &context.user.uid;
+    let asked = context.user.uid.clone();
     check_is_app(context)?;
     let rooms = context
         .shared

@@ -26,7 +26,8 @@ pub(super) fn bearer(request: &FileRequest) -> Result<Option<TokenUser>, Refusal
     else {
         return Ok(None);
     };
-    let (shared, token) = (&request.shared, token.trim());
+    let shared = &request.shared;
+    let token = token.trim();
     let Some((uid, name)) = app_of_token(shared, token)? else {
         return check_token(shared, &shared.tokens, token).map(Some);
     };
@@ -64,10 +65,8 @@ pub(super) fn no_token() -> Refusal {
 
 /// Checks that the user may send to the room.
 pub(super) fn check_may_send(shared: &Shared, uid: &Uid, room: &RoomRef) -> Result<(), Refusal> {
-    let (key, is_app) = (
-        shared.access().find_room(room, uid),
-        shared.accounts.look(|accounts| accounts.is_app(uid)),
-    );
+    let key = shared.access().find_room(room, uid);
+    let is_app = shared.accounts.look(|accounts| accounts.is_app(uid));
     let key = match key {
         _ if matches!(room, RoomRef::Direct(_) | RoomRef::DirectUid(_))
             && only_sends(shared, uid) =>

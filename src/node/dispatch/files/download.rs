@@ -173,7 +173,8 @@ pub(super) async fn open(shared: &Shared, key: &FileKey) -> Result<OpenFile, Ref
         return Ok(file);
     }
     // The fetch goes on if the client gives up, so that its next request finds the file.
-    let (files, wanted) = (Arc::clone(&shared.files), key.clone());
+    let files = Arc::clone(&shared.files);
+    let wanted = key.clone();
     let fetch = async move { files.fetch(&wanted, None).await };
     let fetch = shared.stop.clone().run_until_cancelled_owned(fetch);
     let _ = shared.tasks.spawn_boxed(fetch).await;
@@ -192,7 +193,8 @@ fn content(request: &FileRequest, file: OpenFile, etag: &str) -> FileResponse {
         return response(StatusCode::NOT_MODIFIED, "");
     }
     let is_same = request.header(header::IF_RANGE).is_none_or(|of| of == etag);
-    let (asked, size) = (request.header(header::RANGE).filter(|_| is_same), file.size);
+    let asked = request.header(header::RANGE).filter(|_| is_same);
+    let size = file.size;
     let part = match asked.map_or(Selection::Whole, |asked| range::select(asked, size)) {
         Selection::Whole => None,
         Selection::Part(part) => Some(part),

@@ -43,7 +43,8 @@ pub(super) async fn upload(
 ) -> Result<FileResponse, Refusal> {
     let shared = &request.shared;
     let uid = bearer(request)?.ok_or_else(no_token)?.uid;
-    let (mut name, query) = (FileName::decode(name)?, parse_query(request)?);
+    let mut name = FileName::decode(name)?;
+    let query = parse_query(request)?;
     let missing = |key| Refusal::field(key, "is missing");
     let room = RoomRef::parse(&query.room.ok_or_else(|| missing("room"))?)?;
     let message = FileMessage::new(&uid, &query.nonce.ok_or_else(|| missing("nonce"))?)?;
@@ -59,7 +60,8 @@ pub(super) async fn upload(
         .and_then(|size| size.parse().ok());
     if query.copy.is_some() {
         let (original, _) = download::authorize(shared, Some(&uid), query.copy.clone()).await?;
-        (name, size) = (original.name, Some(original.key.file.size));
+        name = original.name;
+        size = Some(original.key.file.size);
     }
     let size = size.ok_or_else(|| {
         let message = "an upload needs `Content-Length`: send a file, not a pipe";
@@ -76,7 +78,8 @@ pub(super) async fn upload(
         None => BodyDataStream::new(body).map_err(io::Error::other).boxed(),
     };
     let stored = upload.store(message, body, query.is_original).await?;
-    let (key, copies) = (stored.key, stored.copies);
+    let key = stored.key;
+    let copies = stored.copies;
     let warning = stored.has_location.then(|| LOCATION_WARNING.to_owned());
     Ok(link_response(
         request,

@@ -53,7 +53,8 @@ pub(super) async fn browse(
     context: &RequestContext,
     asked: request::BrowseRooms,
 ) -> Result<answer::RoomsPage, RequestError> {
-    let (watchers, uid) = (&context.shared.watchers, &context.user.uid);
+    let watchers = &context.shared.watchers;
+    let uid = &context.user.uid;
     let prefix = asked.prefix.map(|prefix| prefix.to_lowercase());
     let wanted = match &prefix {
         Some(prefix) => Wanted::Prefix(prefix.clone()),
@@ -184,7 +185,9 @@ fn listed_rooms(
     mut rooms: Vec<RoomSummary>,
     counts: Option<RoomCounts>,
 ) -> Result<Vec<ListedRoom>, StoreError> {
-    let (reader, shared, uid) = (counter.reader, counter.shared, counter.uid);
+    let reader = counter.reader;
+    let shared = counter.shared;
+    let uid = counter.uid;
     rooms.sort_by_key(|room| Reverse(room.last));
     let listed = rooms.into_iter().enumerate().map(|(rank, room)| {
         if counts == Some(RoomCounts::None) {
@@ -196,7 +199,8 @@ fn listed_rooms(
             });
         }
         let (marker, own) = reader.read_marker_and_own_room(uid, &room.room)?;
-        let (name, is_visited) = (room_name(&room.room), own.has_joined(&marker));
+        let name = room_name(&room.room);
+        let is_visited = own.has_joined(&marker);
         let is_own = own.is_on() && name.is_some_and(|name| name.as_str() != FIRST_ROOM);
         let unread = if is_own || name.is_some_and(|name| shared.access().is_private(name)) {
             counter.count_after_marker(room.room.clone())?
@@ -223,7 +227,8 @@ fn listed_conversation(
     room: RoomKey,
     counts: Option<RoomCounts>,
 ) -> Result<ListedRoom, StoreError> {
-    let (mut unread, mut last) = (0, Ts(0));
+    let mut unread = 0;
+    let mut last = Ts(0);
     if counts == Some(RoomCounts::None) {
         let stored_rooms = counter.shared.people().stored_rooms(&room, counter.uid);
         for stored in stored_rooms {
@@ -231,7 +236,8 @@ fn listed_conversation(
         }
     } else {
         let counted = counter.count(room.clone())?;
-        (unread, last) = (counted.count, counted.last);
+        unread = counted.count;
+        last = counted.last;
     }
     let topic = String::new();
     Ok(ListedRoom {

@@ -40,11 +40,9 @@ pub(super) fn select(counter: &Counter<'_>, wanted: &Wanted) -> Result<Selection
             MATCHES_MAX,
         ),
     };
-    let (mut rooms, mut others, mut end) = (
-        in_order(counter, start, prefix, limit + 1)?,
-        out_of_order(counter),
-        None,
-    );
+    let mut rooms = in_order(counter, start, prefix, limit + 1)?;
+    let mut others = out_of_order(counter);
+    let mut end = None;
     if rooms.len() > limit {
         if matches!(wanted, Wanted::Bounded) {
             limit = PARTIAL_LIST_MAX;
@@ -77,7 +75,8 @@ fn in_order(
     prefix: &str,
     limit: usize,
 ) -> Result<Vec<RoomSummary>, StoreError> {
-    let (shared, mut rooms) = (counter.shared, Vec::new());
+    let shared = counter.shared;
+    let mut rooms = Vec::new();
     while rooms.len() < limit && !shared.access().is_external(counter.uid) {
         let mut names = shared.room_index.names(
             counter.reader,

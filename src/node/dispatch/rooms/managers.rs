@@ -70,10 +70,8 @@ pub(super) fn is_shut_out(shared: &Shared, room: &RoomName, uid: &Uid) -> bool {
 }
 
 fn appointment(shared: &Shared, room: &RoomName) -> Option<Change> {
-    let (now, awaited_since) = (
-        time_for_expiry(shared),
-        Ts(shared.expiry_time().unwrap_or_default().0 - IMPORTED_AWAITED_US),
-    );
+    let now = time_for_expiry(shared);
+    let awaited_since = Ts(shared.expiry_time().unwrap_or_default().0 - IMPORTED_AWAITED_US);
     let people = shared.people();
     shared.accounts.look(|accounts| {
         let private = accounts

@@ -217,10 +217,8 @@ pub(super) async fn enter(
         .show_state_on_entry(&channel, &context.user.uid);
     let mut answer = Answer::frame(frame);
     if let Some(given_up) = given_up {
-        let (room, now) = (
-            given_up.room_label().unwrap_or_default(),
-            channel.room_label(),
-        );
+        let room = given_up.room_label().unwrap_or_default();
+        let now = channel.room_label();
         answer.frames.insert(
             0,
             ServerFrame::Account(AccountAnswer::Expelled { room, now }),
@@ -240,7 +238,8 @@ fn choose_channel(
     room: &RoomName,
     asked: &RoomRef,
 ) -> (ChannelKey, Option<ChannelKey>) {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let named = with_shared_name(shared, shared.access().channel_named(room, asked, uid));
     match context.user.channel(room).filter(|before| *before != named) {
         Some(before) if before == shared.access().channel_of(room, uid) => (before, Some(named)),
@@ -289,7 +288,8 @@ async fn load_room(
     wanted: Wanted,
 ) -> Result<LoadedRoom, StoreError> {
     let shared = &context.shared;
-    let (uid, key) = (context.user.uid.clone(), RoomKey::Room(name.clone()));
+    let uid = context.user.uid.clone();
+    let key = RoomKey::Room(name.clone());
     let logs = shared.held_logs(Arc::clone(&entry.cursor.held));
     let rooms = context.stored_rooms(&key);
     let read = move |reader: &Reader| read_room(reader, &key, &rooms, &uid, &wanted, &logs);

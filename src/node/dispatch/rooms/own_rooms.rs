@@ -18,7 +18,8 @@ pub(super) async fn add(
     marker: &VersionVector,
     own: Switch,
 ) {
-    let (shared, user) = (&context.shared, &context.user);
+    let shared = &context.shared;
+    let user = &context.user;
     // People read an archived room without joining it, and it keeps the members that it had.
     if shared.access().is_archived(room) {
         return;
@@ -43,7 +44,8 @@ pub(super) async fn add(
 /// When the user leaves a room, removes it from the user's own rooms. What a room has until then counts as read. In a
 /// conversation it does not, because another device repeats the request, perhaps after the next message.
 pub(super) async fn remove(context: &RequestContext, room: &RoomName) {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     if !has_own_rooms(context) || shared.access().is_archived(room) {
         return;
     }

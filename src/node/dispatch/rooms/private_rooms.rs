@@ -40,7 +40,8 @@ pub(crate) fn create(context: &RequestContext, room: RoomRef) -> Result<Handling
 }
 
 pub(crate) async fn make(context: &RequestContext, label: &RoomName) -> Result<RoomName, Refusal> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     rooms::check_knows_private_rooms(context)?;
     rooms::check_can_enter_another(&context.user)?;
     shared.check_facts_possible()?;
@@ -75,7 +76,8 @@ pub(in crate::dispatch) async fn set_member(
     on: bool,
     manager: bool,
 ) -> Result<AccountOutcome, Refusal> {
-    let (shared, own) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let own = &context.user.uid;
     let (other, _) = context
         .find_known_user(user)
         .or_else(|unknown| shared.access().find_room(room, own).and(Err(unknown)))?;
@@ -111,7 +113,8 @@ async fn set_role(
     on: bool,
     manager: bool,
 ) -> Result<AccountOutcome, Refusal> {
-    let (shared, own) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let own = &context.user.uid;
     let name = private_room(shared, room, own)?;
     let (uid, user_name) = match on {
         true => find_person(shared, user)?,

@@ -12,7 +12,8 @@ use crate::store::{NewEvent, Reader, StoreError};
 
 /// Removes the room from the room list, if nobody else is in it and it has no messages.
 pub(crate) fn remove(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let message = match shared.access().find_room(&room, uid)? {
         RoomKey::Room(name) if !shared.access().is_private(&name) => {
             shared

@@ -164,8 +164,10 @@ pub(crate) fn state(shared: &Shared, actor: &Actor, room: &RoomName) -> RoomStat
         return shared.room_state(room, uid);
     }
     shared.accounts.look(|accounts| {
-        let (names, archived) = (&accounts.room_names, accounts.room_names.is_archived(room));
-        let (name, mut former) = (names.name_of(room), names.all_names(room));
+        let names = &accounts.room_names;
+        let archived = accounts.room_names.is_archived(room);
+        let name = names.name_of(room);
+        let mut former = names.all_names(room);
         former.retain(|other| *other != name && !accounts.rooms.is_private(room));
         let label = accounts.rooms.get(room).and_then(|private| private.name());
         RoomState {

@@ -57,7 +57,8 @@ impl<'a> Authors<'a> {
     }
 
     fn names_for(&mut self, typed: &str) -> Result<Vec<NameKey>, Refusal> {
-        let (shared, uid) = (&self.context.shared, &self.context.user.uid);
+        let shared = &self.context.shared;
+        let uid = &self.context.user.uid;
         let keys = |names: &[UserName]| Vec::from_iter(names.iter().map(UserName::key));
         if typed.eq_ignore_ascii_case("me") {
             let identities = shared.people().identities(uid);
@@ -124,7 +125,8 @@ impl<'a> Authors<'a> {
 
     /// Leaves out the people whom an external member may not know, and the apps of other people's private rooms.
     fn names_of(&self, users: impl IntoIterator<Item = Uid>) -> Vec<UserName> {
-        let (shared, uid) = (&self.context.shared, &self.context.user.uid);
+        let shared = &self.context.shared;
+        let uid = &self.context.user.uid;
         let mut users = Vec::from_iter(users);
         shared.accounts.look(|accounts| {
             let seen = accounts.apps_seen_by(uid);

@@ -47,7 +47,8 @@ pub(super) async fn wide(
         exclude,
     }: request::Find,
 ) -> Result<answer::Found, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let mut authors = Authors::new(context);
     let mut query = Query::parse_wide(
         &query,

@@ -20,7 +20,8 @@ pub(in crate::dispatch) async fn open(
     context: &RequestContext,
     users: &[UserRef],
 ) -> Result<answer::Conversation, Refusal> {
-    let (shared, own) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let own = &context.user.uid;
     let too_many = || {
         let why = format!(
             "a conversation can have {CONVERSATION_PEOPLE_MAX} people at most: create a private room instead"
@@ -69,7 +70,8 @@ async fn find_or_begin(
     context: &RequestContext,
     people: &BTreeSet<Uid>,
 ) -> Result<RoomName, Refusal> {
-    let (shared, own) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let own = &context.user.uid;
     rooms::check_knows_private_rooms(context)?;
     let room = RoomName::of_conversation(people);
     let _alone = shared.redeeming.lock().await;

@@ -27,7 +27,9 @@ pub(in crate::dispatch) async fn page(
     context: &RequestContext,
     asked: request::Directory,
 ) -> Result<answer::Directory, StoreError> {
-    let (shared, uid, after) = (&context.shared, &context.user.uid, asked.after);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
+    let after = asked.after;
     shared.read_shared_rooms(Some(uid)).await?;
     if let Some(prefix) = &asked.prefix {
         return Ok(matches(shared, uid, prefix));
@@ -81,10 +83,10 @@ fn known_users(shared: &Shared, uid: &Uid, after: Option<&str>, limit: usize) ->
     let is_restricted = shared
         .accounts
         .look(|accounts| accounts.is_external(accounts.maker_or_self(uid)));
-    let (now, needed) = (shared.now(), if is_restricted { usize::MAX } else { limit });
-    let (start, follows) = (pages::start_after(after), |user: &&Uid| {
-        Some(user.as_str()) > after
-    });
+    let now = shared.now();
+    let needed = if is_restricted { usize::MAX } else { limit };
+    let start = pages::start_after(after);
+    let follows = |user: &&Uid| Some(user.as_str()) > after;
     let people = shared.people();
     let mut users = shared.accounts.look(|accounts| {
         let mut users = Vec::from_iter(
@@ -121,7 +123,8 @@ fn matches(shared: &Shared, uid: &Uid, prefix: &str) -> answer::Directory {
     let is_restricted = shared
         .accounts
         .look(|accounts| accounts.is_external(accounts.maker_or_self(uid)));
-    let (now, people) = (shared.now(), shared.people());
+    let now = shared.now();
+    let people = shared.people();
     let mut users = shared.accounts.look(|accounts| {
         let is_listed = |user: &&Uid| {
             accounts.is_member(user) || (accounts.is_expected(user) && has_own_name(&people, user))
@@ -200,7 +203,8 @@ pub(in crate::dispatch) fn find(
 
 /// Returns the guests who are online, and those who were last, if they can come back and their name still leads to them.
 fn guests(people: &People, accounts: &Accounts, now: Ts) -> Vec<Uid> {
-    let (names, presence) = (&people.names, &people.presence);
+    let names = &people.names;
+    let presence = &people.presence;
     let is_offline_guest = |record: &&UserRecord| {
         now.0 - record.last_seen.0 < TOKEN_VALID_US
             && accounts.is_guest(&record.uid)

@@ -19,8 +19,10 @@ pub(in crate::dispatch) async fn change(
     context: &RequestContext,
     change: request::Preferences,
 ) -> Result<answer::Preferences, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
-    let (room, mut flags) = (existing_room(context, change.room).await?, Vec::new());
+    let shared = &context.shared;
+    let uid = &context.user.uid;
+    let room = existing_room(context, change.room).await?;
+    let mut flags = Vec::new();
     let wanted = [
         (RoomFlag::Favourite, change.favourite),
         (RoomFlag::Muted, change.muted),
@@ -65,7 +67,8 @@ pub(in crate::dispatch) async fn set_picture(
     context: &RequestContext,
     data: Option<String>,
 ) -> Result<answer::Directory, Refusal> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let is_jpeg =
         |bytes: Vec<u8>| bytes.starts_with(&JPEG_START) && bytes.len() <= PICTURE_BYTES_MAX;
     if data

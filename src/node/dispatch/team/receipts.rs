@@ -13,7 +13,8 @@ pub(in crate::dispatch) fn save_or_show(
     client: String,
     rooms: Option<RoomReceipts>,
 ) -> Result<Either<answer::Receipts, answer::Done>, Refusal> {
-    let (shared, uid) = (&context.shared, context.user.uid.clone());
+    let shared = &context.shared;
+    let uid = context.user.uid.clone();
     if shared.accounts.look(|accounts| accounts.is_guest(&uid)) {
         return Err(Refusal::new(
             ErrorCode::Forbidden,

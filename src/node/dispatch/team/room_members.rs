@@ -22,8 +22,10 @@ pub(in crate::dispatch) async fn page(
         bounded,
     }: request::RoomMembers,
 ) -> Result<answer::RoomMembers, RequestError> {
-    let (shared, key) = (&context.shared, context.authorize_room(&room)?);
-    let (mut end, mut partial) = (None, None);
+    let shared = &context.shared;
+    let key = context.authorize_room(&room)?;
+    let mut end = None;
+    let mut partial = None;
     let as_member = |uid: &Uid| {
         let user = shared.named_user(uid);
         MemberInfo {
@@ -72,7 +74,8 @@ pub(in crate::dispatch) async fn add(
     room: &RoomRef,
     user: Option<UserRef>,
 ) -> Result<answer::Done, RequestError> {
-    let (shared, own) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let own = &context.user.uid;
     let RoomKey::Room(name) = context.authorize_room(room)? else {
         let message = "a direct conversation has two people: begin a new one with all of them";
         return Err(Refusal::new(ErrorCode::BadRoom, message).into());
@@ -108,7 +111,8 @@ async fn add_other(
     name: &RoomName,
     other: Uid,
 ) -> Result<(), RequestError> {
-    let (shared, own) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let own = &context.user.uid;
     shared
         .access()
         .check_may_write(own, &RoomKey::Room(name.clone()))?;

@@ -23,7 +23,8 @@ pub(in crate::dispatch) async fn save(
     on: bool,
     remind_at: Option<Ts>,
 ) -> Result<answer::Done, RequestError> {
-    let (shared, uid) = (Arc::clone(&context.shared), context.user.uid.clone());
+    let shared = Arc::clone(&context.shared);
+    let uid = context.user.uid.clone();
     if remind_at.is_some_and(|at| !(0..=REMINDER_AHEAD_MAX_US).contains(&(at.0 - shared.now().0))) {
         return Err(Refusal::new(
             ErrorCode::BadFrame,
@@ -65,7 +66,8 @@ pub(in crate::dispatch) async fn page(
     context: &RequestContext,
     before: Option<Ts>,
 ) -> Result<answer::Saved, RequestError> {
-    let (shared, uid) = (Arc::clone(&context.shared), context.user.uid.clone());
+    let shared = Arc::clone(&context.shared);
+    let uid = context.user.uid.clone();
     shared.watchers.add(&uid);
     let read = move |reader: &Reader| entries(&shared, reader, &uid, before, PAGE_MESSAGES + 1);
     let mut found = context.shared.store.read(read).await?;

@@ -33,7 +33,8 @@ pub(in crate::dispatch) async fn profile(
             "needs a status, and a time in the future",
         ));
     }
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let stored = shared.accounts.look(|accounts| accounts.settings(uid));
     let full_name =
         full_name.map(|text| parse_line(&text, "full_name", "full name", FULL_NAME_CHARS_MAX));
@@ -67,7 +68,8 @@ pub(in crate::dispatch) async fn notify(
     mut change: request::Notify,
     is_secure: bool,
 ) -> Result<answer::Notify, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let preferences = [
         changed_level(context, change.room.take(), change.level).await?,
         changed_pause(context, change.pause)?,
@@ -105,7 +107,8 @@ pub(in crate::dispatch) async fn seen(
     room: RoomRef,
     since: VersionVector,
 ) -> Result<answer::Done, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let room = existing_room(context, Some(room)).await?;
     let has_targets = shared
         .accounts
@@ -121,7 +124,8 @@ pub(in crate::dispatch) async fn seen(
 
 /// Returns the user's settings. The first member who asks makes the chat's key for Web Push.
 pub(super) async fn notify_answer(context: &RequestContext) -> Box<NotifySettings> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let lacks_key =
         |accounts: &Accounts| accounts.push_keys().next().is_none() && !accounts.is_guest(uid);
     if !shared.notifier.options().is_off && shared.accounts.look(lacks_key) {
@@ -144,7 +148,8 @@ async fn changed_level(
     room: Option<RoomRef>,
     level: Option<NotifyLevel>,
 ) -> Result<Option<Preference>, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let (room, level) = match (existing_room(context, room).await?, level) {
         (Some(room), Some(level)) => (room, level),
         (None, None) => return Ok(None),
@@ -161,7 +166,8 @@ fn changed_pause(
     context: &RequestContext,
     minutes: Option<u32>,
 ) -> Result<Option<Preference>, Refusal> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let minutes = minutes.filter(|minutes| *minutes > 0 || shared.paused_until(uid).is_some());
     if minutes > Some(PAUSE_MINUTES_MAX) {
         return Err(Refusal::new(
@@ -270,7 +276,8 @@ pub(super) async fn decide(
     what: &str,
 ) -> Result<(), Refusal> {
     check_member(context, what)?;
-    let (shared, uid) = (&context.shared, context.user.uid.clone());
+    let shared = &context.shared;
+    let uid = context.user.uid.clone();
     shared.check_facts_possible()?;
     let by = Author::Self_ { uid };
     shared

@@ -30,7 +30,8 @@ pub(in crate::dispatch) async fn change(
     change: request::NotifyTarget,
     is_secure: bool,
 ) -> Result<answer::Notify, Refusal> {
-    let (is_removal, is_test) = (change.on == Some(false), change.test == Some(true));
+    let is_removal = change.on == Some(false);
+    let is_test = change.test == Some(true);
     if !is_removal {
         check_member(context, WHAT)?;
         check_secure(is_secure, WHAT)?;
@@ -48,7 +49,8 @@ pub(in crate::dispatch) async fn change(
         false => None,
     };
     let mut answer = notify_answer(context).await;
-    (answer.target, answer.tests) = (id.map(String::from), tests);
+    answer.target = id.map(String::from);
+    answer.tests = tests;
     Ok(answer)
 }
 
@@ -58,7 +60,8 @@ async fn add(
     change: &request::NotifyTarget,
 ) -> Result<TargetId, Refusal> {
     check_offered(context, kind)?;
-    let (shared, sign_in) = (&context.shared, context.user.sign_in());
+    let shared = &context.shared;
+    let sign_in = context.user.sign_in();
     let web_url = change
         .page
         .as_deref()
@@ -132,11 +135,9 @@ async fn send_while_waiting(
     content: Content,
 ) -> Result<String, String> {
     let is_test = matches!(content, Content::Test);
-    let (shared, uid, id) = (
-        Arc::clone(&context.shared),
-        context.user.uid.clone(),
-        id.clone(),
-    );
+    let shared = Arc::clone(&context.shared);
+    let uid = context.user.uid.clone();
+    let id = id.clone();
     let sending = context.shared.tasks.spawn_boxed(async move {
         let sending = shared.send_to_target(&uid, (&id, &target), &content, None);
         let sent = shared.stop.run_until_cancelled(sending).await?;
@@ -181,10 +182,8 @@ async fn checked_address(
             token: change.token.clone().map(check_token).transpose()?,
         },
         TargetKind::Web => {
-            let (p256dh, auth) = (
-                needed("p256dh", &change.p256dh)?,
-                needed("auth", &change.auth)?,
-            );
+            let p256dh = needed("p256dh", &change.p256dh)?;
+            let auth = needed("auth", &change.auth)?;
             let (p256dh, auth) = check_subscription(&p256dh, &auth)?;
             let key = change.key.clone().or(notify_answer(context).await.key);
             let key = needed("key", &key)?.trim_end_matches('=').to_owned();
@@ -243,7 +242,8 @@ async fn update(
     (id, known): (TargetId, Arc<Target>),
     change: &request::NotifyTarget,
 ) -> Result<TargetId, Refusal> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let mut target = Target::clone(&known);
     target.text = change.text.unwrap_or(target.text);
     target.only_urgent = change.only_urgent.unwrap_or(target.only_urgent);
@@ -281,7 +281,8 @@ async fn test(
     context: &RequestContext,
     only: Option<&TargetId>,
 ) -> Result<Vec<TestResult>, Refusal> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let mut tested = targets(context);
     tested.retain(|(id, _)| only.is_none_or(|only| only == id));
     tested.retain(|(_, target)| target.address.awaited_code().is_none());

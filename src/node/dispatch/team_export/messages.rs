@@ -29,7 +29,8 @@ pub(crate) async fn page(
             .last()
             .map(|message| message.ts)
             .filter(|_| page.more);
-        let (mut messages, mut names) = (Vec::new(), Names::new());
+        let mut messages = Vec::new();
+        let mut names = Names::new();
         for message in page.messages {
             messages.extend(complete(reader, &rooms, message, &mut names)?);
         }
@@ -64,7 +65,8 @@ fn complete(
     message: Message,
     names: &mut Names,
 ) -> Result<Option<ExportedMessage>, StoreError> {
-    let (mut root, mut replies) = (None, Vec::new());
+    let mut root = None;
+    let mut replies = Vec::new();
     match reader.thread(rooms, &message.id)? {
         Some(thread) if thread.id != message.id => {
             root = reader.message(&thread.id)?.as_ref().map(reference)
@@ -107,7 +109,8 @@ fn complete(
 }
 
 fn replies_of(reader: &Reader, thread: &Thread) -> Result<Vec<MessageRef>, StoreError> {
-    let (mut replies, mut after) = (Vec::new(), None);
+    let mut replies = Vec::new();
+    let mut after = None;
     loop {
         let page = reader.thread_page(thread, after)?;
         replies.extend(

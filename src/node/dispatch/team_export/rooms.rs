@@ -92,12 +92,11 @@ async fn describe(
     place: Option<ImportedPlace>,
     room: &mut ExportedRoom,
 ) -> Result<(), StoreError> {
-    (room.is_archived, room.name) = (
-        shared.access().is_archived(name),
-        shared.access().open_name(name).to_string(),
-    );
+    room.is_archived = shared.access().is_archived(name);
+    room.name = shared.access().open_name(name).to_string();
     if let Some(place) = place {
-        (room.members, room.moderators) = (place.people, place.moderators);
+        room.members = place.people;
+        room.moderators = place.moderators;
         if name.is_of_private_room() {
             room.name = place.name.to_string();
         }
@@ -133,7 +132,8 @@ async fn describe(
 }
 
 fn imported_places(accounts: &Accounts, decided: &DecidedHere) -> HashMap<RoomName, ImportedPlace> {
-    let (imported, mut places) = (&accounts.imported, HashMap::new());
+    let imported = &accounts.imported;
+    let mut places = HashMap::new();
     let named = |name: &RoomName| ImportedPlace {
         name: name.clone(),
         people: BTreeSet::new(),
@@ -145,7 +145,8 @@ fn imported_places(accounts: &Accounts, decided: &DecidedHere) -> HashMap<RoomNa
         is_unclaimed && !accounts.is_removed(uid) && decided.is_open_to_imports(room, uid)
     };
     for listed in imported.rooms() {
-        let (state, members) = (&listed.state, listed.members.iter());
+        let state = &listed.state;
+        let members = listed.members.iter();
         let place = places
             .entry(imported.shown_room(&state.room).clone())
             .or_insert_with(|| named(&state.name));

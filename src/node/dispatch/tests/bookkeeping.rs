@@ -28,14 +28,13 @@ impl SmallTeam {
 
 #[tokio::test]
 async fn a_wrong_password_or_code_counts_as_a_guess_and_the_right_one_ends_the_count() {
-    let (mut team, gus) = (SmallTeam::start().await, uid("gus"));
+    let mut team = SmallTeam::start().await;
+    let gus = uid("gus");
     team.ask("gus", r#"password "new":"rye bread and radishes""#)
         .await;
     team.ask("gus", r#"second_factor "action":"begin""#).await;
-    let (name, change) = (
-        UserName::parse("gus").unwrap().key(),
-        password_change_key(&gus),
-    );
+    let name = UserName::parse("gus").unwrap().key();
+    let change = password_change_key(&gus);
     let turn_on = r#"second_factor "action":"on","setup":"$SETUP","code":"$TOTP","password":"#;
     for (key, who, start) in [
         (&change, "gus", r#"password "new":"#),
@@ -99,11 +98,13 @@ async fn a_full_page_of_mentions_ends_after_5000_messages_of_a_room() {
 #[tokio::test]
 async fn the_operators_commands_and_sign_ons_are_refused_beside_a_node_that_stores_no_facts() {
     let team = SmallTeam::start().await;
-    let (shared, bob) = (&team.node.shared, UserRef::Uid(uid("bob")));
+    let shared = &team.node.shared;
+    let bob = UserRef::Uid(uid("bob"));
     team.peer.is_old.store(true, Relaxed);
     let person =
         json!({"issuer": "a", "subject": "b", "days": 0, "address": "127.0.0.1", "secure": true});
-    let (mut import, log) = (ImportedLists::default(), Origin::parse("n1-log").unwrap());
+    let mut import = ImportedLists::default();
+    let log = Origin::parse("n1-log").unwrap();
     let refusals = [
         sign_on(shared, &from_value(person).unwrap()).await.err(),
         import

@@ -93,10 +93,8 @@ impl History {
             let (root, asked) = self.add(user, &format!("q{at}"), message(at, None));
             let (reply, answered) =
                 self.add(&member(at), &format!("a{at}"), message(at, Some(&root)));
-            let (key, choice) = (
-                MessageKey::of(&root),
-                Stamped::default().turned(answered, true),
-            );
+            let key = MessageKey::of(&root);
+            let choice = Stamped::default().turned(answered, true);
             self.rows
                 .push(Register::thread(user, ops(), &key).read_row(answered));
             self.rows.push(
@@ -115,15 +113,12 @@ impl History {
     }
 
     fn add(&mut self, uid: &Uid, nonce: &str, body: Body) -> (MessageId, Ts) {
-        let (seq, nonce) = (self.events.len() as u64 + 1, Nonce::parse(nonce).unwrap());
-        let (id, ts) = (
-            MessageId::new(uid, &nonce),
-            Ts(self.begins.0 + EVENT_EVERY_US * seq as i64),
-        );
-        let (origin, name) = (
-            Origin::parse("n0-past").unwrap(),
-            UserName::parse(uid.as_str()).unwrap(),
-        );
+        let seq = self.events.len() as u64 + 1;
+        let nonce = Nonce::parse(nonce).unwrap();
+        let id = MessageId::new(uid, &nonce);
+        let ts = Ts(self.begins.0 + EVENT_EVERY_US * seq as i64);
+        let origin = Origin::parse("n0-past").unwrap();
+        let name = UserName::parse(uid.as_str()).unwrap();
         self.events.push(Arc::new(Event {
             origin,
             seq,

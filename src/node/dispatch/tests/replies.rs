@@ -138,7 +138,8 @@ async fn a_new_pin_on_an_old_message_brings_its_replies_into_the_copy() {
     assert_eq!(texts(&first["rooms"][0]), ["chatter"; 50]);
 
     pin(&mut team, &runbook).await;
-    let (key, since) = (&first["rooms"][0]["reset"]["key"], &first["since"]);
+    let key = &first["rooms"][0]["reset"]["key"];
+    let since = &first["since"];
     let changes = copy(
         &mut team,
         &format!(r#","threads":true,"have":[{key}],"since":{since}"#),
@@ -162,7 +163,8 @@ async fn a_copy_learns_of_a_broadcast_that_has_replaced_a_deleted_one() {
         .await;
     team.ask("bob", &format!(r#"broadcast_reply "id":{right}"#))
         .await;
-    let (key, since) = (&first["rooms"][0]["reset"]["key"], &first["since"]);
+    let key = &first["rooms"][0]["reset"]["key"];
+    let since = &first["since"];
     let later = copy(
         &mut team,
         &format!(r#","threads":true,"have":[{key}],"since":{since}"#),

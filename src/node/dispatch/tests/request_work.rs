@@ -73,15 +73,15 @@ async fn answer_and_follow_up(
     session: &mut NodeSession,
     line: &str,
 ) -> String {
-    let (request, answer) = (first_frame(line), answer(session, line).await);
+    let request = first_frame(line);
+    let answer = answer(session, line).await;
     if request["type"] == "edit" {
         shared.store.erase_next(Vec::new()).await.unwrap();
     } else if request["reply_to"].is_string() {
-        let (node, sent) = (Arc::clone(shared), first_frame(&answer));
-        let (id, ts) = (
-            MessageId::parse(sent["id"].as_str().unwrap()).unwrap(),
-            Ts(sent["ts"].as_i64().unwrap()),
-        );
+        let node = Arc::clone(shared);
+        let sent = first_frame(&answer);
+        let id = MessageId::parse(sent["id"].as_str().unwrap()).unwrap();
+        let ts = Ts(sent["ts"].as_i64().unwrap());
         let effect = shared
             .store
             .read(move |reader| reply_effect(&node, reader, &ops(), &id, ts));

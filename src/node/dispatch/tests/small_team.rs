@@ -59,7 +59,8 @@ pub(super) fn uid(name: &str) -> Uid {
 impl SmallTeam {
     /// Olga is the owner, Adam an administrator, and Gus a guest. Bob, Cleo and Eve are members. All are in `ops`.
     pub(super) async fn start() -> SmallTeam {
-        let (folder, peer) = (tempfile::tempdir().unwrap(), Arc::<Peer>::default());
+        let folder = tempfile::tempdir().unwrap();
+        let peer = Arc::<Peer>::default();
         let node = Node::start_with(config(folder.path()), Tuning::default(), Arc::clone(&peer));
         let node = node.await.unwrap();
         // The first notice creates the chat's own app. An alarm about the machine could do that at any later time.
@@ -131,7 +132,8 @@ impl SmallTeam {
     }
 
     async fn ask_at_shell(&self, line: &str) -> String {
-        let (shared, shell) = (&self.node.shared, Actor::at_machine());
+        let shared = &self.node.shared;
+        let shell = Actor::at_machine();
         let frame = match AnyRequest::decode(line).unwrap().1 {
             AnyRequest::Extension(request) => {
                 let body = administrate_extension(shared, &shell, request).await;
@@ -151,7 +153,8 @@ impl SmallTeam {
 
     /// The session of `visitor` never signs in.
     pub(super) fn session(&mut self, who: &str, is_secure: bool) -> &mut NodeSession {
-        let (shared, key) = (&self.node.shared, (who.to_owned(), is_secure));
+        let shared = &self.node.shared;
+        let key = (who.to_owned(), is_secure);
         self.sessions.entry(key).or_insert_with(|| {
             let mut session =
                 NodeSession::for_client(shared, Ipv4Addr::LOCALHOST.into(), is_secure);
@@ -210,7 +213,8 @@ impl Replicator for Peer {
 
     fn nodes_missing_facts(&self, _: &VersionVector) -> Vec<UnconfirmedNode> {
         self.was_awaited.fetch_or(is_in_request(), Relaxed);
-        let (name, down_s) = ("n2".to_owned(), 60);
+        let name = "n2".to_owned();
+        let down_s = 60;
         Vec::from_iter(
             self.is_down
                 .load(Relaxed)

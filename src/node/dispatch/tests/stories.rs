@@ -38,7 +38,8 @@ async fn play(name: &str) {
     let folder = env!("CARGO_MANIFEST_DIR");
     let path = format!("{folder}/dispatch/tests/stories/{name}.txt");
     let expected = std::fs::read_to_string(&path).unwrap();
-    let (mut team, mut played) = (SmallTeam::start().await, String::new());
+    let mut team = SmallTeam::start().await;
+    let mut played = String::new();
     let mut unguarded = Vec::new();
     for line in expected.lines().filter(|it| !it.starts_with(' ')) {
         played += &format!("{line}\n");
@@ -101,12 +102,15 @@ impl SmallTeam {
     }
 
     async fn step(&mut self, who: &str, request: &str) -> Vec<String> {
-        let (before, told) = (self.fact_count(), self.notices().await);
+        let before = self.fact_count();
+        let told = self.notices().await;
         self.peer.was_awaited.store(false, Relaxed);
-        let (mut answer, mut lines) = (self.ask(who, request).await, Vec::new());
+        let mut answer = self.ask(who, request).await;
+        let mut lines = Vec::new();
         if let Some(question) = answer.get("question") {
             assert_eq!(self.fact_count(), before, "{request} acts unconfirmed");
-            let (effects, button) = (sentences(&answer), brief(&question["button"]));
+            let effects = sentences(&answer);
+            let button = brief(&question["button"]);
             let mark = if question["severe"] == true { "!" } else { "?" };
             lines.push(format!("[{button}{mark}] {effects}"));
             let confirmed = format!(
@@ -190,7 +194,8 @@ fn show(mut answer: Value) -> String {
         (vec![sentences(&answer), secrets.join(" "), forms], " ")
     } else if answer["rows"].is_array() {
         let columns = each("columns", &|it| brief(&it["key"])).join(", ");
-        let (filters, notes) = (each("filters", &field).join(" "), brief(&answer["notes"]));
+        let filters = each("filters", &field).join(" ");
+        let notes = brief(&answer["notes"]);
         let head = format!("[{columns}] {filters} {notes}");
         (
             vec![

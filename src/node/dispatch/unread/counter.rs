@@ -131,7 +131,8 @@ impl Counter<'_> {
     /// Returns the rooms in which the user is or was, and those that may have mentioned the user from this time on. No
     /// other room has anything unread.
     pub(super) fn rooms_of_concern(&self, mentioned_since: Ts) -> Result<Vec<RoomKey>, StoreError> {
-        let (reader, uid) = (self.reader, self.uid);
+        let reader = self.reader;
+        let uid = self.uid;
         let mut names = self.joined.to_vec();
         names.extend(RoomName::parse(FIRST_ROOM));
         self.shared
@@ -159,7 +160,8 @@ impl Counter<'_> {
 
     /// Returns one direct conversation for each partner, even if the user had it under a former guest account.
     pub fn direct_conversations(&self) -> Result<BTreeSet<RoomKey>, StoreError> {
-        let (uid, mut found) = (self.uid, BTreeSet::new());
+        let uid = self.uid;
+        let mut found = BTreeSet::new();
         for identity in &self.filter.identities {
             for stored in self.reader.directs(identity)? {
                 let partner = stored.room.other_side(identity);
@@ -205,7 +207,8 @@ impl Counter<'_> {
         shown: &RoomKey,
         stored: RoomKey,
     ) -> Result<ReadState, StoreError> {
-        let (reader, uid) = (self.reader, self.uid);
+        let reader = self.reader;
+        let uid = self.uid;
         let (mut unread, own) = reader.unread_logs(uid, shown, self.logs)?;
         if stored != *shown {
             let mut marker = reader.read_marker(uid, shown)?;
@@ -247,10 +250,8 @@ impl Counter<'_> {
         let RoomKey::Room(name) = room else {
             return (Membership::Member, Ts(0));
         };
-        let (is_in, recorded) = (
-            self.joined.contains(name),
-            marks.joined.max(marks.dismissed),
-        );
+        let is_in = self.joined.contains(name);
+        let recorded = marks.joined.max(marks.dismissed);
         let added = self.shared.member_since(name, self.uid);
         let is_unrecorded = !has_marker && recorded == Ts(0);
         let since = match added {
@@ -422,9 +423,11 @@ impl Counter<'_> {
     }
 
     fn add_unread(&self, state: &ReadState, counted: &mut Counted) -> Result<(), StoreError> {
-        let (room, marked) = (&state.room, state.marks.marked);
+        let room = &state.room;
+        let marked = state.marks.marked;
         let (uncovered, from) = self.unread_from(state)?;
-        let (mut end, mut scanned) = (NEVER, 0);
+        let mut end = NEVER;
+        let mut scanned = 0;
         if from != NEVER {
             self.reader.scan_forward(room, from..NEVER, |message| {
                 scanned += 1;
@@ -433,8 +436,8 @@ impl Counter<'_> {
                     return Ok(ControlFlow::Break(()));
                 }
                 // The marked message counts even if it is the user's own, so that the room shows the mark.
-                let (is_accepted, is_marked) =
-                    (self.filter.accepts(message), marked == Some(message.ts));
+                let is_accepted = self.filter.accepts(message);
+                let is_marked = marked == Some(message.ts);
                 if !is_marked && self.is_left_to_thread(state, message)? {
                     counted.has_folded = true;
                 } else if (is_accepted || is_marked) && self.is_unread(state, message)? {
@@ -514,7 +517,8 @@ impl Counted {
             .as_ref()
             .is_none_or(|first| message.ts < first.ts)
         {
-            let (id, ts) = (message.id()?, message.ts);
+            let id = message.id()?;
+            let ts = message.ts;
             self.first = Some(FirstUnread { id, ts });
         }
         Ok(())

@@ -34,9 +34,11 @@ pub(in crate::dispatch) async fn change_thread(
     id: MessageId,
     action: ThreadAction,
 ) -> Result<answer::ThreadState, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let (room, message) = readable_message(context, &id).await?;
-    let (asked, key) = (id.clone(), room.clone());
+    let asked = id.clone();
+    let key = room.clone();
     let find_rows = move |counter: &Counter<'_>| {
         let own = counter
             .thread(&key, &asked)?
@@ -61,7 +63,8 @@ pub(in crate::dispatch) async fn change_thread(
         ThreadAction::Follow(_) => (shared.store_rows(rows).await?, CountChange::Unknown),
         ThreadAction::Read => (store_reading(shared, rows).await?, CountChange::Read),
     };
-    let (key, read_at) = (room.clone(), shared.watchers.reading_stamp());
+    let key = room.clone();
+    let read_at = shared.watchers.reading_stamp();
     let look = move |counter: &Counter<'_>| counter.state_of_thread(&key, &id);
     let state = with_counter(context, MessageFilter::of(context), look)
         .await
@@ -122,7 +125,8 @@ pub(in crate::dispatch) async fn followed_threads(
 ) -> Result<answer::FollowedThreads, RequestError> {
     context.shared.watchers.add(&context.user.uid);
     let list = move |counter: &Counter<'_>| {
-        let (mut threads, mut next) = (Vec::new(), None);
+        let mut threads = Vec::new();
+        let mut next = None;
         counter.visit_threads(before.unwrap_or(NEVER), only_unread, |own, state| {
             let mut found = counter.thread_state(own, state)?;
             if found.following && found.replies > 0 && (found.unread > 0 || !only_unread) {
@@ -151,7 +155,8 @@ impl Counter<'_> {
         own: &UserThread,
         state: &ReadState,
     ) -> Result<Vec<ThreadMessage>, StoreError> {
-        let (since, mut unread) = (self.following_since()?, Vec::new());
+        let since = self.following_since()?;
+        let mut unread = Vec::new();
         let followed = own.followed_time();
         let new_from = self
             .mentions_unread_from(state)?
@@ -188,7 +193,8 @@ impl Counter<'_> {
     }
 
     fn thread_state(&self, own: &UserThread, state: &ReadState) -> Result<ThreadState, StoreError> {
-        let (thread, unread) = (&own.thread, self.unread_replies(own, state)?);
+        let thread = &own.thread;
+        let unread = self.unread_replies(own, state)?;
         let first = self
             .reader
             .message(&thread.id)?

@@ -48,7 +48,8 @@ impl UserThread {
     ) -> Result<UserThread, StoreError> {
         let register = Register::thread(uid, thread.room.clone(), &MessageKey::of(&thread.id));
         let marks = reader.register(&register)?;
-        let (mut changes, mut dismissed) = (Vec::from_iter(marks.choice.chosen()), Ts(0));
+        let mut changes = Vec::from_iter(marks.choice.chosen());
+        let mut dismissed = Ts(0);
         let first = filter.first_turn(reader, &thread, Ts(0))?;
         if first.is_some() || !changes.is_empty() {
             dismissed = reader

@@ -20,11 +20,10 @@ pub(in crate::dispatch) async fn mark_unread(
     id: MessageId,
 ) -> Result<answer::Done, RequestError> {
     let room = context.authorize_room(room)?;
-    let (shared, uid) = (&context.shared, &context.user.uid);
-    let (rooms, register) = (
-        context.stored_rooms(&room),
-        Register::unread_marks(uid, room.clone()),
-    );
+    let shared = &context.shared;
+    let uid = &context.user.uid;
+    let rooms = context.stored_rooms(&room);
+    let register = Register::unread_marks(uid, room.clone());
     let read = move |reader: &Reader| {
         let message = reader
             .message_in(&rooms, &id)?
@@ -54,7 +53,8 @@ pub(in crate::dispatch) async fn mark_read(
     context: &RequestContext,
     room: Option<RoomRef>,
 ) -> Result<answer::Done, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let room = existing_room(context, room).await?;
     let only = room.clone();
     let ((rows, read), held) = with_counter(context, MessageFilter::of(context), move |counter| {
@@ -62,11 +62,9 @@ pub(in crate::dispatch) async fn mark_read(
             Some(room) => vec![counter.count(room)?],
             None => counter.count_all()?,
         };
-        let (uid, mut rows, mut read) = (
-            counter.uid,
-            counter.release_replies(only.as_ref())?,
-            Vec::new(),
-        );
+        let uid = counter.uid;
+        let mut rows = counter.release_replies(only.as_ref())?;
+        let mut read = Vec::new();
         for counted in counted.into_iter().filter(|counted| counted.count > 0) {
             let room = counted.room;
             rows.extend(clear_mark(counter.reader, uid, &room)?);
@@ -105,14 +103,15 @@ pub(in crate::dispatch) async fn read_up_to(
     id: MessageId,
     is_folded: bool,
 ) -> Result<answer::Done, RequestError> {
-    let (shared, uid, room) = (
-        &context.shared,
-        &context.user.uid,
-        context.authorize_room(room)?,
-    );
-    let (rooms, key) = (context.stored_rooms(&room), room.clone());
+    let shared = &context.shared;
+    let uid = &context.user.uid;
+    let room = context.authorize_room(room)?;
+    let rooms = context.stored_rooms(&room);
+    let key = room.clone();
     let find_rows = move |counter: &Counter<'_>| {
-        let (reader, uid, logs) = (counter.reader, counter.uid, counter.logs);
+        let reader = counter.reader;
+        let uid = counter.uid;
+        let logs = counter.logs;
         let last = reader
             .message_in(&rooms, &id)?
             .ok_or(StoreError::NoSuchMessage)?

@@ -96,7 +96,8 @@ fn search(counter: &Counter<'_>, mut before: Ts) -> Result<(Vec<Found>, Ts), Sto
         for state in &states {
             from = search.in_room(state, from..before)?;
         }
-        (before, step) = (from, step.saturating_mul(2));
+        before = from;
+        step = step.saturating_mul(2);
         search.found.retain(|found| found.ts >= from);
     }
     search.found.sort_by_key(|found| Reverse(found.ts));
@@ -106,8 +107,10 @@ fn search(counter: &Counter<'_>, mut before: Ts) -> Result<(Vec<Found>, Ts), Sto
 impl Search<'_> {
     /// Searches a room from the end of `time`, and returns from which time on it has looked at all messages.
     fn in_room(&mut self, state: &ReadState, time: Range<Ts>) -> Result<Ts, StoreError> {
-        let (reader, filter) = (self.counter.reader, self.counter.filter);
-        let (mut from, mut scanned) = (time.start, 0);
+        let reader = self.counter.reader;
+        let filter = self.counter.filter;
+        let mut from = time.start;
+        let mut scanned = 0;
         let as_member = time.start.max(state.member_since)..time.end;
         reader.scan_backward(&state.room, as_member, |message| {
             if message.ts < from {
@@ -131,7 +134,8 @@ impl Search<'_> {
             let seen_from =
                 reader.scan_mentions(&state.room, outside, &filter.signed_words(), add)?;
             if seen_from > from {
-                (from, self.scanned) = (seen_from, self.scanned + STEP_MESSAGES_MAX);
+                from = seen_from;
+                self.scanned = self.scanned + STEP_MESSAGES_MAX;
             }
         }
         Ok(from)

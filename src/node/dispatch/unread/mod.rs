@@ -45,7 +45,8 @@ pub(super) async fn counts(
     mut filter: MessageFilter,
 ) -> Result<answer::Unread, RequestError> {
     filter.folds_replies = folded == Some(true);
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let room = existing_room(context, room).await?;
     // The user watches before the count begins, so that no change falls between the two.
     shared.watchers.add(uid);
@@ -172,7 +173,8 @@ pub(super) async fn with_counter<T: Send + 'static>(
 ) -> Result<(T, Arc<VersionVector>), StoreError> {
     let permit = Arc::clone(&context.shared.counting).acquire_owned().await;
     let held = Arc::new(context.shared.store.held());
-    let (logs, own) = (context.shared.held_logs(Arc::clone(&held)), context.clone());
+    let logs = context.shared.held_logs(Arc::clone(&held));
+    let own = context.clone();
     let read = context.shared.store.read(move |reader| {
         // The read goes on even if the client leaves.
         let _permit = permit;

@@ -38,7 +38,8 @@ impl Counter<'_> {
         };
         let participants = self.filter.participants();
         let newest = rooms.values().map(|(_, time)| time.end).max();
-        let (mut end, mut step) = (before.min(newest.unwrap_or_default()), FIRST_STEP_US);
+        let mut end = before.min(newest.unwrap_or_default());
+        let mut step = FIRST_STEP_US;
         while end > Ts(0) {
             let start = Ts((end.0 - step).max(0));
             let mut threads = Vec::from_iter(
@@ -69,7 +70,8 @@ impl Counter<'_> {
                     return Ok(());
                 }
             }
-            (end, step) = (start, step.saturating_mul(2));
+            end = start;
+            step = step.saturating_mul(2);
         }
         Ok(())
     }
@@ -124,7 +126,8 @@ impl Counter<'_> {
         only_unread: bool,
         mut visit: impl FnMut(&ScannedMessage<'_>) -> Result<(), StoreError>,
     ) -> Result<(), StoreError> {
-        let (reader, room) = (self.reader, &state.room);
+        let reader = self.reader;
+        let room = &state.room;
         let unread_by = (only_unread && state.marks.marked.is_none()).then_some(self.uid);
         let threads = reader.threads_of(
             &self.filter.participants(),

@@ -64,7 +64,8 @@ pub(in crate::dispatch) async fn acknowledge(
 
 /// Tells all nodes without waiting for the disk. Returns false if another acknowledgement is already waiting for it.
 fn stop_repeats(context: &RequestContext, urgent: &Urgent) -> bool {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let is_first = lock(&shared.notifier.pager)
         .news(&urgent.id)
         .acknowledged_by
@@ -88,11 +89,9 @@ async fn store_acknowledgement(
     urgent: &Urgent,
     is_first: bool,
 ) -> Result<(), Refusal> {
-    let (shared, uid, urgent) = (
-        Arc::clone(&context.shared),
-        context.user.uid.clone(),
-        urgent.clone(),
-    );
+    let shared = Arc::clone(&context.shared);
+    let uid = context.user.uid.clone();
+    let urgent = urgent.clone();
     let mut refusal = match react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true).await
     {
         // The repeats have stopped. A damaged store may never take the reaction, or find the message.

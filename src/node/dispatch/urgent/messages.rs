@@ -39,8 +39,11 @@ pub(in crate::dispatch) async fn change(
     context: &RequestContext,
     asked: request::Urgent,
 ) -> Result<answer::UrgentMessages, RequestError> {
-    let (shared, uid, id) = (&context.shared, &context.user.uid, asked.id);
-    let (on, is_continued) = (asked.on != Some(false), asked.continued == Some(true));
+    let shared = &context.shared;
+    let uid = &context.user.uid;
+    let id = asked.id;
+    let on = asked.on != Some(false);
+    let is_continued = asked.continued == Some(true);
     if id.uid() != *uid
         && (on || shared.accounts.look(|accounts| accounts.rank(uid)) < Rank::Administrator)
     {
@@ -239,7 +242,8 @@ pub(super) async fn react(
     emoji: &str,
     on: bool,
 ) -> Result<(), Refusal> {
-    let (id, emoji) = (id.clone(), emoji.to_owned());
+    let id = id.clone();
+    let emoji = emoji.to_owned();
     let event = NewEvent {
         room: room.clone(),
         name: UserName::parse(&shared.named_user(uid).name)?,

@@ -19,11 +19,9 @@ pub(in crate::dispatch) async fn open_alerts(
     context: &RequestContext,
     asked: request::OpenAlerts,
 ) -> Result<answer::OpenAlerts, RequestError> {
-    let (shared, group, app) = (
-        &context.shared,
-        alert_group(context, &asked.room, &asked.group)?,
-        context.user.uid.clone(),
-    );
+    let shared = &context.shared;
+    let group = alert_group(context, &asked.room, &asked.group)?;
+    let app = context.user.uid.clone();
     let read = move |reader: &Reader| {
         let mut found = Vec::new();
         for (nonce, alerts) in reader.open_alerts(&group)? {
@@ -36,7 +34,9 @@ pub(in crate::dispatch) async fn open_alerts(
         found.sort_by_key(|(message, _)| message.ts);
         Ok(found)
     };
-    let (mut messages, mut unresolved, mut count) = (Vec::new(), Vec::new(), 0);
+    let mut messages = Vec::new();
+    let mut unresolved = Vec::new();
+    let mut count = 0;
     for (message, alerts) in shared.store.read(read).await?.into_iter().rev() {
         count += alerts.len();
         if count > LISTED_ALERTS_MAX {
@@ -88,11 +88,10 @@ pub(in crate::dispatch) async fn end_alerts(
     context: &RequestContext,
     asked: request::EndAlerts,
 ) -> Result<answer::Done, RequestError> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
-    let (group, text) = (
-        alert_group(context, &asked.room, &asked.group)?,
-        Text::parse(&asked.text)?,
-    );
+    let shared = &context.shared;
+    let uid = &context.user.uid;
+    let group = alert_group(context, &asked.room, &asked.group)?;
+    let text = Text::parse(&asked.text)?;
     shared.access().check_may_write(uid, &group.room)?;
     let id = count_write(context, &asked.message)?;
     let edit = NewEvent {
@@ -136,11 +135,9 @@ pub(in crate::dispatch) fn unpageable(
     context: &RequestContext,
     asked: request::Unpageable,
 ) -> Result<answer::Unpageable, RequestError> {
-    let (shared, room, mut names) = (
-        &context.shared,
-        context.authorize_room(&asked.room)?,
-        asked.names,
-    );
+    let shared = &context.shared;
+    let room = context.authorize_room(&asked.room)?;
+    let mut names = asked.names;
     check_is_app(context)?;
     if names.len() > PEOPLE_MAX {
         return Err(Refusal::field("names", format!("has more than {PEOPLE_MAX}")).into());
@@ -157,15 +154,14 @@ pub(in crate::dispatch) async fn alive(
     context: &RequestContext,
 ) -> Result<answer::Done, RequestError> {
     check_is_app(context)?;
-    let (shared, register) = (&context.shared, Register::last_beat(&context.user.uid));
+    let shared = &context.shared;
+    let register = Register::last_beat(&context.user.uid);
     let sought = register.clone();
-    let (stored, now) = (
-        shared
-            .store
-            .read(move |reader| reader.register(&sought))
-            .await?,
-        shared.now(),
-    );
+    let stored = shared
+        .store
+        .read(move |reader| reader.register(&sought))
+        .await?;
+    let now = shared.now();
     shared
         .store_rows(vec![register.beat_row(
             stored,
@@ -199,8 +195,10 @@ fn check_is_app(context: &RequestContext) -> Result<(), Refusal> {
 
 /// Returns the id of the message.
 fn count_write(context: &RequestContext, message: &Nonce) -> Result<MessageId, Refusal> {
-    let (shared, user) = (&context.shared, &context.user);
-    let (id, now) = (MessageId::new(&user.uid, message), shared.steady());
+    let shared = &context.shared;
+    let user = &context.user;
+    let id = MessageId::new(&user.uid, message);
+    let now = shared.steady();
     let write = (user.session, id.clone());
     if !lock(&shared.app_limits).is_counted(&user.uid, &write, now) {
         shared.check_app_rate(&user.uid)?;

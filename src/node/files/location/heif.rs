@@ -95,7 +95,8 @@ fn metadata_items(file: &File, list: &Part) -> Option<Vec<(u64, bool)>> {
     let head = read_start(file, &list.content)?;
     let head_bytes = if *head.first()? == 0 { 6 } else { 8 };
     let count = big_endian(head.get(4..head_bytes)?.iter());
-    let (mut ids, mut items) = (HashSet::new(), Vec::new());
+    let mut ids = HashSet::new();
+    let mut items = Vec::new();
     for entry in parts(
         file,
         list.content.start + head_bytes as u64..list.content.end,
@@ -116,7 +117,8 @@ fn metadata_items(file: &File, list: &Part) -> Option<Vec<(u64, bool)>> {
 fn items(file: &File, meta: &[Part]) -> Option<Vec<Item>> {
     let table = read_start(file, &child(meta, b"iloc")?.content)?;
     let bytes = &mut &table[..];
-    let (version, sizes) = (take(bytes, 4)? >> 24, take(bytes, 2)? as usize);
+    let version = take(bytes, 4)? >> 24;
+    let sizes = take(bytes, 2)? as usize;
     let [offset_bytes, length_bytes, base_bytes, index_bytes] =
         [12, 8, 4, 0].map(|shift| sizes >> shift & 15);
     let id_bytes = if version < 2 { 2 } else { 4 };
@@ -128,8 +130,10 @@ fn items(file: &File, meta: &[Part]) -> Option<Vec<Item>> {
     let idat = child(meta, b"idat").map(|part| part.content.start);
     let mut items = Vec::new();
     for _ in 0..take(bytes, id_bytes)? {
-        let (id, method) = (take(bytes, id_bytes)?, take(bytes, method_bytes)? & 15);
-        let (other_file, base) = (take(bytes, 2)?, take(bytes, base_bytes)?);
+        let id = take(bytes, id_bytes)?;
+        let method = take(bytes, method_bytes)? & 15;
+        let other_file = take(bytes, 2)?;
+        let base = take(bytes, base_bytes)?;
         let count = take(bytes, 2)? as usize;
         let list = &mut bytes.split_off(..count * (index_bytes + offset_bytes + length_bytes))?;
         let origin = match (method, other_file) {

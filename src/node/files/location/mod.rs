@@ -88,7 +88,8 @@ pub fn find(file: &File) -> io::Result<Finding> {
 pub fn copy_with(file: &File, mut blanks: Vec<Blank>, to: &mut dyn Write) -> io::Result<()> {
     let size = file.metadata()?.len();
     blanks.sort_by_key(|blank| blank.range.start);
-    let (mut blanks, mut at) = (blanks.into_iter().peekable(), 0);
+    let mut blanks = blanks.into_iter().peekable();
+    let mut at = 0;
     while at < size {
         let blank = blanks.peek().map_or(size, |blank| blank.range.start);
         let end = blank.clamp(at, at + READ_BYTES).min(size);
@@ -108,7 +109,8 @@ fn parts(file: &File, within: Range<u64>) -> Vec<Part> {
     let mut at = within.start;
     let next = || {
         let head = read(file, at..within.end.min(at + 16)).ok()?;
-        let (length, kind) = (head.first_chunk()?, head.get(4..8)?.try_into().ok()?);
+        let length = head.first_chunk()?;
+        let kind = head.get(4..8)?.try_into().ok()?;
         let (head_bytes, length) = match u32::from_be_bytes(*length) {
             0 => (8, within.end - at),
             1 => (16, u64::from_be_bytes(head.get(8..16)?.try_into().ok()?)),

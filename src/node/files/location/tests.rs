@@ -21,7 +21,8 @@ fn part(kind: &[u8], content: &[u8]) -> Vec<u8> {
 
 /// Returns the copy, and whether a location remains.
 fn cleaned(bytes: &[u8]) -> (Vec<u8>, bool) {
-    let (mut file, mut copy) = (tempfile::tempfile().unwrap(), Vec::new());
+    let mut file = tempfile::tempfile().unwrap();
+    let mut copy = Vec::new();
     file.write_all(bytes).unwrap();
     let finding = find(&file).unwrap();
     copy_with(&file, finding.blanks, &mut copy).unwrap();

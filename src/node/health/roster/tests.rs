@@ -170,7 +170,8 @@ fn a_bridge_that_comes_a_day_later_elsewhere_replaces_none() {
 
 #[test]
 fn a_second_bridge_that_was_only_tried_is_not_missed() {
-    let (real, tried) = (bridge("a:443", "a"), bridge("a:8080", "a"));
+    let real = bridge("a:443", "a");
+    let tried = bridge("a:8080", "a");
     let mut n1 = Watcher::seeing(std::slice::from_ref(&real));
     n1.see(&[real.clone(), tried.clone()]);
     let absence = Some(Absence {

@@ -66,7 +66,8 @@ fn request(
 ) -> Result<Request<Bytes>, BoxError> {
     // A message's own id may contain characters that a header cannot.
     let hash = blake3::hash(message.id.as_str().as_bytes()).to_hex();
-    let (id, seconds) = (format!("msg_{}", &hash[..32]), now.0 / 1_000_000);
+    let id = format!("msg_{}", &hash[..32]);
+    let seconds = now.0 / 1_000_000;
     let body = serde_json::to_string(&ServerFrame::NewMessage(message))?;
     let signed = format!("{id}.{seconds}.{body}");
     let signatures: Vec<String> = keys.iter().map(|key| signature(key, &signed)).collect();

@@ -79,7 +79,8 @@ impl WebhookStatus {
         let stuck = problem
             .as_ref()
             .filter(|problem| problem.wait >= STUCK_AFTER)?;
-        let (name, reason) = (&self.name, &stuck.reason);
+        let name = &self.name;
+        let reason = &stuck.reason;
         let text = format!("the outgoing webhook {name} is stuck: {reason}");
         let fix = format!(
             "chat app show {name}/outgoing     # shows its receiver\n\
@@ -99,7 +100,8 @@ mod tests {
 
     #[test]
     fn a_wait_of_a_minute_is_an_alarm_whatever_its_reasons_are() {
-        let (problems, start) = (Problems::default(), Instant::now());
+        let problems = Problems::default();
+        let start = Instant::now();
         let id = Uid::parse("k7q2m4zt5a3c").unwrap();
         let status = problems.add(id, UserName::parse("bot").unwrap());
         let seconds = Duration::from_secs;

@@ -42,7 +42,8 @@ pub async fn create(
     {
         return Err(Refusal::field("word", "is one word, without spaces"));
     }
-    let (asked, room) = (room.clone(), shared.access().log_name(&room));
+    let asked = room.clone();
+    let room = shared.access().log_name(&room);
     if !shared.room_exists(&room).await? || shared.access().is_private(&room) {
         let message = format!("there is no public room {asked}");
         return Err(Refusal::new(ErrorCode::NoSuchRoom, message));

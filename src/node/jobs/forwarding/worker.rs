@@ -100,7 +100,8 @@ impl Worker {
 
     /// Returns whether this node posts. The node at which the webhook was created is preferred.
     fn is_my_turn(&mut self, destination: &Destination) -> bool {
-        let (shared, home) = (&self.shared, &self.webhook.node);
+        let shared = &self.shared;
+        let home = &self.webhook.node;
         let is_home = *home == shared.config.name;
         let leads = match destination.is_loopback() && !shared.tuning.shares_loopback {
             true => is_home,
@@ -228,7 +229,8 @@ impl Worker {
     /// skipped because of damage.
     async fn read_next(&self, up_to: Arc<VersionVector>) -> Result<(Replay, u64), StoreError> {
         let progress = self.progress();
-        let (mut done, earlier) = (self.done.clone(), self.earlier.clone());
+        let mut done = self.done.clone();
+        let earlier = self.earlier.clone();
         let read = move |reader: &Reader| {
             let stored = reader.unless_damaged(reader.register(&progress))?;
             // Without its progress, the webhook would post all messages since its creation again.
@@ -292,7 +294,8 @@ impl Worker {
             if !accounts.look(|accounts| accounts.forwards.iter().any(is_this)) {
                 return std::future::pending().await;
             }
-            let (name, to) = (self.name.clone(), None);
+            let name = self.name.clone();
+            let to = None;
             let change = Change::Forward { name, to };
             if let Err(refusal) = self
                 .shared

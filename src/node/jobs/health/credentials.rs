@@ -60,7 +60,8 @@ fn empty_group(name: &str) -> Alarm {
 
 fn stopped_apps(accounts: &Accounts) -> Vec<Alarm> {
     let alarms = accounts.apps().filter_map(|(uid, app)| {
-        let (stop, name) = (accounts.why_stopped(uid, app)?, accounts.name_of(uid));
+        let stop = accounts.why_stopped(uid, app)?;
+        let name = accounts.name_of(uid);
         let (why, fix) = match stop {
             AppStop::Maker => (
                 "its creator is banned, has become external, or is no longer in its room",
@@ -95,7 +96,8 @@ fn used_twice(accounts: &Accounts, id: &TicketId, ticket: &Ticket) -> Alarm {
             "chat user ban NAME     # whoever should not be here".to_owned(),
         ),
     };
-    let (uses, id) = (Vec::from_iter(uses).join(", and by "), short_id(id));
+    let uses = Vec::from_iter(uses).join(", and by ");
+    let id = short_id(id);
     Alarm::new(
         AlarmKind::LinkUsedTwice,
         format!("{what} was used too often: by {uses}"),

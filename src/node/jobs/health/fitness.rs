@@ -22,7 +22,8 @@ const PROBE_EVERY: Duration = Duration::from_secs(5);
 const PROBE_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 pub(super) async fn judge(shared: Arc<Shared>) {
-    let (mut in_touch_at, mut disk_before) = (Instant::now(), DiskState::Well);
+    let mut in_touch_at = Instant::now();
+    let mut disk_before = DiskState::Well;
     loop {
         let disk = shared.store.disk_state();
         if std::mem::replace(&mut disk_before, disk) == DiskState::Well && disk != DiskState::Well {

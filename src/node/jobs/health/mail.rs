@@ -18,7 +18,8 @@ pub(super) async fn watch(shared: Arc<Shared>) {
     let Some(options) = shared.mail_options() else {
         return;
     };
-    let (minute, host) = (shared.health.minute(), options.server.host());
+    let minute = shared.health.minute();
+    let host = options.server.host();
     sleep(minute / 2).await;
     loop {
         let failure = check_server(options, STEP_LIMIT).await.err();

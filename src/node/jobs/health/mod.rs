@@ -118,7 +118,8 @@ fn inherit_nodes(shared: &Shared) {
     let undated = replicator.nodes_without_facts();
     let mut nodes = replicator.nodes_missing_facts(&shared.accounts.held());
     nodes.retain(|node| node.down_s < INHERITED_WITHIN_S && !undated.contains(&node.name));
-    let (now, mut record) = (shared.now(), lock(&shared.health.record));
+    let now = shared.now();
+    let mut record = lock(&shared.health.record);
     if record.is_new {
         for node in nodes {
             record
@@ -129,9 +130,11 @@ fn inherit_nodes(shared: &Shared) {
 }
 
 async fn watch(shared: Arc<Shared>) {
-    let (watch, mut ticks) = (&shared.health, ticks::every(TICK));
+    let watch = &shared.health;
+    let mut ticks = ticks::every(TICK);
     let judge_every = watch.tick();
-    let (mut sent, mut sent_at) = (NodeReport::default(), Instant::now());
+    let mut sent = NodeReport::default();
+    let mut sent_at = Instant::now();
     loop {
         tokio::select! {
             () = watch.changed.notified() => {}
@@ -156,14 +159,16 @@ async fn watch(shared: Arc<Shared>) {
         let report = shared.own_report();
         let essence = without_numbers(report.clone());
         if essence != sent || sent_at.elapsed() >= REPEAT_AFTER {
-            (sent, sent_at) = (essence, Instant::now());
+            sent = essence;
+            sent_at = Instant::now();
             send_report(&shared, report);
         }
     }
 }
 
 fn send_report(shared: &Shared, report: NodeReport) {
-    let (answers, report) = (0, Box::new(report));
+    let answers = 0;
+    let report = Box::new(report);
     shared
         .health
         .peers
@@ -179,7 +184,8 @@ fn without_numbers(mut report: NodeReport) -> NodeReport {
     for alarm in report.alarms.iter_mut().chain(of_bridges) {
         alarm.text.clear();
     }
-    (report.figures, report.backlog) = (None, None);
+    report.figures = None;
+    report.backlog = None;
     report
 }
 

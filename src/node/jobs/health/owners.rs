@@ -38,7 +38,8 @@ pub(super) async fn tell(shared: Arc<Shared>) {
     if options.room == AlarmRoom::Off {
         return;
     }
-    let (mut backoff, mut retry_at) = (Backoff::new(super::TICK), Instant::now());
+    let mut backoff = Backoff::new(super::TICK);
+    let mut retry_at = Instant::now();
     let mut fitness = shared.health.fitness();
     loop {
         ticks::pause(shared.health.tick()).await;
@@ -77,7 +78,8 @@ pub(super) async fn tell(shared: Arc<Shared>) {
 
 /// Tells of a crash that raised no alarm, because the node is alone or was restarted at once.
 pub(super) async fn tell_of_crash(shared: Arc<Shared>) {
-    let (watch, name) = (&shared.health, &shared.config.name);
+    let watch = &shared.health;
+    let name = &shared.config.name;
     if !lock(&watch.record).has_crashed || watch.options().room == AlarmRoom::Off {
         return;
     }

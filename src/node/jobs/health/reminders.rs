@@ -34,11 +34,9 @@ pub(super) async fn send(shared: Arc<Shared>) {
     loop {
         sleep(turn).await;
         shared.up_to_date(Need::CaughtUp).await;
-        let (job_order, now, waited) = (
-            shared.job_order(),
-            shared.now(),
-            std::mem::take(&mut waiting),
-        );
+        let job_order = shared.job_order();
+        let now = shared.now();
+        let waited = std::mem::take(&mut waiting);
         let due: Vec<(Uid, Reminder)> = shared.accounts.look(|accounts| {
             let users = accounts.users().filter(|(_, account)| !account.removed);
             let due = users.filter_map(|(uid, _)| {

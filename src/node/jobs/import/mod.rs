@@ -173,7 +173,8 @@ impl ImportLog {
         if events.is_empty() {
             return Ok(());
         }
-        let (origin, count) = (self.origin()?, events.len());
+        let origin = self.origin()?;
+        let count = events.len();
         self.check(shared, &origin)?;
         let events = Vec::from_iter(events.into_iter().map(|event| self.place(&origin, event)));
         if shared.store.ingest(events).await?.stored != count {
@@ -230,7 +231,8 @@ pub(crate) async fn find(
 
 /// Returns the key under which this chat has a file of another chat's message.
 pub(crate) async fn stored_key(shared: &Shared, key: FileKey) -> Result<FileKey, Refusal> {
-    let (undone, source) = (shared.undone_imports(), key.message.id().clone());
+    let undone = shared.undone_imports();
+    let source = key.message.id().clone();
     if undone.is_empty() {
         return Ok(key);
     }

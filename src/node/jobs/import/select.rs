@@ -73,10 +73,8 @@ impl Selection {
         selected: &mut Selected,
     ) -> Result<(), StoreError> {
         let is_message = matches!(event.body, Body::Message { .. });
-        let (count, own_id) = (
-            usize::from(is_message),
-            MessageId::new(&event.uid, &event.nonce),
-        );
+        let count = usize::from(is_message);
+        let own_id = MessageId::new(&event.uid, &event.nonce);
         let source = match &event.body {
             Body::Edit { id, .. } => id.clone(),
             _ => own_id.clone(),
@@ -317,10 +315,8 @@ fn completion(
     else {
         return Ok(None);
     };
-    let (last, before) = (
-        stored.edited.unwrap_or(stored.ts),
-        stored.text.unwrap_or_default(),
-    );
+    let last = stored.edited.unwrap_or(stored.ts);
+    let before = stored.text.unwrap_or_default();
     if (last.0 - event.ts.0).abs() > SHIFT_MAX_US || reader.is_changed_here(id)? {
         return Ok(None);
     }

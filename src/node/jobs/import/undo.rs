@@ -69,7 +69,8 @@ pub(crate) async fn begin(
     check_possible(shared)?;
     check_none_moved(shared, &log).await?;
     let undone = shared.undone_imports();
-    let (asked, others) = (log.clone(), undone.clone());
+    let asked = log.clone();
+    let others = undone.clone();
     let read = move |reader: &Reader| reader.log_use(&asked, &others);
     let used = shared.store.read(read).await?;
     let people = people_to_remove(
@@ -144,7 +145,8 @@ fn check_possible(shared: &Shared) -> Result<(), Refusal> {
 }
 
 async fn check_none_moved(shared: &Shared, log: &Origin) -> Result<(), Refusal> {
-    let (held, log) = (shared.store.held(), log.clone());
+    let held = shared.store.held();
+    let log = log.clone();
     let read = move |reader: &Reader| {
         let logs = held.iter().map(|(origin, _)| origin);
         let moves = logs.filter(|origin| origin.import_id().is_some_and(is_of_moves));
@@ -192,7 +194,8 @@ fn people_to_remove(shared: &Shared, used: &LogUse, undone: &[Origin]) -> Vec<Ui
 /// Returns the people whom the `undone` runs have recorded, and no run that stays. Version 0.2.0 did not record the run
 /// of a person, so the `writers` count too.
 fn brought_only_by(shared: &Shared, undone: &[Origin], writers: &HashSet<Uid>) -> HashSet<Uid> {
-    let (mut brought, mut kept) = (writers.clone(), HashSet::new());
+    let mut brought = writers.clone();
+    let mut kept = HashSet::new();
     for fact in shared.accounts.facts_before(Ts(i64::MAX)) {
         let log = Origin::parse(&fact.why).ok();
         let Some(log) = log.filter(|log| log.is_of_import()) else {

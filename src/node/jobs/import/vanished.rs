@@ -43,7 +43,8 @@ impl VanishedMessages {
         run: &mut ImportedLists,
         own_log: Option<&Origin>,
     ) -> Result<bool, StoreError> {
-        let (held, began) = (shared.store.held(), Instant::now());
+        let held = shared.store.held();
+        let began = Instant::now();
         let logs = held
             .iter()
             .map(|(log, _)| log)
@@ -66,7 +67,9 @@ impl VanishedMessages {
         while began.elapsed() < STEP
             && let Some(room) = waiting.pop()
         {
-            let (found, logs, asked) = (Arc::clone(&self.found), Arc::clone(&logs), room.clone());
+            let found = Arc::clone(&self.found);
+            let logs = Arc::clone(&logs);
+            let asked = room.clone();
             let read = move |reader: &Reader| {
                 reader
                     .imported_messages(&asked, &logs, |id| !found.1.contains(&found.0.hash_one(id)))

@@ -121,7 +121,8 @@ impl Follower {
         }
         loop {
             for (origin, last, page) in &mut logs {
-                let (last, after) = (*last, self.followed.get(origin));
+                let last = *last;
+                let after = self.followed.get(origin);
                 if page.is_empty() && after < last {
                     let log = Origin::clone(origin);
                     let read = move |reader: &Reader| {
@@ -159,7 +160,8 @@ fn last_before(
     range: std::ops::Range<Seq>,
     time: Ts,
 ) -> Result<Seq, StoreError> {
-    let (mut low, mut high) = (range.start, range.end);
+    let mut low = range.start;
+    let mut high = range.end;
     while low < high {
         let middle = low + (high - low).div_ceil(2);
         let next = reader.readable_events(log, middle - 1..high, 1, PAGE_BYTES_MAX)?;

@@ -100,7 +100,8 @@ async fn notify(shared: &Arc<Shared>, follower: &mut Follower) {
             .health
             .waiting
             .store(schedule.notes() as u64, Relaxed);
-        let (rested_at, look_at) = (Instant::now() + REST, ticks::after(LOOK_INTERVAL));
+        let rested_at = Instant::now() + REST;
+        let look_at = ticks::after(LOOK_INTERVAL);
         let due_at = schedule.next_wakeup().map_or(look_at, |at| {
             let wait = Duration::from_micros(u64::try_from(at.0 - shared.now().0).unwrap_or(0));
             Instant::now() + wait.min(LOOK_INTERVAL)

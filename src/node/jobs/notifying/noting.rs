@@ -49,7 +49,8 @@ impl Noting {
     }
 
     pub fn audience(&mut self) -> Arc<Audience> {
-        let (accounts, revision) = (&self.shared.accounts, self.shared.accounts.facts_revision());
+        let accounts = &self.shared.accounts;
+        let revision = self.shared.accounts.facts_revision();
         if self.revision.replace(revision) != Some(revision) {
             let now = self.shared.now();
             let recipients = accounts.look(|accounts| Recipient::all(accounts, now));
@@ -59,7 +60,8 @@ impl Noting {
     }
 
     pub async fn note(&mut self, event: &Event, source: Source, schedule: &mut Schedule) {
-        let (audience, now) = (self.audience(), self.shared.now());
+        let audience = self.audience();
+        let now = self.shared.now();
         if audience.is_empty() || event.body.is_tombstone() || now.0 - event.ts.0 > MAIL_FRESH_US {
             return;
         }
@@ -113,7 +115,8 @@ impl Noting {
         text: &str,
         reply_to: Option<&MessageId>,
     ) -> BTreeMap<Uid, Reason> {
-        let (audience, id) = (self.audience(), MessageId::new(&event.uid, &event.nonce));
+        let audience = self.audience();
+        let id = MessageId::new(&event.uid, &event.nonce);
         // An edit has erased the first text before this node saw it. The present text is the best guess at it.
         let edited = match event.body.is_erased() {
             true => self
@@ -168,7 +171,9 @@ impl Noting {
     }
 
     async fn effect_of_reply(&self, event: &Event) -> Option<ReplyEffect> {
-        let (node, room, ts) = (Arc::clone(&self.shared), event.room.clone(), event.ts);
+        let node = Arc::clone(&self.shared);
+        let room = event.room.clone();
+        let ts = event.ts;
         let id = MessageId::new(&event.uid, &event.nonce);
         let effect = self
             .shared
@@ -233,7 +238,8 @@ impl Noting {
         (uid, recipient): (&Uid, &Recipient),
         reason: Reason,
     ) -> Vec<(QueueKey, Note)> {
-        let (notifier, ts) = (&self.shared.notifier, event.ts);
+        let notifier = &self.shared.notifier;
+        let ts = event.ts;
         let now = self.shared.now();
         let Some(room) = self.shown_room(&event.room, uid) else {
             return Vec::new();

@@ -45,9 +45,11 @@ async fn look(shared: &Shared, given_up: &mut Vec<(MarkName, RoomKey)>) -> Resul
 
 async fn remind(shared: &Shared, (name, room): (MarkName, RoomKey)) -> Result<(), Refusal> {
     shared.up_to_date(Need::CaughtUp).await;
-    let (uid, key) = (name.user, name.key);
+    let uid = name.user;
+    let key = name.key;
     let register = Register::saved(&uid, room.clone(), &key);
-    let (read_register, read_key) = (register.clone(), key.clone());
+    let read_register = register.clone();
+    let read_key = key.clone();
     let read = move |reader: &Reader| {
         let marks = reader.register(&read_register)?;
         let id = reader.message_with_key(&read_register.room, marks.at, &read_key);
@@ -65,10 +67,8 @@ async fn remind(shared: &Shared, (name, room): (MarkName, RoomKey)) -> Result<()
         // Push services may read these messages, so a private room is not named. No text is copied, as it may be deleted.
         let text = match id {
             Some(Some(id)) if shared.is_public(&room) && shared.access().may_see(&room, &uid) => {
-                let (author, room) = (
-                    shared.named_user(&id.uid()).name,
-                    shared.access().room_label(&room, &uid),
-                );
+                let author = shared.named_user(&id.uid()).name;
+                let room = shared.access().room_label(&room, &uid);
                 format!(
                     "Reminder of the message of `{author}` in `{room}`: {}",
                     shared.link_to(&id)

@@ -51,7 +51,10 @@ pub(super) async fn run_all(
     report: mpsc::Sender<Attempt>,
 ) {
     let recording = Recording::new(shared.notifier.waits().turn / COMMITS_PER_TURN);
-    let (shared, slots, recording, report) = (&shared, &Slots::new(), &recording, &report);
+    let shared = &shared;
+    let slots = &Slots::new();
+    let recording = &recording;
+    let report = &report;
     // Has one attempt for each queue of the schedule at most. A lower limit would let a host that hangs block the others.
     let mut running = FuturesUnordered::new();
     loop {
@@ -108,7 +111,8 @@ async fn send(
     audience: Arc<Audience>,
     attempt: &mut Attempt,
 ) -> Result<Vec<SoftRow>, StoreError> {
-    let (uid, id) = (attempt.key.uid.clone(), attempt.key.target.clone());
+    let uid = attempt.key.uid.clone();
+    let id = attempt.key.target.clone();
     let find_target = || {
         shared
             .accounts
@@ -126,7 +130,9 @@ async fn send(
     let reading = slots.reading.acquire().await;
     // In a rush, pushes have no number for the app's icon: counting would delay the others.
     let has_time = of_host.available_permits() > 0;
-    let (node, mut checked, now) = (Arc::clone(shared), attempt.clone(), shared.now());
+    let node = Arc::clone(shared);
+    let mut checked = attempt.clone();
+    let now = shared.now();
     let read = move |reader: &Reader| {
         let excerpts = check(&node, reader, &audience, &mut checked, now)?;
         let counts = has_icon && has_time && !excerpts.is_empty();
@@ -177,7 +183,8 @@ fn check(
     now: Ts,
 ) -> Result<Vec<Excerpt>, StoreError> {
     let uid = attempt.key.uid.clone();
-    let (mut positions, mut messages) = (HashMap::new(), HashMap::new());
+    let mut positions = HashMap::new();
+    let mut messages = HashMap::new();
     let is_ignored = |message: &Message| {
         let recipient = audience.get(&uid).zip(UserName::parse(&message.from).ok());
         recipient.is_some_and(|(recipient, name)| recipient.ignores(&message.uid, &name))
@@ -218,7 +225,8 @@ fn check(
         }
         // If two nodes have accepted the message, it stands at the earlier of its two positions.
         if note.edited_message.is_none() {
-            (note.origin, note.seq) = (message.origin.clone(), message.seq);
+            note.origin = message.origin.clone();
+            note.seq = message.seq;
         }
         messages.insert(note.id.clone(), message);
         let is_paused =

@@ -60,7 +60,8 @@ pub(crate) async fn run(shared: Arc<Shared>) {
             job.seen.clear();
         }
         shared.up_to_date(Need::CaughtUp).await;
-        let (revision, mut alarms) = (shared.accounts.revision(), Vec::new());
+        let revision = shared.accounts.revision();
+        let mut alarms = Vec::new();
         let (expected, pages) = shared.accounts.look(|accounts| {
             (
                 accounts.heartbeats.clone(),
@@ -140,11 +141,9 @@ impl Heartbeats {
 
     async fn judge(&mut self, watched: &Watched<'_>, pages: Vec<Urgent>) -> Result<(), Refusal> {
         let shared = Arc::clone(&self.shared);
-        let (waits, now, period) = (
-            shared.notifier.waits(),
-            shared.now(),
-            Duration::from_secs(watched.expected.every_s.into()),
-        );
+        let waits = shared.notifier.waits();
+        let now = shared.now();
+        let period = Duration::from_secs(watched.expected.every_s.into());
         self.seen
             .retain(|app, (last, _)| app != watched.app || *last == watched.last);
         let unchanged_for = self
@@ -156,9 +155,8 @@ impl Heartbeats {
         let last = watched
             .last
             .min(Ts(now.0 - unchanged_for.as_micros() as i64));
-        let (due, has_turn) = (after(last, period), |due| {
-            shared.job_order().has_turn(due, waits.turn, now)
-        });
+        let due = after(last, period);
+        let has_turn = |due| shared.job_order().has_turn(due, waits.turn, now);
 
         // This also ends a page from the other side of a partition. A node that only lags behind ends none.
         let is_outdated = |page: &Urgent| {

@@ -26,11 +26,12 @@ struct Handover {
 
 /// Never returns.
 pub(crate) async fn run(shared: Arc<Shared>) {
-    let (mut handovers, mut reachability) =
-        (HashMap::<String, Handover>::new(), Reachability::default());
+    let mut handovers = HashMap::<String, Handover>::new();
+    let mut reachability = Reachability::default();
     loop {
         shared.up_to_date(Need::CaughtUp).await;
-        let (revision, mut alarms) = (shared.accounts.revision(), Vec::new());
+        let revision = shared.accounts.revision();
+        let mut alarms = Vec::new();
         let groups = shared
             .accounts
             .look(|accounts| accounts.groups.for_paging());
@@ -54,7 +55,8 @@ pub(crate) async fn run(shared: Arc<Shared>) {
 
 impl Handover {
     async fn look(&mut self, shared: &Arc<Shared>, group: &str, schedule: &Schedule) {
-        let (now, turn) = (shared.now(), shared.notifier.waits().turn);
+        let now = shared.now();
+        let turn = shared.notifier.waits().turn;
         self.due_since = shared
             .due_handover(group, schedule)
             .map(|_| self.due_since.unwrap_or(now).min(now));

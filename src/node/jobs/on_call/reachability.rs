@@ -71,10 +71,8 @@ impl Reachability {
             let Some(uid) = shift.person.filter(|uid| !shared.has_device(uid)) else {
                 continue;
             };
-            let (name, from) = (
-                shared.named_user(&uid).name,
-                schedule.format_time(shift.from),
-            );
+            let name = shared.named_user(&uid).name;
+            let from = schedule.format_time(shift.from);
             problems.push(format!(
                 "{name} is on call for @{group} from {from}, but has no notification device"
             ));

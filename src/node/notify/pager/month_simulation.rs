@@ -177,7 +177,8 @@ impl Simulation {
     fn schedule_of(&self, node: usize) -> Schedule {
         let mut schedule = self.rotation.clone();
         for (step, change) in &self.nodes[node].stored.changes {
-            let (from, until) = (self.at(*step), self.at(step + HOUR));
+            let from = self.at(*step);
+            let until = self.at(step + HOUR);
             match change {
                 Change::Cover(name) => schedule.apply(
                     from,
@@ -217,11 +218,9 @@ impl Simulation {
 
     /// Does what the paging job does in one look.
     fn look(&mut self, day: &Day, own: usize, step: i64) -> Vec<Push> {
-        let (now, waits, mut by_person) = (
-            self.at(self.today + step),
-            Waits::default(),
-            BTreeMap::<Uid, Vec<Page>>::new(),
-        );
+        let now = self.at(self.today + step);
+        let waits = Waits::default();
+        let mut by_person = BTreeMap::<Uid, Vec<Page>>::new();
         let open = self.nodes[own].stored.open(step);
         for (page, begun) in &open {
             let since = self.at(self.today + begun);
@@ -234,7 +233,8 @@ impl Simulation {
                 });
             }
         }
-        let (node, mut pushes) = (&mut self.nodes[own], Vec::new());
+        let node = &mut self.nodes[own];
+        let mut pushes = Vec::new();
         if day.sides(step - 1)[own].is_none() {
             node.pager = Pager::default();
             node.job_order.wake_up(now);

@@ -150,12 +150,10 @@ impl Story {
         second: i64,
         pushes: &mut Vec<Push>,
     ) -> Option<PagingNews> {
-        let (page, waits, now, machine) = (
-            page(),
-            Waits::default(),
-            at(second),
-            self.machine(own, second),
-        );
+        let page = page();
+        let waits = Waits::default();
+        let now = at(second);
+        let machine = self.machine(own, second);
         if self.machine(own, second - 1) == Dead {
             node.pager = Pager::default();
         }

@@ -87,7 +87,9 @@ impl Attempt {
         let target = &self.key.target;
         let held = read(&Register::whole_target(target))?.held_until();
         let mut not_before = unless_future(held, after(now, ASKED_MAX.max(self.gap)));
-        let (mut by_room, mut kept, mut stale) = (BTreeMap::new(), Vec::new(), 0);
+        let mut by_room = BTreeMap::new();
+        let mut kept = Vec::new();
+        let mut stale = 0;
         for mut entry in self.entries.iter().cloned() {
             let note = &mut entry.note;
             if !by_room.contains_key(&note.room) {
@@ -109,7 +111,8 @@ impl Attempt {
         let is_due = !kept.is_empty()
             && oldest(&kept) == oldest(&self.entries)
             && after(not_before, self.delay) <= now;
-        (self.entries, self.not_before) = (kept, not_before);
+        self.entries = kept;
+        self.not_before = not_before;
         Ok(Checked { is_due, stale })
     }
 

@@ -171,7 +171,8 @@ impl Cluster {
 
     /// Does what the job of a real node does in one round.
     fn step(&mut self, at: usize) {
-        let (node, now) = (&mut self.nodes[at], self.now);
+        let node = &mut self.nodes[at];
+        let now = self.now;
         let Some(schedule) = &mut node.schedule else {
             return;
         };
@@ -249,7 +250,8 @@ fn run(seed: u64, faults: Faults) -> (Vec<usize>, usize, usize) {
         u64::from_le_bytes(bytes) % bound
     };
     let nodes = 2 + below(4) as usize;
-    let (mut cluster, mut caught) = (Cluster::new(nodes), 0);
+    let mut cluster = Cluster::new(nodes);
+    let mut caught = 0;
     for second in 1..300 {
         cluster.run_until(second * SECOND + below(4) as i64 * STEP);
         let node = below(nodes as u64) as usize;
@@ -289,7 +291,8 @@ fn seeds() -> std::ops::Range<u64> {
 
 /// Checks that no message is lost, and returns the share of those that were doubled without a crash just after the push.
 fn doubled_share(faults: Faults) -> f64 {
-    let (mut all, mut doubled) = (0, 0);
+    let mut all = 0;
+    let mut doubled = 0;
     for seed in seeds() {
         let (pushes, caught, nodes) = run(seed, faults);
         assert!(

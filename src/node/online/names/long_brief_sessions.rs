@@ -16,7 +16,8 @@ impl Names {
         if last_seen.0 - known.record.last_seen.0 < RENEWED_AFTER_US {
             return None;
         }
-        (known.record.last_seen, known.last_seen_stored) = (last_seen, last_seen);
+        known.record.last_seen = last_seen;
+        known.last_seen_stored = last_seen;
         Some(known.record.clone())
     }
 }
@@ -31,7 +32,8 @@ mod tests {
 
     #[test]
     fn a_session_that_stays_open_is_seen_again_each_day_and_reserves_no_name() {
-        let (mut names, presence) = (Names::default(), Presence::new("n1", 1));
+        let mut names = Names::default();
+        let presence = Presence::new("n1", 1);
         let [logger, other] = ["logger", "other"].map(|uid| Uid::parse(uid).unwrap());
         let name = UserName::parse("logger").unwrap();
         let day = |day: i64| Ts((100 + day) * RENEWED_AFTER_US);

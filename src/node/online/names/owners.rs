@@ -24,7 +24,8 @@ impl Owners {
             return;
         }
         if let Some((owner, name)) = self.by_person.get(&message.uid) {
-            (message.uid, message.from) = (owner.clone(), name.to_string());
+            message.uid = owner.clone();
+            message.from = name.to_string();
         }
         self.rename_reactors(&message.id, &mut message.reactions);
     }

@@ -67,10 +67,8 @@ impl Names {
     /// Reserves the user's name in addition to the former ones. Returns false if that is not all that has changed.
     fn add_member(&mut self, uid: &Uid, accounts: &Accounts, now: Ts) -> bool {
         let account = accounts.get(uid);
-        let (name, former) = (
-            account.and_then(|account| account.name.as_ref()),
-            self.members.get(uid),
-        );
+        let name = account.and_then(|account| account.name.as_ref());
+        let former = self.members.get(uid);
         let Some(name) = name.filter(|_| name != former) else {
             return name == former;
         };
@@ -122,7 +120,9 @@ mod tests {
         fn the_reservations_after_each_fact_equal_those_of_a_restart(
             steps in proptest::collection::vec((0..3u8, 0..6u8, any::<bool>()), 0..12),
         ) {
-            let (mut facts, mut names, now) = (Facts::default(), Names::default(), Ts(1));
+            let mut facts = Facts::default();
+            let mut names = Names::default();
+            let now = Ts(1);
             for (user, name, is_own) in steps {
                 let uid = Uid::parse(&format!("user{user}")).unwrap();
                 let name = UserName::parse(&format!("name{name}")).unwrap();

@@ -122,7 +122,8 @@ fn a_name_in_use_is_refused_with_a_free_suggestion() {
 
 #[test]
 fn a_name_in_use_on_another_node_is_refused() {
-    let (mut n1, mut n2) = (NodeFixture::new("n1"), NodeFixture::new("n2"));
+    let mut n1 = NodeFixture::new("n1");
+    let mut n2 = NodeFixture::new("n2");
     n1.join_guest("aaaa", "alice", 0).unwrap();
     n2.receive_snapshot(&n1, "n1", 1);
     let refusal = n2.join_guest("bbbb", "alice", 2).unwrap_err();
@@ -259,7 +260,8 @@ fn a_name_leads_to_its_online_user_or_else_to_its_last_one() {
 
 #[test]
 fn after_a_partition_the_earlier_claim_keeps_the_name_and_both_nodes_agree() {
-    let (mut n1, mut n2) = (NodeFixture::new("n1"), NodeFixture::new("n2"));
+    let mut n1 = NodeFixture::new("n1");
+    let mut n2 = NodeFixture::new("n2");
     n1.join_guest("bbbb", "alice", 20).unwrap();
     n2.join_guest("aaaa", "alice", 10).unwrap();
     n1.receive_snapshot(&n2, "n2", 30);
@@ -283,7 +285,8 @@ fn after_a_partition_the_earlier_claim_keeps_the_name_and_both_nodes_agree() {
 
 #[test]
 fn of_two_simultaneous_claims_to_a_name_the_smaller_user_id_wins() {
-    let (mut n1, mut n2) = (NodeFixture::new("n1"), NodeFixture::new("n2"));
+    let mut n1 = NodeFixture::new("n1");
+    let mut n2 = NodeFixture::new("n2");
     n1.join_guest("bbbb", "alice", 10).unwrap();
     n2.join_guest("aaaa", "alice", 10).unwrap();
     n1.receive_snapshot(&n2, "n2", 30);
@@ -336,7 +339,8 @@ fn users_renamed_on_several_nodes_end_up_with_different_names() {
 
 #[test]
 fn two_users_renamed_on_one_node_get_different_names() {
-    let (mut n1, mut n2) = (NodeFixture::new("n1"), NodeFixture::new("n2"));
+    let mut n1 = NodeFixture::new("n1");
+    let mut n2 = NodeFixture::new("n2");
     n1.join_guest("aaaa", "alice", 10).unwrap();
     // Three users each got the name alice on a different node. The two who claimed it later are now connected to n2, so
     // n2 must rename both.
@@ -358,7 +362,8 @@ fn two_users_renamed_on_one_node_get_different_names() {
 
 #[test]
 fn a_rename_takes_effect_even_if_the_clock_is_behind_the_claim() {
-    let (mut n1, mut n2) = (NodeFixture::new("n1"), NodeFixture::new("n2"));
+    let mut n1 = NodeFixture::new("n1");
+    let mut n2 = NodeFixture::new("n2");
     n1.join_guest("aaaa", "alice", 10).unwrap();
     n2.join_guest("bbbb", "alice", DAY).unwrap();
     n2.receive_snapshot(&n1, "n1", 20);
@@ -368,7 +373,8 @@ fn a_rename_takes_effect_even_if_the_clock_is_behind_the_claim() {
 
 #[test]
 fn the_last_seen_time_of_online_users_is_stored_once_a_minute() {
-    let (mut n1, mut n2) = (NodeFixture::new("n1"), NodeFixture::new("n2"));
+    let mut n1 = NodeFixture::new("n1");
+    let mut n2 = NodeFixture::new("n2");
     n1.join_guest("aaaa", "alice", 0).unwrap();
     n2.receive_snapshot(&n1, "n1", 0);
     assert_eq!(n1.names.seen(&n1.presence, Ts(MINUTE - 1)), []);
@@ -564,14 +570,16 @@ fn a_brief_session_does_not_change_how_long_the_name_is_reserved() {
 fn a_telnet_user_can_retake_a_name_at_once_from_the_same_address() {
     let mut node = NodeFixture::new("n1");
     let comes = |node: &mut NodeFixture, id: &str, wanted: &str, from: [u8; 4], now: i64| {
-        let (uid, wanted) = (uid(id), name(wanted));
+        let uid = uid(id);
+        let wanted = name(wanted);
         let names = &mut node.names;
         let record =
             names.claim_in_text_mode(&uid, &wanted, from.into(), &node.presence, Ts(now))?;
         node.open(&record);
         Ok::<_, Refusal>(record)
     };
-    let (here, there) = ([127, 0, 0, 1], [192, 0, 2, 1]);
+    let here = [127, 0, 0, 1];
+    let there = [192, 0, 2, 1];
     comes(&mut node, "aaaa", "cron", here, 0).unwrap();
     let taken = comes(&mut node, "bbbb", "cron", here, 1).unwrap_err();
     assert_eq!(taken.suggestion.as_deref(), Some("cron-2"));

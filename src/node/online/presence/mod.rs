@@ -174,7 +174,8 @@ impl Presence {
             place: self.position,
             ..PresenceSnapshot::default()
         };
-        let (mut parts, mut entries) = (Vec::new(), 0);
+        let mut parts = Vec::new();
+        let mut entries = 0;
         for (uid, rooms) in self.local.users() {
             let Some(face) = self.our_report(uid).cloned() else {
                 continue;

@@ -171,7 +171,8 @@ impl Roster {
             let Some(users) = self.rooms.get_mut(&room) else {
                 continue;
             };
-            let (mut joined, mut left) = (Vec::new(), Vec::new());
+            let mut joined = Vec::new();
+            let mut left = Vec::new();
             for _ in 0..BATCH_USERS_MAX {
                 let Some((uid, pending)) = users.pending.pop_first() else {
                     break;

@@ -107,7 +107,8 @@ impl Shared {
     /// Without `has_all_facts`, keeps the hashes that only time makes useless: a missing fact may bring them back.
     async fn erase_spent_hashes(&self, users: Option<Vec<Uid>>, has_all_facts: bool) {
         let now = self.expiry_time().filter(|_| has_all_facts);
-        let (store, now) = (&self.store, now.unwrap_or_default());
+        let store = &self.store;
+        let now = now.unwrap_or_default();
         if let Err(error) = self.accounts.erase_spent_hashes(store, users, now).await {
             tracing::warn!(%error, "cannot erase old password hashes and settings yet");
         }

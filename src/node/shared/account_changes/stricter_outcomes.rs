@@ -21,14 +21,16 @@ impl Shared {
 
     pub(crate) fn unstored_outcome(&self) -> Option<(StricterCause, Vec<Change>)> {
         let trusted = self.expiry_time();
-        let (now, secret) = (trusted.unwrap_or_else(|| self.now()), &self.config.secret);
+        let now = trusted.unwrap_or_else(|| self.now());
+        let secret = &self.config.secret;
         self.accounts
             .unstored_outcome(now, trusted.is_some(), secret)
     }
 
     async fn try_storing_outcomes(&self) -> Result<(), Refusal> {
         for _ in 0..FACTS_MAX {
-            let (revision, outcome) = (self.accounts.revision(), self.unstored_outcome());
+            let revision = self.accounts.revision();
+            let outcome = self.unstored_outcome();
             let Some((cause, changes)) = outcome.filter(|_| self.accounts.is_current()) else {
                 break;
             };

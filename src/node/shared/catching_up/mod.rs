@@ -383,7 +383,8 @@ impl Shared {
         // The search is read before the links. A node that is linked in between then counts twice, and not never.
         let search = self.catch_up.search();
         let record = lock(&self.catch_up.record).clone();
-        let (events, facts) = (self.store.held(), self.accounts.held());
+        let events = self.store.held();
+        let facts = self.accounts.held();
         let mut named = record.others;
         if record.provenance != Provenance::Own {
             named.extend(writers_of(&events).chain(writers_of(&facts)));

@@ -152,9 +152,11 @@ impl Shared {
 
     /// Returns `None` with an engine that is not built in, because it does not pass on what the peers have.
     pub(crate) fn backlog(&self) -> Option<Backlog> {
-        let (files, now) = (self.files.backlog(), self.started.elapsed());
+        let files = self.files.backlog();
+        let now = self.started.elapsed();
         let progress = self.compared_progress();
-        let (as_of, missing) = (progress.up_to_date_as_of(now), progress.missing());
+        let as_of = progress.up_to_date_as_of(now);
+        let missing = progress.missing();
         drop(progress);
         let stalled_for = {
             let mut stalls = lock(&self.catch_up.stalls);
@@ -194,7 +196,8 @@ impl Shared {
     /// The engine remembers the nodes of the last 30 days even if the roster was lost.
     fn reaches_all_seen_nodes(&self) -> bool {
         // No node has this node's next fact, so the list has all of them.
-        let (origin, mut next) = (self.store.origin(), self.accounts.held());
+        let origin = self.store.origin();
+        let mut next = self.accounts.held();
         next.advance(&origin, next.get(&origin) + 1);
         let seen = self.replicator().nodes_missing_facts(&next);
         seen.iter().all(|node| node.down_s == 0)
@@ -228,7 +231,8 @@ impl Shared {
 
     /// With another engine, a link has to stand for an announcement, and `has_facts_of_peers` tells the rest.
     fn assume_announcement(&self, name: &str) {
-        let (facts, soft_rev) = (&VersionVector::new(), None);
+        let facts = &VersionVector::new();
+        let soft_rev = None;
         for news in [
             Announcement::Events(facts),
             Announcement::State { facts, soft_rev },

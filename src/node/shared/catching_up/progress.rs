@@ -118,7 +118,8 @@ impl Progress {
             self.wait_left = self.wait_left.saturating_sub(passed);
             return;
         }
-        (self.trusted_from, self.is_filled) = (now + STALE_AFTER_PAUSE, false);
+        self.trusted_from = now + STALE_AFTER_PAUSE;
+        self.is_filled = false;
         // A machine that is paused again and again must still page.
         if self.wait_left.is_zero() {
             self.wait_left = WAIT_AFTER_PAUSE_MAX;
@@ -167,10 +168,8 @@ impl Progress {
         self.lost
             .retain(|name, events| own.roster.contains_key(name) && !own.events.includes(events));
         self.own = own;
-        let (own, is_current) = (
-            &self.own,
-            self.up_to_date_as_of(now) >= Some(self.trusted_from),
-        );
+        let own = &self.own;
+        let is_current = self.up_to_date_as_of(now) >= Some(self.trusted_from);
         // A new node may first meet another new one.
         self.is_filled |= is_current && !own.linked.is_empty() && !own.events.is_empty();
         let is_alone = own.linked.is_empty() && own.roster.is_empty();
@@ -199,7 +198,8 @@ impl Progress {
         let [events, facts, personal] = self
             .slowest()
             .map_or([0; 3], |peer| peer.missing(&self.own));
-        let (mut lost, mut in_reach) = (VersionVector::new(), self.own.events.clone());
+        let mut lost = VersionVector::new();
+        let mut in_reach = self.own.events.clone();
         let absent = self
             .lost
             .iter()
@@ -239,7 +239,8 @@ impl Progress {
 
     /// It must be a majority of the nodes too, because host names may be unknown or the same.
     pub(crate) fn has_facts_of_majority(&self) -> bool {
-        let (roster, unconfirmed) = (&self.own.roster, self.unconfirmed());
+        let roster = &self.own.roster;
+        let unconfirmed = self.unconfirmed();
         let mut machines = BTreeMap::from([(&None, true)]);
         for (name, host) in roster {
             *machines.entry(host).or_default() |= !unconfirmed.contains(name);

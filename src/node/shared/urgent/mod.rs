@@ -52,7 +52,8 @@ impl UrgentState {
 impl Shared {
     /// Returns the urgent messages of the last day. A forward step of the clock makes none of them older.
     pub(crate) fn recent_urgent(&self) -> Vec<Urgent> {
-        let (now, earliest) = (self.now(), self.clock.earliest_date(DAY_US));
+        let now = self.now();
+        let earliest = self.clock.earliest_date(DAY_US);
         let mut all = self
             .accounts
             .look(|accounts| accounts.urgent.after(earliest));

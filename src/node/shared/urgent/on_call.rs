@@ -67,7 +67,8 @@ impl Shared {
         group: &str,
         schedule: &Schedule,
     ) -> Result<(), Refusal> {
-        let (shift, key) = (schedule.on_call(self.now()), fold_name(group));
+        let shift = schedule.on_call(self.now());
+        let key = fold_name(group);
         let Some(person) = &shift.person else {
             return Ok(());
         };

@@ -50,7 +50,8 @@ impl Shared {
 
     /// Returns the people whom a new urgent message in the room would page at once.
     pub(crate) fn first_paged(&self, to: &Addressees, room: &RoomKey, author: &Uid) -> Vec<Uid> {
-        let (mut people, now) = (BTreeSet::from_iter(to.people.clone()), self.now());
+        let mut people = BTreeSet::from_iter(to.people.clone());
+        let now = self.now();
         for group in &to.groups {
             let on_call = self
                 .schedule(group)
@@ -70,11 +71,13 @@ impl Shared {
     }
 
     pub(crate) fn responders(&self, urgent: &Urgent) -> Responders {
-        let (since, room, author) = (urgent.since, &urgent.room, urgent.id.uid());
+        let since = urgent.since;
+        let room = &urgent.room;
+        let author = urgent.id.uid();
         // After a day, no client lists the message.
         let now = self.now().clamp(since, Ts(since.0 + DAY_US));
-        let (mut added, mut may_acknowledge) =
-            (Vec::new(), HashSet::from_iter(urgent.people.clone()));
+        let mut added = Vec::new();
+        let mut may_acknowledge = HashSet::from_iter(urgent.people.clone());
         for group in &urgent.cause.groups {
             let schedule = self.schedule(group);
             added.extend(schedule.paged(since, now, |uid| self.can_be_paged(uid, &author, room)));

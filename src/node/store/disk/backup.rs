@@ -374,7 +374,8 @@ fn sizes(file: &Path) -> Result<(u64, u64), BackupError> {
 fn select_label(file: &Path) -> rusqlite::Result<Label> {
     let conn = Connection::open_with_flags(file, OpenFlags::SQLITE_OPEN_READ_ONLY)?;
     conn.query_row("SELECT * FROM backup", [], |row| {
-        let (node, secret) = (row.get("node")?, row.get("secret")?);
+        let node = row.get("node")?;
+        let secret = row.get("secret")?;
         let others = row.get::<_, String>("others").ok();
         let newest = "SELECT coalesce(max(ts), 0) FROM events";
         let created = row

@@ -98,7 +98,8 @@ fn files_of(
 /// Returns whether the file has the size and the hash of its name. An empty file has one empty part.
 fn insert(conn: &Connection, key: &FileKey, file: &File) -> Result<bool, FilesError> {
     let mut insert = conn.prepare_cached("INSERT INTO backup_files VALUES (?1, ?2, ?3)")?;
-    let (mut hasher, mut bytes) = (blake3::Hasher::new(), Vec::new());
+    let mut hasher = blake3::Hasher::new();
+    let mut bytes = Vec::new();
     for part in 0..=key.file.size / PART_BYTES {
         bytes.clear();
         file.take(PART_BYTES).read_to_end(&mut bytes)?;
@@ -130,7 +131,8 @@ pub(super) fn unpack(copy: &Path, folder: &FileFolder) -> Result<(), FilesError>
 fn unpack_one(conn: &Connection, name: String, folder: &FileFolder) -> Result<(), FilesError> {
     let mut select =
         conn.prepare_cached("SELECT bytes FROM backup_files WHERE file = ?1 ORDER BY part")?;
-    let (mut parts, mut draft) = (select.query([&name])?, folder.draft()?);
+    let mut parts = select.query([&name])?;
+    let mut draft = folder.draft()?;
     while let Some(part) = parts.next()? {
         draft.write_all(&part.get::<_, Vec<u8>>(0)?)?;
     }

@@ -169,7 +169,8 @@ impl FileFolder {
 
     /// Returns the stored files and the wanted ones.
     pub fn list_all(&self) -> io::Result<(Vec<FileKey>, Vec<FileKey>)> {
-        let (mut files, mut wanted) = (Vec::new(), Vec::new());
+        let mut files = Vec::new();
+        let mut wanted = Vec::new();
         for shard in self.shards()? {
             for message in self.messages(shard)? {
                 let listing = self.list(&message)?;

@@ -106,7 +106,8 @@ impl HighWaterMark {
                 // next start, which is always safe.
                 tracing::warn!(%error, "cannot record the database's newest position any more");
                 let _ = std::fs::remove_file(&self.path);
-                (self.file, self.recorded) = (None, None);
+                self.file = None;
+                self.recorded = None;
             }
         }
     }

@@ -140,7 +140,8 @@ impl FolderRecord {
         {
             self.provenance = Provenance::New;
         }
-        (self.content, self.log_file) = (content, Some(file));
+        self.content = content;
+        self.log_file = Some(file);
         if *self == before {
             return Ok(());
         }
@@ -158,7 +159,8 @@ impl FolderRecord {
         if !joins && !self.has_met_others {
             return Err(StoreError::Damaged(reason));
         }
-        (self.provenance, self.content) = (Provenance::New, Content::Nothing);
+        self.provenance = Provenance::New;
+        self.content = Content::Nothing;
         self.has_lost_log = true;
         Ok(())
     }
@@ -201,7 +203,8 @@ mod tests {
     fn folder_with_facts() -> tempfile::TempDir {
         let folder = tempfile::tempdir().unwrap();
         let mut record = start(folder.path(), Content::Nothing, false).unwrap();
-        (record.provenance, record.content) = (Provenance::Own, Content::Facts);
+        record.provenance = Provenance::Own;
+        record.content = Content::Facts;
         record.save(folder.path()).unwrap();
         folder
     }
@@ -233,7 +236,8 @@ mod tests {
     fn a_copy_of_the_log_counts_as_restored() {
         let folder = folder_with_facts();
         assert_eq!(provenance(folder.path(), Content::Facts), Provenance::Own);
-        let (log, copy) = (folder.path().join(LOG_FILE), folder.path().join("copy"));
+        let log = folder.path().join(LOG_FILE);
+        let copy = folder.path().join("copy");
         fs::copy(&log, &copy).unwrap();
         fs::rename(&copy, &log).unwrap();
         assert_eq!(

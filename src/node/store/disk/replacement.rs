@@ -145,7 +145,8 @@ fn exchange(folder: &Path) -> io::Result<Replaced> {
     }
     let mut old = move_in(folder)?;
     if folder.join(READY).exists() {
-        let (content, aside) = (old_content_of(folder)?, folder.join(SETTING_ASIDE));
+        let content = old_content_of(folder)?;
+        let aside = folder.join(SETTING_ASIDE);
         if !content.is_empty() {
             create_private_dir(&aside)?;
             // If root is interrupted, the node has to go on. Other users may not change owners, and need not.
@@ -161,7 +162,8 @@ fn exchange(folder: &Path) -> io::Result<Replaced> {
 
 /// Takes the last steps, once the old content is out of the way. Returns where that is.
 fn move_in(folder: &Path) -> io::Result<Option<PathBuf>> {
-    let (moving, aside) = (folder.join(MOVING), folder.join(SETTING_ASIDE));
+    let moving = folder.join(MOVING);
+    let aside = folder.join(SETTING_ASIDE);
     if !moving.exists() {
         return Ok(None);
     }

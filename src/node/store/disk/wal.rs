@@ -145,7 +145,8 @@ fn fill_with_zeros(file: &File, from: u64, end: u64) -> io::Result<()> {
 /// of the file, and at a part of zeros if `is_thorough` is false.
 fn zero_next_part(path: &Path, at: u64, is_thorough: bool) -> io::Result<Option<u64>> {
     let file = OpenOptions::new().read(true).write(true).open(path)?;
-    let (zeros, mut part) = (vec![0; ZEROED_AT_ONCE_BYTES], vec![0; ZEROED_AT_ONCE_BYTES]);
+    let zeros = vec![0; ZEROED_AT_ONCE_BYTES];
+    let mut part = vec![0; ZEROED_AT_ONCE_BYTES];
     let length = file.read_at(&mut part, at)?;
     let is_used = part[..length] != zeros[..length];
     if is_used {
@@ -293,7 +294,8 @@ impl Checkpointer {
         if self.events < CHECK_EVERY_EVENTS && self.commits < CHECK_EVERY_COMMITS {
             return Ok(());
         }
-        (self.events, self.commits) = (0, 0);
+        self.events = 0;
+        self.commits = 0;
         checkpoint(conn, "NOOP").and_then(|pages| {
             let is_over = |pause: &RestartPause| {
                 pause.until <= Instant::now() || pages.total >= pause.at_pages

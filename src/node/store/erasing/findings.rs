@@ -154,10 +154,12 @@ impl Reader {
             let value = row.get_ref(at)?;
             value.as_str().map_err(StoreError::damaged("an event"))
         };
-        let (event_kind, uid): (i64, &str) = (row.get(3)?, column(4)?);
+        let event_kind: i64 = row.get(3)?;
+        let uid: &str = column(4)?;
         let is_erased = row.get::<_, Option<bool>>(7)? == Some(true);
-        let (is_deleted, is_edited, is_standing): (bool, bool, bool) =
-            (row.get(8)?, row.get(9)?, row.get(10)?);
+        let is_deleted: bool = row.get(8)?;
+        let is_edited: bool = row.get(9)?;
+        let is_standing: bool = row.get(10)?;
         let is_by_erased = found
             .people
             .binary_search_by(|person| person.as_str().cmp(uid))
@@ -198,7 +200,8 @@ impl Reader {
             "SELECT EXISTS (SELECT 1 FROM reactions
                WHERE uid = ?1 AND nonce = ?2 AND oid = ?3 AND seq = ?4 AND active)",
         )?;
-        let (uid, nonce) = (id.uid(), id.nonce());
+        let uid = id.uid();
+        let nonce = id.nonce();
         let key = (uid.as_str(), nonce.as_str(), at.oid, at.seq);
         Ok(select.query_row(key, |row| row.get(0))?)
     }

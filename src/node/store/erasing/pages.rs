@@ -104,7 +104,8 @@ fn unused_space(page: &[u8]) -> Range<usize> {
         0x0a | 0x0d => 8,
         _ => return 0..0,
     };
-    let (pointers_end, cells_start) = (header + 2 * number(3), number(5));
+    let pointers_end = header + 2 * number(3);
+    let cells_start = number(5);
     match pointers_end <= cells_start && cells_start <= page.len() {
         true => pointers_end..cells_start,
         false => 0..0,
@@ -114,7 +115,8 @@ fn unused_space(page: &[u8]) -> Range<usize> {
 /// Returns whether the page is a pointer map, whose first byte can look like the type of a b-tree page. The second page
 /// is one, and another follows the pages that it describes with five bytes each.
 fn is_pointer_map(number: u32, page_bytes: usize) -> bool {
-    let (number, period) = (number as usize, page_bytes / 5 + 1);
+    let number = number as usize;
+    let period = page_bytes / 5 + 1;
     let is_due = |number: usize| number >= 2 && (number - 2).is_multiple_of(period);
     let lock_page = LOCK_BYTE / page_bytes + 1;
     is_due(number) || (number == lock_page + 1 && is_due(lock_page))

@@ -52,8 +52,10 @@ impl Log {
     /// Overwrites all texts of a deleted message, or those of an edited message that its winning edit has replaced.
     /// Returns the number of changed events.
     fn erase_obsolete_texts(&self, id: &MessageId) -> Result<usize, StoreError> {
-        let (uid, nonce) = (id.uid(), id.nonce());
-        let (uid, nonce) = (uid.as_str(), nonce.as_str());
+        let uid = id.uid();
+        let nonce = id.nonce();
+        let uid = uid.as_str();
+        let nonce = nonce.as_str();
         let Some(changes) = message_changes(&self.conn, uid, nonce)? else {
             return Ok(0);
         };
@@ -97,7 +99,8 @@ impl Log {
     }
 
     fn erase_reaction(&self, id: &MessageId, at: StoredPosition) -> Result<usize, StoreError> {
-        let (uid, nonce) = (id.uid(), id.nonce());
+        let uid = id.uid();
+        let nonce = id.nonce();
         let listed = self
             .conn
             .prepare_cached(

@@ -96,7 +96,9 @@ impl UncleanPages {
         let mut salt = [0; 8];
         self.wal.read_exact_at(&mut salt, SALT_AT)?;
         if salt != self.salt {
-            (self.salt, self.frames_read, self.frames_synced) = (salt, 0, 0);
+            self.salt = salt;
+            self.frames_read = 0;
+            self.frames_synced = 0;
         }
         while self.frames_read < frames {
             let count = FRAMES_READ_MAX.min(frames - self.frames_read);

@@ -36,7 +36,8 @@ const TEXT: &str = "coalesce(x.text, e.text)";
 
 impl Reader {
     pub(crate) fn attachments(&self, message: &FileMessage) -> Result<Attachments, StoreError> {
-        let (uid, nonce) = (message.id().uid(), message.id().nonce());
+        let uid = message.id().uid();
+        let nonce = message.id().nonce();
         let changes = registers::message_changes(self.conn(), uid.as_str(), nonce.as_str())?;
         if changes.is_some_and(|changes| changes.deleted) {
             return Ok(Attachments::Deleted);
@@ -66,7 +67,8 @@ impl Reader {
              CROSS JOIN events e ON e.oid = t.oid AND e.seq = t.seq {MESSAGE_JOINS}
              WHERE NOT coalesce(c.deleted, 0) AND instr({TEXT}, 'files/')"
         ))?;
-        let (mut rows, mut found) = (select.query([])?, Vec::new());
+        let mut rows = select.query([])?;
+        let mut found = Vec::new();
         while let Some(row) = rows.next()? {
             if let Some(message) = FileMessage::parse(&own_id(row)?) {
                 let links = message.attachments(&row.get::<_, String>(2)?);
@@ -132,6 +134,7 @@ impl Reader {
 
 /// Returns the id of the message in a row that begins with `uid` and `nonce`.
 fn own_id(row: &Row<'_>) -> rusqlite::Result<String> {
-    let (uid, nonce): (String, String) = (row.get(0)?, row.get(1)?);
+    let uid: String = row.get(0)?;
+    let nonce: String = row.get(1)?;
     Ok(format!("{uid}.{nonce}"))
 }

@@ -20,7 +20,8 @@ impl Reader {
         after: Ts,
         held: &VersionVector,
     ) -> Result<(Vec<Arc<Event>>, bool), StoreError> {
-        let (mut events, mut complete_until) = (Vec::new(), None);
+        let mut events = Vec::new();
+        let mut complete_until = None;
         for (origin, end) in held.iter().filter(|(origin, _)| !origin.is_of_import()) {
             let start = self.last_seq_until(origin, after, since.get(origin), end)?;
             let count = (end.saturating_sub(start) as usize).min(EVENTS_OF_LOG_MAX);

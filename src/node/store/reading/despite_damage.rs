@@ -119,7 +119,9 @@ impl Reader {
         since: &VersionVector,
         up_to: &VersionVector,
     ) -> Result<(Replay, u64), StoreError> {
-        let (mut since, mut skipped, mut firsts) = (since.clone(), 0, Vec::new());
+        let mut since = since.clone();
+        let mut skipped = 0;
+        let mut firsts = Vec::new();
         for (origin, last) in up_to.iter().filter(|log| !log.0.is_of_import()) {
             let after = since.get(origin);
             let events =

@@ -125,7 +125,8 @@ impl Reader {
             "SELECT ts FROM events INDEXED BY events_by_room
              WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND seq <= ?4 AND kind = {MESSAGE} ORDER BY seq LIMIT 1"
         ))?;
-        let (rid, mut times) = (self.rid(room)?, Vec::new());
+        let rid = self.rid(room)?;
+        let mut times = Vec::new();
         for (origin, to) in up_to.iter() {
             let oid = self.interner().oid(self.conn(), origin)?;
             let span = (rid, oid, read.get(origin) as i64, to as i64);
@@ -156,12 +157,14 @@ impl Reader {
         time: Ts,
         logs: &HeldLogs,
     ) -> Result<VersionVector, StoreError> {
-        let (read, uncovered) = (&stored.read, &stored.up_to);
+        let read = &stored.read;
+        let uncovered = &stored.up_to;
         let mut select = self.conn().prepare_cached(&format!(
             "SELECT seq FROM events INDEXED BY events_by_room
              WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND kind = {MESSAGE} AND ts > ?4 ORDER BY seq LIMIT 1"
         ))?;
-        let (rid, mut marker) = (self.rid(room)?, VersionVector::new());
+        let rid = self.rid(room)?;
+        let mut marker = VersionVector::new();
         for (origin, last) in logs.held.iter() {
             let later: Option<i64> = match uncovered.get(origin) {
                 0 => None,

@@ -97,7 +97,8 @@ impl<'a> MissedEvents<'a> {
     }
 
     fn add_room(&mut self, rid: Rid) -> Result<(), StoreError> {
-        let (since, up_to) = (self.since, self.up_to);
+        let since = self.since;
+        let up_to = self.up_to;
         for (origin, to) in up_to.beyond(since).iter() {
             let from = since.get(origin);
             if origin.is_of_import() {
@@ -180,7 +181,8 @@ impl<'a> MissedEvents<'a> {
         let conn = self.reader.conn();
         let standing = match (event.kind, &event.target) {
             (kind::MESSAGE, _) => {
-                let (rid, place) = (event.rid, event.position);
+                let rid = event.rid;
+                let place = event.position;
                 let standing = MessagePosition {
                     rid,
                     position: place,
@@ -219,7 +221,8 @@ impl<'a> MissedEvents<'a> {
         event: &MissedEvent,
         id: &MessageId,
     ) -> Result<VisibleChange, StoreError> {
-        let (conn, names) = (self.reader.conn(), self.reader.interner());
+        let conn = self.reader.conn();
+        let names = self.reader.interner();
         let Some(kind) = event.update_kind() else {
             return Ok(VisibleChange::Nothing);
         };

@@ -32,7 +32,8 @@ impl Page {
         messages: impl Iterator<Item = Result<Message, E>>,
         limit: usize,
     ) -> Result<Page, E> {
-        let (mut page, mut bytes) = (Page::default(), 0);
+        let mut page = Page::default();
+        let mut bytes = 0;
         for message in messages {
             let message = message?;
             let is_full = page.messages.len() >= limit.min(HISTORY_MAX) || bytes >= PAGE_BYTES;
@@ -110,7 +111,8 @@ impl Reader {
         limit: usize,
         up_to: &VersionVector,
     ) -> Result<Page, StoreError> {
-        let (mut messages, mut more) = (Vec::new(), false);
+        let mut messages = Vec::new();
+        let mut more = false;
         for room in rooms {
             let page = self.page_of_room(room, direction, limit, up_to)?;
             messages.extend(page.messages);

@@ -61,7 +61,8 @@ impl Reader {
         let mut select = self.conn().prepare_cached(
             "SELECT max(ts) FROM reactions WHERE uid = ?1 AND nonce = ?2 AND emoji = ?3 AND by = ?4 AND active",
         )?;
-        let (uid, nonce) = (id.uid(), id.nonce());
+        let uid = id.uid();
+        let nonce = id.nonce();
         let ts: Option<i64> = select
             .query_row((uid.as_str(), nonce.as_str(), emoji, by.as_str()), |row| {
                 row.get(0)
@@ -78,7 +79,8 @@ impl Reader {
         let mut select = self.conn().prepare_cached(
             "SELECT by, name FROM reactions WHERE uid = ?1 AND nonce = ?2 AND emoji = ?3 AND active ORDER BY ts",
         )?;
-        let (uid, nonce) = (id.uid(), id.nonce());
+        let uid = id.uid();
+        let nonce = id.nonce();
         let users = select.query_and_then((uid.as_str(), nonce.as_str(), emoji), |row| {
             let uid = Uid::parse(&row.get::<_, String>(0)?);
             let name = UserName::from_stored(&row.get::<_, String>(1)?);

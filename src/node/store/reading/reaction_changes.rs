@@ -22,10 +22,8 @@ impl Reader {
         )?;
         let changes =
             select.query_and_then((id.as_str(), by.as_str(), kind::REACT, emoji), |row| {
-                let (origin, seq) = (
-                    self.origin(row.get(0)?)?,
-                    row.get::<_, i64>(1)?.unsigned_abs(),
-                );
+                let origin = self.origin(row.get(0)?)?;
+                let seq = row.get::<_, i64>(1)?.unsigned_abs();
                 Ok((EventPosition { origin, seq }, row.get(2)?))
             })?;
         changes.collect()

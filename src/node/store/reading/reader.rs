@@ -262,7 +262,8 @@ impl Reader {
         &self,
         id: &MessageId,
     ) -> Result<Option<MessagePosition>, StoreError> {
-        let (uid, nonce) = (id.uid(), id.nonce());
+        let uid = id.uid();
+        let nonce = id.nonce();
         self.message_positions
             .position_for_reader(&self.conn, uid.as_str(), nonce.as_str())
     }
@@ -319,7 +320,8 @@ impl Reader {
         if events.len() != count {
             return Ok(format!("{} of {count} events", events.len()));
         }
-        let (mut hasher, mut expired) = (blake3::Hasher::new(), blake3::Hasher::new());
+        let mut hasher = blake3::Hasher::new();
+        let mut expired = blake3::Hasher::new();
         for event in events {
             if event.body.is_tombstone() {
                 expired.update(&event.seq.to_le_bytes());

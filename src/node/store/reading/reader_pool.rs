@@ -128,7 +128,8 @@ mod tests {
         pool.permits.forget_permits(READERS_MAX);
         let order = Arc::new(Mutex::new(String::new()));
         let read = |kind| {
-            let (pool, order) = (Arc::clone(&pool), Arc::clone(&order));
+            let pool = Arc::clone(&pool);
+            let order = Arc::clone(&order);
             let note = move |_: &Reader| {
                 lock(&order).push(kind);
                 Ok(())

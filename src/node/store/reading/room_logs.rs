@@ -48,8 +48,8 @@ impl Reader {
                     ..RoomLogs::default()
                 };
             }
-            (cache.held, cache.grown) =
-                (Arc::clone(held), self.by_oid(&held.beyond(&cache.known))?);
+            cache.grown = self.by_oid(&held.beyond(&cache.known))?;
+            cache.held = Arc::clone(held);
         }
         if !cache.known.is_empty() && !cache.rooms.contains_key(&rid) {
             if cache.entries >= ENTRIES_MAX {
@@ -86,7 +86,8 @@ impl Reader {
             "SELECT oid, seq FROM events INDEXED BY events_by_room
              WHERE rid = ?1 AND oid < ?2 ORDER BY oid DESC, seq DESC LIMIT 1",
         )?;
-        let (mut ends, mut before) = (Vec::new(), Oid::MAX);
+        let mut ends = Vec::new();
+        let mut before = Oid::MAX;
         while let Some((oid, seq)) = select
             .query_row((rid, before), |row| <(Oid, i64)>::try_from(row))
             .optional()?

@@ -82,7 +82,8 @@ impl Chat {
 
     /// Returns two new words, and a text with them.
     fn new_text(&mut self, is_foreign: bool) -> ([String; 2], Text) {
-        let (stem, other) = (self.random_word(), self.random_word());
+        let stem = self.random_word();
+        let other = self.random_word();
         // A word that differs from the one before it only in its last letter becomes a whole key of a page.
         let mut text = format!("we all say {stem}a {stem}b {other}");
         if is_foreign {
@@ -131,7 +132,8 @@ impl Chat {
     }
 
     async fn edit(&mut self, at: usize) {
-        let ((words, text), id) = (self.new_text(false), self.messages[at].id.clone());
+        let (words, text) = self.new_text(false);
+        let id = self.messages[at].id.clone();
         self.obsolete
             .extend(std::mem::replace(&mut self.messages[at].words, words));
         self.submit(vec![Body::Edit { id, text }]).await;

@@ -140,7 +140,8 @@ fn try_open(path: &Path, log: &Reader) -> Result<Connection, IndexError> {
     let conn = open(path, WRITER_CACHE_KIB)?;
     // Reading these pragmas fails if the file is not a database, so read them before anything modifies the file.
     let number = |name: &str| conn.pragma_query_value(None, name, |row| row.get::<_, i64>(0));
-    let (version, application) = (number("user_version")?, number("application_id")?);
+    let version = number("user_version")?;
+    let application = number("application_id")?;
     let tables: i64 = conn.query_row("SELECT count(*) FROM sqlite_schema", [], |row| row.get(0))?;
     conn.pragma_update(None, "journal_mode", "WAL")?;
     // A power cut may lose the newest changes but never corrupts the index. The indexing thread then adds the lost part
@@ -149,10 +150,8 @@ fn try_open(path: &Path, log: &Reader) -> Result<Connection, IndexError> {
     conn.pragma_update(None, "secure_delete", true)?;
     if tables == 0 {
         let prefixes = PREFIX_CHARS.map(|chars| chars.to_string()).join(" ");
-        let (tables, removed) = (
-            TABLES.replace("{PREFIX_CHARS}", &prefixes),
-            log.removed_count()?,
-        );
+        let tables = TABLES.replace("{PREFIX_CHARS}", &prefixes);
+        let removed = log.removed_count()?;
         conn.execute_batch(&format!(
             "BEGIN IMMEDIATE; {tables} INSERT INTO state VALUES ({removed}, FALSE);
              PRAGMA application_id = {APPLICATION_ID}; PRAGMA user_version = {INDEX_VERSION}; COMMIT;"

@@ -268,12 +268,11 @@ fn write_batch(
     batch: &IndexBatch,
     terms: &mut HashSet<String>,
 ) -> Result<(), IndexError> {
-    let (mut obsolete, mut new) = (Vec::new(), Vec::new());
+    let mut obsolete = Vec::new();
+    let mut new = Vec::new();
     for (place, doc) in &batch.docs {
-        let (stored, words) = (
-            stored_doc(conn, *place)?,
-            doc.as_ref().map(|doc| &doc.words),
-        );
+        let stored = stored_doc(conn, *place)?;
+        let words = doc.as_ref().map(|doc| &doc.words);
         if stored.as_ref().map(|(_, words)| words) != words {
             obsolete.extend(stored);
             new.extend(words.map(|words| (*place, words)));

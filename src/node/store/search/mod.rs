@@ -301,10 +301,14 @@ impl SearchState {
     fn follow_log(self: &Arc<Self>) -> Result<(), IndexError> {
         let log = Reader::new(schema::open_reader(&self.log)?);
         let mut index = Index::open(&self.path, &log)?;
-        let (mut wipe_from, mut backlog) = (Instant::now(), Backlog::new(Instant::now()));
-        let (mut step, mut indexed_events, opened_at) = (Step::Behind, 0, Instant::now());
+        let mut wipe_from = Instant::now();
+        let mut backlog = Backlog::new(Instant::now());
+        let mut step = Step::Behind;
+        let mut indexed_events = 0;
+        let opened_at = Instant::now();
         loop {
-            let (seen, began) = (self.shared.events.load(Ordering::Relaxed), Instant::now());
+            let seen = self.shared.events.load(Ordering::Relaxed);
+            let began = Instant::now();
             let (is_wanted, may_have_removed) = {
                 let mut told = lock(&self.signals);
                 if told.stop || told.outdated {
@@ -330,7 +334,8 @@ impl SearchState {
                 || (may_have_removed && index.has_removed_messages(&log)?);
             if is_due {
                 step = self.index_next(&mut index, &log)?;
-                (indexed_events, backlog) = (seen, Backlog::new(began));
+                indexed_events = seen;
+                backlog = Backlog::new(began);
             }
             let is_wipe_due = began >= wipe_from && index.file.needs_wipe()?;
             if is_wipe_due {

@@ -34,7 +34,8 @@ impl Backlog {
             self.began = now;
         }
         if self.events != events {
-            (self.events, self.grew) = (events, now);
+            self.events = events;
+            self.grew = now;
         }
         events > 0
             && (events >= WAITING_MAX || now >= self.grew + QUIET || now >= self.began + WAIT_MAX)

@@ -31,7 +31,8 @@ struct SearchTestStore {
 
 impl SearchTestStore {
     fn start(node: &str) -> SearchTestStore {
-        let (dir, marks_dir) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let dir = tempfile::tempdir().unwrap();
+        let marks_dir = tempfile::tempdir().unwrap();
         let clock = Arc::new(ManualClock::at(START));
         let (store, commits) = open(&dir, &marks_dir, node, &clock);
         SearchTestStore {
@@ -134,7 +135,8 @@ fn message_body(text: &str) -> Body {
 }
 
 fn edit_body(id: &MessageId, text: &str) -> Body {
-    let (id, text) = (id.clone(), Text::parse(text).unwrap());
+    let id = id.clone();
+    let text = Text::parse(text).unwrap();
     Body::Edit { id, text }
 }
 
@@ -200,7 +202,8 @@ async fn search_finds_words_phrases_prefixes_and_writers_with_the_newest_first()
 #[tokio::test]
 async fn search_finds_the_new_text_of_edited_messages_and_no_deleted_ones() {
     let mut node = SearchTestStore::start("n1");
-    let (one, two) = (node.send("red apple").await, node.send("red pear").await);
+    let one = node.send("red apple").await;
+    let two = node.send("red pear").await;
     assert_eq!(node.find("red").await, ["red pear", "red apple"]);
     node.submit(room("lobby"), ALICE, edit_body(&one, "green apple"))
         .await;
@@ -231,7 +234,8 @@ async fn a_rebuilt_index_contains_only_the_latest_text_of_an_edited_message() {
 
 #[tokio::test]
 async fn a_message_accepted_by_two_nodes_is_found_once_at_its_earlier_position() {
-    let (mut one, mut two) = (SearchTestStore::start("n1"), SearchTestStore::start("n2"));
+    let mut one = SearchTestStore::start("n1");
+    let mut two = SearchTestStore::start("n2");
     let first = one
         .submit(room("lobby"), ALICE, message_body("said twice"))
         .await;
@@ -257,7 +261,8 @@ async fn a_message_accepted_by_two_nodes_is_found_once_at_its_earlier_position()
 
 #[tokio::test]
 async fn search_finds_late_messages_and_edits_that_arrived_before_their_message() {
-    let (mut one, mut two) = (SearchTestStore::start("n1"), SearchTestStore::start("n2"));
+    let mut one = SearchTestStore::start("n1");
+    let mut two = SearchTestStore::start("n2");
     let id = one.send("early words").await;
     two.clock.advance_us(60_000_000);
     two.store.ingest(one.log()).await.unwrap();
@@ -285,7 +290,9 @@ async fn search_finds_late_messages_and_edits_that_arrived_before_their_message(
 #[tokio::test]
 async fn search_covers_only_rooms_that_the_user_may_read() {
     let mut node = SearchTestStore::start("n1");
-    let (alice, bob, carol) = (uid(ALICE), uid(BOB), uid("cccc4444"));
+    let alice = uid(ALICE);
+    let bob = uid(BOB);
+    let carol = uid("cccc4444");
     node.send("secret of the lobby").await;
     node.submit(room("ops"), ALICE, message_body("secret of ops"))
         .await;

@@ -168,7 +168,8 @@ impl Log {
     }
 
     fn delete_mark(&self, name: &MarkName, rid: Rid) -> Result<(), StoreError> {
-        let (conn, key) = (&self.conn, name.key.as_str());
+        let conn = &self.conn;
+        let key = name.key.as_str();
         for dummy in name.follower().into_iter().chain([name.dummy()]) {
             conn.prepare_cached("DELETE FROM soft_reads WHERE uid = ?1 AND rid = ?2")?
                 .execute((dummy.as_str(), rid))?;

@@ -43,7 +43,8 @@ impl Reader {
         sent: &VersionVector,
         logs: &HeldLogs,
     ) -> Result<VersionVector, StoreError> {
-        let (unread, mut new) = (self.unread_logs(uid, room, logs)?.0, VersionVector::new());
+        let unread = self.unread_logs(uid, room, logs)?.0;
+        let mut new = VersionVector::new();
         if logs.retirement.is_stored {
             let read = self.read_until_next_unread(
                 room,
@@ -90,7 +91,8 @@ impl Reader {
         if stored.is_empty() || logs.are_few() {
             return Ok(stored);
         }
-        let (rid, retirement) = (self.rid(room)?, &logs.retirement);
+        let rid = self.rid(room)?;
+        let retirement = &logs.retirement;
         let recent = retirement.logs_since(&logs.held, retirement.horizon().minus(NAMED_FOR_DAYS));
         let read = self.read_until_next_unread(
             room,

@@ -49,7 +49,8 @@ impl Log {
         &mut self,
         rows: impl IntoIterator<Item = SoftRow>,
     ) -> Result<Vec<SoftRow>, StoreError> {
-        let (mut news, mut rev) = (Vec::new(), self.soft_rev);
+        let mut news = Vec::new();
+        let mut rev = self.soft_rev;
         for row in rows {
             let changed = match row {
                 SoftRow::Room { room } => self.merge_room(room)?,
@@ -245,7 +246,8 @@ impl Reader {
         uid: &Uid,
         room: &RoomKey,
     ) -> Result<(VersionVector, Switch), StoreError> {
-        let (mut marker, mut own) = (VersionVector::new(), Switch::default());
+        let mut marker = VersionVector::new();
+        let mut own = Switch::default();
         self.visit_marker_rows(uid, room, |origin, seq| {
             match origin == *register::OWN_ROOMS {
                 true => own = Switch::from_count(seq),
@@ -270,7 +272,8 @@ impl Reader {
              FROM soft_reads r INDEXED BY readers WHERE rid = ?1 AND uid > ?2 AND length(uid) < 26 ORDER BY uid LIMIT 1",
         )?;
         // The dummy users of marks begin with a zero, and no user does.
-        let (rid, mut after) = (self.rid(room)?, after.max("1").to_owned());
+        let rid = self.rid(room)?;
+        let mut after = after.max("1").to_owned();
         while let Some((uid, count)) = select
             .query_row((rid, &after, own), |row| {
                 <(String, Option<i64>)>::try_from(row)
@@ -289,7 +292,8 @@ impl Reader {
         let mut select = self.conn().prepare_cached(
             "SELECT rid FROM soft_reads WHERE uid = ?1 AND rid > ?2 ORDER BY rid LIMIT 1",
         )?;
-        let (mut rooms, mut after) = (Vec::new(), i64::MIN);
+        let mut rooms = Vec::new();
+        let mut after = i64::MIN;
         while let Some(rid) = select
             .query_row((uid.as_str(), after), |row| row.get(0))
             .optional()?

@@ -31,7 +31,8 @@ impl IndexCursor {
         mut index: impl FnMut(Oid, i64) -> Result<(), StoreError>,
     ) -> Result<(), StoreError> {
         for oid in all_oids(&log.conn)? {
-            let (cursor, last) = (meta_number(&log.conn, &self.key(oid))?, log.last_seq(oid));
+            let cursor = meta_number(&log.conn, &self.key(oid))?;
+            let last = log.last_seq(oid);
             if cursor != last {
                 index(oid, cursor)?;
                 set_meta_number(&log.conn, &self.key(oid), last)?;

@@ -122,7 +122,8 @@ impl Log {
 
     fn room_and_time(&self, message: &str) -> Result<Option<(Rid, i64)>, StoreError> {
         let id = MessageId::parse(message).map_err(StoreError::damaged("a target"))?;
-        let (uid, nonce) = (id.uid(), id.nonce());
+        let uid = id.uid();
+        let nonce = id.nonce();
         let found = self
             .message_positions
             .position(&self.conn, uid.as_str(), nonce.as_str())?;
@@ -168,7 +169,8 @@ impl Reader {
         let mut select = self.conn().prepare_cached(
             "SELECT ts FROM mentions WHERE word = ?1 AND rid = ?2 AND ts >= ?3 AND ts < ?4 ORDER BY ts DESC LIMIT ?5",
         )?;
-        let (rid, mut times) = (self.rid(room)?, BTreeSet::new());
+        let rid = self.rid(room)?;
+        let mut times = BTreeSet::new();
         for word in words {
             let wanted = (hash(word), rid, time.start.0, time.end.0, FOUND_MAX as i64);
             let found = select.query_map(wanted, |row| row.get(0).map(Ts))?;

@@ -185,7 +185,8 @@ impl MessagePositions {
         uid: &str,
         nonce: &str,
     ) -> Result<Option<MessagePosition>, StoreError> {
-        let (mut state, key) = (self.state.borrow_mut(), message_key(uid, nonce));
+        let mut state = self.state.borrow_mut();
+        let key = message_key(uid, nonce);
         if let Some(standing) = unless_expired(conn, state.recent.get(&key).copied())? {
             return Ok(Some(standing));
         }
@@ -268,7 +269,8 @@ impl PositionCache {
             let position = StoredPosition::read(row, 3)?;
             if row.get::<_, Option<Rid>>(6)?.is_some() {
                 let column = |at| row.get_ref(at)?.as_str().map_err(rusqlite::Error::from);
-                let (id, rid) = (message_key(column(0)?, column(1)?), row.get(2)?);
+                let id = message_key(column(0)?, column(1)?);
+                let rid = row.get(2)?;
                 self.recent.insert(id, MessagePosition { rid, position });
             }
             *seen = position.seq;

@@ -230,7 +230,8 @@ fn check_or_create(conn: &Connection, path: &Path) -> Result<(), StoreError> {
                 Some(_) | None => error.into(),
             })
     };
-    let (version, application) = (number("user_version")?, number("application_id")?);
+    let version = number("user_version")?;
+    let application = number("application_id")?;
     let tables: i64 = conn.query_row("SELECT count(*) FROM sqlite_schema", [], |row| row.get(0))?;
     if version > NEWEST_VERSION {
         return Err(StoreError::Newer {

@@ -19,7 +19,9 @@ async fn store_after(damage: &str) -> TestStore {
 
 /// Returns the texts that a webhook gets, and the number of skipped events.
 fn replayed(store: &Store) -> (Vec<String>, u64) {
-    let (mut since, mut messages, mut skipped) = (VersionVector::new(), Vec::new(), 0);
+    let mut since = VersionVector::new();
+    let mut messages = Vec::new();
+    let mut skipped = 0;
     loop {
         let read = store.read_blocking(|it| it.replay_readable(&lobby(), &since, &store.held()));
         let (replay, unreadable) = read.unwrap();
@@ -28,7 +30,8 @@ fn replayed(store: &Store) -> (Vec<String>, u64) {
                 messages.push(message);
             }
         }
-        (since, skipped) = (replay.since, skipped + unreadable);
+        since = replay.since;
+        skipped = skipped + unreadable;
         if !replay.more {
             return (texts(&messages), skipped);
         }

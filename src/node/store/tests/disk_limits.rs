@@ -138,7 +138,8 @@ async fn the_write_ahead_log_stays_bounded_while_somebody_reads_all_the_time() {
     let drain = tokio::spawn(async move { while commits.next().await.is_some() {} });
     let done = Arc::new(std::sync::atomic::AtomicBool::new(false));
     let reading = {
-        let (store, done) = (store.clone(), done.clone());
+        let store = store.clone();
+        let done = done.clone();
         tokio::task::spawn_blocking(move || {
             let mut reads = 0u32;
             while !done.load(std::sync::atomic::Ordering::Relaxed) {

@@ -183,7 +183,8 @@ async fn a_text_that_two_nodes_have_accepted_leaves_both_events() {
 
 #[tokio::test]
 async fn nodes_agree_when_a_repeated_edit_falls_back_behind_an_erased_one() {
-    let (mut one, mut two) = (TestStore::start("n1"), TestStore::start("n2"));
+    let mut one = TestStore::start("n1");
+    let mut two = TestStore::start("n2");
     let message = one.say(ALICE, "1", "first").await;
     two.store.ingest(one.log()).await.unwrap();
     one.act(ALICE, "laptop", edit_body(&message, "from the laptop"))
@@ -213,7 +214,8 @@ async fn a_node_that_fetches_erased_events_ends_equal_and_one_that_erases_nothin
     node.act(ALICE, "e1", edit_body(&message, "obsolete too"))
         .await;
     node.act(ALICE, "e2", edit_body(&message, "final")).await;
-    let (old, new) = (TestStore::start("n2"), TestStore::start("n3"));
+    let old = TestStore::start("n2");
+    let new = TestStore::start("n3");
     old.store.ingest(node.log()).await.unwrap();
     node.erase(&[]).await;
 

@@ -5,7 +5,8 @@ use super::*;
 impl TestStore {
     /// Lets everything expire that was written so far, and returns the number of events that lose their content.
     async fn expire_until_now(&self, room: Option<RoomKey>) -> usize {
-        let (cutoff, mut events) = (Ts(self.clock.now().0 + 1), 0);
+        let cutoff = Ts(self.clock.now().0 + 1);
+        let mut events = 0;
         loop {
             let expired = self.store.expire(room.clone(), cutoff).await.unwrap();
             events += expired.events;
@@ -131,7 +132,8 @@ async fn a_new_node_gets_the_log_without_the_expired_messages_and_has_the_same_h
 
 #[tokio::test]
 async fn an_old_message_that_arrives_late_expires_too() {
-    let (mut one, two) = (TestStore::start("n1"), TestStore::start("n2"));
+    let mut one = TestStore::start("n1");
+    let two = TestStore::start("n2");
     one.send("written during a partition").await;
     two.clock.advance_us(1_000_000);
     assert_eq!(two.expire_until_now(Some(lobby())).await, 0);
@@ -151,11 +153,13 @@ async fn an_expired_message_can_be_stored_again() {
 
 #[tokio::test]
 async fn a_moved_message_expires_with_the_copy_in_its_former_room() {
-    let (mut one, two) = (TestStore::start("n1"), TestStore::start("n2"));
+    let mut one = TestStore::start("n1");
+    let two = TestStore::start("n2");
     let message = new_event(ALICE, "1", message_body("secret"));
     one.submit(message).await.unwrap();
     let mut moved = Event::clone(&one.log()[0]);
-    (moved.origin, moved.room) = (two.store.origin(), ops());
+    moved.origin = two.store.origin();
+    moved.room = ops();
     moved.ts = Ts(moved.ts.0 - 1);
     one.store.ingest(vec![Arc::new(moved)]).await.unwrap();
     assert_eq!(one.expire_until_now(Some(ops())).await, 2);

@@ -25,7 +25,8 @@ fn followed_rows(root: &WriteReceipt) -> Vec<SoftRow> {
 #[tokio::test]
 async fn marks_expire_with_their_message_even_if_a_peer_sends_them_again() {
     let mut node = TestStore::start("n1");
-    let (old, new) = (node.send("old").await, node.send("new").await);
+    let old = node.send("old").await;
+    let new = node.send("new").await;
     node.store.merge_soft(saved_rows(&new, None)).await.unwrap();
     let kept = node.row_count("soft_reads");
     for _ in 0..2 {

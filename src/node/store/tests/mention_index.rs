@@ -7,7 +7,8 @@ use super::*;
 impl TestStore {
     /// Returns the texts in the lobby that the index offers for a name.
     fn mentioning(&self, name: &str) -> Vec<String> {
-        let (mut texts, words) = (Vec::new(), [name.to_owned()]);
+        let mut texts = Vec::new();
+        let words = [name.to_owned()];
         let rooms = self.store.read_blocking(|reader| {
             reader.scan_mentions(&lobby(), Ts(0)..Ts(i64::MAX), &words, |message| {
                 texts.push(message.text.to_owned());

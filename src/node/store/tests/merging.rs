@@ -59,7 +59,8 @@ async fn events_from_a_peer_are_stored_like_the_nodes_own() {
 
 #[tokio::test]
 async fn the_callback_for_ingested_events_runs_after_their_commit() {
-    let (mut one, two) = (TestStore::start("n1"), TestStore::start("n2"));
+    let mut one = TestStore::start("n1");
+    let two = TestStore::start("n2");
     one.send("hello").await;
     let (tell, told) = tokio::sync::oneshot::channel();
     let held = two.store.clone();
@@ -170,7 +171,8 @@ async fn edits_and_reactions_wait_for_their_message_to_arrive() {
 #[tokio::test]
 async fn clients_get_edits_and_deletions_of_messages_that_the_node_lacks() {
     let mut node = TestStore::start("n1");
-    let (edited_id, deleted_id) = (id(BOB, "n"), id(BOB, "m"));
+    let edited_id = id(BOB, "n");
+    let deleted_id = id(BOB, "m");
     let shown = node
         .ingest(vec![
             event(2, 1, 200, BOB, "e1", edit_body(&edited_id, "first")),
@@ -215,7 +217,8 @@ async fn clients_get_edits_and_deletions_of_messages_that_the_node_lacks() {
     );
     // A client that reconnects receives the final state page by page, and only once.
     let held = node.store.held();
-    let (mut since, mut paged) = (VersionVector::new(), Vec::new());
+    let mut since = VersionVector::new();
+    let mut paged = Vec::new();
     loop {
         let page = node
             .store
@@ -254,7 +257,8 @@ async fn a_page_contains_a_message_or_its_early_edit_but_never_both() {
         let page = node.store.read_blocking(read).unwrap();
         (page.messages.len(), page.updates.len())
     };
-    let (nothing, all) = (VersionVector::new(), node.store.held());
+    let nothing = VersionVector::new();
+    let all = node.store.held();
     assert_eq!(page(&nothing, &shown), (0, 1));
     assert_eq!(page(&nothing, &all), (1, 0));
     assert_eq!(page(&shown, &all), (1, 0));
@@ -429,7 +433,8 @@ fn logs(acts: &[Action]) -> Vec<Vec<Arc<Event>>> {
                 topic: format!("topic {}", act.gap),
             },
         };
-        let (seq, nonce) = (log.len() as u64 + 1, act.nonce.to_string());
+        let seq = log.len() as u64 + 1;
+        let nonce = act.nonce.to_string();
         let mut event = event(act.node, seq, ts, user(act.by), &nonce, body);
         if act.gap == 3 && act.what < 2 {
             // Sometimes a client reuses the nonce of an earlier write in another room. The store must treat the two
@@ -455,7 +460,8 @@ pub(super) fn interleaved(
         }
         // Each element of `picks` selects the log that supplies the next event. The loop cycles through `picks`, and
         // shifts the selection by one log in each round, so that every log is eventually used up.
-        let (round, at) = (turn / picks.len(), turn % picks.len());
+        let round = turn / picks.len();
+        let at = turn % picks.len();
         let at = (picks[at].index(logs.len()) + round) % logs.len();
         if next[at] < logs[at].len() {
             all.push(logs[at][next[at]].clone());
@@ -479,7 +485,8 @@ proptest! {
         let logs = logs(&acts);
         let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
         let dumps = runtime.block_on(async {
-            let (a, b) = (TestStore::start("a"), TestStore::start("b"));
+            let a = TestStore::start("a");
+            let b = TestStore::start("b");
             a.store.ingest(interleaved(&logs, &one)).await.unwrap();
             for some in interleaved(&logs, &other).chunks(batch) {
                 b.store.ingest(some.to_vec()).await.unwrap();

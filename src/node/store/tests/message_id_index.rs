@@ -56,7 +56,8 @@ fn messages_are_found_before_and_after_their_positions_reach_the_table() {
     let disk = SimulatedDisk::new();
     let mut running = start(&disk);
     let reader = disk.reader();
-    let (mut places, mut seen) = (Vec::new(), Vec::new());
+    let mut places = Vec::new();
+    let mut seen = Vec::new();
     for n in 0..40 {
         places.push(store_message(&mut running, n));
         seen.push(running.unflushed_positions());
@@ -76,7 +77,8 @@ fn messages_are_found_after_a_kill_between_two_writes_to_the_table() {
     let disk = SimulatedDisk::new();
     let mut running = start(&disk);
     let reader = disk.reader();
-    let (mut places, mut kills) = (Vec::new(), 0);
+    let mut places = Vec::new();
+    let mut kills = 0;
     for n in 0..60 {
         places.push(store_message(&mut running, n));
         if running.unflushed_positions().1 && n % 3 == 0 {
@@ -108,7 +110,8 @@ fn positions_are_written_to_the_table_again_after_a_failed_commit() {
     let disk = SimulatedDisk::new();
     let mut running = start(&disk);
     let reader = disk.reader();
-    let (mut places, mut vain) = (Vec::new(), 0);
+    let mut places = Vec::new();
+    let mut vain = 0;
     for n in 0..60 {
         if running.unflushed_positions().0 >= 5 {
             vain += 1;

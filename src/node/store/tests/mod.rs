@@ -66,7 +66,8 @@ impl TestStore {
     /// Closes the store cleanly and opens it again.
     async fn restart(self, node: &str) -> TestStore {
         self.store.close().await;
-        let (dir, marks) = (self.dir.path(), self.marks_dir.path());
+        let dir = self.dir.path();
+        let marks = self.marks_dir.path();
         let (store, commits) = Store::open(dir, marks, node, self.clock.clone()).unwrap();
         TestStore {
             store,

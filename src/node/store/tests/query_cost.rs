@@ -69,7 +69,8 @@ async fn joining_a_long_room_costs_what_fifty_messages_cost() {
         event.room = RoomKey::Room(RoomName::parse("short").unwrap());
         node.submit(event).await.unwrap();
     }
-    let (long, short) = (join_cost(&node, "lobby"), join_cost(&node, "short"));
+    let long = join_cost(&node, "lobby");
+    let short = join_cost(&node, "short");
     assert!(
         short > 51 && long <= short + short / 10,
         "{long} steps, and {short} of a short room"

@@ -425,8 +425,10 @@ async fn pages_of_two_rooms_together_leave_out_nothing_and_repeat_nothing() {
     let held = node.store.held();
     let expected: Vec<String> = (0..40).map(|n| n.to_string()).collect();
     for limit in [1, 7, 39, 40, 200] {
-        let (mut back, mut end) = (Vec::new(), Ts(i64::MAX));
-        let (mut forth, mut start) = (Vec::new(), Ts(0));
+        let mut back = Vec::new();
+        let mut end = Ts(i64::MAX);
+        let mut forth = Vec::new();
+        let mut start = Ts(0);
         for is_last in (0..40).map(|page| (page + 1) * limit >= 40) {
             let read = |reader: &Reader| {
                 Ok((
@@ -436,7 +438,8 @@ async fn pages_of_two_rooms_together_leave_out_nothing_and_repeat_nothing() {
             };
             let (before, after) = node.store.read_blocking(read).unwrap();
             assert_eq!((before.more, after.more), (!is_last, !is_last));
-            (end, start) = (before.messages[0].ts, after.messages.last().unwrap().ts);
+            end = before.messages[0].ts;
+            start = after.messages.last().unwrap().ts;
             back.splice(0..0, texts(&before.messages));
             forth.extend(texts(&after.messages));
             if is_last {
@@ -455,7 +458,8 @@ async fn missed_messages_of_two_rooms_come_in_one_sequence() {
     let mut node = TestStore::start("n1");
     let rooms = fill_two_rooms(&mut node, 200).await;
     let held = node.store.held();
-    let (mut since, mut found) = (VersionVector::new(), Vec::new());
+    let mut since = VersionVector::new();
+    let mut found = Vec::new();
     loop {
         let read = |reader: &Reader| reader.since(&rooms, &since, 30, &held);
         let page = node.store.read_blocking(read).unwrap();

@@ -22,7 +22,8 @@ impl TestStore {
 
 #[tokio::test]
 async fn logs_that_are_read_need_no_query_and_a_late_message_in_an_old_log_is_unread() {
-    let (mut node, mut cut_off) = (TestStore::start("n1"), TestStore::start("n2"));
+    let mut node = TestStore::start("n1");
+    let mut cut_off = TestStore::start("n2");
     let early = cut_off.send("before the cut").await.place;
     node.store.ingest(cut_off.log()).await.unwrap();
     let late = cut_off.send("during the cut").await.place;

@@ -37,7 +37,8 @@ fn logs(acts: &[Action]) -> Vec<Vec<Arc<Event>>> {
     for act in acts {
         let log = &mut logs[usize::from(act.node)];
         let ts = log.last().map_or(0, |last| last.ts.0 - START.0) + act.gap;
-        let (owner, target) = (user(act.target.0), act.target.1);
+        let owner = user(act.target.0);
+        let target = act.target.1;
         let to = id(owner, &target.to_string());
         let number = act.nonce;
         let (by, nonce, body) = match act.what {
@@ -126,7 +127,9 @@ proptest! {
         let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
         runtime.block_on(async {
             let mut node = TestStore::start("n9");
-            let (mut live, mut pages, mut joined) = (MessagesById::new(), MessagesById::new(), MessagesById::new());
+            let mut live = MessagesById::new();
+            let mut pages = MessagesById::new();
+            let mut joined = MessagesById::new();
             // The client `pages` fetches the first part of the events now, and the rest at the end of the test.
             let mut since = VersionVector::new();
             node.store.ingest(all[..cuts[0]].to_vec()).await.unwrap();

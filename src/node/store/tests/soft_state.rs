@@ -130,7 +130,8 @@ async fn a_read_marker_keeps_the_highest_position_for_each_origin() {
 
 #[tokio::test]
 async fn a_removed_room_returns_when_another_node_has_a_message_for_it() {
-    let (one, mut other) = (TestStore::start("n1"), TestStore::start("n2"));
+    let one = TestStore::start("n1");
+    let mut other = TestStore::start("n2");
     let listed = |node: &TestStore| {
         let rooms = node.store.read_blocking(Reader::rooms).unwrap();
         rooms.len()
@@ -180,7 +181,8 @@ proptest! {
         }
         let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
         let (one, other) = runtime.block_on(async {
-            let (a, b) = (TestStore::start("a"), TestStore::start("b"));
+            let a = TestStore::start("a");
+            let b = TestStore::start("b");
             a.merge(rows).await;
             b.merge(shuffled).await;
             // Store `b` sends everything to store `a`, which changes nothing there.
@@ -200,7 +202,8 @@ proptest! {
 #[tokio::test]
 async fn a_rollback_of_soft_rows_alone_makes_both_sides_fetch_everything() {
     let node = TestStore::start("n1");
-    let (origin, peer) = (node.store.origin(), Origin::parse("n2-0000").unwrap());
+    let origin = node.store.origin();
+    let peer = Origin::parse("n2-0000").unwrap();
     let saved = |node: &TestStore| node.store.read_blocking(Reader::peer_revisions).unwrap();
     node.merge(vec![read(ALICE, "n2-0000", 5)]).await;
     node.store

@@ -25,7 +25,8 @@ fn rooms() -> [RoomKey; 2] {
 fn logs(steps: &[Step]) -> [Vec<Arc<Event>>; 3] {
     let mut logs: [Vec<Arc<Event>>; 3] = Default::default();
     for (at, &(node, action, number, other)) in steps.iter().enumerate() {
-        let (id, text) = (message_id(number), format!("see @Name{}", other % 3));
+        let id = message_id(number);
+        let text = format!("see @Name{}", other % 3);
         let (nonce, body) = match action {
             0 => (format!("d{at}"), deletion_body(&id)),
             1 => (format!("e{at}"), edit_body(&id, &text)),
@@ -74,10 +75,8 @@ fn check_rooms(reader: &Reader, rooms: &[RoomKey]) -> Result<(), StoreError> {
         }
     }
     for message in &all {
-        let (root, thread) = (
-            walk_to_root(&all, message),
-            reader.thread(rooms, &message.id)?.unwrap(),
-        );
+        let root = walk_to_root(&all, message);
+        let thread = reader.thread(rooms, &message.id)?.unwrap();
         let replies =
             Vec::from_iter(all.iter().filter(|it| {
                 !it.deleted && it.id != root.id && walk_to_root(&all, it).id == root.id

@@ -79,7 +79,8 @@ impl ThreadIndexer<'_> {
 
     /// Takes out messages that have left their rooms. Their replies begin threads of their own.
     pub fn remove(&self, removed: &[(Rid, MessageId)]) -> Result<(), StoreError> {
-        let (mut orphans, mut rootless) = (Vec::new(), BTreeSet::new());
+        let mut orphans = Vec::new();
+        let mut rootless = BTreeSet::new();
         for (rid, id) in removed {
             if let Some(entry) = Entry::read(self.conn, id)? {
                 rootless.extend(rows::thread_with_root(self.conn, *rid, id)?);
@@ -155,7 +156,8 @@ impl ThreadIndexer<'_> {
     }
 
     fn entry(&self, message: &Logged, tid: Tid, is_root: bool) -> Result<Entry, StoreError> {
-        let (at, is_shown) = (message.place.position, !message.is_deleted);
+        let at = message.place.position;
+        let is_shown = !message.is_deleted;
         let mut participants = BTreeSet::new();
         if is_shown || is_root {
             participants.insert(message.id.uid().to_string());
@@ -189,7 +191,8 @@ impl ThreadIndexer<'_> {
             .query_row((place.position.oid, place.position.seq), |row| {
                 row.try_into()
             })?;
-        let (id, reply_to) = (id.clone(), target.map(parse_id).transpose()?);
+        let id = id.clone();
+        let reply_to = target.map(parse_id).transpose()?;
         Ok(Some(Logged {
             id,
             place,
@@ -219,7 +222,8 @@ impl Log {
 
     /// Indexes the events behind the cursors. Begins from nothing if an older program has removed messages.
     pub(in crate::store) fn index_missing_threads(&self) -> Result<(), StoreError> {
-        let (conn, threads) = (&self.conn, self.threads());
+        let conn = &self.conn;
+        let threads = self.threads();
         let next_removed = removed_messages::count(conn)? + 1;
         let is_new = meta_number(conn, REMOVED_KEY)? != next_removed;
         if is_new {

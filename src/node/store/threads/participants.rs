@@ -144,7 +144,8 @@ impl Reader {
             .map(|slot| self.interner().oid(self.conn(), slot))
             .transpose()?
             .flatten();
-        let (rid, mut threads) = (self.rid(room)?, Vec::new());
+        let rid = self.rid(room)?;
+        let mut threads = Vec::new();
         for who in participants {
             threads.extend(self.threads_from(
                 &select,

@@ -67,7 +67,8 @@ impl Reader {
         rooms: &[RoomKey],
         ids: &[MessageId],
     ) -> Result<Vec<(MessageId, Thread)>, StoreError> {
-        let (continuations, mut found) = (self.continuations(rooms)?, Vec::new());
+        let continuations = self.continuations(rooms)?;
+        let mut found = Vec::new();
         for id in ids {
             let first = match rooms {
                 [_] => self.indexed_part(rooms, id)?,
@@ -121,7 +122,8 @@ impl Reader {
                 seq: row.get::<_, i64>(4)? as Seq,
             })
         };
-        let (start, mut replies) = (time.start.0.max(thread.first.0 + 1), Vec::new());
+        let start = time.start.0.max(thread.first.0 + 1);
+        let mut replies = Vec::new();
         for tid in &thread.parts {
             for reply in select
                 .query_and_then((tid, start, time.end.0), read)?
@@ -272,7 +274,8 @@ impl Reader {
         let Some(place) = self.message_position(id)? else {
             return Ok(None);
         };
-        let (room, first) = (self.room(place.rid)?, Ts(place.position.ts));
+        let room = self.room(place.rid)?;
+        let first = Ts(place.position.ts);
         Ok(rooms.contains(&room).then(|| Thread {
             room,
             id: id.clone(),

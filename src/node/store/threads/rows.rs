@@ -42,7 +42,8 @@ impl Entry {
     }
 
     pub(super) fn insert(&self, conn: &Connection, id: &MessageId) -> Result<(), StoreError> {
-        let (tid, StoredPosition { ts, oid, seq }) = (self.tid, self.at);
+        let tid = self.tid;
+        let StoredPosition { ts, oid, seq } = self.at;
         conn.prepare_cached(
             "INSERT INTO thread_messages VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
         )?
@@ -72,7 +73,8 @@ impl Entry {
     }
 
     pub(super) fn delete(&self, conn: &Connection) -> Result<(), StoreError> {
-        let (tid, StoredPosition { ts, oid, .. }) = (self.tid, self.at);
+        let tid = self.tid;
+        let StoredPosition { ts, oid, .. } = self.at;
         conn.prepare_cached("DELETE FROM thread_messages WHERE tid = ?1 AND ts = ?2 AND oid = ?3")?
             .execute((tid, ts, oid))?;
         for who in self.participants.split_terminator(' ').map(fold_name) {
@@ -96,7 +98,8 @@ impl Entry {
                    (SELECT ts FROM thread_messages WHERE tid = ?1 AND is_shown ORDER BY ts DESC LIMIT 1)
                  FROM threads WHERE tid = ?1",
         )?.query_row([self.tid], |row| row.try_into())?;
-        let (first, last) = (first.unwrap_or(0), last.or(first).unwrap_or(0));
+        let last = last.or(first).unwrap_or(0);
+        let first = first.unwrap_or(0);
         let [shown, native] =
             [self.is_shown, self.is_native].map(|counts| sign * i64::from(counts));
         conn.prepare_cached("UPDATE threads SET first = ?2, last = ?3, shown = shown + ?4, native = native + ?5 WHERE tid = ?1")?

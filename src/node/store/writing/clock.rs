@@ -193,7 +193,8 @@ mod tests {
 
     #[test]
     fn nodes_that_were_set_back_together_keep_each_others_order() {
-        let (mut clock, hour_ago) = (HybridClock::default(), ahead(-3_600_000_000));
+        let mut clock = HybridClock::default();
+        let hour_ago = ahead(-3_600_000_000);
         clock.observe(NOW, NOW);
         clock.observe(ahead(5), hour_ago);
         assert_eq!(clock.next(hour_ago, None), ahead(6));

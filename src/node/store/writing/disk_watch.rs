@@ -108,7 +108,9 @@ mod tests {
 
     /// Runs transactions of so many seconds, one second apart. Returns each new state with its second.
     fn changes(transactions: &[(u64, bool)]) -> Vec<(u64, DiskState)> {
-        let (start, mut watch, mut states) = (Instant::now(), DiskWatch::default(), Vec::new());
+        let start = Instant::now();
+        let mut watch = DiskWatch::default();
+        let mut states = Vec::new();
         let at = |second| start + Duration::from_secs(second);
         let mut begin = 0;
         for (seconds, has_failed) in transactions {
@@ -173,7 +175,8 @@ mod tests {
 
     #[test]
     fn a_large_transaction_stalls_only_when_it_stops_making_progress() {
-        let (start, mut watch) = (Instant::now(), DiskWatch::default());
+        let start = Instant::now();
+        let mut watch = DiskWatch::default();
         let at = |second| start + Duration::from_secs(second);
         watch.begin(at(0));
         (1..=30).for_each(|second| watch.note_progress(at(second)));

@@ -58,7 +58,8 @@ impl Log {
             Some(None) => return Ok(Expired::default()),
             rid => rid.flatten(),
         };
-        let (mut expired, mut left) = (Vec::new(), BATCH_EVENTS_MAX);
+        let mut expired = Vec::new();
+        let mut left = BATCH_EVENTS_MAX;
         let mut messages = Vec::new();
         for oid in all_oids(&self.conn)? {
             let cursor = format!(
@@ -144,7 +145,8 @@ impl Log {
             return Ok(Vec::new());
         }
         let id = event.message_id()?;
-        let (uid, nonce) = (id.uid(), id.nonce());
+        let uid = id.uid();
+        let nonce = id.nonce();
         let key = (uid.as_str(), nonce.as_str());
         let message = self.message_positions.position(&self.conn, key.0, key.1)?;
         if message

@@ -249,7 +249,8 @@ impl Log {
         let mut rows = select.query([oid])?;
         let mut head = LogHead::default();
         while let Some(row) = rows.next()? {
-            let (seq, ts) = (row.get(0)?, row.get(1)?);
+            let seq = row.get(0)?;
+            let ts = row.get(1)?;
             if head.seq == 0 {
                 head = LogHead { seq, ts };
             }
@@ -303,7 +304,8 @@ impl Log {
         }
         let now = self.clock.now();
         let rid = self.interner.rid_or_new(&self.conn, &event.room)?;
-        let (oid, origin) = (self.own.0, self.own.1.clone());
+        let oid = self.own.0;
+        let origin = self.own.1.clone();
         let head = self.heads.get(&oid).copied().unwrap_or_default();
         self.follow_room(rid, event.after, now)?;
         let ts = self.hybrid_clock.next(now, event.after);
@@ -340,7 +342,8 @@ impl Log {
             .saturating_add(lead_us)
             .saturating_add(CLOCK_AHEAD_MAX_US);
         let sql = "SELECT ts FROM events WHERE rid = ?1 AND oid = ?2 ORDER BY seq DESC LIMIT 1";
-        let (mut select, mut times) = (self.conn.prepare_cached(sql)?, Vec::from_iter(after));
+        let mut select = self.conn.prepare_cached(sql)?;
+        let mut times = Vec::from_iter(after);
         for (oid, _) in self.heads.iter().filter(|(_, head)| head.ts > now.0) {
             let newest = select.query_row((rid, oid), |row| row.get(0));
             times.extend(newest.optional()?.map(Ts));
@@ -353,7 +356,8 @@ impl Log {
 
     /// If the client has sent this event before, returns the receipt of the event that was stored then.
     fn find_duplicate(&self, event: &NewEvent) -> Result<Option<WriteReceipt>, StoreError> {
-        let (uid, nonce) = (event.uid.as_str(), event.nonce.as_str());
+        let uid = event.uid.as_str();
+        let nonce = event.nonce.as_str();
         let is_message = matches!(event.body, Body::Message { .. });
         let place = if is_message {
             self.message_position(uid, nonce)?
@@ -391,7 +395,8 @@ impl Log {
             Body::Edit { id, .. } | Body::Delete { id } | Body::React { id, .. } => id,
             Body::Message { .. } | Body::Topic { .. } => return Ok(Ok(())),
         };
-        let (uid, nonce) = (id.uid(), id.nonce());
+        let uid = id.uid();
+        let nonce = id.nonce();
         let Some(standing) = self.message_position(uid.as_str(), nonce.as_str())? else {
             return Ok(Err(StoreError::NoSuchMessage));
         };
@@ -462,7 +467,8 @@ impl Log {
                 || (event.seq > head.seq as Seq && is_injected(InjectedFault::StoresAcrossGaps));
             let follows = next && event.ts.0 > head.ts;
             if next && !follows {
-                let (origin, seq) = (&event.origin, event.seq);
+                let origin = &event.origin;
+                let seq = event.seq;
                 tracing::error!(%origin, seq, "an event is not later than the one before it");
             }
             if !follows {

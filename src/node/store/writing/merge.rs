@@ -76,7 +76,8 @@ impl Merge<'_> {
         rid: Rid,
         before: Option<MessagePosition>,
     ) -> Result<Outcome, StoreError> {
-        let (uid, nonce) = (event.uid.as_str(), event.nonce.as_str());
+        let uid = event.uid.as_str();
+        let nonce = event.nonce.as_str();
         if let Some(standing) = before {
             let is_earlier = place.is_before(standing.position, self.conn, self.interner)?;
             if is_earlier == is_injected(InjectedFault::MergesByMaximum) {

@@ -61,7 +61,8 @@ impl Merge<'_> {
         place: StoredPosition,
         how: impl FnOnce(&mut MessageChanges, bool) -> bool,
     ) -> Result<bool, StoreError> {
-        let (uid, nonce) = (id.uid(), id.nonce());
+        let uid = id.uid();
+        let nonce = id.nonce();
         let mut row =
             message_changes(self.conn, uid.as_str(), nonce.as_str())?.unwrap_or(MessageChanges {
                 edit: None,
@@ -105,7 +106,8 @@ impl Merge<'_> {
         on: bool,
         place: StoredPosition,
     ) -> Result<bool, StoreError> {
-        let (uid, nonce) = (id.uid(), id.nonce());
+        let uid = id.uid();
+        let nonce = id.nonce();
         let counting = self
             .conn
             .prepare_cached(
@@ -171,7 +173,8 @@ impl Merge<'_> {
             }
             None => {
                 let id = MessageId::parse(target).map_err(StoreError::damaged("a target"))?;
-                let (uid, nonce) = (id.uid(), id.nonce());
+                let uid = id.uid();
+                let nonce = id.nonce();
                 for delete in [
                     "DELETE FROM changed WHERE uid = ?1 AND nonce = ?2",
                     "DELETE FROM reactions WHERE uid = ?1 AND nonce = ?2",

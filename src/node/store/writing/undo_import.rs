@@ -43,7 +43,8 @@ impl Log {
     }
 
     fn remove_message(&self, event: &OldEvent) -> Result<Vec<StoredPosition>, StoreError> {
-        let (rid, position) = (event.rid, event.position);
+        let rid = event.rid;
+        let position = event.position;
         if !is_in_timeline(&self.conn, MessagePosition { rid, position })? {
             // Another log has the copy that counts.
             return Ok(vec![position]);
@@ -57,7 +58,8 @@ impl Log {
 
     /// Lets the other updates of the message or of the topic count again.
     fn remove_update(&self, event: &OldEvent) -> Result<StoredPosition, StoreError> {
-        let (target, at) = (&event.message, event.position);
+        let target = &event.message;
+        let at = event.position;
         let has_counted = self
             .conn
             .prepare_cached("DELETE FROM updates WHERE target = ?1 AND oid = ?2 AND seq = ?3")?
@@ -79,8 +81,11 @@ impl Log {
     /// Returns whether the message of an edit is, or was, in the same log. It is mostly a few events before.
     fn follows_its_message(&self, edit: &OldEvent) -> Result<bool, StoreError> {
         let id = edit.message_id()?;
-        let (uid, nonce, at) = (id.uid(), id.nonce(), edit.position);
-        let (uid, nonce) = (uid.as_str(), nonce.as_str());
+        let uid = id.uid();
+        let nonce = id.nonce();
+        let at = edit.position;
+        let uid = uid.as_str();
+        let nonce = nonce.as_str();
         if self
             .message_positions
             .position(&self.conn, uid, nonce)?

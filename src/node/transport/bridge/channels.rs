@@ -233,7 +233,8 @@ impl BridgedChannel {
             .write(to),
             ChannelKind::Personal => {
                 for id in &self.members {
-                    let (id, held) = (*id, held.clone());
+                    let id = *id;
+                    let held = held.clone();
                     ToBridge::HeldDirect { id, held }.write(to);
                 }
             }
@@ -244,7 +245,9 @@ impl BridgedChannel {
     /// carry the room's events after the position `held`.
     pub fn write_handle(&self, held: &VersionVector, to: &mut Vec<u8>) {
         if let ChannelKind::Room { handle, name } = &self.kind {
-            let (handle, room, held) = (*handle, name.clone(), held.clone());
+            let handle = *handle;
+            let room = name.clone();
+            let held = held.clone();
             ToBridge::Handle { handle, room, held }.write(to);
         }
     }

@@ -85,7 +85,8 @@ async fn exchange_proofs(
     if hello.name.ends_with(TLS_MARK) {
         return Err(HandshakeError::TlsRemoved);
     }
-    let (gate, from) = (&shared.accounts.gate, socket.tcp().peer_addr()?.ip());
+    let gate = &shared.accounts.gate;
+    let from = socket.tcp().peer_addr()?.ip();
     if !gate.admits(
         &format!("the bridge at {from}"),
         Version::of_bridge(&hello.name),

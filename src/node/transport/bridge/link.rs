@@ -316,7 +316,8 @@ impl BridgeLink {
 
     /// Writes about `budget` bytes of pending frames from the rooms.
     pub(super) fn drain(&mut self, budget: usize) -> Drained {
-        let (output, heard) = (self.output.buffer(), &self.channels);
+        let output = self.output.buffer();
+        let heard = &self.channels;
         let mut lines = 0;
         let drained = self.subscriptions.drain(budget, |slot, line| {
             lines += heard.write(slot, line, output);

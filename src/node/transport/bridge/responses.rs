@@ -153,7 +153,8 @@ impl BridgeLink {
             return;
         }
         let mut cursor: Cursor = entry.cursor.clone();
-        let (heard, output) = (&self.channels, self.output.buffer());
+        let heard = &self.channels;
+        let output = self.output.buffer();
         let reach = channel.read(&mut cursor, usize::MAX, |line| {
             if lines == 0 {
                 return;

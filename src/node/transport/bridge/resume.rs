@@ -42,10 +42,8 @@ impl BridgeLink {
                 // Since the session entered the room on the other node, its user has been removed from the private
                 // room, or the room has become private and has a different name now.
                 let visible = self.shared.access().visible_channel(&room, &user.uid);
-                let (room, now) = (
-                    label.to_owned(),
-                    visible.and_then(|channel| channel.room_label()),
-                );
+                let room = label.to_owned();
+                let now = visible.and_then(|channel| channel.room_label());
                 let expelled = ServerFrame::Account(AccountAnswer::Expelled { room, now });
                 self.send_frame(*id, &expelled);
                 continue;
@@ -82,7 +80,8 @@ impl BridgeLink {
             // The link already reads this room for other sessions, perhaps beyond `held`. The `Gap` frame tells the
             // client to request the messages in between.
             if !misses_nothing {
-                let (room, since) = (label.to_owned(), self.shared.retirement().shorten(&held));
+                let room = label.to_owned();
+                let since = self.shared.retirement().shorten(&held);
                 self.send_frame(*id, &ServerFrame::Gap(Gap { room, since }));
             }
         }
@@ -148,7 +147,8 @@ impl BridgeLink {
         {
             ahead.is_replay_begun = true;
         }
-        let (output, heard) = (self.output.buffer(), &self.channels);
+        let output = self.output.buffer();
+        let heard = &self.channels;
         for line in &page.lines {
             self.shared
                 .metrics

@@ -81,7 +81,8 @@ mod tests {
     #[tokio::test]
     async fn a_session_woken_twice_is_queued_once_until_it_is_processed() {
         let ready = Arc::new(WakeQueue::default());
-        let (one, other) = (ready.register(1), ready.register(2));
+        let one = ready.register(1);
+        let other = ready.register(2);
         one.wake();
         one.wake();
         other.wake();

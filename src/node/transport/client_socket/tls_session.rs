@@ -156,7 +156,8 @@ impl TlsSession {
         if self.has_failed {
             return Err(io::ErrorKind::NotConnected.into());
         }
-        let (mut used, mut outcome) = (0, ReceiveOutcome::Open);
+        let mut used = 0;
+        let mut outcome = ReceiveOutcome::Open;
         loop {
             let rest = &mut records[used..];
             let UnbufferedStatus { discard, state } = self.connection.process_tls_records(rest);

@@ -26,8 +26,11 @@ impl Connection {
             return Drained::Full;
         }
         let budget = OUTPUT_BYTES_HIGH - self.output.len();
-        let (output, session) = (self.output.buffer(), &self.session);
-        let (start, mut lines, mut newest) = (output.len(), 0, None);
+        let output = self.output.buffer();
+        let session = &self.session;
+        let start = output.len();
+        let mut lines = 0;
+        let mut newest = None;
         let drained = self.subscriptions.drain(budget, |_, line| {
             let except = line.except.as_ref();
             if except.is_some_and(|except| session.is_except(except)) {
@@ -127,7 +130,8 @@ impl Connection {
     /// Writes a room's pending frames when the client joins the same room a second time. These frames are older than
     /// the response to the second `join`, so the client must get them first.
     fn drain_channel(&mut self, key: &ChannelKey) {
-        let (output, session) = (self.output.buffer(), &self.session);
+        let output = self.output.buffer();
+        let session = &self.session;
         let start = output.len();
         self.subscriptions.drain_channel(key, |line| {
             let except = line.except.as_ref();

@@ -16,7 +16,8 @@ impl Connection {
     pub(super) fn tell_fitness(&mut self) {
         if let Some(state) = self.untold_fitness() {
             self.session.told_fitness = Some(state);
-            let (body, re) = (ExtensionBody::Fitness { state }, None);
+            let body = ExtensionBody::Fitness { state };
+            let re = None;
             self.send_reply(Reply::Extension(Box::new(ExtensionFrame { body, re })));
         }
     }

@@ -146,7 +146,8 @@ async fn finish(mut connection: Connection, counted: CountedConnection) {
         let span = connection.session.span();
         return connection.shutdown().instrument(span).await;
     };
-    let (shared, address) = (Arc::clone(&connection.shared), connection.session.address());
+    let shared = Arc::clone(&connection.shared);
+    let address = connection.session.address();
     let Some(socket) = connection.into_socket().await else {
         return;
     };

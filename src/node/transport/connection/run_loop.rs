@@ -192,7 +192,8 @@ impl Connection {
     /// handshake fails.
     async fn start_tls(&mut self) -> bool {
         let config = Arc::clone(&self.shared.tls.server);
-        let (stop, time) = (self.shared.stop.clone(), self.shared.tuning.hello);
+        let stop = self.shared.stop.clone();
+        let time = self.shared.tuning.hello;
         let handshake = async {
             // The client may have begun the handshake before it got the whole plain-text greeting. The rest of the
             // greeting must go out before the node's first TLS bytes.
@@ -281,7 +282,8 @@ impl Connection {
                 None => future::pending().await,
             }
         };
-        let (stream, gone) = (self.socket.tcp(), self.phase == ConnectionPhase::ClientGone);
+        let stream = self.socket.tcp();
+        let gone = self.phase == ConnectionPhase::ClientGone;
         tokio::select! {
             biased;
             answer = self.responses.next_reply(), if room => Wakeup::Response(answer),

@@ -233,14 +233,16 @@ fn renamed(mode: &mut TextMode, renamed: &Renamed, out: &mut Vec<u8>) {
         return;
     }
     mode.last_renamed = said;
-    let (from, to) = (format!("@{}", renamed.from), format!("@{}", renamed.to));
+    let from = format!("@{}", renamed.from);
+    let to = format!("@{}", renamed.to);
     if mode.is_current(&from) {
         mode.current = Some(to);
     }
     match &mut mode.user {
         Some(user) if user.uid == renamed.uid => {
             user.name.clone_from(&renamed.to);
-            let (from, to) = (&renamed.from, &renamed.to);
+            let from = &renamed.from;
+            let to = &renamed.to;
             // If two people have taken the same name on two nodes, the later one is renamed with a numeric suffix, such
             // as `alice-2`.
             let has_new_number = to

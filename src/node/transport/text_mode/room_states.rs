@@ -73,14 +73,16 @@ impl TextMode {
             if self.rename_room(former, &told.room, out)
                 && let Ok(room) = RoomRef::parse(&told.room)
             {
-                let (since, limit) = (None, Some(JOIN_MESSAGES));
+                let since = None;
+                let limit = Some(JOIN_MESSAGES);
                 self.requests.push_back(Request {
                     re: Some(Re::Text(MOVING_RE.to_owned())),
                     frame: ClientFrame::Join { room, since, limit },
                 });
             }
         }
-        let (room, archived) = (&told.room, &mut self.room_states.archived);
+        let room = &told.room;
+        let archived = &mut self.room_states.archived;
         if !told.archived && archived.remove(room) {
             write_notice(out, &format!("{room} is no longer archived"));
         } else if told.archived && self.rooms.contains_key(room) && archived.insert(room.clone()) {

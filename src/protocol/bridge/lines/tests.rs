@@ -21,7 +21,8 @@ fn place() -> Option<EventPosition> {
 
 #[test]
 fn every_line_from_a_bridge_is_encoded_and_decoded_correctly() {
-    let (id, json) = (7, r#"{"type":"ping"}"#);
+    let id = 7;
+    let json = r#"{"type":"ping"}"#;
     let address = "2001:db8::1".parse().unwrap();
     let open = |secure| ToNode::Open {
         id,
@@ -71,7 +72,9 @@ fn every_line_from_a_bridge_is_encoded_and_decoded_correctly() {
 
 #[test]
 fn every_line_from_a_node_is_encoded_and_decoded_correctly() {
-    let (handle, id, json) = (3, 7, r#"{"type":"pong"}"#);
+    let handle = 3;
+    let id = 7;
+    let json = r#"{"type":"pong"}"#;
     let direct = |ids: &[SessionId], place| ToBridge::Direct {
         ids: ids.to_vec(),
         place,

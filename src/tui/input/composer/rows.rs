@@ -61,7 +61,9 @@ impl Composer {
 
 /// Breaks one line of the text into screen rows of at most `cells_max` cells, and appends them to `layout`.
 fn lay_out_line(line: &str, cursor: Option<usize>, cells_max: usize, layout: &mut Layout) {
-    let (mut row, mut cells, mut col) = (String::new(), 0, 0);
+    let mut row = String::new();
+    let mut cells = 0;
+    let mut col = 0;
     for grapheme in line.graphemes(true) {
         let shown = match grapheme {
             "\t" => TAB.to_owned(),
@@ -73,7 +75,8 @@ fn lay_out_line(line: &str, cursor: Option<usize>, cells_max: usize, layout: &mu
             cells = 0;
         }
         if cursor == Some(col) {
-            (layout.cursor_row, layout.cursor_cell) = (layout.rows.len(), cells);
+            layout.cursor_row = layout.rows.len();
+            layout.cursor_cell = cells;
         }
         row.push_str(&shown);
         cells += more;
@@ -86,6 +89,7 @@ fn lay_out_line(line: &str, cursor: Option<usize>, cells_max: usize, layout: &mu
             layout.rows.push(String::new());
             cells = 0;
         }
-        (layout.cursor_row, layout.cursor_cell) = (layout.rows.len() - 1, cells);
+        layout.cursor_row = layout.rows.len() - 1;
+        layout.cursor_cell = cells;
     }
 }

@@ -73,7 +73,8 @@ fn moving_up_and_down_ends_at_the_first_and_last_line() {
 #[test]
 fn a_draft_comes_back_after_a_message_was_edited() {
     let id = |name: &str| {
-        let (uid, nonce) = (crate::test_support::uid(name), "n1");
+        let uid = crate::test_support::uid(name);
+        let nonce = "n1";
         MessageId::new(&uid, &chat_protocol::Nonce::parse(nonce).unwrap())
     };
     let mut composer = composer("a draft");

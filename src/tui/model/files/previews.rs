@@ -138,7 +138,8 @@ impl Previews {
 
     /// Returns the size of an image in the viewer, which leaves a row above it and two below.
     pub(crate) fn in_viewer(&self, link: &FileLink, screen: (u16, u16)) -> Size {
-        let (columns, rows) = (screen.0, screen.1.saturating_sub(3));
+        let columns = screen.0;
+        let rows = screen.1.saturating_sub(3);
         let space = Size::new(columns.min(IMAGE_CELLS_MAX), rows.min(IMAGE_CELLS_MAX));
         let pixels = link.key.file.pixels.unwrap_or_default();
         self.fit(pixels, space, self.graphics == Graphics::Blocks)

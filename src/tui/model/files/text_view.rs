@@ -30,7 +30,9 @@ impl TextView {
         // Line by line, so that an escape sequence without an end takes no more than its line.
         let clean = |line| sanitize_text(&expand_tabs(&clean_to_edit(line), &mut 0), true) + "\n";
         self.text = text.lines().map(clean).collect();
-        (self.starts, self.columns, self.top) = (Vec::new(), 0, 0);
+        self.starts = Vec::new();
+        self.columns = 0;
+        self.top = 0;
     }
 
     /// Breaks the lines where a terminal of this width does. The same text stays at the top.

@@ -41,7 +41,8 @@ pub fn alarms(cluster: &Cluster) -> Vec<Alarm> {
             AlarmLevel::Warning => Level::Warning,
             AlarmLevel::Advice => return None,
         };
-        let (node, words) = (alarm.node, alarm.text);
+        let node = alarm.node;
+        let words = alarm.text;
         Some(Alarm { level, node, words })
     });
     without_advice.collect()

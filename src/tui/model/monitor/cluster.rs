@@ -185,7 +185,8 @@ impl Cluster {
             });
         node.address.clone_from(&info.address);
         if node.state != state {
-            (node.state, node.since) = (state, since);
+            node.state = state;
+            node.since = since;
         }
         if let Some(figures) = figures {
             node.add_sample(LoadSample::of(&figures, now));
@@ -202,7 +203,8 @@ impl Cluster {
         newly_started: bool,
         listed: &BTreeMap<String, NodeInfo>,
     ) {
-        let (mut left, is_judged) = (Vec::new(), self.judged.is_some());
+        let mut left = Vec::new();
+        let is_judged = self.judged.is_some();
         for (name, node) in &mut self.nodes {
             if listed.contains_key(name) {
                 continue;
@@ -212,7 +214,8 @@ impl Cluster {
                     if !is_judged && now.0.saturating_sub(node.since.0) < FORGOTTEN_AFTER_US => {}
                 NodeState::Down => left.push((name.clone(), ClusterEventKind::Forgotten)),
                 NodeState::Up if newly_started => {
-                    (node.state, node.since) = (NodeState::Silent, now);
+                    node.state = NodeState::Silent;
+                    node.since = now;
                 }
                 NodeState::Silent if newly_started => {}
                 NodeState::Up | NodeState::Silent => {
@@ -298,11 +301,15 @@ impl ClusterExt for Cluster {
             let was_tried = node.name == self.asked || unreachable.contains(&node.address);
             match node.state {
                 NodeState::Up | NodeState::Silent if was_tried => {
-                    (node.state, node.since) = (NodeState::Down, now);
+                    node.state = NodeState::Down;
+                    node.since = now;
                     self.catching_up.remove(&node.name);
                     record(&mut self.events, now, &node.name, ClusterEventKind::Lost);
                 }
-                NodeState::Up => (node.state, node.since) = (NodeState::Silent, now),
+                NodeState::Up => {
+                    node.state = NodeState::Silent;
+                    node.since = now;
+                }
                 NodeState::Silent | NodeState::Down => {}
             }
         }

@@ -203,7 +203,8 @@ pub fn link_rows(cluster: &Cluster, by: Sort) -> Vec<LinkRow> {
 pub(crate) fn sorted<T, R: Borrow<T>>(mut rows: Vec<R>, columns: &[Column<T>], by: Sort) -> Vec<R> {
     if let Some(column) = columns.get(by.column) {
         rows.sort_by(|a, b| {
-            let (a, b): (&T, &T) = (a.borrow(), b.borrow());
+            let a: &T = a.borrow();
+            let b: &T = b.borrow();
             let order = match column.value {
                 Some(value) => value(b).total_cmp(&value(a)),
                 None => (column.text)(a).cmp(&(column.text)(b)),

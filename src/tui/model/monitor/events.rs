@@ -173,7 +173,8 @@ pub(super) fn detect_changes(
             all.push(ClusterEventKind::Restarted);
         }
         if figures.server != last.server && !last.server.is_empty() {
-            let (from, to) = (last.server.clone(), figures.server.clone());
+            let from = last.server.clone();
+            let to = figures.server.clone();
             all.push(ClusterEventKind::Version { from, to });
         }
     }

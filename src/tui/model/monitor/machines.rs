@@ -77,7 +77,8 @@ pub(crate) fn machines(cluster: &Cluster) -> Vec<MachineRow> {
         let bridge = row.bridge.as_ref().map(|bridge| &bridge.name);
         let alarms = health.alarms.iter();
         let own = alarms.filter(|alarm| alarm.node == row.name || Some(&alarm.node) == bridge);
-        (row.troubles, row.now) = (own.map(|alarm| alarm.kind).collect(), health.time);
+        row.troubles = own.map(|alarm| alarm.kind).collect();
+        row.now = health.time;
     }
     rows
 }

@@ -28,11 +28,13 @@ impl OfflineCopy {
                 .flat_map(|room| room.pins().map(move |pin| (room, pin))),
         );
         pins.sort_by_key(|(_, pin)| Reverse(pin.ts));
-        let (mut bytes_left, mut wanted, mut missing) =
-            (ALL_FILES_BYTES_MAX, HashSet::new(), Vec::new());
+        let mut bytes_left = ALL_FILES_BYTES_MAX;
+        let mut wanted = HashSet::new();
+        let mut missing = Vec::new();
         for (room, pin) in pins {
             for link in files_of(pin) {
-                let (file, stored) = (link.key.file, room.files.get(&link.key));
+                let file = link.key.file;
+                let stored = room.files.get(&link.key);
                 let may_be_text = file.pixels.is_none()
                     && !has_viewable_name(link.name.as_str())
                     && stored != Some(&None);

@@ -180,7 +180,8 @@ impl OfflineCopy {
         let may_hold = |name: &str| {
             name == update.room || (name.starts_with('@') && update.room.starts_with('@'))
         };
-        let (mut change, mut lacks_replies) = (Unsaved::Nothing, false);
+        let mut change = Unsaved::Nothing;
+        let mut lacks_replies = false;
         for (_, room) in self.rooms.iter_mut().filter(|(name, _)| may_hold(name)) {
             let Some(at) = room.index_of(&update.id) else {
                 continue;
@@ -213,13 +214,11 @@ impl OfflineCopy {
         let Some(room) = self.rooms.get_mut(name).map(Arc::make_mut) else {
             return;
         };
-        let (count, theirs) = (
-            room.messages.len(),
-            other
-                .rooms
-                .get(name)
-                .map_or(&[][..], |other_room| &other_room.messages),
-        );
+        let count = room.messages.len();
+        let theirs = other
+            .rooms
+            .get(name)
+            .map_or(&[][..], |other_room| &other_room.messages);
         room.messages.retain(|own| {
             theirs.iter().any(|message| {
                 message.id == own.id
@@ -265,7 +264,8 @@ impl OfflineCopy {
                 let room = Arc::make_mut(room);
                 room.messages.drain(..count);
                 room.drop_unpinned_files();
-                (self.unsaved, has_dropped) = (Unsaved::Urgent, true);
+                self.unsaved = Unsaved::Urgent;
+                has_dropped = true;
             }
         }
         has_dropped

@@ -72,7 +72,8 @@ impl RoomCopy {
 
     /// Notes the thread of each reply to a reply, while the copy still has the message between them.
     pub(super) fn find_roots(&mut self) {
-        let (mut roots, mut found) = (HashMap::new(), Vec::new());
+        let mut roots = HashMap::new();
+        let mut found = Vec::new();
         for message in self
             .messages
             .iter()

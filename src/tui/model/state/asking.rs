@@ -221,7 +221,9 @@ impl<R: TypedRequest> Asking<'_, R> {
         self,
         handle: impl FnOnce(&mut State, R::Answer) -> H + Keepable,
     ) -> Outcome {
-        let (state, topic, on_failure) = (self.state, self.topic, self.on_failure);
+        let state = self.state;
+        let topic = self.topic;
+        let on_failure = self.on_failure;
         let finish = store(
             move |state, frame: Option<AnyFrame>| match answer_in(frame) {
                 Ok(answer) => handle(state, answer).into_effects(state),
@@ -243,7 +245,8 @@ impl<R: TypedRequest> Asking<'_, R> {
     /// Sends a request of version 0.2.0 whose answer or failure `update` applies to an open room. Unlike a function,
     /// such a request follows the room to a new name, and can be cancelled when the room closes or drops its messages.
     pub(crate) fn for_room(self, room: impl Into<String>, about: RoomRequest) -> Outcome {
-        let (topic, handler) = (self.topic, Handler::Room(room.into(), about));
+        let topic = self.topic;
+        let handler = Handler::Room(room.into(), about);
         send(
             self.state,
             self.request.into(),
@@ -266,7 +269,9 @@ impl<R: Paged<Answer: Keepable> + Keepable> Asking<'_, R> {
     }
 
     fn pages_after(self, earlier: Option<R::Answer>, handle: Stored<R::Answer>) -> Outcome {
-        let (asked, topic, background) = (self.request.clone(), self.topic, self.background);
+        let asked = self.request.clone();
+        let topic = self.topic;
+        let background = self.background;
         let on_failure = Arc::clone(&self.on_failure);
         self.then(
             move |state, page| match (asked.after(&page), page.with_earlier(earlier)) {
@@ -286,7 +291,8 @@ impl<R: Paged<Answer: Keepable> + Keepable> Asking<'_, R> {
 
 fn send(state: &mut State, request: AnyRequest, pending: Pending) -> Outcome {
     state.check_online()?;
-    let (re, mut effects) = (state.next_request_id, Vec::new());
+    let re = state.next_request_id;
+    let mut effects = Vec::new();
     match request {
         AnyRequest::Released(frame) => effects.push(Effect::Net(Command::Ask { re, frame })),
         AnyRequest::Extension(request) if state.requests.are_sent => state

@@ -254,7 +254,8 @@ impl State {
             && let Some(summary) = room.details.threads.summaries.get_mut(&thread.id)
             && summary.last < thread.last
         {
-            (summary.replies, summary.last) = (thread.replies, thread.last);
+            summary.replies = thread.replies;
+            summary.last = thread.last;
         }
     }
 

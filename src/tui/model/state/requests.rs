@@ -89,7 +89,8 @@ impl State {
         }
         let priority = purpose.priority();
         let is_shown = matches!(purpose, ListPurpose::Command(_));
-        let (old, same) = (ErrorCode::UnknownType, purpose.clone());
+        let old = ErrorCode::UnknownType;
+        let same = purpose.clone();
         let unpaged = |state: &mut State| state.ask_unpaged_rooms(same);
         let keep = move |state: &mut State, all: answer::RoomsPage| {
             if !is_shown {

@@ -63,7 +63,8 @@ impl State {
     /// A favourite without a number takes the highest one from a room that is neither a favourite nor shown,
     /// unless the user has chosen that number.
     fn number_favourites(&mut self) {
-        let (favourites, numbers) = (&self.device.favourites, &mut self.device.room_numbers);
+        let favourites = &self.device.favourites;
+        let numbers = &mut self.device.room_numbers;
         let chosen = &self.device.chosen_numbers;
         let shown = self.rooms.get(self.active).map(|room| &room.name);
         for room in self

@@ -23,7 +23,8 @@ impl Timeline {
         let newest = self.iter().next_back();
         if !matches!(newest, Some((_, Item::Presence { .. }))) {
             let place = self.end_position(now);
-            let (came, went) = (Vec::new(), Vec::new());
+            let came = Vec::new();
+            let went = Vec::new();
             self.items.insert(place, Item::Presence { came, went });
         }
         let shown = self.items.iter_mut().rev();

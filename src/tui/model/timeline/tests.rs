@@ -27,7 +27,8 @@ fn overlapping_pages_show_each_message_once_and_in_order() {
 
 #[test]
 fn a_message_received_with_two_timestamps_is_shown_at_the_earlier_one() {
-    let (first, second) = (message(1, "alice", "a"), message(2, "bob", "b"));
+    let first = message(1, "alice", "a");
+    let second = message(2, "bob", "b");
     let mut moved = first.clone();
     moved.ts = Ts(second.ts.0 + 1);
     for order in [[&first, &moved], [&moved, &first]] {
@@ -150,7 +151,8 @@ fn refreshing_updates_known_messages_but_adds_no_new_ones() {
     let mut timeline = Timeline::default();
     timeline.insert(message(1, "alice", "a"));
     let mut gone = message(2, "bob", "b");
-    (gone.deleted, gone.text) = (true, None);
+    gone.deleted = true;
+    gone.text = None;
     timeline.insert(gone);
     let mut loved = message(1, "alice", "a");
     loved
@@ -173,7 +175,9 @@ fn a_deleted_message_stays_deleted_and_an_older_edit_changes_nothing() {
     timeline.insert(message(1, "alice", "old"));
     assert_eq!(texts(&timeline), ["new"]);
     let mut gone = edited.clone();
-    (gone.deleted, gone.text, gone.edited) = (true, None, None);
+    gone.deleted = true;
+    gone.text = None;
+    gone.edited = None;
     timeline.insert(gone);
     timeline.insert(edited);
     assert_eq!(texts(&timeline), [""]);
@@ -214,7 +218,8 @@ fn joins_and_leaves_are_combined_into_one_notice() {
     timeline.add_presence(Ts(3), "alice", false);
     timeline.add_presence(Ts(4), "carol", false);
     let (_, item) = timeline.iter().next().unwrap();
-    let (came, went) = (vec!["bob".to_owned()], vec!["carol".to_owned()]);
+    let came = vec!["bob".to_owned()];
+    let went = vec!["carol".to_owned()];
     assert_eq!(item, &Item::Presence { came, went });
     timeline.add_presence(Ts(5), "bob", false);
     timeline.add_presence(Ts(6), "carol", true);

@@ -154,7 +154,8 @@ mod tests {
     #[test]
     fn a_download_replaces_no_file_and_is_never_hidden() {
         let folder = tempfile::tempdir().unwrap();
-        let (long, shortened) = ("a".repeat(251) + ".pdf", "a".repeat(247) + " (2).pdf");
+        let long = "a".repeat(251) + ".pdf";
+        let shortened = "a".repeat(247) + " (2).pdf";
         for (name, saved) in [
             (&*long, &*long),
             (&long, &shortened),

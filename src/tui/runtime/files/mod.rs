@@ -99,7 +99,8 @@ impl FileWork {
 impl Runtime {
     /// Saves the list of attachments if it has changed, and removes the copies that have left it.
     pub(super) fn save_attachments(&mut self) {
-        let (work, unsent) = (&mut self.files, &self.state.files.unsent);
+        let work = &mut self.files;
+        let unsent = &self.state.files.unsent;
         if work.saved == *unsent {
             return;
         }
@@ -141,7 +142,8 @@ impl Runtime {
 
     /// Returns the result, unless a task brings it later.
     fn run_file_job(&mut self, job: FileJob) -> Option<FileEvent> {
-        let (work, done) = (&mut self.files, BytesDone::default());
+        let work = &mut self.files;
+        let done = BytesDone::default();
         let (id, task) = match job {
             FileJob::Open(source, trigger) => {
                 let name = self.state.format_time(self.state.now, "%Y-%m-%d-%H%M%S");
@@ -162,7 +164,8 @@ impl Runtime {
                 room,
                 nonce,
             } => {
-                let (servers, done) = (work.servers.clone(), Arc::clone(&done));
+                let servers = work.servers.clone();
+                let done = Arc::clone(&done);
                 let upload = transfers::upload(servers, id, file, (room, nonce), done);
                 (id, work.tasks.spawn(upload))
             }
@@ -195,7 +198,8 @@ impl Runtime {
                 return None;
             }
             FileJob::Portrait(uid, jpeg) => {
-                let (support, cell) = (work.support, self.state.files.previews.cell());
+                let support = work.support;
+                let cell = self.state.files.previews.cell();
                 work.tasks
                     .spawn_blocking(move || portraits::encode(uid, &jpeg, support, cell));
                 return None;
@@ -285,7 +289,8 @@ fn viewed_sequence(state: &State) -> Option<Arc<str>> {
     let (Some(Panel::Image(viewer)), Overlay::None) = (&state.panel, &state.overlay) else {
         return None;
     };
-    let (previews, link) = (&state.files.previews, viewer.image());
+    let previews = &state.files.previews;
+    let link = viewer.image();
     match previews.get(link, Shape::Viewer(previews.in_viewer(link, state.size))) {
         Preview::Sequence(sequence) => Some(Arc::clone(sequence)),
         _ => None,

@@ -151,7 +151,8 @@ async fn full_size(
     encoder: Encoder,
 ) -> Result<Bytes, TransferError> {
     let preview = servers.preview(link, false).await?;
-    let (file, shown) = (link.key.file, encoder.pixels());
+    let file = link.key.file;
+    let shown = encoder.pixels();
     let is_large = |(width, height): (u32, u32)| width.max(height) > PREVIEW_SIDE_MAX;
     let fits =
         |&(width, height): &(u32, u32)| u64::from(width) * u64::from(height) <= VIEWED_PIXELS_MAX;

@@ -28,9 +28,11 @@ struct Index {
 }
 
 pub(super) fn write(path: &Path, stamp: &Stamp, mut copy: OfflineCopy) -> io::Result<()> {
-    let (mut files, mut kept) = (BTreeMap::new(), HashSet::new());
+    let mut files = BTreeMap::new();
+    let mut kept = HashSet::new();
     for (name, room) in std::mem::take(&mut copy.rooms) {
-        let (json, mut hasher) = (serde_json::to_string(&room)?, DefaultHasher::new());
+        let json = serde_json::to_string(&room)?;
+        let mut hasher = DefaultHasher::new();
         hasher.write(json.as_bytes());
         let file = room_file(path, hasher.finish());
         // Comparing the content also repairs a damaged file.
@@ -74,10 +76,8 @@ pub(super) fn room_files(path: &Path) -> Vec<PathBuf> {
 
 /// Returns the stamp and the rest of the file.
 pub(super) fn read_stamp(path: &Path) -> Option<(Stamp, impl Read + use<>)> {
-    let (mut file, mut line) = (
-        BufReader::new(File::open(path).ok()?.take(BYTES_MAX)),
-        String::new(),
-    );
+    let mut file = BufReader::new(File::open(path).ok()?.take(BYTES_MAX));
+    let mut line = String::new();
     file.read_line(&mut line).ok()?;
     Some((serde_json::from_str(&line).ok()?, file))
 }
@@ -103,7 +103,8 @@ pub(super) fn files_in(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
 
 /// Also removes the unfinished files of a killed client, and goes on after a failure.
 fn remove_rooms(path: &Path, kept: &HashSet<PathBuf>) -> io::Result<()> {
-    let (prefix, mut result) = (room_prefix(path), Ok(()));
+    let prefix = room_prefix(path);
+    let mut result = Ok(());
     for file in files_in(path.parent().unwrap_or(path)).filter(|file| !kept.contains(file)) {
         let name = file.file_name().unwrap_or_default().to_string_lossy();
         if name.trim_start_matches('.').starts_with(&prefix) {
@@ -115,7 +116,8 @@ fn remove_rooms(path: &Path, kept: &HashSet<PathBuf>) -> io::Result<()> {
 
 fn read_index(path: &Path) -> Option<(Stamp, Index)> {
     let (stamp, rest) = read_stamp(path)?;
-    let (json, files) = (io::read_to_string(rest).ok()?, BTreeMap::new());
+    let json = io::read_to_string(rest).ok()?;
+    let files = BTreeMap::new();
     let single_file = |_| serde_json::from_str(&json).map(|rest| Index { files, rest });
     Some((
         stamp,

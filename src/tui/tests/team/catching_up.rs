@@ -102,7 +102,8 @@ fn edits_make_the_node_count_again_with_one_request_at_a_time() {
 
 #[test]
 fn a_room_opens_at_its_first_unread_message_and_is_read_at_its_end() {
-    let (mut alice, all) = (connected(&["lobby"]), numbered(1..=90));
+    let mut alice = connected(&["lobby"]);
+    let all = numbered(1..=90);
     alice.joined("lobby", all.clone(), false);
     alice.counted(json!([entry("lobby", 61, 0, Some(&all[29]))]), 91);
     let rows = alice.message_rows();
@@ -125,7 +126,8 @@ fn a_room_opens_at_its_first_unread_message_and_is_read_at_its_end() {
 
 #[test]
 fn a_first_unread_message_that_is_far_back_is_loaded() {
-    let (mut alice, all) = (connected(&["lobby"]), numbered(1..=500));
+    let mut alice = connected(&["lobby"]);
+    let all = numbered(1..=500);
     alice.joined("lobby", all[400..].to_vec(), true);
     alice.counted(json!([entry("lobby", 400, 0, Some(&all[100]))]), 501);
     let (re, range) = alice.history_requests().remove(0);

@@ -261,10 +261,8 @@ fn also_sends_a_reply_to_the_room_even_if_an_answer_is_lost() {
 
 #[test]
 fn a_reply_that_was_also_sent_to_the_room_is_not_folded() {
-    let (found, mut alice) = (
-        answer(2, "found it"),
-        with_oncall_group(vec![question()]).holding(&["threads"]),
-    );
+    let found = answer(2, "found it");
+    let mut alice = with_oncall_group(vec![question()]).holding(&["threads"]);
     alice.receive_message(found.clone());
     let mut live = alice.clone();
     live.hear(json!({"type": "reply_broadcast", "room": "lobby", "id": found.id}));

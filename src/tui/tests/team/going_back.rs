@@ -80,7 +80,8 @@ fn back_returns_to_the_place_in_a_thread() {
 
 #[test]
 fn back_returns_to_the_results_and_loads_the_place_below_them_again() {
-    let (all, mut alice) = (steps(3000), TestClient::new(80, 24).holding(&["find"]));
+    let all = steps(3000);
+    let mut alice = TestClient::new(80, 24).holding(&["find"]);
     alice.return_to_lobby(&all, 3001);
     alice.press(KeyCode::PageUp);
     let place = alice.message_rows();

@@ -136,10 +136,8 @@ fn while_the_node_serves_a_backup_later_messages_are_listed_until_another_node_b
 
 #[test]
 fn a_room_that_the_backup_lacks_is_listed_but_not_one_from_which_the_user_is_removed_later() {
-    let (backup, expelled) = (
-        serves_backup(),
-        json!({"type": "expelled", "room": "lobby"}),
-    );
+    let backup = serves_backup();
+    let expelled = json!({"type": "expelled", "room": "lobby"});
     assert_eq!(
         lost_texts(&after_notices(&[&expelled, &backup])),
         ["deploys are frozen"]

@@ -251,7 +251,8 @@ fn the_monitor_does_not_extend_the_copy() {
 
 #[test]
 fn after_a_restart_mentions_are_recognized_and_can_be_acknowledged() {
-    let (mut before, urgent) = (with_copy(None), message(6, "bob", "@oncall help"));
+    let mut before = with_copy(None);
+    let urgent = message(6, "bob", "@oncall help");
     before.receive_message(urgent.clone());
     before.hear(update(&urgent, 7, "reactions", json!({"🚨": ["bob"]})));
     let mut alice = restarted(&before);

@@ -80,10 +80,8 @@ fn reactions_and_ignoring_follow_a_new_name() {
 #[test]
 fn a_member_hands_the_keywords_of_the_device_to_the_node_once() {
     let mut alice = connected(&["lobby"]).holding(&["notify"]);
-    (
-        alice.state.me.as_mut().unwrap().member,
-        alice.state.is_secure,
-    ) = (true, true);
+    alice.state.me.as_mut().unwrap().member = true;
+    alice.state.is_secure = true;
     alice.state.device.words = vec!["oncall".to_owned()];
     alice.counted(json!([]), 1);
 

@@ -50,9 +50,10 @@ fn a_folded_section_keeps_the_shown_room_and_those_with_mentions() {
 fn tabs_count_the_mentions_that_they_have_no_space_for() {
     let mut alice = with_60_rooms();
     alice.state.size = (80, 24);
-    alice.state.rooms[1..11]
-        .iter_mut()
-        .for_each(|room| (room.unread, room.mentions) = (1, 1));
+    alice.state.rooms[1..11].iter_mut().for_each(|room| {
+        room.unread = 1;
+        room.mentions = 1;
+    });
     let screen = alice.screen();
     insta::assert_snapshot!(screen.lines().last().unwrap());
 }

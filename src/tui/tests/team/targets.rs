@@ -47,7 +47,8 @@ fn a_command_takes_the_message_that_was_there_at_its_slash() {
     let with_text = |text: &Value| before.iter().find(|it| it.text.as_deref() == text.as_str());
     for case in cases("commands") {
         let mut alice = start();
-        let (taken, deleted) = (with_text(&case["takes"]), with_text(&case["deleted"]));
+        let taken = with_text(&case["takes"]);
+        let deleted = with_text(&case["deleted"]);
         alice.type_text("/");
         for late in written(case["written"].as_array().unwrap(), 10) {
             alice.receive_message(late);
@@ -77,7 +78,8 @@ fn a_command_takes_the_message_that_was_there_at_its_slash() {
 #[test]
 fn a_typo_creates_nothing_and_the_next_line_stays_out_of_the_lobby() {
     for case in cases("typos") {
-        let (mut alice, line) = (start(), case["line"].as_str().unwrap());
+        let mut alice = start();
+        let line = case["line"].as_str().unwrap();
         alice.submit(line);
         if line.starts_with("/msg") {
             alice.refuse(

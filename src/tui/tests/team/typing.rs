@@ -142,10 +142,8 @@ fn ask_about_a_ban(alice: &mut TestClient) {
 }
 
 fn viewer() -> Viewer {
-    let (id, file) = (
-        &messages()[0].id,
-        "9f2c4e0a7d3b92c68e15f0a4b7d6c392-48213-1280x720",
-    );
+    let id = &messages()[0].id;
+    let file = "9f2c4e0a7d3b92c68e15f0a4b7d6c392-48213-1280x720";
     let line = format!("[a.png](https://chat.example/files/{id}/{file}/a.png)");
     Viewer {
         images: FileLink::all_in(&line).collect(),
@@ -229,10 +227,8 @@ fn refuse_departures(alice: &mut TestClient) {
             alice.hear(with(error.clone(), "re", request["re"].clone()));
         }
     }
-    let (room, error) = (
-        RoomRef::parse("&laeds").unwrap(),
-        serde_json::from_value(error).unwrap(),
-    );
+    let room = RoomRef::parse("&laeds").unwrap();
+    let error = serde_json::from_value(error).unwrap();
     alice.client_event(ClientEvent::JoinRefused { room, error });
 }
 

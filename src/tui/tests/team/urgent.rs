@@ -64,7 +64,8 @@ fn the_key_acknowledges_only_the_shown_message_and_then_the_next_is_shown() {
 #[test]
 fn the_node_decides_whether_a_message_alerts() {
     for (alert, bells, is_shown) in [("notify", 1, true), ("show", 0, true), ("none", 0, false)] {
-        let (mut alice, mut frame) = (with_oncall_group(vec![outage()]), urgent("open", 0));
+        let mut alice = with_oncall_group(vec![outage()]);
+        let mut frame = urgent("open", 0);
         frame["messages"][0]["alert"] = json!(alert);
         alice.hear(frame);
         assert_eq!(
@@ -148,7 +149,8 @@ fn ack_all_takes_the_unanswered_page_too_but_none_that_arrives_during_typing() {
     let id = |number| json!(message(number, "bob", "").id);
     let page = |number, state| {
         let mut frame = urgent(state, 0);
-        (frame["messages"][0]["id"], frame["messages"][0]["alert"]) = (id(number), json!("show"));
+        frame["messages"][0]["id"] = id(number);
+        frame["messages"][0]["alert"] = json!("show");
         frame
     };
     alice.hear(page(1, "unanswered"));

@@ -59,7 +59,8 @@ impl PasteFilter {
     pub fn end_timed_out(&mut self, now: Instant) -> Vec<u8> {
         match self.state {
             PasteState::Pasting(until) if until <= now => {
-                (self.state, self.matched_bytes) = (PasteState::TimedOut, 0);
+                self.state = PasteState::TimedOut;
+                self.matched_bytes = 0;
                 PASTE_END.to_vec()
             }
             PasteState::Pasting(_) | PasteState::Typing | PasteState::TimedOut => Vec::new(),
@@ -176,7 +177,8 @@ mod tests {
     }
 
     fn filter_bytes(said: &[(u64, &[u8])]) -> String {
-        let (mut pastes, mut now) = (PasteFilter::default(), Instant::now());
+        let mut pastes = PasteFilter::default();
+        let mut now = Instant::now();
         let mut handed_on = Vec::new();
         for (pause, bytes) in said {
             let next = now + Duration::from_millis(*pause);

@@ -23,7 +23,8 @@ pub(super) fn draw(state: &State, room: &TuiRoom, area: Rect, buffer: &mut Buffe
     let Some(chat) = state.shell.chat_command.as_ref().filter(|_| is_wanted) else {
         return false;
     };
-    let (theme, cells) = (state.theme, usize::from(area.width));
+    let theme = state.theme;
+    let cells = usize::from(area.width);
     let mut lines = wrap(
         &[(
             "Welcome. Write below, or join in another way:",

@@ -185,7 +185,8 @@ impl DetailLines {
     }
 
     fn files(&mut self, f: &ExtraFigures) {
-        let (bytes, wanted) = (format::bytes(f.bytes), format::count(f.wanted));
+        let bytes = format::bytes(f.bytes);
+        let wanted = format::count(f.wanted);
         let files = format!("{}, {bytes}; {wanted} missing", format::count(f.files));
         self.figure("files", &files);
         self.figure("disk", &format!("{} free", format::bytes(f.free_bytes)));

@@ -49,7 +49,8 @@ const GRAPHS: [Graph; 6] = [
 
 /// Draws as many graphs as fit.
 pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
-    let (theme, cluster) = (state.theme, state.monitor.cluster());
+    let theme = state.theme;
+    let cluster = state.monitor.cluster();
     if area.height < GRAPH_ROWS_MIN {
         let lines = GRAPHS.iter().take(area.height.into());
         return draw_lines(
@@ -71,7 +72,8 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
 impl Graph {
     /// Returns a value for each second, the oldest first; `None` where no node has one.
     fn values(&self, cluster: &Cluster) -> Vec<Option<f64>> {
-        let (now, mut all) = (cluster.at.unwrap_or_default(), vec![None; SAMPLES_MAX]);
+        let now = cluster.at.unwrap_or_default();
+        let mut all = vec![None; SAMPLES_MAX];
         for node in cluster.nodes.values() {
             let mut own = vec![None; SAMPLES_MAX];
             for sample in &node.samples {
@@ -101,7 +103,8 @@ impl Graph {
             frame(theme, title).title_bottom(Line::styled(scale, theme.quiet()).right_aligned());
         let inner = block.inner(area);
         block.render(area, buffer);
-        let (columns, rows) = (usize::from(inner.width) * 2, usize::from(inner.height) * 4);
+        let columns = usize::from(inner.width) * 2;
+        let rows = usize::from(inner.height) * 4;
         let height = |column: usize| {
             let from = column * SAMPLES_MAX / columns;
             let to = ((column + 1) * SAMPLES_MAX / columns).max(from + 1);

@@ -67,7 +67,8 @@ pub fn draw(state: &State, screen: Rect, buffer: &mut Buffer) {
 }
 
 fn pane_layout(state: &State, screen: Rect) -> PaneLayout {
-    let (monitor, status) = (&state.monitor, flash::height(state));
+    let monitor = &state.monitor;
+    let status = flash::height(state);
     let has_filter = monitor.is_typing_filter || !monitor.filter.is_empty();
     let hints = u16::from(screen.height >= 12 || has_filter);
     let rows = screen.height.saturating_sub(1 + hints + status);
@@ -114,7 +115,8 @@ fn missing_reason(state: &State) -> Option<String> {
 
 /// Draws the machines, and below them as much as fits.
 fn body(state: &State, area: Rect, buffer: &mut Buffer) {
-    let (chosen, is_framed) = (state.monitor.list, area.height >= FRAMES_FROM_ROWS);
+    let chosen = state.monitor.list;
+    let is_framed = area.height >= FRAMES_FROM_ROWS;
     if !is_framed && chosen != List::Nodes {
         return tables::draw(state, chosen, false, area, buffer);
     }

@@ -34,7 +34,8 @@ struct TableView<'a, T: 'static> {
 }
 
 pub fn draw(state: &State, list: List, is_framed: bool, mut area: Rect, buffer: &mut Buffer) {
-    let (monitor, theme) = (&state.monitor, state.theme);
+    let monitor = &state.monitor;
+    let theme = state.theme;
     if is_framed {
         let style = if monitor.list == list {
             theme.accent()
@@ -94,7 +95,8 @@ fn machine_down(state: &State, row: &MachineRow) -> Option<String> {
 
 /// Draws the events, the newest first.
 fn events(state: &State, area: Rect, buffer: &mut Buffer) {
-    let (events, cells) = (state.monitor.event_rows(), usize::from(area.width));
+    let events = state.monitor.event_rows();
+    let cells = usize::from(area.width);
     let shown = events
         .iter()
         .skip(state.monitor.events_row)
@@ -129,7 +131,8 @@ fn event_line(state: &State, event: &ClusterEvent, cells: usize) -> Line<'static
 impl<T> TableView<'_, T> {
     /// Draws the table. If `instead` returns a text for a row, the row shows this text in place of its columns.
     fn draw(&self, rows: &[T], instead: impl Fn(&T) -> Option<String>, buffer: &mut Buffer) {
-        let (monitor, theme) = (&self.state.monitor, self.state.theme);
+        let monitor = &self.state.monitor;
+        let theme = self.state.theme;
         let names: Vec<String> = rows.iter().map(self.columns[0].text).collect();
         let chosen = monitor.table(self.list).selected_index(&names);
         let room = usize::from(self.area.height).saturating_sub(1).max(1);
@@ -141,10 +144,8 @@ impl<T> TableView<'_, T> {
         let (columns, gap) = self.fitting_columns(rows);
         let cell = |&(at, cells): &(usize, usize), text: &str| {
             let text = truncate(text, cells);
-            let (free, gap) = (
-                " ".repeat(cells - width(&text)),
-                " ".repeat(if at == 0 { 1 } else { gap }),
-            );
+            let free = " ".repeat(cells - width(&text));
+            let gap = " ".repeat(if at == 0 { 1 } else { gap });
             match self.columns[at].value {
                 Some(_) => format!("{gap}{free}{text}"),
                 None => format!("{gap}{text}{free}"),
@@ -198,7 +199,8 @@ impl<T> TableView<'_, T> {
 
     /// Returns the title, with an arrow if the user has sorted the table by it.
     fn title(&self, at: usize) -> String {
-        let (column, sort) = (&self.columns[at], self.state.monitor.table(self.list).sort);
+        let column = &self.columns[at];
+        let sort = self.state.monitor.table(self.list).sort;
         let is_descending = column.value.is_some() != sort.reversed;
         let arrow = match sort.column == at && (at > 0 || sort.reversed) {
             true if is_descending => "↓",

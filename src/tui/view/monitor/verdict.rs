@@ -19,7 +19,8 @@ const STALE_AFTER_US: i64 = 3_500_000;
 
 /// Draws the answer in a few words, and how many nodes and bridges are up.
 pub fn draw_header(state: &State, alarms: &[Alarm], area: Rect, buffer: &mut Buffer) {
-    let (theme, cluster) = (state.theme, state.monitor.cluster());
+    let theme = state.theme;
+    let cluster = state.monitor.cluster();
     let mut spans = Vec::new();
     if let Some(at) = cluster.at {
         let is_paused = state.monitor.is_paused();
@@ -117,10 +118,12 @@ fn fit_parts(spans: Vec<Span<'static>>, cells: u16) -> Line<'static> {
 /// Returns at most `rows` lines. The worst alarms get their whole text and their advice, as far as each of the others
 /// still has a line.
 pub fn alarm_lines(theme: Theme, alarms: &[Alarm], cells: u16, rows: u16) -> Vec<Line<'static>> {
-    let (cells, rows) = (usize::from(cells), usize::from(rows));
+    let cells = usize::from(cells);
+    let rows = usize::from(rows);
     let mut lines = Vec::new();
     for (at, alarm) in alarms.iter().enumerate() {
-        let (left, hidden) = (rows - lines.len(), alarms.len() - at - 1);
+        let left = rows - lines.len();
+        let hidden = alarms.len() - at - 1;
         // The worst one says what to do, even if others then have no line.
         let room = left
             .saturating_sub(hidden)

@@ -169,7 +169,8 @@ impl<'a> Group<'a> {
 
     /// Returns an upper bound for the number of listed alerts, so that [`Self::fitted`] composes no huge texts.
     fn most_listed(&self, size: Size) -> usize {
-        let (most, mut chars) = (self.alerts.len().min(LISTED_MAX), 0);
+        let most = self.alerts.len().min(LISTED_MAX);
+        let mut chars = 0;
         let overflows = |alert: &&Alert| {
             chars += self.own_line(alert, size).into_markdown().chars().count();
             chars > TEXT_CHARS_MAX

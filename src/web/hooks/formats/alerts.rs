@@ -165,8 +165,10 @@ impl Alert {
         } else {
             &report["status"]
         };
-        let (start, labels) = (time("/startsAt"), pairs(&json["labels"]));
-        let (mut annotations, mut links) = (Pairs::new(), Pairs::new());
+        let start = time("/startsAt");
+        let labels = pairs(&json["labels"]);
+        let mut annotations = Pairs::new();
+        let mut links = Pairs::new();
         for (label, pointer) in LINK_FIELDS {
             links.insert(label.to_owned(), text(json, pointer).to_owned());
         }

@@ -37,7 +37,8 @@ const OTHER_SUBJECTS: [&str; 9] = [
 /// Returns `None` if the request has none of these forges' headers.
 pub(super) fn line(headers: &HeaderMap, parsed: &Parsed) -> Option<String> {
     let event = EVENT_HEADERS.iter().find_map(|name| headers.get(*name))?;
-    let (event, json) = (event.to_str().unwrap_or_default(), &parsed.json);
+    let event = event.to_str().unwrap_or_default();
+    let json = &parsed.json;
     let names = [
         "/repository/full_name",
         "/run/repository/full_name",
@@ -104,7 +105,8 @@ pub(super) fn line(headers: &HeaderMap, parsed: &Parsed) -> Option<String> {
 
 fn push(parsed: &Parsed) -> Push<'_> {
     let json = &parsed.json;
-    let (commits, after) = (elements(json, "/commits"), text(json, "/after"));
+    let commits = elements(json, "/commits");
+    let after = text(json, "/after");
     let total = json["total_commits"]
         .as_u64()
         .and_then(|total| usize::try_from(total).ok());
@@ -141,10 +143,8 @@ fn run(line: ForgeLine, event: &str, json: &Value) -> ForgeLine {
         "" => first_text(json, &["/workflow/name", "/workflow_run/display_title"]),
         name => name,
     };
-    let (address, state) = (
-        first_text(run, &["/html_url", "/details_url"]),
-        first_text(run, &["/conclusion", "/status"]),
-    );
+    let address = first_text(run, &["/html_url", "/details_url"]);
+    let state = first_text(run, &["/conclusion", "/status"]);
     let branch = first_text(run, &["/head_branch", "/check_suite/head_branch"]);
     line.outcome(kind, name, address, state)
         .detail("on", branch)

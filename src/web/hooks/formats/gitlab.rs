@@ -28,10 +28,8 @@ pub(super) fn line(headers: &HeaderMap, parsed: &Parsed) -> Option<String> {
     ];
     let project = first_text(json, &["/project/web_url", "/repository/homepage"]);
     let line = ForgeLine::new(first_text(json, &names), project);
-    let (user, attributes) = (
-        first_text(json, &["/user/name", "/user/username"]),
-        &json["object_attributes"],
-    );
+    let user = first_text(json, &["/user/name", "/user/username"]);
+    let attributes = &json["object_attributes"];
     let line = match kind {
         "push" | "tag_push" => return Some(push(line, parsed, project)),
         "note" => note(line.text(user), json),
@@ -95,7 +93,8 @@ fn job(line: ForgeLine, json: &Value, project: &str) -> ForgeLine {
     let address = json["build_id"]
         .as_u64()
         .map(|id| format!("{project}/-/jobs/{id}"));
-    let (name, state) = (text(json, "/build_name"), text(json, "/build_status"));
+    let name = text(json, "/build_name");
+    let state = text(json, "/build_status");
     let line = line
         .outcome("job", name, &address.unwrap_or_default(), state)
         .detail("on", text(json, "/ref"));
@@ -129,11 +128,9 @@ fn deployment(line: ForgeLine, json: &Value) -> ForgeLine {
 fn push(line: ForgeLine, parsed: &Parsed, project: &str) -> String {
     let json = &parsed.json;
     let is_nothing = |id: &str| !id.is_empty() && id.bytes().all(|digit| digit == b'0');
-    let (before, after, commits) = (
-        text(json, "/before"),
-        text(json, "/after"),
-        elements(json, "/commits"),
-    );
+    let before = text(json, "/before");
+    let after = text(json, "/after");
+    let commits = elements(json, "/commits");
     let compare = match is_nothing(before) {
         true => format!("{project}/-/commits/{after}"),
         false => format!("{project}/-/compare/{before}...{after}"),

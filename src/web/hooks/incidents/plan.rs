@@ -85,7 +85,8 @@ impl<'a> Plan<'a> {
             news,
             ..Plan::default()
         };
-        let (mut unanswered, mut kept) = (HashSet::new(), Vec::new());
+        let mut unanswered = HashSet::new();
+        let mut kept = Vec::new();
         for message in open.iter().rev() {
             let verdicts =
                 Vec::from_iter(message.alerts.iter().map(|alert| comparison.verdict(alert)));

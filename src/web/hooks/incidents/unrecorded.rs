@@ -161,7 +161,8 @@ impl Incident<'_> {
 
     /// It doubles the number until one is unused, and then halves the range.
     async fn count_messages(&self, alert: &Alert) -> Result<u32, HttpError> {
-        let (mut at_least, mut at_most) = (0_u32, u32::MAX);
+        let mut at_least = 0_u32;
+        let mut at_most = u32::MAX;
         while at_least < at_most {
             let number = at_least + at_least.min((at_most - at_least) / 2);
             match self

@@ -202,10 +202,8 @@ impl Deliveries {
     fn attempt(&mut self, at: usize, now: Instant) -> String {
         let sent = &mut self.unconfirmed[at];
         let envelope = &mut sent.queued.envelope;
-        let (text, pause) = (
-            envelope.text(),
-            RETRY_PAUSES.get(envelope.attempts as usize),
-        );
+        let text = envelope.text();
+        let pause = RETRY_PAUSES.get(envelope.attempts as usize);
         envelope.attempts += 1;
         self.unreported.extend(envelope.delivery());
         let Some(mut pause) = pause.copied() else {
@@ -216,7 +214,8 @@ impl Deliveries {
             self.kept_bytes -= std::mem::take(&mut envelope.payload).len();
             pause = RETRY_PAUSES.iter().sum();
         }
-        (sent.at, sent.retry_at) = (now, now + pause);
+        sent.at = now;
+        sent.retry_at = now + pause;
         self.next_retry = self.next_retry.into_iter().chain([sent.retry_at]).min();
         text
     }
@@ -263,7 +262,8 @@ mod tests {
 
     #[test]
     fn an_unconfirmed_event_is_retried_three_times_and_holds_up_no_other() {
-        let (mut deliveries, mut now) = (Deliveries::default(), Instant::now());
+        let mut deliveries = Deliveries::default();
+        let mut now = Instant::now();
         (1..=3).for_each(|seq| deliveries.add(batch(seq, 1)));
         assert_eq!(
             sent(&mut deliveries, now),
@@ -286,7 +286,8 @@ mod tests {
 
     #[test]
     fn last_retries_come_one_by_one_and_new_events_pass_them() {
-        let (mut deliveries, now) = (Deliveries::default(), Instant::now());
+        let mut deliveries = Deliveries::default();
+        let now = Instant::now();
         for (seq, attempts) in [(1, 3), (2, 3), (3, 0)] {
             let mut batch = batch(seq, 1);
             batch.envelopes[0].attempts = attempts;
@@ -309,7 +310,8 @@ mod tests {
 
     #[test]
     fn an_event_that_does_not_fit_into_memory_is_left_to_the_next_connection() {
-        let (mut deliveries, now) = (Deliveries::default(), Instant::now());
+        let mut deliveries = Deliveries::default();
+        let now = Instant::now();
         deliveries.add(batch(1, KEPT_BYTES_MAX));
         assert_eq!(sent(&mut deliveries, now), json!([["1", 0]]));
         assert_eq!(sent(&mut deliveries, now + RETRY_PAUSES[2]), json!([]));

@@ -84,10 +84,8 @@ fn describe(view: &MessageView<'_>, event: &AppEvent) -> Value {
         Ok(RoomRef::Private(_)) => (ids::channel(&event.room_id), "group"),
         _ => (ids::direct(&event.room_id), "im"),
     };
-    let (mut message, ts) = (
-        view.message(&event.message, event.thread),
-        ids::ts(event.ts),
-    );
+    let mut message = view.message(&event.message, event.thread);
+    let ts = ids::ts(event.ts);
     if let Some(uid) = &event.thread_uid {
         message["parent_user_id"] = ids::user(uid).into();
     }

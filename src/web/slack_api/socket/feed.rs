@@ -109,7 +109,8 @@ impl Feed {
                     }
                     // The session has lost a room, or the room has become private.
                     Ok(ServerFrame::Account(_)) => {
-                        (self.joined, self.refresh_at) = (Vec::new(), Instant::now())
+                        self.joined = Vec::new();
+                        self.refresh_at = Instant::now();
                     }
                     _ => {}
                 }

@@ -117,7 +117,8 @@ pub(super) async fn connect(
 
 async fn serve(bot: Bot, mut socket: WebSocket) {
     let app = Arc::clone(&bot.app);
-    let (api, _open) = (SlackApi::of(&app), app.counts.websocket());
+    let api = SlackApi::of(&app);
+    let _open = app.counts.websocket();
     let handing_over = api.sockets.token();
     let hello = json!({"type": "hello", "num_connections": 1, "connection_info": {"app_id": ids::app(bot.uid())}});
     let (batches, to_write) = mpsc::channel(1);
@@ -148,7 +149,9 @@ async fn exchange(
     turn: &Turn,
 ) -> Option<()> {
     write(socket, Message::text(hello.to_string())).await?;
-    let (mut heard_at, mut pings, mut window) = (Instant::now(), interval(PING_EVERY), 0);
+    let mut heard_at = Instant::now();
+    let mut pings = interval(PING_EVERY);
+    let mut window = 0;
     pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let next_text = || lock(&turn.deliveries).next_text(Instant::now());
     loop {

@@ -166,7 +166,8 @@ impl Poller {
         if self.engine.has_fault(Fault::ForgetsCatchUp) {
             return;
         }
-        let (mut theirs, ours) = (other.node.held(), self.node.held());
+        let mut theirs = other.node.held();
+        let ours = self.node.held();
         if self.engine.has_fault(Fault::ForwardsOwnOnly) {
             let own = other.node.origin();
             theirs = [(own.clone(), theirs.get(&own))].into_iter().collect();

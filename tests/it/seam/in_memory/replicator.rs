@@ -35,8 +35,10 @@ impl InMemoryReplicator {
         node: NodeHandle,
         waiting: mpsc::Receiver<Update>,
     ) -> InMemoryReplicator {
-        let (stop, tasks) = (CancellationToken::new(), TaskTracker::new());
-        let (origin, copies_wanted) = (node.origin(), node.copies_wanted());
+        let stop = CancellationToken::new();
+        let tasks = TaskTracker::new();
+        let origin = node.origin();
+        let copies_wanted = node.copies_wanted();
         let poller = Poller::new(engine.clone(), name.clone(), node);
         tasks.spawn(poller.run(waiting, stop.clone()));
         InMemoryReplicator {
@@ -102,8 +104,11 @@ impl Replicator for InMemoryReplicator {
     }
 
     fn copies(&self, placed: &WriteReceipt) -> Later<u32> {
-        let (engine, me, wanted) = (self.engine.clone(), self.name.clone(), self.copies_wanted);
-        let (origin, seq) = (placed.place.origin.clone(), placed.place.seq);
+        let engine = self.engine.clone();
+        let me = self.name.clone();
+        let wanted = self.copies_wanted;
+        let origin = placed.place.origin.clone();
+        let seq = placed.place.seq;
         let mut store_changed = engine.0.store_changed.subscribe();
         Box::pin(async move {
             if engine.has_fault(Fault::NeverConfirms) {
@@ -181,7 +186,8 @@ impl Replicator for InMemoryReplicator {
     }
 
     fn figures(&self, node: Option<&str>) -> Later<Vec<NodeFigures>> {
-        let (engine, me) = (self.engine.clone(), self.name.clone());
+        let engine = self.engine.clone();
+        let me = self.name.clone();
         let wanted = node.map(str::to_owned);
         Box::pin(async move {
             if engine.has_fault(Fault::ForgetsFigures) {
@@ -195,8 +201,11 @@ impl Replicator for InMemoryReplicator {
     }
 
     fn stop(&self) -> Later<()> {
-        let (engine, me, origin) = (self.engine.clone(), self.name.clone(), self.origin.clone());
-        let (stop, tasks) = (self.stop.clone(), self.tasks.clone());
+        let engine = self.engine.clone();
+        let me = self.name.clone();
+        let origin = self.origin.clone();
+        let stop = self.stop.clone();
+        let tasks = self.tasks.clone();
         Box::pin(async move {
             engine.leave(&me, &origin);
             stop.cancel();

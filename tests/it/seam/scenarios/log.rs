@@ -69,7 +69,8 @@ async fn live_messages(client: &mut Client, count: usize) -> Vec<(String, Value)
 fn assert_in_order(shown: &[(String, Value)]) {
     let mut last: BTreeMap<String, u64> = BTreeMap::new();
     for (_, place) in shown {
-        let (origin, seq) = (place[1].to_string(), place[2].as_u64().unwrap());
+        let origin = place[1].to_string();
+        let seq = place[2].as_u64().unwrap();
         assert!(last.insert(origin, seq) < Some(seq), "{shown:?}");
     }
 }

@@ -72,8 +72,10 @@ async fn knock(node: SocketAddr, end: CancellationToken) -> usize {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs pebble: ./test rust-all"]
 async fn one_command_and_two_links_make_a_team_over_https_and_no_stranger_gets_in() {
-    let (space, pebble) = (Workspace::new(), Pebble::start(90 * 86_400).await);
-    let (node, end) = (reusable_address(), CancellationToken::new());
+    let space = Workspace::new();
+    let pebble = Pebble::start(90 * 86_400).await;
+    let node = reusable_address();
+    let end = CancellationToken::new();
     let stranger = tokio::spawn(knock(node, end.clone()));
     let (_up, text) = start(&space, &pebble, node);
     let browser = Visitor::new(pebble.checks_at, &pebble.root());

@@ -35,7 +35,8 @@ impl ChatUp {
         web: SocketAddr,
         authority: impl FnOnce(&mut Command),
     ) -> ChatUp {
-        let (log, data) = (space.path("log"), space.path("data"));
+        let log = space.path("log");
+        let data = space.path("data");
         let mut command = space.command("chat", &["up", "--ports", "0", "--ready-fd", "1"]);
         command.args(["--https", host, "--web", &web.to_string()]);
         command.args(["--data", path_str(&data)]);

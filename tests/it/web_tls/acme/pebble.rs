@@ -35,7 +35,8 @@ pub struct Process(pub Child);
 impl Pebble {
     /// Starts an authority whose certificates last this long.
     pub async fn start(lifetime_s: u64) -> Pebble {
-        let (dns, dns_management) = (reusable_address(), reusable_address());
+        let dns = reusable_address();
+        let dns_management = reusable_address();
         let mut command = Command::new("pebble-challtestsrv");
         command.args(["-http01=", "-https01=", "-tlsalpn01=", "-defaultIPv6="]);
         command.args([

@@ -28,7 +28,8 @@ fn start(space: &Workspace, pebble: &Pebble) -> (ChatUp, Visitor) {
 #[tokio::test]
 #[ignore = "needs pebble: ./test rust-all"]
 async fn a_host_name_gets_its_certificate_and_a_restart_orders_none() {
-    let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
+    let space = Workspace::new();
+    let pebble = Pebble::start(LONG_S).await;
     let (chat, visitor) = start(&space, &pebble);
     chat.logged("ordering a certificate for chat.example.test")
         .await;
@@ -62,14 +63,14 @@ async fn a_host_name_gets_its_certificate_and_a_restart_orders_none() {
 #[tokio::test]
 #[ignore = "needs pebble: ./test rust-all"]
 async fn a_bridge_gets_its_own_certificate_although_the_check_arrives_at_another() {
-    let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
+    let space = Workspace::new();
+    let pebble = Pebble::start(LONG_S).await;
     let (chat, visitor) = start(&space, &pebble);
     chat.logged(READY).await;
-    let (elsewhere, address) = (Workspace::new(), reusable_address());
-    let (node, secret) = (
-        chat.program.address(),
-        space.path(".local/share/chat/secret"),
-    );
+    let elsewhere = Workspace::new();
+    let address = reusable_address();
+    let node = chat.program.address();
+    let secret = space.path(".local/share/chat/secret");
     let mut bridge = elsewhere.command("chat-web", &["--https", HOST, "--ready-fd", "1"]);
     bridge.args(["--listen", &address.to_string(), "--node", &node]);
     pebble.serve(bridge.args(["--secret-file", path_str(&secret)]));
@@ -85,10 +86,12 @@ async fn a_bridge_gets_its_own_certificate_although_the_check_arrives_at_another
 #[tokio::test]
 #[ignore = "needs pebble: ./test rust-all"]
 async fn a_certificate_is_renewed_while_a_websocket_stays_open() {
-    let (space, pebble) = (Workspace::new(), Pebble::start(SHORT_S).await);
+    let space = Workspace::new();
+    let pebble = Pebble::start(SHORT_S).await;
     let (chat, visitor) = start(&space, &pebble);
     chat.logged(READY).await;
-    let (first, mut alice) = (visitor.certificate().await, visitor.open().await);
+    let first = visitor.certificate().await;
+    let mut alice = visitor.open().await;
     alice
         .request(json!({"type": "user_join", "name": "alice"}))
         .await;
@@ -115,7 +118,8 @@ async fn a_certificate_is_renewed_while_a_websocket_stays_open() {
 #[tokio::test]
 #[ignore = "needs pebble: ./test rust-all"]
 async fn without_the_authority_the_bridge_keeps_serving_pauses_and_raises_the_alarm() {
-    let (space, mut pebble) = (Workspace::new(), Pebble::start(SHORT_S).await);
+    let space = Workspace::new();
+    let mut pebble = Pebble::start(SHORT_S).await;
     let (mut chat, visitor) = start(&space, &pebble);
     chat.logged(READY).await;
     pebble.stop();
@@ -148,7 +152,8 @@ async fn without_the_authority_the_bridge_keeps_serving_pauses_and_raises_the_al
 #[tokio::test]
 #[ignore = "needs pebble: ./test rust-all"]
 async fn a_port_that_the_authority_cannot_reach_is_explained_and_a_restart_keeps_the_pause() {
-    let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
+    let space = Workspace::new();
+    let pebble = Pebble::start(LONG_S).await;
     let elsewhere = reusable_address();
     let chat = ChatUp::start(&space, HOST, elsewhere, |chat| pebble.serve(chat));
     let failure = chat.logged("there is no certificate").await;
@@ -170,7 +175,8 @@ async fn a_port_that_the_authority_cannot_reach_is_explained_and_a_restart_keeps
 #[tokio::test]
 #[ignore = "needs pebble: ./test rust-all"]
 async fn damaged_files_are_replaced_and_another_authority_gets_its_own() {
-    let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
+    let space = Workspace::new();
+    let pebble = Pebble::start(LONG_S).await;
     let (chat, _) = start(&space, &pebble);
     chat.logged(READY).await;
     chat.stop();
@@ -189,13 +195,15 @@ async fn damaged_files_are_replaced_and_another_authority_gets_its_own() {
 #[tokio::test]
 #[ignore = "needs pebble: ./test rust-all"]
 async fn the_terminal_client_connects_to_the_host_name() {
-    let (space, pebble) = (Workspace::new(), Pebble::start(LONG_S).await);
+    let space = Workspace::new();
+    let pebble = Pebble::start(LONG_S).await;
     let chat = ChatUp::start(&space, "localhost", pebble.checks_at, |chat| {
         pebble.serve(chat)
     });
     chat.logged(READY).await;
     let address = format!("https://localhost:{}", pebble.checks_at.port());
-    let (home, root) = (HomeDir::new(), pebble.root());
+    let home = HomeDir::new();
+    let root = pebble.root();
     let options = [address, "--name=alice".to_owned()];
     let mut alice = Terminal::run(
         &home,

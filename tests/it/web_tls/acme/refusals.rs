@@ -21,10 +21,8 @@ struct Stub {
 impl Stub {
     async fn start(head: &'static str) -> Stub {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let (address, requests) = (
-            listener.local_addr().unwrap(),
-            Arc::new(AtomicUsize::new(0)),
-        );
+        let address = listener.local_addr().unwrap();
+        let requests = Arc::new(AtomicUsize::new(0));
         let counter = Arc::clone(&requests);
         tokio::spawn(async move {
             while let Ok((mut stream, _)) = listener.accept().await {
@@ -62,7 +60,8 @@ async fn a_busy_authority_is_asked_again_within_seconds() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_pause_that_the_authority_asks_for_outlasts_a_restart() {
     let stub = Stub::start("429 Too Many Requests\r\nRetry-After: 7200").await;
-    let (space, web) = (Workspace::new(), reusable_address());
+    let space = Workspace::new();
+    let web = reusable_address();
     let chat = stub.chat(&space, web);
     chat.logged("in 120 min, as the certificate authority asks")
         .await;
@@ -78,7 +77,8 @@ async fn a_pause_that_the_authority_asks_for_outlasts_a_restart() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_is_ordered_that_could_not_be_kept() {
-    let (space, stub) = (Workspace::new(), Stub::start("404 Not Found").await);
+    let space = Workspace::new();
+    let stub = Stub::start("404 Not Found").await;
     std::fs::create_dir_all(space.path(".local/state/chat")).unwrap();
     std::fs::write(space.path(".local/state/chat/acme"), "no folder").unwrap();
     let chat = stub.chat(&space, reusable_address());
@@ -89,12 +89,11 @@ async fn nothing_is_ordered_that_could_not_be_kept() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_settings_file_is_checked_without_an_order_and_its_address_wins() {
-    let (space, stub) = (Workspace::new(), Stub::start("404 Not Found").await);
-    let (file, web, directory) = (
-        space.path("config.toml"),
-        reusable_address(),
-        stub.directory(),
-    );
+    let space = Workspace::new();
+    let stub = Stub::start("404 Not Found").await;
+    let file = space.path("config.toml");
+    let web = reusable_address();
+    let directory = stub.directory();
     let settings = format!(
         "[web]\nhttps = \"{HOST}\"\nacme-directory = \"{directory}\"\nlisten = \"{web}\"\n"
     );

@@ -29,7 +29,8 @@ impl Authority {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
         let paths = Arc::new(Mutex::new(Vec::new()));
-        let (at, seen) = (url.clone(), Arc::clone(&paths));
+        let at = url.clone();
+        let seen = Arc::clone(&paths);
         let answer = move |uri: Uri| async move {
             seen.lock().unwrap().push(uri.path().to_owned());
             let headers = [

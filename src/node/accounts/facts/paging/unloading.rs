@@ -15,7 +15,8 @@ impl Facts {
         &mut self,
         before: Ts,
     ) -> Vec<(MessageId, Arc<Fact>)> {
-        let (state, mut unloaded) = (&mut self.state, Vec::new());
+        let state = &mut self.state;
+        let mut unloaded = Vec::new();
         state.accounts.urgent.0.retain(|id, urgent| {
             let subject = Subject::Urgent(id.clone());
             let mut decisions = state.history.counted(&subject).iter();

@@ -36,7 +36,8 @@ impl External {
         decisions: &Decisions,
         void_entry: impl FnOnce() -> Option<&'a Fact>,
     ) -> Option<External> {
-        let (mut status, mut by_room) = (Vec::new(), BTreeMap::<RoomName, Vec<&Decision>>::new());
+        let mut status = Vec::new();
+        let mut by_room = BTreeMap::<RoomName, Vec<&Decision>>::new();
         for decision in &decisions.additions {
             match decision.change().extension() {
                 Some(ExtensionChange::External { .. }) => status.push(decision),
@@ -153,7 +154,8 @@ impl Accounts {
             self.rooms
                 .get(room)
                 .filter(|private_room| private_room.is_manager(uid))?;
-            let (label, role) = (self.rooms.label_of(room, uid)?.clone(), RoomRole::Member);
+            let label = self.rooms.label_of(room, uid)?.clone();
+            let role = RoomRole::Member;
             Some(Change::RoomRole {
                 room: room.clone(),
                 uid: uid.clone(),

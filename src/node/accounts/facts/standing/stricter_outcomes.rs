@@ -91,7 +91,8 @@ impl Facts {
         now: Ts,
         sign_on_keys: &[[u8; 32]],
     ) -> impl Iterator<Item = (StricterCause, Vec<Change>)> {
-        let (accounts, history) = (self.accounts(), &self.state.history);
+        let accounts = self.accounts();
+        let history = &self.state.history;
         let is_overruled = accounts.opening.is_some() && accounts.access() == Access::Closed;
         let closed = is_overruled.then(|| Change::Access {
             access: Access::Closed,
@@ -123,7 +124,8 @@ impl Facts {
     fn cause_to_end_app(&self, uid: &Uid) -> Option<StricterCause> {
         let accounts = self.accounts();
         let app = accounts.app_account(uid)?;
-        let (maker, made) = (app.maker.as_ref()?, &app.made.fact);
+        let maker = app.maker.as_ref()?;
+        let made = &app.made.fact;
         if app.read && accounts.second_factors.was_missed_by(maker, made, made.ts) {
             return Some(StricterCause::SkippedFactor);
         }
@@ -164,8 +166,10 @@ impl Facts {
     /// Revokes the SSH keys, notification targets and sign-on links that the password alone has added, at a node that did
     /// not know the member's second factor.
     fn ending_ways_around_factor(&self, uid: &Uid) -> Vec<Change> {
-        let (accounts, history) = (self.accounts(), &self.state.history);
-        let (mut devices, unlinks) = (BTreeSet::new(), accounts.has_link_around_factor(uid));
+        let accounts = self.accounts();
+        let history = &self.state.history;
+        let mut devices = BTreeSet::new();
+        let unlinks = accounts.has_link_around_factor(uid);
         let subjects = [Subject::SshKeys, Subject::Settings].map(|subject| subject(uid.clone()));
         for decision in subjects.iter().flat_map(|subject| history.counted(subject)) {
             let was_missed = |at| {

@@ -78,7 +78,8 @@ impl Facts {
     }
 
     fn has_left_credential(&self, reset: &VoidReset<'_>, now: Ts) -> bool {
-        let (accounts, uid) = (self.accounts(), reset.uid);
+        let accounts = self.accounts();
+        let uid = reset.uid;
         let still_works = |change: &Change| match change {
             Change::Password { .. } => true,
             Change::Ticket { id, .. } => {

@@ -22,7 +22,8 @@ pub(super) fn app(name: &str, rooms: &[RoomName], read: bool) -> Vec<Change> {
 impl Cluster {
     /// Returns why the app has stopped, and whether its token works in any room.
     pub(super) fn app_state(&self, name: &str) -> (Option<AppStop>, bool) {
-        let (accounts, uid) = (self.accounts(0), uid(name));
+        let accounts = self.accounts(0);
+        let uid = uid(name);
         let app = accounts.app_account(&uid).unwrap();
         (
             accounts.why_stopped(&uid, app),
@@ -38,7 +39,8 @@ fn a_ban_pauses_the_bots_and_private_webhooks_of_their_creator_but_no_public_web
     cluster.own(0, "bob", app("private", &[room("r")], false));
     cluster.own(0, "bob", app("both", &[room("r"), public("ops")], false));
     cluster.own(0, "bob", app("public", &[public("ops")], false));
-    let (apps, stopped) = (["bot", "private", "both", "public"], Some(AppStop::Maker));
+    let apps = ["bot", "private", "both", "public"];
+    let stopped = Some(AppStop::Maker);
     cluster.by(0, "anna", removed("bob", true));
     assert_eq!(
         apps.map(|it| cluster.app_state(it)),
@@ -75,12 +77,14 @@ fn an_operators_app_may_post_to_a_private_room_but_not_read_it() {
 
 #[test]
 fn a_room_that_an_app_gains_ends_by_a_concurrent_removal_or_a_new_token() {
-    let (bot, rooms) = (uid("bot"), ["ops", "dev", "art"].map(public));
+    let bot = uid("bot");
+    let rooms = ["ops", "dev", "art"].map(public);
     let mut cluster = Cluster::with_people(2);
     cluster.own(0, "bob", app("bot", &rooms[..1], true));
     cluster.sync_all();
     let account = |cluster: &Cluster| cluster.accounts(0).app_account(&bot).unwrap().clone();
-    let (first, created) = (account(&cluster), Ts(cluster.now));
+    let first = account(&cluster);
+    let created = Ts(cluster.now);
     for (node, room, on) in [(0, 1, true), (1, 1, true), (0, 2, false), (1, 2, true)] {
         let change = first.room_change(&bot, &rooms[room], on);
         cluster.own(node, "bob", Vec::from_iter(change));

@@ -81,7 +81,8 @@ impl Cluster {
     }
 
     fn working_credentials(&self) -> Vec<&'static str> {
-        let (accounts, bob) = (self.accounts(0), uid("bob"));
+        let accounts = self.accounts(0);
+        let bob = uid("bob");
         let all = [
             ("invitation", is_valid(accounts, "invitation")),
             ("sign-in code", is_valid(accounts, "code")),
@@ -153,10 +154,12 @@ fn retired_credentials_do_not_return_with_their_secret_but_new_ones_work() {
 
 #[test]
 fn all_that_the_password_alone_has_added_ends_when_the_second_factor_arrives() {
-    let (mut cluster, bob) = (Cluster::with_people(2), uid("bob"));
+    let mut cluster = Cluster::with_people(2);
+    let bob = uid("bob");
     let earlier = cluster.sign_in(1);
     cluster.own(0, "bob", second_factor("salt"));
-    let (laptop, phone) = (cluster.sign_in(1), cluster.sign_in(1));
+    let laptop = cluster.sign_in(1);
+    let phone = cluster.sign_in(1);
     for changes in [
         vec![ssh_keys::tied(uid("bob"), "e", earlier)],
         vec![ssh_keys::tied(uid("bob"), "k", laptop)],
@@ -195,7 +198,8 @@ fn all_that_the_password_alone_has_added_ends_when_the_second_factor_arrives() {
 
 #[test]
 fn a_second_factor_from_a_node_that_was_cut_off_replaces_none_and_admits_no_session() {
-    let (mut cluster, bob) = (Cluster::with_people(2), uid("bob"));
+    let mut cluster = Cluster::with_people(2);
+    let bob = uid("bob");
     let session = |cluster: &mut Cluster, node| {
         (
             cluster.sign_in(node),
@@ -204,7 +208,8 @@ fn a_second_factor_from_a_node_that_was_cut_off_replaces_none_and_admits_no_sess
     };
     let earlier = session(&mut cluster, 1);
     cluster.own(0, "bob", second_factor("own"));
-    let (asked, unasked) = (session(&mut cluster, 0), session(&mut cluster, 1));
+    let asked = session(&mut cluster, 0);
+    let unasked = session(&mut cluster, 1);
     cluster.own(1, "bob", second_factor("other"));
     let by_other = session(&mut cluster, 1);
     cluster.sync_all();
@@ -219,7 +224,8 @@ fn a_second_factor_from_a_node_that_was_cut_off_replaces_none_and_admits_no_sess
 
 #[test]
 fn a_token_that_names_no_factor_fails_only_if_it_has_skipped_one_that_was_on() {
-    let (mut cluster, bob) = (Cluster::with_people(1), uid("bob"));
+    let mut cluster = Cluster::with_people(1);
+    let bob = uid("bob");
     let before = cluster.sign_in(0);
     cluster.own(0, "bob", second_factor("first"));
     let during = cluster.sign_in(0);

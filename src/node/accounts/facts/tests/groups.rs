@@ -6,7 +6,8 @@ use chat_protocol::fact::on_call::{ScheduleChange, ScheduleEdit};
 use super::*;
 
 fn on_call(person: &str, handover: bool) -> Vec<Change> {
-    let (name, members) = ("oncall".to_owned(), vec![uid(person)]);
+    let name = "oncall".to_owned();
+    let members = vec![uid(person)];
     vec![
         ExtensionChange::Group {
             name,

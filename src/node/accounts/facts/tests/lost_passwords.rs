@@ -29,7 +29,8 @@ impl Cluster {
 #[test]
 fn an_earlier_device_undoes_that_another_one_has_replaced_a_lost_password() {
     let mut cluster = Cluster::with_people(2);
-    let (phone, laptop) = (cluster.sign_in(0), cluster.sign_in(1));
+    let phone = cluster.sign_in(0);
+    let laptop = cluster.sign_in(1);
     cluster.own(0, "bob", password("the thief's", Some(phone.at)));
     cluster.sync_all();
     let tablet = cluster.sign_in(1);
@@ -71,7 +72,8 @@ fn nobody_undoes_an_ordinary_new_password() {
 
     // Bob replaces a lost password, and then chooses an ordinary new one on node 0. Node 1 is cut off, and there the
     // thief undoes the replacement. Bob's ordinary password must stay valid.
-    let (stolen, laptop) = (cluster.sign_in(0), cluster.sign_in(0));
+    let stolen = cluster.sign_in(0);
+    let laptop = cluster.sign_in(0);
     cluster.own(
         0,
         "bob",
@@ -92,7 +94,8 @@ fn nobody_undoes_an_ordinary_new_password() {
 #[test]
 fn a_lost_password_can_be_replaced_after_a_day_and_this_can_be_undone_for_seven() {
     let mut cluster = Cluster::with_people(1);
-    let (phone, laptop) = (cluster.sign_in(0), cluster.sign_in(0));
+    let phone = cluster.sign_in(0);
+    let laptop = cluster.sign_in(0);
     cluster.now = phone.at.0 + DAY_US - 1;
     assert_eq!(
         cluster.check_replaceable(phone),
@@ -132,7 +135,8 @@ fn a_lost_password_can_be_replaced_after_a_day_and_this_can_be_undone_for_seven(
 #[test]
 fn a_password_in_place_of_a_lost_one_keeps_the_devices_and_the_next_ordinary_one_does_not() {
     let mut cluster = Cluster::with_people(1);
-    let (phone, laptop) = (cluster.sign_in(0), cluster.sign_in(0));
+    let phone = cluster.sign_in(0);
+    let laptop = cluster.sign_in(0);
     cluster.own(0, "bob", password("new", Some(laptop.at)));
     assert_eq!(cluster.check(0, phone), Ok(()));
     cluster.own(0, "bob", account("bob"));
@@ -142,7 +146,8 @@ fn a_password_in_place_of_a_lost_one_keeps_the_devices_and_the_next_ordinary_one
 #[test]
 fn of_two_new_passwords_on_two_sides_the_one_that_replaces_a_lost_one_does_not_count() {
     let mut cluster = Cluster::with_people(2);
-    let (found, owners) = (cluster.sign_in(0), cluster.sign_in(1));
+    let found = cluster.sign_in(0);
+    let owners = cluster.sign_in(1);
     cluster.own(0, "bob", password("the thief's", Some(found.at)));
     cluster.own(1, "bob", password("the owner's", None));
     let owners = DeviceSignIn {

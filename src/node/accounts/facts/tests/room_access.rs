@@ -11,7 +11,8 @@ pub(super) fn open(name: &str) -> RoomName {
 }
 
 pub(super) fn renamed(room: RoomName, name: &str) -> Vec<Change> {
-    let (private, name) = (room.as_str().starts_with('&'), open(name));
+    let private = room.as_str().starts_with('&');
+    let name = open(name);
     vec![
         ExtensionChange::RoomRenamed {
             room,
@@ -186,7 +187,8 @@ fn of_two_decisions_about_an_external_member_the_stricter_wins() {
 
 #[test]
 fn somebody_who_becomes_external_stops_moderating_and_regains_no_room() {
-    let (mut cluster, bob) = (with_room(2), uid("bob"));
+    let mut cluster = with_room(2);
+    let bob = uid("bob");
     cluster.own(0, "anna", role("r", "bob", RoomRole::None, "leads"));
     cluster.own(0, "bob", role("s", "bob", RoomRole::Manager, "plans"));
     let changes = cluster.healed().making_external(&bob, None, Ts(0));

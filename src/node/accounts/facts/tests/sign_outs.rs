@@ -21,7 +21,8 @@ fn devices_that_signed_in_with_a_password_that_does_not_count_are_signed_out() {
     let mut cluster = Cluster::with_people(2);
     cluster.own(0, "bob", password("first", None));
     cluster.own(1, "bob", password("second", None));
-    let (first, second) = (cluster.sign_in(0), cluster.sign_in(1));
+    let first = cluster.sign_in(0);
+    let second = cluster.sign_in(1);
     cluster.sync_all();
     let check = |cluster: &Cluster, current: &str| {
         for node in 0..2 {

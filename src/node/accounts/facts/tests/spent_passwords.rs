@@ -55,7 +55,8 @@ fn a_lost_password_stays_because_its_replacement_can_be_undone() {
 #[test]
 fn a_password_stays_for_a_week_after_a_reset_that_may_turn_out_void() {
     let mut cluster = Cluster::with_people(1);
-    let (id, uid) = (TicketId("reset".to_owned()), uid("bob"));
+    let id = TicketId("reset".to_owned());
+    let uid = uid("bob");
     let purpose = TicketPurpose::Password { uid: uid.clone() };
     cluster.by(0, "anna", ticket("reset", purpose));
     let mut reset = password("new", None);

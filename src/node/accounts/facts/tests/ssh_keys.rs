@@ -44,7 +44,8 @@ impl Cluster {
     }
 
     fn sign_out_device(&mut self, name: &str, device: DeviceSignIn) {
-        let (uid, signed_in_at) = (uid(name), device.at);
+        let uid = uid(name);
+        let signed_in_at = device.at;
         self.own(0, name, vec![Change::DeviceSignedOut { uid, signed_in_at }]);
     }
 }

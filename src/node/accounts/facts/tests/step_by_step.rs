@@ -196,7 +196,8 @@ fn target((uid, id, device): (Uid, Uid, Option<Ts>)) -> Change {
         signed_in_at,
         password_at: Ts(0),
     };
-    let (to, mails_code) = (device.map(target).map(Box::new), false);
+    let to = device.map(target).map(Box::new);
+    let mails_code = false;
     ExtensionChange::NotifyTarget {
         uid,
         id,
@@ -208,7 +209,8 @@ fn target((uid, id, device): (Uid, Uid, Option<Ts>)) -> Change {
 
 fn change_of_paging() -> impl Strategy<Value = Change> {
     (user(), 0..5).prop_map(|(uid, kind)| {
-        let (name, at) = ("oncall".to_owned(), Ts(1));
+        let name = "oncall".to_owned();
+        let at = Ts(1);
         let expectation = Expectation {
             at,
             every_s: 60,

@@ -8,12 +8,14 @@ use super::tickets::{redeeming, revoking};
 use super::*;
 
 pub(super) fn opened() -> Vec<Change> {
-    let (access, kept) = (Access::Open, Vec::new());
+    let access = Access::Open;
+    let kept = Vec::new();
     vec![Change::Access { access, kept }]
 }
 
 fn external(name: &str, until: Option<Ts>) -> Vec<Change> {
-    let (uid, on) = (uid(name), true);
+    let uid = uid(name);
+    let on = true;
     vec![ExtensionChange::External { uid, on, until }.into_change()]
 }
 
@@ -186,7 +188,8 @@ fn requiring_a_second_factor_wins_against_a_concurrent_decision_but_not_a_later_
 
 #[test]
 fn an_end_date_revokes_the_invitation_and_can_be_lifted_until_a_ban_follows() {
-    let (mut cluster, lee) = (Cluster::with_people(1), uid("lee"));
+    let mut cluster = Cluster::with_people(1);
+    let lee = uid("lee");
     cluster.by(0, "owner", closed(&[]));
     cluster.by(0, "anna", invitation("shared"));
     cluster.own(0, "lee", redeeming("shared", "lee"));
@@ -210,7 +213,8 @@ fn an_end_date_revokes_the_invitation_and_can_be_lifted_until_a_ban_follows() {
 
 #[test]
 fn access_has_ended_at_the_end_date_however_late_a_node_stores_that() {
-    let (mut cluster, lee) = (Cluster::with_people(1), uid("lee"));
+    let mut cluster = Cluster::with_people(1);
+    let lee = uid("lee");
     cluster.by(0, "owner", closed(&[]));
     cluster.by(0, "anna", invitation("shared"));
     cluster.own(0, "lee", redeeming("shared", "lee"));

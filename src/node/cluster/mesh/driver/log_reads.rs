@@ -14,7 +14,8 @@ use crate::cluster::replication::limits::BATCH_BYTES_MAX;
 impl Driver {
     /// Reads the events that a peer requested, in a separate task.
     pub(super) fn read_range(&self, link: LinkId, origin: Origin, after: Seq, limit: usize) {
-        let (node, inputs) = (self.node.clone(), self.inputs.clone());
+        let node = self.node.clone();
+        let inputs = self.inputs.clone();
         self.tasks.spawn_boxed(async move {
             let read = node.events_after(&origin, after, limit, BATCH_BYTES_MAX);
             let events = read.await.unwrap_or_else(|error| {
@@ -37,7 +38,8 @@ impl Driver {
         (origin, after, up_to): (Origin, Seq, Seq),
         of: Option<LinkId>,
     ) {
-        let (node, inputs) = (self.node.clone(), self.inputs.clone());
+        let node = self.node.clone();
+        let inputs = self.inputs.clone();
         self.tasks.spawn_boxed(async move {
             let hash = node.hash(&origin, after, up_to).await;
             let hash = hash

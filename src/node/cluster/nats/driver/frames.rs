@@ -160,7 +160,8 @@ impl NatsDriver {
     }
 
     fn handle_pong(&mut self, id: LinkId, sent: u64, theirs: Ts) {
-        let (now, is_recent) = (self.now(), self.is_recent(sent));
+        let now = self.now();
+        let is_recent = self.is_recent(sent);
         if let Some(peer) = self.peers.get_mut(&id).filter(|_| is_recent) {
             peer.pong_at = now;
             peer.pings.measure(
@@ -201,7 +202,8 @@ impl NatsDriver {
 
     fn send_range(&self, id: LinkId, origin: Origin, after: Seq, limit: usize) {
         self.spawn_job(move |parts| async move {
-            let (node, limit) = (&parts.node, limit.clamp(1, PULL_EVENTS_MAX));
+            let node = &parts.node;
+            let limit = limit.clamp(1, PULL_EVENTS_MAX);
             let read = node.events_after(&origin, after.min(SEQ_END), limit, BATCH_BYTES_MAX);
             let events = read.await.unwrap_or_else(|error| {
                 tracing::warn!(%error, "cannot read the database for a peer");
@@ -226,7 +228,8 @@ impl NatsDriver {
 
     /// Requests the facts that a peer has and this node lacks. Holds back the peer's frames until they have arrived.
     fn handle_held_facts(&mut self, id: LinkId, announced: VersionVector) {
-        let (now, held) = (self.now(), self.parts.node.facts_held());
+        let now = self.now();
+        let held = self.parts.node.facts_held();
         let theirs = self.parts.holdings.add_facts(id, announced);
         lock(&self.parts.nodes).set_facts(id, &theirs);
         self.parts.origin_renewal.check_facts(&held, &theirs);

@@ -125,11 +125,9 @@ impl NatsDriver {
         {
             return;
         }
-        let (origin, progress, started) = (
-            self.peers[&id].origin.clone(),
-            Arc::clone(&self.soft_progress),
-            self.started,
-        );
+        let origin = self.peers[&id].origin.clone();
+        let progress = Arc::clone(&self.soft_progress);
+        let started = self.started;
         self.spawn_job(move |parts| async move {
             if delivery == Delivery::Broadcast {
                 if let Err(error) = parts.node.take_soft(page.rows).await {

@@ -161,7 +161,8 @@ impl LogFollower {
         }
         let (answer, events) = oneshot::channel();
         self.with_log(|log| log.pull = Some((after, answer)));
-        let (origin, limit) = (self.origin.clone(), PULL_EVENTS_MAX as u32);
+        let origin = self.origin.clone();
+        let limit = PULL_EVENTS_MAX as u32;
         let peer = peers[self.peer_turn % peers.len()];
         self.parts.outbox.send(
             peer,

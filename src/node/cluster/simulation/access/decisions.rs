@@ -40,10 +40,8 @@ pub fn random(accounts: &Accounts, now: Ts, chance: &mut Rng) -> Decided {
     match chance.below(12) {
         0 => by_operator(accounts, target, now, chance),
         1 => {
-            let (name, new) = (
-                *chance.pick(&["anna", "adam"]),
-                *chance.pick(&[Rank::Member, Rank::Administrator]),
-            );
+            let name = *chance.pick(&["anna", "adam"]);
+            let new = *chance.pick(&[Rank::Member, Rank::Administrator]);
             (!accounts.is_external(&uid(name))).then(|| (Author::Machine, vec![rank(name, new)]))
         }
         2 => sign_on(accounts, now, chance),
@@ -54,10 +52,8 @@ pub fn random(accounts: &Accounts, now: Ts, chance: &mut Rng) -> Decided {
                 .then_some((Author::Self_ { uid: target }, changes))
         }
         _ => {
-            let (uid, rank) = (
-                uid(chance.pick::<&str>(&["anna", "adam"])),
-                Rank::Administrator,
-            );
+            let uid = uid(chance.pick::<&str>(&["anna", "adam"]));
+            let rank = Rank::Administrator;
             let changes = by_administrator(accounts, target, now, chance)?;
             (accounts.rank(&uid) == rank && !accounts.is_removed(&uid))
                 .then_some((Author::Rank { uid, rank }, changes))
@@ -95,7 +91,8 @@ fn by_administrator(
 ) -> Option<Vec<Change>> {
     let [room, name] = [(); 2].map(|()| RoomName::parse(chance.pick::<&str>(&ROOM_NAMES)).unwrap());
     let until = chance.one_in(3).then_some(Ts(now.0 + 15 * STEP_US));
-    let (is_closed, external) = (!accounts.access().is_open(), accounts.external(&uid));
+    let is_closed = !accounts.access().is_open();
+    let external = accounts.external(&uid);
     let invitation = ticket(TicketPurpose::Invite { rooms: Vec::new() }, now);
     Some(match chance.below(11) {
         0 => vec![invitation],
@@ -183,7 +180,8 @@ fn use_ticket(accounts: &Accounts, now: Ts, chance: &mut Rng) -> Decided {
 /// The person is in the contractors' group, in the staff's group, or in none.
 fn sign_on(accounts: &Accounts, now: Ts, chance: &mut Rng) -> Decided {
     let subject = *chance.pick(&["cleo", "dan"]);
-    let (uid, is_contractor) = (uid(subject), *chance.pick(&[Some(true), Some(false), None]));
+    let uid = uid(subject);
+    let is_contractor = *chance.pick(&[Some(true), Some(false), None]);
     if accounts.is_banned(&uid) || (is_contractor == Some(true) && accounts.access().is_open()) {
         return None;
     }
@@ -194,7 +192,8 @@ fn sign_on(accounts: &Accounts, now: Ts, chance: &mut Rng) -> Decided {
         Vec::new()
     };
     changes.extend(accounts.external_by_sign_on(&uid, is_contractor, now));
-    let (issuer, subject) = ("https://id.example".to_owned(), subject.to_owned());
+    let issuer = "https://id.example".to_owned();
+    let subject = subject.to_owned();
     let signed_on = SignedOn {
         uid,
         issuer,

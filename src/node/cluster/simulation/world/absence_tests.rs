@@ -14,7 +14,8 @@ use crate::support::injected_faults::{InjectedFault, inject_fault};
 const SECOND: Duration = Duration::from_secs(1);
 
 fn limit(days: u32) -> Vec<Change> {
-    let (room, at_once) = (None, true);
+    let room = None;
+    let at_once = true;
     vec![Change::Retention {
         room,
         days,
@@ -75,7 +76,9 @@ fn an_emptied_node_is_complete_only_with_the_personal_state_too() {
 fn a_paused_node_sends_nothing_before_it_has_caught_up() {
     for fault in [Fault::Freeze { node: 2 }, Fault::Suspend { node: 2 }] {
         let story = |world: &mut World| {
-            let (at, lasts, fault) = (world.now, 7 * SECOND, fault.clone());
+            let at = world.now;
+            let lasts = 7 * SECOND;
+            let fault = fault.clone();
             world.begin_fault(&fault);
             world.active_faults.push(PlannedFault { at, lasts, fault });
             world.run_for(lasts - SECOND);

@@ -17,7 +17,8 @@ impl World {
             is_told: true,
             ..PeerSearch::default()
         };
-        let (mut peer_states, mut is_alone) = (Vec::new(), true);
+        let mut peer_states = Vec::new();
+        let mut is_alone = true;
         for (other, peer) in self.nodes.iter().enumerate() {
             // A frozen process still accepts connections.
             let in_reach = other != node && self.network.is_connected(node, other);
@@ -32,7 +33,8 @@ impl World {
                 peer_states.push(accounts.map_or(PeerState::Ready, |accounts| accounts.state));
             }
         }
-        let (name, now) = (self.nodes[node].name.clone(), self.now);
+        let name = self.nodes[node].name.clone();
+        let now = self.now;
         if let Some(process) = &mut self.nodes[node].process {
             let uptime = process.uptime(now);
             if let Some(own) = &mut process.accounts {
@@ -60,7 +62,8 @@ impl World {
         let Some(own) = self.accounts_of(node) else {
             return;
         };
-        let (is_current, held) = (own.store.is_current(), own.store.held());
+        let is_current = own.store.is_current();
+        let held = own.store.held();
         // A node that finds nobody may serve what its backup knew.
         let watched = self
             .restored

@@ -57,7 +57,8 @@ impl Knowledge for NodeKnowledge<'_> {
     }
 
     fn has_reachable_facts(&self) -> bool {
-        let (accounts, held) = (self.accounts, self.accounts.store.held());
+        let accounts = self.accounts;
+        let held = self.accounts.store.held();
         accounts.state == PeerState::Ready
             && accounts.look_at_nodes(|it| it.has_facts_of_peers(&held)) != Some(false)
     }
@@ -108,7 +109,8 @@ impl World {
         let Some(uptime) = self.heartbeat(node) else {
             return;
         };
-        let (soft_rev, jobs) = (Some(self.soft_rev()), &mut self.jobs[node]);
+        let soft_rev = Some(self.soft_rev());
+        let jobs = &mut self.jobs[node];
         match arrival {
             Arrival::Up { link, from } => {
                 if let Some(process) = &self.nodes[*from].process {
@@ -126,10 +128,8 @@ impl World {
                     _ => announcement(frame, || true),
                 };
                 if let Some((peer, news)) = jobs.peers.get(link).zip(news) {
-                    let (link, name) = (
-                        PeerLink::Mesh(peer.origin.clone()),
-                        &self.nodes[peer.number].name,
-                    );
+                    let link = PeerLink::Mesh(peer.origin.clone());
+                    let name = &self.nodes[peer.number].name;
                     jobs.progress.hear(uptime, link, name, news);
                 }
             }
@@ -160,7 +160,8 @@ impl World {
     }
 
     fn fetch_soft_rows(&mut self, node: usize) {
-        let (newest, jobs) = (self.soft_rev(), &mut self.jobs[node]);
+        let newest = self.soft_rev();
+        let jobs = &mut self.jobs[node];
         for peer in jobs.peers.values_mut() {
             if self.network.is_connected(node, peer.number) && !self.frozen[peer.number] {
                 peer.fetched_soft_rev = newest.min(peer.fetched_soft_rev + SOFT_ROWS_PER_CHECK);
@@ -173,7 +174,8 @@ impl World {
     fn ask_needs(&mut self, node: usize) -> Option<Verdicts> {
         let uptime = self.heartbeat(node)?;
         let Holdings { events, facts, .. } = self.holdings(node);
-        let (own, jobs) = (&self.nodes[node], &mut self.jobs[node]);
+        let own = &self.nodes[node];
+        let jobs = &mut self.jobs[node];
         let accounts = own.process.as_ref()?.accounts.as_ref()?;
         if accounts.store.is_current() && !std::mem::replace(&mut jobs.was_current, true) {
             jobs.progress.hold_jobs(SETTLE);

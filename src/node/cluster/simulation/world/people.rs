@@ -35,7 +35,8 @@ impl World {
             }
             return;
         }
-        let (is_current, now) = (accounts.store.is_current(), accounts.now());
+        let is_current = accounts.store.is_current();
+        let now = accounts.now();
         let rng = &mut self.rng;
         let decision = accounts
             .store
@@ -64,7 +65,9 @@ impl World {
             }
             AccountOutput::Confirmed(fact) => {
                 self.trace.record(self.now, || {
-                    let (origin, seq, ts) = (&fact.origin, fact.seq, fact.ts.0);
+                    let origin = &fact.origin;
+                    let seq = fact.seq;
+                    let ts = fact.ts.0;
                     format!("n{node} confirms the fact {origin}:{seq} at {ts}")
                 });
                 self.fact_oracle.confirmed(fact);

@@ -67,7 +67,8 @@ impl World {
 
     /// Makes a decision on behalf of a user, with the rank that the user has on this node.
     fn decide_as(&mut self, node: usize, name: &str, change: Change) {
-        let (accounts, uid) = (self.accounts(node), uid(name));
+        let accounts = self.accounts(node);
+        let uid = uid(name);
         assert!(accounts.is_current(), "n{node} lets nobody in");
         let rank = accounts.look(|accounts| accounts.rank(&uid));
         assert!(rank >= Rank::Administrator, "{name} may not do this");
@@ -106,7 +107,8 @@ impl World {
     /// Returns the texts of the room's messages that this node has stored.
     fn texts(&self, node: usize, room: &RoomName) -> Vec<String> {
         let process = self.nodes[node].process.as_ref().unwrap();
-        let (reader, held) = (process.store.reader(), process.store.held());
+        let reader = process.store.reader();
+        let held = process.store.held();
         let room = RoomKey::Room(room.clone());
         let page = reader.newest(&room, 10, &held).unwrap();
         page.messages

@@ -181,7 +181,8 @@ pub(super) async fn settle(
 
 impl Plan<'_> {
     fn make(&mut self) {
-        let (accounts, holder) = (self.accounts, self.holder);
+        let accounts = self.accounts;
+        let holder = self.holder;
         let places = self.lists.places(accounts, holder);
         let rooms = HashSet::from_iter(places.iter().map(|place| &place.room));
         self.leave_private_rooms(&rooms);
@@ -206,7 +207,9 @@ impl Plan<'_> {
     }
 
     fn leave_private_rooms(&mut self, listed: &HashSet<&RoomName>) {
-        let (accounts, imported, uid) = (self.accounts, &self.lists.imported, &self.holder.uid);
+        let accounts = self.accounts;
+        let imported = &self.lists.imported;
+        let uid = &self.holder.uid;
         let given_back = self
             .holder
             .gives_back
@@ -248,7 +251,8 @@ impl Plan<'_> {
     }
 
     fn enter(&mut self, place: &Place, uid: &Uid) {
-        let (accounts, room) = (self.accounts, &place.room);
+        let accounts = self.accounts;
+        let room = &place.room;
         let is_guest = accounts.is_external(uid) || self.is_imported_guest(uid);
         let role = match place.people.contains(uid) && !is_guest {
             true => RoomRole::Manager,
@@ -271,7 +275,8 @@ impl Plan<'_> {
 
     /// All people enter a conversation together. It is closed for them until they land in it, or somebody writes.
     fn converse(&mut self, place: &Place) {
-        let (room, closed) = (&place.room, Switch::default().turned(true).turned(false));
+        let room = &place.room;
+        let closed = Switch::default().turned(true).turned(false);
         for uid in &place.people {
             if self.accounts.rooms.label_of(room, uid).is_none() {
                 let others = place.people.iter().filter(|other| *other != uid);
@@ -289,8 +294,11 @@ impl Plan<'_> {
 
     /// An account that existed before its claim keeps its status.
     fn settle_external(&mut self, places: &[Place], listed: &HashSet<&RoomName>) {
-        let (accounts, lists, holder) = (self.accounts, self.lists, self.holder);
-        let (uid, external) = (&holder.uid, accounts.external(&holder.uid));
+        let accounts = self.accounts;
+        let lists = self.lists;
+        let holder = self.holder;
+        let uid = &holder.uid;
+        let external = accounts.external(&holder.uid);
         let is_guest = holder.people.contains(uid) && self.is_imported_guest(uid);
         let until = lists
             .imported
@@ -353,7 +361,8 @@ impl Plan<'_> {
             .chain(lost.map(|room| (room, false)))
         {
             if lists.decided.is_open_to_imports(room, uid) {
-                let (uid, room) = (uid.clone(), room.clone());
+                let uid = uid.clone();
+                let room = room.clone();
                 if !on && holder.has_arrived {
                     let shown = accounts.room_names.name_of(&room);
                     self.outcome
@@ -384,7 +393,8 @@ impl Plan<'_> {
     }
 
     fn push_role(&mut self, room: &RoomName, uid: &Uid, role: RoomRole, label: RoomName) {
-        let (room, uid) = (room.clone(), uid.clone());
+        let room = room.clone();
+        let uid = uid.clone();
         self.changes.push(Change::RoomRole {
             room,
             uid,

@@ -133,7 +133,8 @@ pub(crate) async fn undo_claim(
             by_code: true,
         });
     };
-    let (by_code, owner_name) = (owner == uid, shared.named_user(&owner).name);
+    let by_code = owner == uid;
+    let owner_name = shared.named_user(&owner).name;
     if by_code && shared.accounts.look(|accounts| accounts.rank(&uid)) == Rank::Owner {
         let message = format!(
             "{owner_name} is an owner: change their role first, with chat user role {owner_name} member"
@@ -181,7 +182,8 @@ async fn take_back(
     owner: &Uid,
     undone: Change,
 ) -> Result<(), Refusal> {
-    let (lists, mut holder) = (Lists::read(shared).await, Holder::of(shared, owner));
+    let lists = Lists::read(shared).await;
+    let mut holder = Holder::of(shared, owner);
     let before = shared
         .accounts
         .look(|accounts| lists.places(accounts, &holder));
@@ -254,7 +256,8 @@ async fn close_if_empty(
     room: &RoomName,
     people: &BTreeSet<Uid>,
 ) -> Result<(), Refusal> {
-    let (key, users) = (RoomKey::Room(room.clone()), people.clone());
+    let key = RoomKey::Room(room.clone());
+    let users = people.clone();
     let read = move |reader: &Reader| {
         let mut rows = Vec::new();
         if reader.newest_time(&key)? == Ts(0) {

@@ -37,11 +37,14 @@ pub(super) async fn land(
     lists: &Lists,
     holder: &Holder,
 ) -> Result<Outcome, Refusal> {
-    let (uid, mut outcome) = (&holder.uid, Outcome::default());
+    let uid = &holder.uid;
+    let mut outcome = Outcome::default();
     let (mut entries, mut count) = read_entries(shared, lists, holder).await?;
     entries.sort_by_key(|entry| (entry.access.is_some(), Reverse(entry.end)));
-    let (mut rows, mut changed) = (Vec::new(), Vec::new());
-    let (mut conversations, mut left_out) = (0, 0);
+    let mut rows = Vec::new();
+    let mut changed = Vec::new();
+    let mut conversations = 0;
+    let mut left_out = 0;
     for entry in &entries {
         let is_conversation = entry.access == Some(ImportedAccess::Conversation);
         conversations += usize::from(is_conversation);
@@ -66,10 +69,8 @@ pub(super) async fn land(
         }
         // The loss of an external member's room is listed already.
         if entry.access.is_none() && !shared.access().is_external(uid) {
-            let (name, room) = (
-                shared.named_user(uid).name,
-                shared.access().open_name(&entry.room),
-            );
+            let name = shared.named_user(uid).name;
+            let room = shared.access().open_name(&entry.room);
             outcome.removals.push(format!("{name} from {room}"));
         }
     }
@@ -146,7 +147,8 @@ async fn read_entries(
         .map(|place| (place.room.clone(), Some(place.access)))
         .chain(lost);
     let rooms = Vec::from_iter(rooms.filter(|(room, _)| room.as_str() != FIRST_ROOM));
-    let (uid, imported) = (holder.uid.clone(), std::sync::Arc::clone(&lists.imported));
+    let uid = holder.uid.clone();
+    let imported = std::sync::Arc::clone(&lists.imported);
     let read = move |reader: &Reader| {
         let mut entries = Vec::new();
         for (room, access) in rooms {
@@ -175,10 +177,8 @@ async fn read_entries(
 impl Entry {
     fn rows(&self, uid: &Uid, on: bool) -> Vec<SoftRow> {
         let key = RoomKey::Room(self.room.clone());
-        let (own, marks) = (
-            self.own.turned(true).turned(on),
-            Register::unread_marks(uid, key.clone()),
-        );
+        let own = self.own.turned(true).turned(on);
+        let marks = Register::unread_marks(uid, key.clone());
         let time = match self.access {
             Some(ImportedAccess::Open) if on => Some(marks.joined_row(self.end)),
             None => Some(marks.dismissed_row(self.end)),

@@ -60,12 +60,10 @@ pub(crate) fn find_rooms(shared: &Shared, channels: &[(String, RoomName)]) -> Ve
 /// Returns for each private channel the room that it has had as an open one, unless people have decided who reads there, or
 /// something else depends on the room.
 pub(crate) fn closable_rooms(shared: &Shared, channels: &[(Uid, Ts)]) -> Vec<Option<RoomName>> {
-    let (imported, decided) = (
-        shared
-            .accounts
-            .look(|accounts| Arc::clone(&accounts.imported)),
-        shared.accounts.decided_here(),
-    );
+    let imported = shared
+        .accounts
+        .look(|accounts| Arc::clone(&accounts.imported));
+    let decided = shared.accounts.decided_here();
     let closable = |(id, as_of): &(Uid, Ts)| {
         let state = &imported.room(id.as_str())?.state;
         let room = &state.room;
@@ -126,7 +124,8 @@ impl ImportedLists {
                 members.insert(person.uid.clone());
             }
         }
-        let (with_code, decisions) = (people_with_code(shared), Vec::new());
+        let with_code = people_with_code(shared);
+        let decisions = Vec::new();
         let mut batch = Batch {
             shared,
             run: self,
@@ -135,7 +134,8 @@ impl ImportedLists {
             unlisted,
             decisions,
         };
-        let (mut changes, mut weight) = (Vec::new(), 0);
+        let mut changes = Vec::new();
+        let mut weight = 0;
         for listing in listings {
             batch.run.rooms.insert(listing.room.clone());
             let gained = batch.unite(&listing).await?;
@@ -253,7 +253,8 @@ impl Batch<'_> {
         if listing.access != ImportedAccess::Conversation {
             return listing.access;
         }
-        let (decided, room) = (&self.lists.decided, &listing.room);
+        let decided = &self.lists.decided;
+        let room = &listing.room;
         let has_changed = [&decided.rooms, &decided.renamed, &decided.archived]
             .iter()
             .any(|rooms| rooms.contains(room));
@@ -282,11 +283,9 @@ impl Batch<'_> {
         name: &RoomName,
         gained: &[RoomName],
     ) -> Result<(), Refusal> {
-        let (shared, room, private) = (
-            self.shared,
-            &state.room,
-            state.access != ImportedAccess::Open,
-        );
+        let shared = self.shared;
+        let room = &state.room;
+        let private = state.access != ImportedAccess::Open;
         let from = if private {
             state.name.clone()
         } else {
@@ -336,7 +335,8 @@ impl Batch<'_> {
     }
 
     async fn archive(&mut self, state: &ImportedRoom, on: bool) -> Result<(), Refusal> {
-        let (shared, room) = (self.shared, &state.room);
+        let shared = self.shared;
+        let room = &state.room;
         if shared.access().is_archived(room) == on || self.lists.decided.archived.contains(room) {
             return Ok(());
         }
@@ -449,7 +449,8 @@ impl Batch<'_> {
 
     /// The decisions come first, so that the next run completes one that was interrupted.
     async fn store(&mut self, log: &Origin, lists: Vec<Change>) -> Result<(), Refusal> {
-        let (decisions, dry_run) = (std::mem::take(&mut self.decisions), self.lists.dry_run);
+        let decisions = std::mem::take(&mut self.decisions);
+        let dry_run = self.lists.dry_run;
         for changes in decisions
             .chunks(MEMBERS_PER_FACT / ROOM_WEIGHT)
             .filter(|_| !dry_run)
@@ -464,10 +465,8 @@ impl Batch<'_> {
 
 /// Returns at least one change, and as many as the members need.
 fn split(state: ImportedRoom, joined: &[Uid], left: &[Uid]) -> Vec<ImportedRoom> {
-    let (mut joined, mut left) = (
-        joined.chunks(MEMBERS_PER_FACT),
-        left.chunks(MEMBERS_PER_FACT),
-    );
+    let mut joined = joined.chunks(MEMBERS_PER_FACT);
+    let mut left = left.chunks(MEMBERS_PER_FACT);
     let count = joined.len().max(left.len()).max(1);
     let part = |_| ImportedRoom {
         joined: joined.next().unwrap_or_default().to_vec(),

@@ -12,12 +12,14 @@ use crate::shared::Shared;
 
 /// Lists the imported people by name.
 pub(crate) fn imported_people(shared: &Shared) -> Vec<ImportedPersonInfo> {
-    let (import_times, with_code) = (import_times(shared), people_with_code(shared));
+    let import_times = import_times(shared);
+    let with_code = people_with_code(shared);
     let people = shared.people();
     let mut found: Vec<ImportedPersonInfo> = shared.accounts.look(|accounts| {
         let joined = Joined::new(accounts);
         let info = |person: &ImportedPerson| {
-            let (uid, owner) = (&person.uid, owner(accounts, &person.uid));
+            let uid = &person.uid;
+            let owner = owner(accounts, &person.uid);
             let profile = accounts.imported.profile(uid);
             let is_unclaimed = owner.is_none();
             ImportedPersonInfo {

@@ -53,7 +53,8 @@ impl ImportedLists {
         dry_run: bool,
     ) -> Result<ImportCounts, Refusal> {
         shared.check_facts_possible()?;
-        let (mut counts, mut changes) = (ImportCounts::default(), Vec::new());
+        let mut counts = ImportCounts::default();
+        let mut changes = Vec::new();
         let imported = shared
             .accounts
             .look(|accounts| Arc::clone(&accounts.imported));
@@ -98,7 +99,8 @@ impl ImportedLists {
         log: &Origin,
         dry_run: bool,
     ) -> Result<(), Refusal> {
-        let (mut unused_links, now) = (Vec::new(), shared.now());
+        let mut unused_links = Vec::new();
+        let now = shared.now();
         shared.accounts.look(|accounts| {
             profiles.retain_mut(|new| {
                 let known = accounts.imported.profile(&new.uid);
@@ -119,7 +121,8 @@ impl ImportedLists {
                 }
                 let is_news = known.is_none_or(|known| known != new && !self.is_outdated);
                 if is_news && new.inactive && known.is_some_and(|profile| !profile.inactive) {
-                    let (name, links) = (&new.name, unused_links.len());
+                    let name = &new.name;
+                    let links = unused_links.len();
                     if owner(accounts, &new.uid).is_some() {
                         self.report.notes.push(format!(
                             "{name} is deactivated in the export, but has an account here"
@@ -166,7 +169,8 @@ impl ImportedLists {
         has_messages: bool,
         dry_run: bool,
     ) -> Result<bool, Refusal> {
-        let (began, lists) = (Instant::now(), self.lists(shared, dry_run).await);
+        let began = Instant::now();
+        let lists = self.lists(shared, dry_run).await;
         let former = shared
             .accounts
             .look(|accounts| Arc::clone(accounts.former_users()));
@@ -233,10 +237,8 @@ impl ImportedLists {
         if let Some(is_upgraded) = self.is_upgraded {
             return is_upgraded;
         }
-        let (feature, version) = (
-            "importing conversations, archived or renamed channels",
-            FOR_ROOM_ACCESS.version,
-        );
+        let feature = "importing conversations, archived or renamed channels";
+        let version = FOR_ROOM_ACCESS.version;
         let was_required = shared.accounts.gate.required() >= version;
         let checked = match dry_run {
             true => shared.check_versions(FOR_ROOM_ACCESS, feature).await,
@@ -287,7 +289,8 @@ impl ImportedLists {
 
 /// Returns the differences between two profiles that decide who gets the person, and with which rights.
 fn compare(known: &ImportedProfile, new: &ImportedProfile, accounts: &Accounts) -> Vec<String> {
-    let (name, is_claimed) = (&new.name, owner(accounts, &new.uid).is_some());
+    let name = &new.name;
+    let is_claimed = owner(accounts, &new.uid).is_some();
     let mut notes = Vec::new();
     if known.guest && !new.guest && !new.inactive && (!is_claimed || accounts.is_external(&new.uid))
     {

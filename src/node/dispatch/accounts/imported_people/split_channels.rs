@@ -20,7 +20,8 @@ pub(crate) async fn used_rooms(
     shared: &Shared,
     rooms: Vec<RoomName>,
 ) -> Result<Vec<RoomName>, Refusal> {
-    let (decided, mut used) = (shared.accounts.decided_here(), Vec::new());
+    let decided = shared.accounts.decided_here();
+    let mut used = Vec::new();
     for room in rooms {
         if is_used(shared, &decided, &room).await? {
             used.push(room);
@@ -32,9 +33,12 @@ pub(crate) async fn used_rooms(
 impl Batch<'_> {
     /// Lets the messages of the channel's other rooms move to its room. Returns the names that its room takes over.
     pub(super) async fn unite(&mut self, listing: &RoomListing) -> Result<Vec<RoomName>, Refusal> {
-        let (shared, room, mut names) = (self.shared, &listing.room, Vec::new());
+        let shared = self.shared;
+        let room = &listing.room;
+        let mut names = Vec::new();
         for other in &listing.other_rooms {
-            let (channel, count) = (&listing.name, other.messages);
+            let channel = &listing.name;
+            let count = other.messages;
             let from = match other.room.is_of_private_room() {
                 true => "a private room".to_owned(),
                 false => format!("#{}", shared.access().open_name(&other.room)),
@@ -43,10 +47,8 @@ impl Batch<'_> {
                 format!("stay in {from}, because {obstacle}")
             } else if self.may_need_upgrade().await {
                 self.run.moves.insert((other.room.clone(), room.clone()));
-                let (to, rest) = (
-                    shared.access().open_name(room),
-                    self.close(other, room, &mut names),
-                );
+                let to = shared.access().open_name(room);
+                let rest = self.close(other, room, &mut names);
                 format!("move from {from} to #{to}; {from} {}", rest.await?)
             } else {
                 format!("stay in {from} for now")
@@ -67,7 +69,8 @@ impl Batch<'_> {
         successor: &RoomName,
         names: &mut Vec<RoomName>,
     ) -> Result<String, Refusal> {
-        let (shared, room) = (self.shared, &other.room);
+        let shared = self.shared;
+        let room = &other.room;
         let is_listed = self.lists.is_listed_as_open(room);
         if other.has_other_channel || is_listed {
             return Ok("stays for another channel".to_owned());
@@ -79,7 +82,8 @@ impl Batch<'_> {
             bring_members(shared, room, successor).await?;
         }
         if !shared.access().is_archived(room) {
-            let (room, on) = (room.clone(), true);
+            let room = room.clone();
+            let on = true;
             let archived = ExtensionChange::RoomArchived { room, on };
             self.decisions.push(archived.into_change());
             self.run.report.archived += 1;
@@ -150,7 +154,8 @@ async fn bring_members(shared: &Shared, from: &RoomName, to: &RoomName) -> Resul
 }
 
 fn renamed(room: &RoomName, name: RoomName) -> Change {
-    let (room, private) = (room.clone(), false);
+    let room = room.clone();
+    let private = false;
     ExtensionChange::RoomRenamed {
         room,
         name,

@@ -148,7 +148,8 @@ async fn is_first_use(shared: &Shared, uid: &Uid, code: &UsedCode, fact: &Fact) 
 pub(super) fn new_setup(shared: &Shared, name: &str) -> Result<FactorSetup, Refusal> {
     let recovery = (0..RECOVERY_CODES).map(|_| random_code(CODE_CHARS));
     let recovery = recovery.collect::<Result<Vec<_>, _>>()?;
-    let (key, team) = (shared.config.secret.seed_key(), shared.team_name());
+    let key = shared.config.secret.seed_key();
+    let team = shared.team_name();
     let issuer = team.as_deref().unwrap_or("chat");
     Ok(totp::setup(
         &key,

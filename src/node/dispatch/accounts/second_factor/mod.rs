@@ -47,7 +47,8 @@ pub(in crate::dispatch) async fn change(
     request: request::SecondFactor,
     from: IpAddr,
 ) -> Result<answer::SecondFactor, Refusal> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     Actor::of(context).require_password("use two-factor authentication")?;
     let mut setup = None;
     match request.action {
@@ -94,7 +95,8 @@ async fn turn_on(
     request: request::SecondFactor,
     from: IpAddr,
 ) -> Result<(), Refusal> {
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     let id = request.setup.ok_or_else(|| missing("setup"))?;
     let Hidden(code) = request.code.ok_or_else(|| missing("code"))?;
     // A client tells by the error code which of the two to ask for again.

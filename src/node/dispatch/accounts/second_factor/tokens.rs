@@ -31,7 +31,8 @@ pub(in crate::dispatch) fn check_token(
     token: &str,
     last_seen: impl Fn(&Uid) -> Option<Ts>,
 ) -> Result<TokenUser, Refusal> {
-    let (trusted, now) = (shared.expiry_time(), shared.now());
+    let trusted = shared.expiry_time();
+    let now = shared.now();
     let opened = tokens.open(token, trusted.unwrap_or(now), last_seen);
     // After `bad_token`, a device deletes its token and its offline copy, and a guest has lost the name for good.
     if opened.is_err()

@@ -36,7 +36,8 @@ impl Enrolment {
     pub(super) fn parse(key: &SeedKey, id: &str) -> Option<Enrolment> {
         let (content, mac) = id.rsplit_once('.')?;
         let mut parts = content.split('.').map(str::to_owned);
-        let (salt, recovery) = (parts.next()?, parts.collect());
+        let salt = parts.next()?;
+        let recovery = parts.collect();
         (blake3::Hash::from_hex(mac).ok()? == id_mac(key, content))
             .then_some(Enrolment { salt, recovery })
     }
@@ -73,7 +74,8 @@ pub(super) fn setup(
 /// Returns the time step whose code was typed. The steps before and after the present one count too, for slow fingers
 /// and wrong clocks.
 pub(super) fn find_step(key: &SeedKey, salt: &str, typed: &str, now: Ts) -> Option<UsedCode> {
-    let (seed, present) = (seed(key, salt), now.0 / STEP_US);
+    let seed = seed(key, salt);
+    let present = now.0 / STEP_US;
     // Hashes compare in constant time.
     let typed = blake3::hash(typed.replace([' ', '-'], "").as_bytes());
     let is_typed = |step: &i64| blake3::hash(code_at(&seed, *step).as_bytes()) == typed;

@@ -69,9 +69,11 @@ pub(super) async fn verify(
     let from = request.address;
     let (uid, name) = match choice {
         SignOnChoice::Password { name, password, .. } => {
-            let (name, password) = (UserName::parse(name)?, Password::parse(password)?);
+            let name = UserName::parse(name)?;
+            let password = Password::parse(password)?;
             let member = check_password(shared, name, password, from).await?;
-            let (uid, password_at) = (member.uid, member.password_at);
+            let uid = member.uid;
+            let password_at = member.password_at;
             if shared.accounts.look(|accounts| {
                 accounts.second_factors.is_required && accounts.second_factor(&uid).is_none()
             }) {

@@ -75,7 +75,8 @@ pub(super) fn decide(
     };
     let Decided { uid, why, changes } = &mut decided;
     if accounts.has_lapsed(uid) {
-        let (uid, removed) = (uid.clone(), false);
+        let uid = uid.clone();
+        let removed = false;
         changes.push(Change::Removed { uid, removed });
     }
     let external = accounts.external_by_sign_on(uid, request.external, now);

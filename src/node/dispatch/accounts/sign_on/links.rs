@@ -50,7 +50,8 @@ pub(super) async fn remove_lapsed(shared: &Shared, issuer: &str) {
 
 fn lapse(uid: &Uid) -> [Change; 2] {
     let mark = ExtensionChange::Lapsed { uid: uid.clone() };
-    let (uid, removed) = (uid.clone(), true);
+    let uid = uid.clone();
+    let removed = true;
     [Change::Removed { uid, removed }, mark.into_change()]
 }
 
@@ -152,7 +153,8 @@ pub(crate) async fn move_issuer(
 
 /// Returns the new links, and the names of the members who cannot get one.
 fn moved_links(accounts: &Accounts, from: &str, to: &str) -> (Vec<Change>, Vec<String>) {
-    let (mut changes, mut skipped) = (Vec::new(), Vec::new());
+    let mut changes = Vec::new();
+    let mut skipped = Vec::new();
     let at = |issuer| {
         accounts
             .all_sign_on_links()

@@ -66,9 +66,11 @@ pub(super) async fn create(
     if found.is_empty() {
         return Err(invalid(format!("name at least one room for {name}")).into());
     }
-    let (read, listed) = (kind == AppKind::Bot, rooms.join(", "));
+    let read = kind == AppKind::Bot;
+    let listed = rooms.join(", ");
     let rights = if read { "read and post in" } else { "post to" };
-    let (before, first) = (find(attempt, &name)?, &rooms[0]);
+    let before = find(attempt, &name)?;
+    let first = &rooms[0];
     if let Some((uid, app)) = &before {
         apps::check_keeps_hidden_rooms(shared, actor, uid, &found)?;
         apps::check_may_take_over(shared, actor, uid, &name).await?;
@@ -132,11 +134,10 @@ pub(super) async fn change_rooms(
     add: &[String],
     remove: &[String],
 ) -> Outcome {
-    let (Admin { shared, actor, .. }, (uid, app)) = (attempt.admin, existing(attempt, &name)?);
-    let (mut added, mut removed) = (
-        find_rooms(attempt, add).await?,
-        find_rooms(attempt, remove).await?,
-    );
+    let Admin { shared, actor, .. } = attempt.admin;
+    let (uid, app) = existing(attempt, &name)?;
+    let mut added = find_rooms(attempt, add).await?;
+    let mut removed = find_rooms(attempt, remove).await?;
     if added.iter().any(|room| removed.contains(room)) {
         return Err(invalid("a room cannot be both added and removed").into());
     }

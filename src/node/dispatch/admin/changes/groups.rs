@@ -42,7 +42,8 @@ pub(super) async fn change(
     remove: &[String],
 ) -> Outcome {
     groups::check_not_rotating(attempt.admin.shared, name)?;
-    let (added, removed) = (attempt.find_people(add)?, attempt.find_people(remove)?);
+    let added = attempt.find_people(add)?;
+    let removed = attempt.find_people(remove)?;
     // Without this lock, two changes of one group could overwrite each other.
     let _alone = attempt.admin.shared.redeeming.lock().await;
     let present = find_group(attempt.admin, name)?

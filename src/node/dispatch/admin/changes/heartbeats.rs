@@ -24,7 +24,8 @@ pub(super) async fn expect(
     if every.trim() == "off" {
         return stop(attempt, name).await;
     }
-    let (shared, (uid, app)) = (attempt.admin.shared, existing(attempt, name)?);
+    let shared = attempt.admin.shared;
+    let (uid, app) = existing(attempt, name)?;
     let every_s = parse_seconds(every).ok_or_else(|| {
         invalid(format!(
             "cannot read the time {every}. Write one such as 5m or 25h, or off"
@@ -125,10 +126,8 @@ async fn store(
     expectation: Option<Expectation>,
     result: String,
 ) -> Outcome {
-    let (shared, change) = (
-        attempt.admin.shared,
-        ExtensionChange::HeartbeatExpected { app, expectation },
-    );
+    let shared = attempt.admin.shared;
+    let change = ExtensionChange::HeartbeatExpected { app, expectation };
     shared
         .decide(attempt.admin.actor.author(), "", vec![change.into_change()])
         .await?;

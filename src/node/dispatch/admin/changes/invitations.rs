@@ -43,10 +43,8 @@ fn limits(days: &str, uses: &str) -> Result<(u32, u32, String), Refusal> {
 }
 
 fn created(attempt: &Attempt<'_>, ticket: TicketInfo) -> ChangeReport {
-    let (id, expires) = (
-        ticket.id.unwrap_or_default(),
-        attempt.admin.format_time(ticket.expires),
-    );
+    let id = ticket.id.unwrap_or_default();
+    let expires = attempt.admin.format_time(ticket.expires);
     with_link(
         format!(
             "Created the invitation {id}, which expires on {expires}. Copy it now, because it is not shown again."
@@ -62,8 +60,9 @@ pub(super) async fn invite(
     days: &str,
     uses: &str,
 ) -> Outcome {
-    let (Admin { shared, actor, .. }, (days, uses, offer), mut rooms) =
-        (attempt.admin, limits(days, uses)?, Vec::new());
+    let Admin { shared, actor, .. } = attempt.admin;
+    let (days, uses, offer) = limits(days, uses)?;
+    let mut rooms = Vec::new();
     attempt.require_secure()?;
     for room in parse_rooms(typed)? {
         let RoomRef::Room(name) = &room else {
@@ -105,11 +104,10 @@ pub(super) async fn invite_external(
     days: &str,
     uses: &str,
 ) -> Outcome {
-    let (Admin { shared, actor, .. }, (days, uses, offer)) = (attempt.admin, limits(days, uses)?);
-    let (rooms, until) = (
-        parse_rooms(typed)?,
-        attempt.last_day(until)?.filter(|last_day| last_day.0 > 0),
-    );
+    let Admin { shared, actor, .. } = attempt.admin;
+    let (days, uses, offer) = limits(days, uses)?;
+    let rooms = parse_rooms(typed)?;
+    let until = attempt.last_day(until)?.filter(|last_day| last_day.0 > 0);
     attempt.require_secure()?;
     shared.check_external_possible().await?;
     if external_members::find_rooms(shared, actor, &rooms)

@@ -51,7 +51,8 @@ impl Admin<'_> {
         &self,
         asked: request::AdminChange,
     ) -> Result<ChangeReport, Refusal> {
-        let (action, mut values) = (asked.change.parse()?, asked.change);
+        let action = asked.change.parse()?;
+        let mut values = asked.change;
         match action {
             Action::CreateApp { .. }
             | Action::ReplaceToken { .. }
@@ -77,7 +78,8 @@ impl Admin<'_> {
             return Err(invalid(format!("a change takes at most {NAMES_MAX} names")));
         }
         self.name_people_by_id(&action, &mut values)?;
-        let (action, is_confirmed) = (values.parse()?, asked.confirm == Some(true));
+        let action = values.parse()?;
+        let is_confirmed = asked.confirm == Some(true);
         match Box::pin(run(
             &Attempt {
                 admin: self,

@@ -24,8 +24,9 @@ pub(super) async fn rename(
     typed: &str,
     frees_old_name: bool,
 ) -> Outcome {
-    let (Admin { shared, actor, .. }, old, new) =
-        (attempt.admin, &target.name, UserName::parse(typed.trim())?);
+    let Admin { shared, actor, .. } = attempt.admin;
+    let old = &target.name;
+    let new = UserName::parse(typed.trim())?;
     if new == *old {
         return Ok(unchanged(format!("{old} has that name already")));
     }
@@ -46,8 +47,9 @@ fn is_banned(accounts: &Accounts, uid: &Uid) -> bool {
 }
 
 pub(super) async fn ban(attempt: &Attempt<'_>, target: Target, reason: &str) -> Outcome {
-    let (Admin { shared, actor, .. }, name, reason) =
-        (attempt.admin, &target.name, parse_reason(reason)?);
+    let Admin { shared, actor, .. } = attempt.admin;
+    let name = &target.name;
+    let reason = parse_reason(reason)?;
     if shared
         .accounts
         .look(|accounts| is_banned(accounts, &target.uid))
@@ -79,7 +81,8 @@ fn after_removal(
     mut text: String,
     invitations: EndedInvitations,
 ) -> ChangeReport {
-    let (mut webhooks, mut tokens) = (Vec::new(), Vec::new());
+    let mut webhooks = Vec::new();
+    let mut tokens = Vec::new();
     attempt.admin.shared.accounts.look(|accounts| {
         for (uid, app) in accounts
             .apps_made_by(&target.uid)
@@ -139,7 +142,8 @@ pub(super) fn with_revoked(text: String, invitations: EndedInvitations) -> Chang
 }
 
 pub(super) async fn unban(attempt: &Attempt<'_>, target: Target) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
+    let Admin { shared, actor, .. } = attempt.admin;
+    let name = &target.name;
     if !shared
         .accounts
         .look(|accounts| accounts.is_removed(&target.uid))
@@ -158,7 +162,8 @@ pub(super) async fn unban(attempt: &Attempt<'_>, target: Target) -> Outcome {
 }
 
 pub(super) async fn erase(attempt: &Attempt<'_>, target: Target) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
+    let Admin { shared, actor, .. } = attempt.admin;
+    let name = &target.name;
     let erased = erasing::erase(shared, actor, &target.user(), attempt.is_confirmed).await?;
     let what = format!(
         "{}, {} and {}",
@@ -186,11 +191,10 @@ pub(super) async fn silence(
     minutes: &str,
     reason: &str,
 ) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
-    let (minutes, now) = (
-        parse_number(minutes, "the minutes", 0..=MUTE_MINUTES_MAX)?,
-        shared.now(),
-    );
+    let Admin { shared, actor, .. } = attempt.admin;
+    let name = &target.name;
+    let minutes = parse_number(minutes, "the minutes", 0..=MUTE_MINUTES_MAX)?;
+    let now = shared.now();
     if minutes == 0
         && !shared
             .accounts
@@ -223,7 +227,8 @@ pub(super) async fn silence(
 }
 
 pub(super) async fn reset_password(attempt: &Attempt<'_>, target: Target) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
+    let Admin { shared, actor, .. } = attempt.admin;
+    let name = &target.name;
     attempt.require_secure()?;
     moderation::check_not_removed(shared, &target.uid, name)?;
     attempt.confirm("Create reset link", &format!("Whoever opens the link chooses a new password, and signs in as {name}. That signs out their other devices."))?;
@@ -247,7 +252,8 @@ pub(super) async fn reset_password(attempt: &Attempt<'_>, target: Target) -> Out
 }
 
 pub(super) async fn reset_two_factor(attempt: &Attempt<'_>, target: Target) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
+    let Admin { shared, actor, .. } = attempt.admin;
+    let name = &target.name;
     if attempt.admin.is_operator() {
         if shared
             .accounts

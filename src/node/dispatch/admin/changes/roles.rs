@@ -9,7 +9,8 @@ use crate::dispatch::accounts::{external_members, moderation};
 use crate::dispatch::actor::forbidden;
 
 pub(super) async fn set_role(attempt: &Attempt<'_>, target: Target, role: Rank) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
+    let Admin { shared, actor, .. } = attempt.admin;
+    let name = &target.name;
     let is_external = shared.access().is_external(&target.uid);
     if is_external && role == Rank::Member {
         attempt.confirm("Make full member", &format!("{name} will be able to read all public rooms and see everybody, without an end date."))?;
@@ -70,12 +71,11 @@ pub(super) async fn set_external(
     remove: &[String],
     until: &str,
 ) -> Outcome {
-    let (Admin { shared, actor, .. }, name) = (attempt.admin, &target.name);
-    let (until, added, removed) = (
-        attempt.last_day(until)?,
-        parse_rooms(add)?,
-        parse_rooms(remove)?,
-    );
+    let Admin { shared, actor, .. } = attempt.admin;
+    let name = &target.name;
+    let until = attempt.last_day(until)?;
+    let added = parse_rooms(add)?;
+    let removed = parse_rooms(remove)?;
     let (_, _, before) = external_members::find_member(shared, actor, &target.user())?;
     shared.check_external_possible().await?;
     let rooms = external_members::find_rooms(shared, actor, &added).await?;

@@ -124,7 +124,8 @@ pub(super) async fn change_members(
     let name = room_states::existing_room(shared, actor, room).await?;
     room_states::author(shared, actor, &name, "change the members of")?;
     attempt.admin.room_label(&name).ok_or_else(needs_account)?;
-    let (added, removed) = (attempt.find_people(add)?, attempt.find_people(remove)?);
+    let added = attempt.find_people(add)?;
+    let removed = attempt.find_people(remove)?;
     for (uid, _) in &added {
         find_recipient(shared, &UserRef::Uid(uid.clone()))?;
     }
@@ -186,15 +187,13 @@ async fn set_member(
     uid: Uid,
     on: bool,
 ) -> Result<(), Refusal> {
-    let (
-        Admin {
-            shared,
-            actor,
-            session,
-            ..
-        },
-        user,
-    ) = (attempt.admin, UserRef::Uid(uid.clone()));
+    let Admin {
+        shared,
+        actor,
+        session,
+        ..
+    } = attempt.admin;
+    let user = UserRef::Uid(uid.clone());
     if on && shared.access().visible_channel(name, &uid).is_some() {
         if let Some(own) = actor.uid() {
             shared

@@ -48,11 +48,9 @@ pub(super) async fn rotate(
     people: &[String],
     options: &Options,
 ) -> Outcome {
-    let (shared, now, people) = (
-        attempt.admin.shared,
-        attempt.admin.shared.now(),
-        find_list(attempt, people)?,
-    );
+    let shared = attempt.admin.shared;
+    let now = attempt.admin.shared.now();
+    let people = find_list(attempt, people)?;
     let (name, members) = match find_group(attempt.admin, name) {
         Ok(group) => (
             group.name,
@@ -159,7 +157,8 @@ fn new_rotation(
     members: Vec<Uid>,
     typed: &Options,
 ) -> Result<Rotation, Refusal> {
-    let (old, now) = (schedule.rotation(), attempt.admin.shared.now());
+    let old = schedule.rotation();
+    let now = attempt.admin.shared.now();
     let days = match typed.every.trim() {
         "" => old.map_or(DAYS_DEFAULT, |rotation| rotation.days),
         every => parse_seconds(every)
@@ -273,12 +272,11 @@ pub(super) async fn cover(
     from: &str,
     until: &str,
 ) -> Outcome {
-    let (group, shared, now) = (
-        coverable(attempt, name)?,
-        attempt.admin.shared,
-        attempt.admin.shared.now(),
-    );
-    let (uid, from) = (find_member(attempt, person)?, group.parse_time(from, now)?);
+    let group = coverable(attempt, name)?;
+    let shared = attempt.admin.shared;
+    let now = attempt.admin.shared.now();
+    let uid = find_member(attempt, person)?;
+    let from = group.parse_time(from, now)?;
     if from.0 < now.0 - DAY_US {
         return Err(invalid(format!(
             "{} is in the past",
@@ -312,10 +310,8 @@ pub(super) async fn cover(
         ))
         .into());
     }
-    let (person, number) = (
-        shared.named_user(&uid).name,
-        group.schedule.next_cover_number(),
-    );
+    let person = shared.named_user(&uid).name;
+    let number = group.schedule.next_cover_number();
     let mut lines = vec![format!(
         "Cover {number}: {person} is on call for @{} from {start} until {end}.",
         group.name
@@ -332,7 +328,8 @@ pub(super) async fn cover(
 }
 
 pub(super) async fn uncover(attempt: &Attempt<'_>, name: &str, number: &str) -> Outcome {
-    let (group, shared) = (coverable(attempt, name)?, attempt.admin.shared);
+    let group = coverable(attempt, name)?;
+    let shared = attempt.admin.shared;
     let found = group
         .schedule
         .covers_after(shared.now())
@@ -360,10 +357,8 @@ pub(super) async fn uncover(attempt: &Attempt<'_>, name: &str, number: &str) -> 
 }
 
 fn coverable(attempt: &Attempt<'_>, name: &str) -> Result<Rotating, Refusal> {
-    let (group, day_ago) = (
-        attempt.admin.find_rotating(name)?,
-        Ts(attempt.admin.shared.now().0 - DAY_US),
-    );
+    let group = attempt.admin.find_rotating(name)?;
+    let day_ago = Ts(attempt.admin.shared.now().0 - DAY_US);
     let changes = attempt.admin.shared.accounts.look(|accounts| {
         accounts
             .groups
@@ -394,8 +389,10 @@ async fn store(
     edit: ScheduleEdit,
     mut result: String,
 ) -> Outcome {
-    let (shared, at) = (attempt.admin.shared, attempt.admin.shared.now());
-    let (before, mut changes) = (shared.schedule(group), Vec::new());
+    let shared = attempt.admin.shared;
+    let at = attempt.admin.shared.now();
+    let before = shared.schedule(group);
+    let mut changes = Vec::new();
     if let (ScheduleEdit::Rotate(new), Err(_)) = (&edit, find_group(attempt.admin, group)) {
         changes.push(ExtensionChange::Group {
             name: group.to_owned(),
@@ -440,7 +437,8 @@ async fn tell_moved(
     before: &Schedule,
     now: Ts,
 ) -> Result<(), Refusal> {
-    let (shared, after) = (attempt.admin.shared, attempt.admin.shared.schedule(group));
+    let shared = attempt.admin.shared;
+    let after = attempt.admin.shared.schedule(group);
     let shifts =
         [before, &after].map(|schedule| Vec::from_iter(schedule.shifts(now).take(SEARCHED_SHIFTS)));
     let incoming = shared.due_handover(group, &after).unwrap_or_default();

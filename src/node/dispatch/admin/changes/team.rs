@@ -250,10 +250,8 @@ pub(super) async fn allow_offline_copies(attempt: &Attempt<'_>, on: bool) -> Out
 pub(super) async fn require_two_factor(attempt: &Attempt<'_>, on: bool) -> Outcome {
     let Admin { shared, actor, .. } = attempt.admin;
     actor.require(Rank::Owner, "require two-factor authentication")?;
-    let (before, rule) = (
-        second_factor::policy(shared, actor, None, None).await?,
-        if on { "required" } else { "optional" },
-    );
+    let before = second_factor::policy(shared, actor, None, None).await?;
+    let rule = if on { "required" } else { "optional" };
     if before.required == on {
         return Ok(unchanged(format!(
             "two-factor authentication is {rule} already"

@@ -194,7 +194,8 @@ fn row(admin: &Admin<'_>, entry: &Entry) -> Row {
 }
 
 fn app_problem(admin: &Admin<'_>, uid: &Uid, app: &AppAccount) -> Option<&'static str> {
-    let (shared, now) = (admin.shared, admin.shared.now());
+    let shared = admin.shared;
+    let now = admin.shared.now();
     let is_archived = |room: &chat_protocol::RoomName| {
         admin.room_label(room).is_some() && shared.access().is_archived(room)
     };
@@ -234,14 +235,16 @@ async fn last_message(admin: &Admin<'_>, entry: &Entry) -> Result<Cell, Refusal>
     let store = &admin.shared.store;
     Ok(Cell::time(match &entry.kind {
         EntryKind::App(uid, app) => {
-            let (uid, mut rooms) = (uid.clone(), app.rooms.clone());
+            let uid = uid.clone();
+            let mut rooms = app.rooms.clone();
             rooms.retain(|room| admin.room_label(room).is_some());
             store
                 .read(move |reader| reader.last_message_of(&uid, &rooms))
                 .await?
         }
         EntryKind::Outgoing(to) if admin.room_label(&to.room).is_some() => {
-            let (name, to) = (entry.name.clone(), to.clone());
+            let name = entry.name.clone();
+            let to = to.clone();
             let since = admin
                 .shared
                 .accounts

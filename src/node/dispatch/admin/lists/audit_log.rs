@@ -108,10 +108,8 @@ fn concerns(entry: &AuditRecord, name: &String) -> bool {
 }
 
 fn row(entry: &AuditRecord) -> Row {
-    let (by, user) = (
-        entry.by.as_deref(),
-        entry.user.as_deref().unwrap_or("somebody"),
-    );
+    let by = entry.by.as_deref();
+    let user = entry.user.as_deref().unwrap_or("somebody");
     // Released commands print `Decision::words`, so those keep their wording.
     let words = match &entry.decision {
         Decision::Banned => format!("banned {user}"),

@@ -12,7 +12,8 @@ use crate::on_call::silent_since;
 
 /// Returns `None` if no heartbeat has come and none is expected.
 pub(super) async fn describe(admin: &Admin<'_>, app: &Uid) -> Result<Option<Cell>, Refusal> {
-    let (shared, register) = (admin.shared, Register::last_beat(app));
+    let shared = admin.shared;
+    let register = Register::last_beat(app);
     let last = shared
         .store
         .read(move |reader| reader.or_empty(reader.register(&register)))

@@ -63,7 +63,8 @@ pub(super) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
 }
 
 pub(super) fn forms() -> Vec<Form> {
-    let (days, uses) = (|| INVITATION_DAYS.to_string(), || "1".to_owned());
+    let days = || INVITATION_DAYS.to_string();
+    let uses = || "1".to_owned();
     let member = Form::new(
         "Invite a member",
         &Action::Invite {
@@ -109,7 +110,8 @@ fn is_team_link(admin: &Admin<'_>, id: &TicketId) -> bool {
 }
 
 fn kind_and_rooms(admin: &Admin<'_>, id: &TicketId, ticket: &Ticket) -> (String, Vec<String>) {
-    let (shared, now) = (admin.shared, admin.shared.now());
+    let shared = admin.shared;
+    let now = admin.shared.now();
     let (kind, rooms) = match (&ticket.purpose, ticket.external_terms()) {
         (TicketPurpose::Device { uid }, _) => (
             format!("sign-in code of {}", shared.named_user(uid).name),

@@ -28,7 +28,8 @@ impl Admin<'_> {
         &self,
         asked: request::AdminList,
     ) -> Result<Table, Refusal> {
-        let (list, query) = (asked.list, Query::new(asked)?);
+        let list = asked.list;
+        let query = Query::new(asked)?;
         match list {
             // A member sees these rooms in every client.
             ListName::Rooms => self.require_full_member("list rooms here")?,

@@ -103,7 +103,8 @@ fn is_unclaimed(accounts: &Accounts, uid: &Uid) -> bool {
 }
 
 fn row(admin: &Admin<'_>, uid: &Uid, name: &str) -> Row {
-    let (now, people) = (admin.shared.now(), admin.shared.people());
+    let now = admin.shared.now();
+    let people = admin.shared.people();
     let seen = people
         .presence
         .is_here(uid)
@@ -156,7 +157,8 @@ fn row(admin: &Admin<'_>, uid: &Uid, name: &str) -> Row {
 }
 
 pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
-    let (shared, (uid, name)) = (admin.shared, admin.find_user(id)?);
+    let shared = admin.shared;
+    let (uid, name) = admin.find_user(id)?;
     if shared.accounts.look(|accounts| accounts.is_app(&uid)) {
         return apps::item(admin, name.as_str())
             .await
@@ -286,7 +288,8 @@ fn account_forms(
     uid: &Uid,
     is_silenced: bool,
 ) -> Vec<Form> {
-    let (user, mut forms) = (|| format!("={uid}"), Vec::new());
+    let user = || format!("={uid}");
+    let mut forms = Vec::new();
     let reason = || {
         Text.field("reason", "Reason")
             .hint("Optional, for the audit log")

@@ -46,7 +46,8 @@ pub(super) async fn list(admin: &Admin<'_>, query: &Query) -> Result<Table, Refu
         ),
     ];
     table.notes.push(PRIVATE_ROOMS_NOTE.to_owned());
-    let (shared, uid) = (Arc::clone(admin.shared), admin.actor.uid().cloned());
+    let shared = Arc::clone(admin.shared);
+    let uid = admin.actor.uid().cloned();
     let read = move |reader: &Reader| {
         let mut names = BTreeSet::from_iter(shared.room_index.names(
             reader,
@@ -118,7 +119,8 @@ pub(super) async fn members(admin: &Admin<'_>, room: &RoomName) -> Result<Vec<Ui
 }
 
 fn row(admin: &Admin<'_>, room: &RoomName, last: Ts) -> Row {
-    let (shared, id) = (admin.shared, admin.room_label(room));
+    let shared = admin.shared;
+    let id = admin.room_label(room);
     let cells = vec![
         Cell::text(id.clone().unwrap_or_default()),
         Cell::text(if shared.access().is_private(room) {
@@ -141,7 +143,8 @@ fn row(admin: &Admin<'_>, room: &RoomName, last: Ts) -> Row {
 }
 
 pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
-    let (shared, room) = (admin.shared, find(admin, id).await?);
+    let shared = admin.shared;
+    let room = find(admin, id).await?;
     let key = RoomKey::Room(room.clone());
     let summary = shared
         .store
@@ -150,7 +153,8 @@ pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
     let (last, topic) = summary.map_or((Ts(0), String::new()), |summary| {
         (summary.last, summary.topic)
     });
-    let (mut row, members) = (row(admin, &room, last), members(admin, &room).await?);
+    let mut row = row(admin, &room, last);
+    let members = members(admin, &room).await?;
     row.cells[MEMBERS_COLUMN] = Cell::Count(members.len() as u64);
     let label = row.id.clone().unwrap_or_default();
     let mut item = Table::new(COLUMNS).details(&label, row);

@@ -21,7 +21,9 @@ const COLUMNS: &[(&str, &str)] = &[
 const SHIFTS_MIN: usize = 10;
 
 pub(super) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal> {
-    let (mut table, mut rows, now) = (Table::new(COLUMNS), Vec::new(), admin.shared.now());
+    let mut table = Table::new(COLUMNS);
+    let mut rows = Vec::new();
+    let now = admin.shared.now();
     let all = Vec::from_iter(
         admin
             .shared
@@ -143,7 +145,8 @@ pub(super) fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
         .split_once(' ')
         .and_then(|(name, time)| Some((name, Ts(time.parse().ok()?))));
     let (name, time) = parts.ok_or_else(|| invalid(format!("there is no shift {id}")))?;
-    let (group, now) = (admin.find_rotating(name)?, admin.shared.now());
+    let group = admin.find_rotating(name)?;
+    let now = admin.shared.now();
     let shift = group.schedule.on_call(time);
     let mut item = Table::new(COLUMNS).details(
         format!("On call for @{}", group.name),

@@ -186,7 +186,8 @@ pub(super) async fn status(admin: &Admin<'_>, query: &Query) -> Result<Table, Re
         ("since", "Since"),
         ("details", "Details"),
     ]);
-    let (health, mut rows) = (admin.shared.fresh_health().await, Vec::new());
+    let health = admin.shared.fresh_health().await;
+    let mut rows = Vec::new();
     let state = |presence: Presence| {
         if presence == Presence::Up {
             Cell::text(presence.name())
@@ -217,12 +218,12 @@ pub(super) async fn status(admin: &Admin<'_>, query: &Query) -> Result<Table, Re
         ));
     };
     for node in &health.nodes {
-        let (free, backup) = (
-            node.free_bytes
-                .map(|bytes| format!("{} free", ByteSize(bytes))),
-            node.last_backup
-                .map(|time| format!("backup of {}", admin.format_time(time))),
-        );
+        let free = node
+            .free_bytes
+            .map(|bytes| format!("{} free", ByteSize(bytes)));
+        let backup = node
+            .last_backup
+            .map(|time| format!("backup of {}", admin.format_time(time)));
         add(
             &node.name,
             "node",

@@ -62,7 +62,8 @@ pub(in crate::dispatch) async fn page(
     if asked.rooms.len() > ROOMS_MAX {
         return Err(Refusal::field("rooms", format!("has more than {ROOMS_MAX} rooms")).into());
     }
-    let (shared, uid) = (&context.shared, &context.user.uid);
+    let shared = &context.shared;
+    let uid = &context.user.uid;
     shared.watchers.add(uid);
     // Only an answer can tell a device that it must not store its copy any more.
     let has_copy = asked.have.as_ref().is_some_and(|keys| !keys.is_empty())
@@ -76,7 +77,8 @@ pub(in crate::dispatch) async fn page(
         let why = "this node was restored, and does not know yet which messages are lost";
         return Err(Refusal::new(ErrorCode::Unavailable, why).into());
     }
-    let (own, held) = (context.clone(), shared.store.held());
+    let own = context.clone();
+    let held = shared.store.held();
     let since = shared.retirement().shorten(&held);
     let restore = shared
         .accounts
@@ -182,12 +184,12 @@ impl Snapshot<'_> {
             .since
             .map(|since| context.shared.retirement().expand(since));
         let have = asked.have.unwrap_or_default();
-        let (mut rooms, mut bytes, mut all_pins) = (Vec::new(), 0, None);
+        let mut rooms = Vec::new();
+        let mut bytes = 0;
+        let mut all_pins = None;
         for (label, wanted) in self.wanted_rooms(asked.rooms)?.split_off(&start.room) {
-            let (stored, mut scope) = (
-                context.stored_rooms(&wanted.room),
-                self.scope(&label, &wanted)?,
-            );
+            let stored = context.stored_rooms(&wanted.room);
+            let mut scope = self.scope(&label, &wanted)?;
             let sent = start.sent.filter(|_| label == start.room);
             let changes = match since
                 .as_ref()
@@ -199,7 +201,8 @@ impl Snapshot<'_> {
             if bytes + changes.as_deref().map_or(1, size_of_all) > PAGE_BYTES {
                 return Ok((rooms, Some(Cursor { room: label, sent })));
             }
-            let (is_reset, mut cut_at) = (changes.is_none() && sent.is_none(), None);
+            let is_reset = changes.is_none() && sent.is_none();
+            let mut cut_at = None;
             let messages = if let Some(changes) = changes {
                 changes
             } else {
@@ -292,7 +295,8 @@ impl Snapshot<'_> {
         &self,
         labels: Vec<String>,
     ) -> Result<BTreeMap<String, WantedRoom>, StoreError> {
-        let (shared, uid) = (&self.context.shared, &self.context.user.uid);
+        let shared = &self.context.shared;
+        let uid = &self.context.user.uid;
         let found = labels.into_iter().filter_map(|label| {
             let room = shared
                 .access()
@@ -328,7 +332,8 @@ impl Snapshot<'_> {
     }
 
     fn scope(&self, label: &str, wanted: &WantedRoom) -> Result<CopyScope, StoreError> {
-        let (shared, uid) = (&self.context.shared, &self.context.user.uid);
+        let shared = &self.context.shared;
+        let uid = &self.context.user.uid;
         let name = match &wanted.room {
             RoomKey::Room(name) => Some(name),
             RoomKey::Direct(..) => None,
@@ -345,7 +350,8 @@ impl Snapshot<'_> {
                 .iter()
                 .map(|mark| (mark.key.as_str(), mark.saved_at.0, mark.is_in_room)),
         );
-        let (stored, imports) = (self.context.stored_rooms(&wanted.room), self.imports);
+        let stored = self.context.stored_rooms(&wanted.room);
+        let imports = self.imports;
         let state = blake3::hash(
             format!(
                 "{:?}",

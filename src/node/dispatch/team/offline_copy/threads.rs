@@ -20,7 +20,8 @@ pub(super) fn newest(
     rooms: &[RoomKey],
     broadcasts: &Broadcasts,
 ) -> Result<(Vec<Message>, Ts), StoreError> {
-    let (mut own, mut replies) = (Vec::new(), Vec::new());
+    let mut own = Vec::new();
+    let mut replies = Vec::new();
     let broadcasts = Vec::from_iter(rooms.iter().filter_map(|room| broadcasts.get(room)));
     let is_broadcast = |id: &MessageId| {
         broadcasts
@@ -28,7 +29,8 @@ pub(super) fn newest(
             .any(|keys| keys.contains(&MessageKey::of(id)))
     };
     for room in rooms {
-        let (own_max, replies_max) = (own.len() + NEWEST_MAX, replies.len() + REPLIES_MAX);
+        let own_max = own.len() + NEWEST_MAX;
+        let replies_max = replies.len() + REPLIES_MAX;
         reader.scan_backward(room, Ts(0)..Ts(i64::MAX), |message| {
             let id = message.id()?;
             if message.reply_to.is_none() || is_broadcast(&id) {
@@ -56,7 +58,9 @@ pub(super) fn add_context(
     rooms: &[RoomKey],
     messages: &mut Vec<Message>,
 ) -> Result<(), StoreError> {
-    let (mut wanted, mut pinned, mut replies) = (BTreeSet::new(), BTreeMap::new(), Vec::new());
+    let mut wanted = BTreeSet::new();
+    let mut pinned = BTreeMap::new();
+    let mut replies = Vec::new();
     for message in messages.iter() {
         let is_pinned = message.reactions.contains_key(PIN);
         if (is_pinned || message.reply_to.is_some())

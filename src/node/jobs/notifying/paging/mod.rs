@@ -68,7 +68,8 @@ pub(super) async fn run(shared: Arc<Shared>) {
         told: HashMap::new(),
     };
     loop {
-        let (began, revision) = (Instant::now(), paging.shared.accounts.revision());
+        let began = Instant::now();
+        let revision = paging.shared.accounts.revision();
         if let Err(error) = paging.look().await {
             tracing::debug!(%error, "cannot look at the urgent messages yet");
         }
@@ -90,7 +91,8 @@ pub(super) async fn run(shared: Arc<Shared>) {
 impl Paging {
     async fn look(&mut self) -> Result<(), StoreError> {
         let shared = Arc::clone(&self.shared);
-        let (waits, now) = (shared.notifier.waits(), shared.now());
+        let waits = shared.notifier.waits();
+        let now = shared.now();
         let was_caught_up = shared.is_up_to_date(Need::CaughtUp);
         let has_other_nodes = self.job_order.observe(shared.candidates(), now);
         self.update_watched(now);
@@ -110,10 +112,8 @@ impl Paging {
             true => Vec::new(),
             false => Arc::clone(&shared).urgent_states(changing).await?,
         };
-        let (mut open, is_caught_up) = (
-            Vec::new(),
-            was_caught_up && shared.is_up_to_date(Need::CaughtUp),
-        );
+        let mut open = Vec::new();
+        let is_caught_up = was_caught_up && shared.is_up_to_date(Need::CaughtUp);
         let mut changed = Vec::new();
         for urgent_state in states {
             let shown = (

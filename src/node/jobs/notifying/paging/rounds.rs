@@ -45,7 +45,8 @@ impl Rounds {
         job_order: &JobOrder,
         open: &[UrgentState],
     ) -> Result<Vec<Alarm>, StoreError> {
-        let (shared, options) = (&self.shared, self.shared.notifier.options());
+        let shared = &self.shared;
+        let options = self.shared.notifier.options();
         let waits = shared.notifier.waits();
         let by_id: HashMap<_, _> = open
             .iter()
@@ -56,7 +57,8 @@ impl Rounds {
                 .map(|urgent_state| (urgent_state, paged_devices(shared, urgent_state))),
         );
         hear_stored_progress(shared, &open).await?;
-        let (bundles, now) = (bundles(&open), shared.now());
+        let bundles = bundles(&open);
+        let now = shared.now();
         let resolved = lock(&shared.notifier.pager).take_resolved(
             |target| bundles.contains_key(target),
             waits,
@@ -90,11 +92,11 @@ impl Rounds {
         let registers = Vec::from_iter(excerpts.iter().map(|excerpt| {
             Register::paged(&to.id, excerpt.room.clone(), &MessageKey::of(&excerpt.id))
         }));
-        let (shared, result) = (
-            &self.shared,
-            self.send(&to, Content::Urgent(excerpts)).await,
-        );
-        let (waits, now, mut rows) = (shared.notifier.waits(), shared.now(), Vec::new());
+        let shared = &self.shared;
+        let result = self.send(&to, Content::Urgent(excerpts)).await;
+        let waits = shared.notifier.waits();
+        let now = shared.now();
+        let mut rows = Vec::new();
         let news = lock(&shared.notifier.pager).finish(&bundle, result, waits, now);
         for (news, register) in news.into_iter().zip(registers) {
             rows.extend(news.paged.iter().map(|(_, paged)| match result {
@@ -243,7 +245,8 @@ async fn hear_stored_progress(shared: &Shared, open: &[Open<'_>]) -> Result<(), 
         }
         Ok(all)
     };
-    let (stored, now) = (shared.store.read(read).await?, shared.now());
+    let stored = shared.store.read(read).await?;
+    let now = shared.now();
     let mut pager = lock(&shared.notifier.pager);
     stored.into_iter().for_each(|news| pager.hear(news, now));
     Ok(())
@@ -256,13 +259,13 @@ fn alarm(
     job_order: &JobOrder,
     (urgent_state, devices): &Open<'_>,
 ) -> Option<Alarm> {
-    let (waits, now, urgent) = (shared.notifier.waits(), shared.now(), &urgent_state.urgent);
+    let waits = shared.notifier.waits();
+    let now = shared.now();
+    let urgent = &urgent_state.urgent;
     let patience = waits.turn * ALARM_AFTER_TURNS;
     let is_paged = {
-        let (pager, last_round) = (
-            lock(&shared.notifier.pager),
-            Ts(now.0 - (waits.urgent + patience).as_micros() as i64),
-        );
+        let pager = lock(&shared.notifier.pager);
+        let last_round = Ts(now.0 - (waits.urgent + patience).as_micros() as i64);
         let waits_for_round = devices
             .iter()
             .any(|(device, _)| pager.reaches(&device.id, last_round));
@@ -308,7 +311,8 @@ fn alarm(
 }
 
 fn excerpt(shared: &Shared, urgent_state: &UrgentState, uid: &Uid) -> Excerpt {
-    let (id, room) = (&urgent_state.urgent.id, &urgent_state.urgent.room);
+    let id = &urgent_state.urgent.id;
+    let room = &urgent_state.urgent.room;
     Excerpt {
         id: id.clone(),
         author: urgent_state.author.clone(),

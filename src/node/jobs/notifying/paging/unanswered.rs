@@ -100,16 +100,14 @@ async fn report_unanswered(shared: &Shared, urgent_state: &UrgentState) -> Resul
 /// An owner gets one message in an hour about each sender, so that a storm does not page them too. It counts as an alarm,
 /// which they can let pass their quiet hours.
 async fn tell_owners(shared: &Shared, urgent_state: &UrgentState, end: Ts) -> Result<(), Refusal> {
-    let (
-        Urgent {
-            id,
-            room,
-            cause,
-            since,
-            ..
-        },
-        author,
-    ) = (&urgent_state.urgent, urgent_state.urgent.id.uid());
+    let Urgent {
+        id,
+        room,
+        cause,
+        since,
+        ..
+    } = &urgent_state.urgent;
+    let author = urgent_state.urgent.id.uid();
     if cause.groups.is_empty() && !shared.accounts.look(|accounts| accounts.is_app(&author)) {
         return Ok(());
     }

@@ -59,7 +59,8 @@ proptest! {
     fn a_client_sees_every_change_once_in_a_room_of_about_100_users(
         steps in prop::collection::vec((0..130usize, 0..4u8, 0..400_000i64), 300)
     ) {
-        let (mut n1, mut n2) = (node("n1"), node("n2"));
+        let mut n1 = node("n1");
+        let mut n2 = node("n2");
         let mut client = Client::default();
         send_snapshot(&n2, "n2", &mut n1, 0);
         for n in 0..98 {
@@ -110,7 +111,8 @@ proptest! {
     ) {
         let mut nodes = ["n1", "n2", "n3"].map(node);
         for (now, (at, who, what, lost)) in steps.into_iter().enumerate() {
-            let (session, user) = (SessionId(who as u64), nth_user(who));
+            let session = SessionId(who as u64);
+            let user = nth_user(who);
             let now = now as i64;
             match what {
                 0 => { nodes[at].open(session, &user); }

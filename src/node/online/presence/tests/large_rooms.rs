@@ -62,7 +62,8 @@ fn a_room_gets_at_most_one_batch_a_second() {
 
 #[test]
 fn ten_thousand_joins_are_announced_in_batches_of_a_thousand() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     send_snapshot(&n1, "n1", &mut n2, 0);
     let mut told = 0;
     for n in 0..10_000 {
@@ -81,7 +82,8 @@ fn ten_thousand_joins_are_announced_in_batches_of_a_thousand() {
 
 #[test]
 fn a_large_user_snapshot_takes_effect_when_its_last_part_arrives() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     // A part of the list of users (the snapshot) has at most 10,000 entries. Each user takes two entries, one for the
     // user and one for the room, so 5,001 users need two parts.
     for n in 0..5_001 {
@@ -90,7 +92,8 @@ fn a_large_user_snapshot_takes_effect_when_its_last_part_arrives() {
     while n1.take_changes().is_some() {}
     let mut parts = n1.our_snapshot();
     assert_eq!(parts.len(), 2);
-    let (last, first) = (parts.pop().unwrap(), parts.pop().unwrap());
+    let last = parts.pop().unwrap();
+    let first = parts.pop().unwrap();
     assert_eq!((first.more, first.users.len()), (true, 5_000));
     n2.snapshot("n1", first.clone(), Ts(0));
     assert_eq!(n2.total(&lobby()), 0);
@@ -104,7 +107,8 @@ fn a_large_user_snapshot_takes_effect_when_its_last_part_arrives() {
 
 #[test]
 fn undelivered_presence_changes_do_not_pile_up_and_peers_request_a_snapshot() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     send_snapshot(&n1, "n1", &mut n2, 0);
     n1.open(SessionId(1), &nth_user(1));
     for _ in 0..CHANGES_WAITING_MAX / 2 {

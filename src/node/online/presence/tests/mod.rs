@@ -57,7 +57,8 @@ fn send_changes(
     to: &mut Presence,
     now: i64,
 ) -> (Vec<String>, bool) {
-    let (mut told, mut ask) = (Vec::new(), false);
+    let mut told = Vec::new();
+    let mut ask = false;
     while let Some(batch) = from.take_changes() {
         let heard = to.change(name, batch, Ts(now));
         told.extend(heard.notices.iter().map(describe));

@@ -4,7 +4,8 @@ use super::*;
 
 #[test]
 fn users_on_another_node_are_shown_joining_and_leaving() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     assert_eq!(send_snapshot(&n1, "n1", &mut n2, 0), NONE);
     open_in(&mut n1, 1, &record("aaaa", "alice", 0), &lobby());
     let (told, ask) = send_changes(&mut n1, "n1", &mut n2, 1);
@@ -21,7 +22,8 @@ fn users_on_another_node_are_shown_joining_and_leaving() {
 
 #[test]
 fn a_repeated_snapshot_announces_only_the_changes_since_the_last_one() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     open_in(&mut n1, 1, &record("aaaa", "alice", 0), &lobby());
     open_in(&mut n1, 2, &record("bbbb", "bob", 0), &lobby());
     let told = send_snapshot(&n1, "n1", &mut n2, 0);
@@ -43,7 +45,8 @@ fn a_repeated_snapshot_announces_only_the_changes_since_the_last_one() {
 
 #[test]
 fn a_node_notices_a_lost_presence_change_and_recovers_with_a_snapshot() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     send_snapshot(&n1, "n1", &mut n2, 0);
     open_in(&mut n1, 1, &record("aaaa", "alice", 0), &lobby());
     let lost = n1.take_changes().unwrap();
@@ -67,7 +70,8 @@ fn a_node_notices_a_lost_presence_change_and_recovers_with_a_snapshot() {
 
 #[test]
 fn a_lost_last_change_is_noticed_when_the_peer_reports_its_position() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     send_snapshot(&n1, "n1", &mut n2, 0);
     open_in(&mut n1, 1, &record("aaaa", "alice", 0), &lobby());
     n1.take_changes().unwrap();
@@ -76,7 +80,8 @@ fn a_lost_last_change_is_noticed_when_the_peer_reports_its_position() {
 
 #[test]
 fn the_snapshot_of_a_restarted_node_replaces_its_earlier_users() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     for n in 0..3 {
         open_in(&mut n1, n as u64, &nth_user(n), &lobby());
         while n1.take_changes().is_some() {}
@@ -93,7 +98,8 @@ fn the_snapshot_of_a_restarted_node_replaces_its_earlier_users() {
 
 #[test]
 fn an_older_snapshot_changes_nothing() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     let old = n1.our_snapshot();
     open_in(&mut n1, 1, &record("aaaa", "alice", 0), &lobby());
     while n1.take_changes().is_some() {}
@@ -106,7 +112,8 @@ fn an_older_snapshot_changes_nothing() {
 
 #[test]
 fn users_of_a_node_silent_for_ten_seconds_leave_until_it_returns() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     open_in(&mut n1, 1, &record("aaaa", "alice", 0), &lobby());
     send_snapshot(&n1, "n1", &mut n2, 0);
     n2.heard("n1", None, Ts(5 * SECOND));
@@ -125,7 +132,8 @@ fn users_of_a_node_silent_for_ten_seconds_leave_until_it_returns() {
 
 #[test]
 fn a_link_restored_within_ten_seconds_shows_nobody_leaving() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     open_in(&mut n1, 1, &record("aaaa", "alice", 0), &lobby());
     send_snapshot(&n1, "n1", &mut n2, 0);
     n2.lost("n1", Ts(SECOND));
@@ -138,7 +146,8 @@ fn a_link_restored_within_ten_seconds_shows_nobody_leaving() {
 
 #[test]
 fn a_user_who_moves_to_another_node_is_not_seen_to_leave() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     let alice = record("aaaa", "alice", 0);
     open_in(&mut n1, 1, &alice, &lobby());
     send_snapshot(&n1, "n1", &mut n2, 0);
@@ -155,7 +164,8 @@ fn a_user_who_moves_to_another_node_is_not_seen_to_leave() {
 
 #[test]
 fn a_users_latest_away_state_applies_on_all_nodes() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     let alice = record("aaaa", "alice", 0);
     open_in(&mut n1, 1, &alice, &lobby());
     open_in(&mut n2, 1, &alice, &lobby());
@@ -185,7 +195,9 @@ fn a_users_latest_away_state_applies_on_all_nodes() {
 
 #[test]
 fn a_node_learns_a_users_away_state_from_any_remaining_node() {
-    let (mut n1, mut n2, mut n3) = (node("n1"), node("n2"), node("n3"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
+    let mut n3 = node("n3");
     let alice = record("aaaa", "alice", 0);
     open_in(&mut n1, 1, &alice, &lobby());
     open_in(&mut n2, 1, &alice, &lobby());
@@ -199,7 +211,8 @@ fn a_node_learns_a_users_away_state_from_any_remaining_node() {
 
 #[test]
 fn an_away_state_that_reached_no_other_node_ends_with_its_session() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     let alice = record("aaaa", "alice", 0);
     open_in(&mut n1, 1, &alice, &lobby());
     send_snapshot(&n1, "n1", &mut n2, 0);
@@ -214,7 +227,8 @@ fn an_away_state_that_reached_no_other_node_ends_with_its_session() {
 
 #[test]
 fn a_rename_is_announced_in_all_rooms_and_reorders_the_user_lists() {
-    let (mut n1, mut n2) = (node("n1"), node("n2"));
+    let mut n1 = node("n1");
+    let mut n2 = node("n2");
     open_in(&mut n1, 1, &record("aaaa", "alice", 0), &lobby());
     open_in(&mut n1, 2, &record("bbbb", "bob", 0), &lobby());
     n1.enter(SessionId(1), &room("ops"));

@@ -53,7 +53,8 @@ impl Node {
 
     fn hears(&mut self, name: &str, [events, facts, soft_rev]: [u64; 3]) -> &Progress {
         self.own.linked.insert(name.to_owned());
-        let (facts, soft_rev) = (&up_to(facts), Some(soft_rev));
+        let facts = &up_to(facts);
+        let soft_rev = Some(soft_rev);
         for news in [
             Announcement::State { facts, soft_rev },
             Announcement::Events(&up_to(events)),
@@ -71,7 +72,8 @@ impl Node {
     }
 
     fn stores(&mut self, [events, facts, soft_rev]: [u64; 3]) -> &Progress {
-        (self.own.events, self.own.facts) = (up_to(events), up_to(facts));
+        self.own.events = up_to(events);
+        self.own.facts = up_to(facts);
         self.progress.soft_rows_stored(&origin("n2"), soft_rev);
         self.look()
     }
@@ -185,7 +187,8 @@ fn a_node_whose_only_peer_is_lost_is_not_filling() {
 fn the_soft_rows_of_a_former_neighbour_in_the_ring_are_not_awaited() {
     let mut node = Node::knowing(&["n2"]);
     assert!(node.hears("n2", [0, 0, 7]).holds_jobs());
-    let (facts, soft_rev) = (&up_to(0), None);
+    let facts = &up_to(0);
+    let soft_rev = None;
     node.progress.hear(
         node.now,
         PeerLink::Nats(origin("n2")),

@@ -37,7 +37,8 @@ fn an_external_member_without_rooms_gets_a_sentence_and_not_the_lobby() {
     person.requests();
     person.receive(&session("alice"));
     assert_eq!(person.requests(), [ClientFrame::Rooms]);
-    let (re, rooms) = (None, Vec::new());
+    let re = None;
+    let rooms = Vec::new();
     person.receive(&ServerFrame::Rooms(RoomList { re, rooms }));
     assert!(person.text().contains("you are in no room yet"));
     assert!(!person.mode.is_waiting());

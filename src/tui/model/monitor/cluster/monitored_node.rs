@@ -146,7 +146,8 @@ impl MonitoredNode {
     /// Returns how fast the stored data of the node grows, in bytes per hour. Returns `None` in the first half minute
     /// of monitoring.
     pub fn growth_per_hour(&self) -> Option<i64> {
-        let (first, last) = (self.samples.front()?, self.samples.back()?);
+        let first = self.samples.front()?;
+        let last = self.samples.back()?;
         let passed_us = last.at.0 - first.at.0;
         let grown = last.store_bytes as f64 - first.store_bytes as f64;
         (passed_us >= 30_000_000).then(|| (grown * 3.6e9 / passed_us as f64) as i64)

@@ -14,7 +14,8 @@ fn pinned(message: Message) -> Message {
 }
 
 fn pinned_file(n: u64, size: u64) -> Message {
-    let (id, hash) = (message(n, "bob", "").id, "9f2c4e0a7d3b92c68e15f0a4b7d6c392");
+    let id = message(n, "bob", "").id;
+    let hash = "9f2c4e0a7d3b92c68e15f0a4b7d6c392";
     pinned(message(
         n,
         "bob",
