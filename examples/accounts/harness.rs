@@ -76,9 +76,10 @@ impl Client {
             }
             let frame: Value = serde_json::from_str(&line)?;
             if frame["re"] == 1 {
-                return match frame["type"] == answer {
-                    true => Ok(()),
-                    false => Err(format!("{request}: {frame}").into()),
+                return if frame["type"] == answer {
+                    Ok(())
+                } else {
+                    Err(format!("{request}: {frame}").into())
                 };
             }
         }

@@ -166,22 +166,23 @@ pub(super) async fn check_proof(address: &str, peer: SocketAddr, token: &str) ->
         .unless_silent(super::files::OPEN_TIMEOUT, asking)
         .await;
     let keys = answer.ok_or_else(|| attempt::silent(address))??.proved_keys;
-    match keys.is_empty() || token_chat::is_for(token, &keys) == Some(false) {
-        true => Err(io::Error::other(
+    if keys.is_empty() || token_chat::is_for(token, &keys) == Some(false) {
+        Err(io::Error::other(
             "the server there has not proved that it is your chat",
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }
 
 /// Returns the address that the bridge has to prove, and a nonce. `localhost` may stand for two sockets of two programs,
 /// so the challenge names the socket.
 fn challenge(url: &Url, peer: SocketAddr) -> io::Result<String> {
-    let origin =
-        match peer.ip().is_loopback() && url.domain().is_none_or(|name| name == "localhost") {
-            true => format!("{}://{peer}", url.scheme()),
-            false => url.origin().ascii_serialization(),
-        };
+    let origin = if peer.ip().is_loopback() && url.domain().is_none_or(|name| name == "localhost") {
+        format!("{}://{peer}", url.scheme())
+    } else {
+        url.origin().ascii_serialization()
+    };
     let mut nonce = [0; 16];
     getrandom::fill(&mut nonce).map_err(|error| io::Error::other(error.to_string()))?;
     Ok(format!(

@@ -386,9 +386,10 @@ async fn exchange(
     let request = request.body(()).map_err(TransferError::for_good)?;
     let response = connection.send(request, body).await;
     let response = response.map_err(TransferError::broken)?;
-    match response.status() == expected {
-        true => Ok(response),
-        false => Err(TransferError::of_refusal(response).await),
+    if response.status() == expected {
+        Ok(response)
+    } else {
+        Err(TransferError::of_refusal(response).await)
     }
 }
 

@@ -191,7 +191,9 @@ impl Resolver {
             .name("dns".to_owned())
             .spawn(move || {
                 let found = (self.ask_dns)(&asked.0, asked.1).map(interleave_families);
-                if let (Ok(found), true) = (&found, began.elapsed() >= PATIENCE) {
+                if let Ok(found) = &found
+                    && began.elapsed() >= PATIENCE
+                {
                     self.take_late_answer(&asked, found.clone());
                 }
                 lock(&self.running).remove(&asked);

@@ -66,9 +66,12 @@ pub fn guess_encoding(start: &[u8]) -> Option<&'static Encoding> {
     };
     let (text, _) = encoding.decode_with_bom_removal(start);
     // Nearly any bytes are valid in the other encodings, so control characters have to tell.
-    let is_binary = |c: char| match encoding == UTF_8 {
-        true => c == '\0',
-        false => c.is_control() && !"\t\n\r\x07\x08\x0c\x1a\x1b".contains(c),
+    let is_binary = |c: char| {
+        if encoding == UTF_8 {
+            c == '\0'
+        } else {
+            c.is_control() && !"\t\n\r\x07\x08\x0c\x1a\x1b".contains(c)
+        }
     };
     (!text.contains(is_binary)).then_some(encoding)
 }

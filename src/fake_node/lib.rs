@@ -127,9 +127,10 @@ impl FakeNode {
         });
         if !answer.is_null() {
             // A client must accept the answer before and after the notices, so their order alternates.
-            let at = match request["re"].as_i64().is_some_and(|re| re % 2 == 0) {
-                true => before_notices,
-                false => self.outgoing.len(),
+            let at = if request["re"].as_i64().is_some_and(|re| re % 2 == 0) {
+                before_notices
+            } else {
+                self.outgoing.len()
             };
             let answer = with(answer, "re", request["re"].clone());
             self.outgoing.insert(at, frame(&answer));

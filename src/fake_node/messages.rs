@@ -75,9 +75,10 @@ impl FakeNode {
             _ => {
                 let mut reactions = message.reactions.clone();
                 let emoji = field(request, "emoji");
-                let is_change = match field(request, "on") {
-                    true => reactions.insert(emoji, vec!["alice".to_owned()]).is_none(),
-                    false => reactions.remove::<String>(&emoji).is_some(),
+                let is_change = if field(request, "on") {
+                    reactions.insert(emoji, vec!["alice".to_owned()]).is_none()
+                } else {
+                    reactions.remove::<String>(&emoji).is_some()
                 };
                 assert!(is_change, "{request} changes nothing");
                 event["reactions"] = json!(reactions);

@@ -61,9 +61,10 @@ impl Entrance {
         let kind = self.port.kind.name();
         let admit = move |stream, from: SocketAddr| {
             let address = from.ip().to_canonical();
-            let max = match address.is_loopback() {
-                true => usize::MAX,
-                false => per_address_max,
+            let max = if address.is_loopback() {
+                usize::MAX
+            } else {
+                per_address_max
             };
             let Some(counted) = counts.enter(address, max) else {
                 tracing::debug!(%address, kind, "an address has too many connections");

@@ -80,9 +80,10 @@ fn decode_at(decoder: &mut Decoder<'_>, scale: Option<JpegScale>) -> Option<Dyna
             (decoder.scaled_dimensions(scale)?, bytes)
         }
     };
-    Some(match is_grey {
-        true => GrayImage::from_raw(width as u32, height as u32, bytes)?.into(),
-        false => RgbImage::from_raw(width as u32, height as u32, bytes)?.into(),
+    Some(if is_grey {
+        GrayImage::from_raw(width as u32, height as u32, bytes)?.into()
+    } else {
+        RgbImage::from_raw(width as u32, height as u32, bytes)?.into()
     })
 }
 

@@ -133,9 +133,10 @@ fn shrink(image: DynamicImage, orientation: Orientation, part: PreviewPart) -> D
         let across = width.min(TOP_WIDTH);
         return imageops::thumbnail(&*view, across, top.min(PREVIEW_SIDE_MAX)).into();
     }
-    match width.max(height) > PREVIEW_SIDE_MAX {
-        true => image.thumbnail(PREVIEW_SIDE_MAX, PREVIEW_SIDE_MAX),
-        false => image,
+    if width.max(height) > PREVIEW_SIDE_MAX {
+        image.thumbnail(PREVIEW_SIDE_MAX, PREVIEW_SIDE_MAX)
+    } else {
+        image
     }
 }
 
@@ -179,8 +180,9 @@ fn is_shown((width, height): (u32, u32)) -> bool {
 
 /// The Exif orientations from 5 on turn the image on its side.
 fn upright((width, height): (u32, u32), orientation: Orientation) -> (u32, u32) {
-    match orientation.to_exif() >= 5 {
-        true => (height, width),
-        false => (width, height),
+    if orientation.to_exif() >= 5 {
+        (height, width)
+    } else {
+        (width, height)
     }
 }

@@ -17,11 +17,12 @@ pub(super) struct Limit(usize, &'static str);
 impl Limit {
     pub(super) fn check(&self, count: usize) -> Result<(), String> {
         let Limit(max, what) = self;
-        match count <= *max {
-            true => Ok(()),
-            false => Err(format!(
+        if count <= *max {
+            Ok(())
+        } else {
+            Err(format!(
                 "one run takes {max} {what} at most, and here are more: {ADVICE}"
-            )),
+            ))
         }
     }
 }

@@ -89,9 +89,10 @@ impl SkippedCounts {
             if let Some(more) = places.get_mut(PLACES_MAX) {
                 *more = "and more".to_owned();
             }
-            match places.is_empty() {
-                true => format!("{}: {count}", what.description()),
-                false => format!("{}: {count} ({})", what.description(), places.join("; ")),
+            if places.is_empty() {
+                format!("{}: {count}", what.description())
+            } else {
+                format!("{}: {count} ({})", what.description(), places.join("; "))
             }
         };
         self.counts.iter().map(line).collect()

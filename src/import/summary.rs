@@ -86,12 +86,13 @@ pub(super) fn nothing_found(history: &ImportedHistory) -> String {
 pub(super) fn check_understood(history: &ImportedHistory, future: usize) -> Result<(), String> {
     let understood = history.posts.entries.len().saturating_sub(future);
     let lost = history.skipped.not_understood() + future;
-    match lost > understood {
-        true => Err(format!(
+    if lost > understood {
+        Err(format!(
             "only {understood} of {} messages and lines were understood; the summary says why",
             understood + lost
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }
 
@@ -137,9 +138,10 @@ fn imported_lines(history: &ImportedHistory, counts: &UploadCounts) -> Vec<Strin
         ("new pins", counts.report.pins),
         ("rooms that get archived", counts.report.archived),
         (
-            match counts.report.renamed.is_empty() {
-                true => "earlier messages that get their files",
-                false => "earlier messages that get their files, or new names in mentions",
+            if counts.report.renamed.is_empty() {
+                "earlier messages that get their files"
+            } else {
+                "earlier messages that get their files, or new names in mentions"
             },
             counts.report.completed,
         ),

@@ -87,8 +87,9 @@ fn room(history: &ImportedHistory, key: &RoomKey) -> String {
         }
     }
     members.sort_unstable();
-    match members.is_empty() {
-        true => key.to_string(),
-        false => format!("{prefix}[{}]", members.join(",")),
+    if members.is_empty() {
+        key.to_string()
+    } else {
+        format!("{prefix}[{}]", members.join(","))
     }
 }

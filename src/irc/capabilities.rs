@@ -57,9 +57,10 @@ impl Capabilities {
             let name = word.strip_prefix('-').unwrap_or(word);
             let (capability, _) = NAMES.iter().find(|(_, known)| *known == name)?;
             let bit = 1 << *capability as u16;
-            Some(Capabilities(match name == word {
-                true => enabled.0 | bit,
-                false => enabled.0 & !bit,
+            Some(Capabilities(if name == word {
+                enabled.0 | bit
+            } else {
+                enabled.0 & !bit
             }))
         })
     }

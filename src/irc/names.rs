@@ -33,9 +33,10 @@ pub fn room_of(target: &str) -> Result<RoomRef, Refusal> {
 /// Like [`room_of`], but refuses a nick.
 pub fn channel_of(target: &str) -> Result<RoomRef, Refusal> {
     let message = "a channel's name begins with # or &";
-    match is_channel(target) {
-        true => room_of(target),
-        false => Err(Refusal::new(ErrorCode::BadRoom, message)),
+    if is_channel(target) {
+        room_of(target)
+    } else {
+        Err(Refusal::new(ErrorCode::BadRoom, message))
     }
 }
 
@@ -79,9 +80,10 @@ pub fn millisecond_end(ts: Ts) -> Ts {
 /// Returns a time for people, in UTC, with the date unless that is the date of `now`.
 pub fn clock_time(ts: Ts, now: Ts) -> String {
     let day = |ts: Ts| ts.0.div_euclid(86_400_000_000);
-    let format = match day(ts) == day(now) {
-        true => "%H:%M",
-        false => "%Y-%m-%d %H:%M",
+    let format = if day(ts) == day(now) {
+        "%H:%M"
+    } else {
+        "%Y-%m-%d %H:%M"
     };
     timestamp(ts).strftime(format).to_string()
 }

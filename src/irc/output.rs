@@ -129,9 +129,12 @@ fn is_in_batch(line: &str) -> bool {
 /// Puts the lines into a batch. Those of an inner batch stay in that one.
 fn nested(lines: &str, batch: &str) -> String {
     let tag = format_tag("batch", batch);
-    let nest = |line: &str| match is_in_batch(line) {
-        true => line.to_owned(),
-        false => with_tag(line, &tag),
+    let nest = |line: &str| {
+        if is_in_batch(line) {
+            line.to_owned()
+        } else {
+            with_tag(line, &tag)
+        }
     };
     lines.split_inclusive('\n').map(nest).collect()
 }

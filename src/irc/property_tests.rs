@@ -63,9 +63,10 @@ fn command_line() -> impl Strategy<Value = String> {
 fn checked_lines(output: &str) -> Vec<Command> {
     assert!(output.is_empty() || output.ends_with("\r\n"));
     let check = |line: &str| {
-        let body = match line.starts_with('@') {
-            true => line.split_once(' ').unwrap().1,
-            false => line,
+        let body = if line.starts_with('@') {
+            line.split_once(' ').unwrap().1
+        } else {
+            line
         };
         assert!(body.len() + 2 <= SENT_BYTES_MAX, "{line:?}");
         let plain = line.replace("\u{1}ACTION ", "");
@@ -195,10 +196,12 @@ proptest! {
             output.push_str(&new);
             for request in requests {
                 let is_valid = AnyRequest::decode(&request.to_string()).is_ok();
-                client.answer_to(&request, match is_valid && agrees {
-                    true => json!({"type": "ok"}),
-                    false => json!({"type": "error", "code": "forbidden", "message": lines[0]}),
-                });
+                let answer = if is_valid && agrees {
+                    json!({"type": "ok"})
+                } else {
+                    json!({"type": "error", "code": "forbidden", "message": lines[0]})
+                };
+                client.answer_to(&request, answer);
             }
             client.wait(0);
         }

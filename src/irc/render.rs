@@ -95,9 +95,10 @@ impl Style {
 
     /// Adds the time to a line, if the client wants it.
     pub fn timed(self, line: Line, ts: Ts) -> Line {
-        match self.time {
-            true => line.tag("time", &format_time(ts)),
-            false => line,
+        if self.time {
+            line.tag("time", &format_time(ts))
+        } else {
+            line
         }
     }
 }
@@ -148,13 +149,15 @@ impl<'a> Post<'a> {
         }
         let mut lines = String::new();
         for (_, piece) in pieces.iter().filter(|(_, piece)| !piece.is_empty()) {
-            let line = match lines.is_empty() {
-                true => self.tagged(bare.clone(), style),
-                false => style.timed(bare.clone(), self.ts),
+            let line = if lines.is_empty() {
+                self.tagged(bare.clone(), style)
+            } else {
+                style.timed(bare.clone(), self.ts)
             };
-            lines.push_str(&match is_action {
-                true => line.action(piece),
-                false => line.text(piece),
+            lines.push_str(&if is_action {
+                line.action(piece)
+            } else {
+                line.text(piece)
             });
         }
         lines
@@ -178,7 +181,9 @@ impl<'a> Post<'a> {
 
     fn tagged(&self, line: Line, style: Style) -> Line {
         let mut line = style.timed(line, self.ts);
-        if let (true, Some(id)) = (style.tags, self.id) {
+        if style.tags
+            && let Some(id) = self.id
+        {
             line = line.tag("msgid", &format_id(id));
         }
         match self.reply_to {

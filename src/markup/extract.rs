@@ -28,9 +28,10 @@ pub fn prose(text: &str) -> Vec<String> {
 
 /// Returns a text as people read it, without its markup and with the labels of its links.
 pub fn plain_text(text: &str) -> String {
-    match super::is_plain(text) {
-        true => text.to_owned(),
-        false => plain_blocks(parse_blocks(text)),
+    if super::is_plain(text) {
+        text.to_owned()
+    } else {
+        plain_blocks(parse_blocks(text))
     }
 }
 

@@ -55,14 +55,15 @@ fn replace_mentions(markdown: &str, bots: &[String], is_quoted: impl Fn(usize) -
     let signs = Vec::from_iter(text.match_indices(is_sign).map(|(at, _)| at));
     let mut result = String::new();
     let mut copied = 0;
-    let starts = match text.chars().count() > TEXT_CHARS_MAX {
+    let starts = if text.chars().count() > TEXT_CHARS_MAX {
         // The text will be split, and any `@` may then begin a message.
-        true => Vec::from_iter(text.match_indices('@').map(|(at, _)| at)),
-        false => spans(&text)
+        Vec::from_iter(text.match_indices('@').map(|(at, _)| at))
+    } else {
+        spans(&text)
             .into_iter()
             .filter(|span| matches!(span.kind, SpanKind::Mention { .. }))
             .map(|span| span.range.start)
-            .collect(),
+            .collect()
     };
     for at in starts {
         let word = &text[at..text.len() - text[at + 1..].trim_start_matches(is_name_char).len()];

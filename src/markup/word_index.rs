@@ -45,9 +45,10 @@ impl<T> WordIndex<T> {
         let mut folded = String::new();
         for run in runs(text) {
             folded.clear();
-            match run.is_ascii() {
-                true => folded.extend(run.bytes().map(|b| char::from(b.to_ascii_lowercase()))),
-                false => folded.extend(run.chars().flat_map(fold_case)),
+            if run.is_ascii() {
+                folded.extend(run.bytes().map(|b| char::from(b.to_ascii_lowercase())));
+            } else {
+                folded.extend(run.chars().flat_map(fold_case));
             }
             candidates.extend(self.by_run.get(&folded).into_iter().flatten());
         }

@@ -145,9 +145,10 @@ impl NodeClock {
 
     /// Returns how far a clock that may be the right one is ahead of `now`; 0 with `--trust-clock`.
     pub(crate) fn peer_lead_us(&self) -> i64 {
-        match self.dates_by_clock.load(Ordering::Relaxed) {
-            true => 0,
-            false => lock(&self.discipline).peer_lead_us(),
+        if self.dates_by_clock.load(Ordering::Relaxed) {
+            0
+        } else {
+            lock(&self.discipline).peer_lead_us()
         }
     }
 
@@ -172,9 +173,10 @@ impl NodeClock {
         }
         let first_seen = Ts(recorded.0 - adjustment_us).min(self.steady());
         let began = beginnings.entry(id.clone()).or_insert(first_seen).0 + adjustment_us;
-        match (began - recorded.0).abs() > AGREEMENT_US {
-            true => Ts(began),
-            false => recorded,
+        if (began - recorded.0).abs() > AGREEMENT_US {
+            Ts(began)
+        } else {
+            recorded
         }
     }
 

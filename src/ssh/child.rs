@@ -156,9 +156,10 @@ pub(super) async fn hang_up(process: &mut process::Child) -> io::Result<ExitStat
 
 /// On Linux, this is the running program even after an upgrade has replaced its file.
 fn executable() -> io::Result<PathBuf> {
-    match cfg!(target_os = "linux") {
-        true => Ok("/proc/self/exe".into()),
-        false => std::env::current_exe(),
+    if cfg!(target_os = "linux") {
+        Ok("/proc/self/exe".into())
+    } else {
+        std::env::current_exe()
     }
 }
 

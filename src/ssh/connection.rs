@@ -312,8 +312,9 @@ impl server::Handler for Handler {
 }
 
 fn answer(session: &mut Session, id: ChannelId, is_granted: bool) -> Result<(), Error> {
-    match is_granted {
-        true => session.channel_success(id),
-        false => session.channel_failure(id),
+    if is_granted {
+        session.channel_success(id)
+    } else {
+        session.channel_failure(id)
     }
 }

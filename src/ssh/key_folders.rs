@@ -151,9 +151,10 @@ impl KeyFolders {
                 .any(|uid| owner.split(' ').next() == Some(uid.as_str()))
             {
                 let in_use = lock(&self.in_use);
-                match in_use.contains_key(&entry.path()) {
-                    true => is_done = false,
-                    false => remove(&entry.path()),
+                if in_use.contains_key(&entry.path()) {
+                    is_done = false;
+                } else {
+                    remove(&entry.path());
                 }
             }
         }

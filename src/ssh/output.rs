@@ -63,9 +63,10 @@ impl Output {
 
     /// Prints lines of the bridge itself.
     pub(super) async fn print(&self, stream: Stream, lines: &str) {
-        let lines = match self.has_terminal {
-            true => lines.replace('\n', "\r\n"),
-            false => lines.to_owned(),
+        let lines = if self.has_terminal {
+            lines.replace('\n', "\r\n")
+        } else {
+            lines.to_owned()
         };
         self.write(stream, lines.into()).await;
     }

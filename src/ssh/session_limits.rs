@@ -47,9 +47,10 @@ impl SessionLimits {
         &self,
         address: IpAddr,
     ) -> Result<StrangerPermit<'_>, &'static str> {
-        let max = match address.is_loopback() {
-            true => STRANGERS_MAX,
-            false => STRANGERS_PER_ADDRESS_MAX,
+        let max = if address.is_loopback() {
+            STRANGERS_MAX
+        } else {
+            STRANGERS_PER_ADDRESS_MAX
         };
         let too_many = "too many people are signing in; try again in two minutes";
         Ok(StrangerPermit {

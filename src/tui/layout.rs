@@ -69,9 +69,10 @@ pub(crate) fn regions_with_files(
     let composer_max = COMPOSER_ROWS_MAX.min((screen.height / 3).max(1));
     let composer = u16::try_from(composer_rows).unwrap_or(u16::MAX);
     let composer = composer.clamp(1, composer_max);
-    let aside = match screen.height >= COMPOSER_CONTEXT_FROM_ROWS {
-        true => u16::from(aside) + file_rows,
-        false => 0,
+    let aside = if screen.height >= COMPOSER_CONTEXT_FROM_ROWS {
+        u16::from(aside) + file_rows
+    } else {
+        0
     };
     let others = 1 + 1 + aside + composer + status_rows;
     let messages = screen.height.saturating_sub(others);

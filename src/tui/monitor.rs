@@ -40,7 +40,11 @@ const PAGE_ROWS: usize = 10;
 pub fn toggle(state: &mut State) -> Vec<Effect> {
     let may = state.me.as_ref().is_none_or(|me| me.admin);
     if !state.monitor.open && state.is_online() && !may {
-        state.show_flash(match state.rank >= Rank::Administrator { true => "/health shows the servers' state; for the monitor, run chat-tui --monitor on a server, as the user who runs the node", false => NOT_ADMIN_TEXT, });
+        state.show_flash(if state.rank >= Rank::Administrator {
+"/health shows the servers' state; for the monitor, run chat-tui --monitor on a server, as the user who runs the node"
+} else {
+NOT_ADMIN_TEXT
+});
         return Vec::new();
     }
     state.monitor.open = !state.monitor.open;
@@ -101,7 +105,9 @@ pub fn connection_lost(state: &mut State) {
 
 /// If the client was trying to connect, records that this has failed. The client tries again after `retry_in`.
 pub(crate) fn attempt_failed(state: &mut State, retry_in: Duration) {
-    if let (ConnectionState::Connecting { address, .. }, true) = (&state.link, state.monitor.open) {
+    if let ConnectionState::Connecting { address, .. } = &state.link
+        && state.monitor.open
+    {
         let cluster = &mut state.monitor.live;
         cluster.attempt_failed(state.now, address.clone(), retry_in);
     }

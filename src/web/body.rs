@@ -36,9 +36,10 @@ pub async fn read(
         Err(_) => return Err(too_slow()),
     };
     let text = text(bytes_max, headers, bytes.into())?;
-    match is_form(headers, &text) {
-        true => form_to_json(&text),
-        false => Ok(text),
+    if is_form(headers, &text) {
+        form_to_json(&text)
+    } else {
+        Ok(text)
     }
 }
 

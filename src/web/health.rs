@@ -213,9 +213,10 @@ pub async fn ready(State(app): State<Arc<App>>, RawQuery(query): RawQuery) -> Re
         Some(seen) if seen.node.up && is_for_reading => true,
         _ => fitness.is_ready(),
     };
-    let status = match is_ready {
-        true => StatusCode::OK,
-        false => StatusCode::SERVICE_UNAVAILABLE,
+    let status = if is_ready {
+        StatusCode::OK
+    } else {
+        StatusCode::SERVICE_UNAVAILABLE
     };
     let body = serde_json::json!({ "ready": is_ready, "fitness": fitness });
     json_response(status, body.to_string())
@@ -288,9 +289,10 @@ impl Probe {
     async fn round_trip(&mut self) -> Option<ProbeResult> {
         let began = Instant::now();
         // Once a node lets people in, it does so until it stops.
-        let requests: &[u8] = match self.is_waiting {
-            true => b"{\"type\":\"node_state\"}\n{\"type\":\"ping\"}\n",
-            false => b"{\"type\":\"ping\"}\n",
+        let requests: &[u8] = if self.is_waiting {
+            b"{\"type\":\"node_state\"}\n{\"type\":\"ping\"}\n"
+        } else {
+            b"{\"type\":\"ping\"}\n"
         };
         self.stream.write_all(requests).await.ok()?;
         let stores = loop {

@@ -115,9 +115,10 @@ fn encode_response(all: &Registry, headers: &HeaderMap) -> Response<Body> {
     let text = node_metrics::declare_summaries(text);
     let accepted = headers.get_all(header::ACCEPT);
     let mut accepted = accepted.iter().filter_map(|value| value.to_str().ok());
-    let (format, text) = match accepted.any(|value| value.contains("openmetrics")) {
-        true => (OPEN_METRICS, text),
-        false => (PROMETHEUS_TEXT, to_prometheus_text(text)),
+    let (format, text) = if accepted.any(|value| value.contains("openmetrics")) {
+        (OPEN_METRICS, text)
+    } else {
+        (PROMETHEUS_TEXT, to_prometheus_text(text))
     };
     let headers = [(header::CONTENT_TYPE, format), (header::VARY, "Accept")];
     (headers, text).into_response()

@@ -100,9 +100,10 @@ pub async fn send_one_shot(
     let room = RoomRef::parse(&call.room)?;
     let made_the_room =
         !room.is_direct() && is_new_room(&relay(&session, joining(room.clone())).await?);
-    let text = match call.plain {
-        true => without_bot_mentions(&verbatim(&call.text), &bot_names(&session).await?),
-        false => call.text,
+    let text = if call.plain {
+        without_bot_mentions(&verbatim(&call.text), &bot_names(&session).await?)
+    } else {
+        call.text
     };
     let send = request::Send {
         room,

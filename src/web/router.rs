@@ -107,9 +107,10 @@ async fn serve_file(State(app): State<Arc<App>>, request: Request) -> Response<B
         return answer;
     }
     let path = request.uri().path();
-    let file = match assets::is_index(path) {
-        true => addresses::web_app(&app, request.headers()),
-        false => app.assets.get(path, request.headers()),
+    let file = if assets::is_index(path) {
+        addresses::web_app(&app, request.headers())
+    } else {
+        app.assets.get(path, request.headers())
     };
     if let Some(answer) = file {
         return answer;

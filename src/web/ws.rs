@@ -82,12 +82,12 @@ pub async fn upgrade(
         match upgraded.await {
             Ok(upgraded) => {
                 // With a node but no proof, the client would take this for another chat, and sign in as a new guest.
-                let greeting = match lacked_node {
-                    true => app
-                        .gateway
+                let greeting = if lacked_node {
+                    app.gateway
                         .switchboard
-                        .greeting_with(LinkState::Down, secure),
-                    false => app.gateway.switchboard.greeting(secure).await,
+                        .greeting_with(LinkState::Down, secure)
+                } else {
+                    app.gateway.switchboard.greeting(secure).await
                 };
                 serve(&app, TokioIo::new(upgraded), &session, greeting, framing).await
             }

@@ -87,9 +87,10 @@ impl Lister<'_> {
             unknown => panic!("tests/api cannot list {path}, an item of the kind {unknown}"),
         };
         let is_open = values(&item["attrs"]).contains(&Value::from("non_exhaustive"));
-        self.lines.insert(match is_open {
-            true => format!("{path} non_exhaustive {what}{generics}"),
-            false => format!("{path} {description}"),
+        self.lines.insert(if is_open {
+            format!("{path} non_exhaustive {what}{generics}")
+        } else {
+            format!("{path} {description}")
         });
         for implementation in values(&inner["impls"]) {
             self.implementation(
@@ -107,12 +108,13 @@ impl Lister<'_> {
             (_, plain) => (values(&plain["fields"]), " { ", " }"),
         };
         let names = self.members(path, fields, |_| true);
-        match fields
+        if fields
             .iter()
             .all(|field| is_public(self.library.item(id(field))))
         {
-            true => format!("{open}{names}{close}"),
-            false => format!("{open}..{close}"),
+            format!("{open}{names}{close}")
+        } else {
+            format!("{open}..{close}")
         }
     }
 

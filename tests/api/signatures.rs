@@ -154,8 +154,9 @@ impl Signatures<'_> {
 
 fn in_angle_brackets(parts: [String; 2]) -> String {
     let parts: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).collect();
-    match parts.is_empty() {
-        true => String::new(),
-        false => format!("<{}>", parts.join(", ")),
+    if parts.is_empty() {
+        String::new()
+    } else {
+        format!("<{}>", parts.join(", "))
     }
 }

@@ -53,9 +53,10 @@ impl Cluster {
         let count = options.nodes();
         let ops = options.expected_writes();
         network::create((0..count).chain(SERVER_HOSTS.into_iter().filter(|_| options.nats)))?;
-        let servers = match options.nats {
-            true => nats::start_servers(folder)?,
-            false => Vec::new(),
+        let servers = if options.nats {
+            nats::start_servers(folder)?
+        } else {
+            Vec::new()
         };
         let secret = folder.join("secret");
         std::fs::write(&secret, SECRET)?;

@@ -114,9 +114,12 @@ impl Options {
     /// Returns the selected faults.
     pub fn faults(&self) -> Vec<Fault> {
         let all = Fault::value_variants().iter().copied();
-        let wanted = |fault: &Fault| match self.only.is_empty() {
-            true => fault.applies(self.nats),
-            false => self.only.contains(fault),
+        let wanted = |fault: &Fault| {
+            if self.only.is_empty() {
+                fault.applies(self.nats)
+            } else {
+                self.only.contains(fault)
+            }
         };
         all.filter(|fault| wanted(fault) && !self.without.contains(fault))
             .collect()
@@ -133,9 +136,10 @@ impl Options {
 
     /// Returns a generous estimate of the clients' write operations, for the size of the disks.
     pub fn expected_writes(&self) -> u64 {
-        let lags = match self.faults().contains(&Fault::Lag) {
-            true => 1 + self.duration / 120,
-            false => 0,
+        let lags = if self.faults().contains(&Fault::Lag) {
+            1 + self.duration / 120
+        } else {
+            0
         };
         (self.longest_s() + 60) * u64::from(self.rate) + lags * LAG_EVENTS
     }

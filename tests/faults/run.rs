@@ -74,7 +74,9 @@ pub async fn run(options: &Options, seed: u64, folder: &Path) -> Result<bool> {
     } else {
         nemesis::run(&mut world, options).await
     };
-    if let (Err(error), true) = (&hurt, options.self_test) {
+    if let Err(error) = &hurt
+        && options.self_test
+    {
         // Without fsync, a node may lose so much data that it cannot start again. The self-test expects such losses.
         return Ok(check_self_test(&record, &format!("{error:#}")));
     }

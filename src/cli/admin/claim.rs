@@ -49,18 +49,20 @@ pub(crate) async fn run(args: &ClaimArgs, options: &ClaimOptions) -> Result<(), 
         },
         Some(name) => {
             for warning in warnings(&mut node, name, args.by.as_ref()).await? {
-                match args.shell.json {
-                    true => print_notice("chat", &warning),
-                    false => print_lines(&[format!("warning: {warning}")])?,
+                if args.shell.json {
+                    print_notice("chat", &warning);
+                } else {
+                    print_lines(&[format!("warning: {warning}")])?;
                 }
             }
             claim_request(name, args.by.as_ref(), options.days.unwrap_or(CODE_DAYS))
         }
     };
     let answer = node.control(&request).await?;
-    match args.shell.json {
-        true => print_json(&answer),
-        false => print_lines(&lines(answer)),
+    if args.shell.json {
+        print_json(&answer)
+    } else {
+        print_lines(&lines(answer))
     }
 }
 
@@ -154,16 +156,17 @@ async fn hand_over_all(
         }
         rows.push(row);
     }
-    match json {
-        true => print_json(&serde_json::json!({ "people": rows }))?,
-        false if options.links || options.mail => drop(print_output(&table(&rows))?),
-        false if rows.is_empty() => {
-            print_lines(&["no member has the name of an unclaimed person".to_owned()])?
-        }
-        false => print_lines(&Vec::from_iter(
+    if json {
+        print_json(&serde_json::json!({ "people": rows }))?;
+    } else if options.links || options.mail {
+        print_output(&table(&rows))?;
+    } else if rows.is_empty() {
+        print_lines(&["no member has the name of an unclaimed person".to_owned()])?;
+    } else {
+        print_lines(&Vec::from_iter(
             rows.iter()
                 .map(|row| format!("{}: {}", row.person.name, row.note)),
-        ))?,
+        ))?;
     }
     if rows.iter().any(|row| {
         row.ticket
@@ -172,11 +175,12 @@ async fn hand_over_all(
     }) {
         print_notice("chat", NO_ADDRESS);
     }
-    match has_failed {
-        true => Err(failure(
+    if has_failed {
+        Err(failure(
             "not all mails were sent; the table has the reasons, and those links",
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }
 
@@ -271,9 +275,10 @@ fn table(rows: &[Handover]) -> String {
             .join(",")
             + "\n");
     }
-    match text.is_ascii() || std::io::stdout().is_terminal() {
-        true => text,
-        false => format!("\u{feff}{text}"),
+    if text.is_ascii() || std::io::stdout().is_terminal() {
+        text
+    } else {
+        format!("\u{feff}{text}")
     }
 }
 
@@ -285,9 +290,10 @@ fn cell(text: &str) -> String {
         format!("{}{part}", if is_formula { "'" } else { "" })
     };
     let text = Vec::from_iter(clean(text, false).split(';').map(as_text)).join(";");
-    match text.contains([',', ';', '"']) {
-        true => format!("\"{}\"", text.replace('"', "\"\"")),
-        false => text,
+    if text.contains([',', ';', '"']) {
+        format!("\"{}\"", text.replace('"', "\"\""))
+    } else {
+        text
     }
 }
 
@@ -309,11 +315,12 @@ fn lines(answer: ControlAnswer) -> Vec<String> {
         ControlAnswer::ClaimUndone {
             owner: Some(owner),
             by_code,
-        } => vec![match by_code {
-            true => format!(
+        } => vec![if by_code {
+            format!(
                 "nobody can sign in as {owner} until a new claim; what was written under that name stays"
-            ),
-            false => format!("{owner} has lost the person's messages, conversations and rooms"),
+            )
+        } else {
+            format!("{owner} has lost the person's messages, conversations and rooms")
         }],
         _ => vec!["done".to_owned()],
     }

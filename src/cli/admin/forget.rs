@@ -43,9 +43,10 @@ async fn records_of(bridge: &BridgeStatus, shared: Option<&str>) -> Vec<String> 
     {
         addresses.extend(found.map(|address| address.ip().to_string()));
     }
-    let target = match addresses.is_empty() {
-        true => format!("the machine {}", bridge.host),
-        false => Vec::from_iter(addresses).join(" and "),
+    let target = if addresses.is_empty() {
+        format!("the machine {}", bridge.host)
+    } else {
+        Vec::from_iter(addresses).join(" and ")
     };
     let names = shared.into_iter().chain(own.as_deref());
     names

@@ -52,10 +52,11 @@ fn server_name(text: &str) -> Result<String, String> {
                 .bytes()
                 .all(|b| b.is_ascii_alphanumeric() || b == b'-')
     };
-    match text.len() <= NAME_BYTES_MAX && text.contains('.') && text.split('.').all(is_label) {
-        true => Ok(text.to_owned()),
-        false => Err(format!(
+    if text.len() <= NAME_BYTES_MAX && text.contains('.') && text.split('.').all(is_label) {
+        Ok(text.to_owned())
+    } else {
+        Err(format!(
             "give a host name with a dot and {NAME_BYTES_MAX} characters at most, such as irc.example.org"
-        )),
+        ))
     }
 }

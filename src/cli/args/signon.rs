@@ -255,9 +255,10 @@ fn read_secret(option: &str, path: &Path) -> Result<String, String> {
 fn label(text: &str) -> Result<String, String> {
     let text = text.trim();
     let fits = (1..=LABEL_CHARS_MAX).contains(&text.chars().count());
-    match fits && !text.contains(char::is_control) {
-        true => Ok(text.to_owned()),
-        false => Err(format!("a label has 1 to {LABEL_CHARS_MAX} characters")),
+    if fits && !text.contains(char::is_control) {
+        Ok(text.to_owned())
+    } else {
+        Err(format!("a label has 1 to {LABEL_CHARS_MAX} characters"))
     }
 }
 

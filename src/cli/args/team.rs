@@ -75,9 +75,10 @@ impl FromArgMatches for AnyOwner {
     fn from_arg_matches(chat: &ArgMatches) -> Result<AnyOwner, clap::Error> {
         let options = chat.subcommand_matches("owner");
         let options = options.ok_or_else(|| clap::Error::new(ErrorKind::MissingSubcommand))?;
-        Ok(match options.contains_id("name") {
-            true => AnyOwner::Person(Box::new(PeopleCommand::from_arg_matches(chat)?)),
-            false => AnyOwner::Link(Shell::from_arg_matches(options)?),
+        Ok(if options.contains_id("name") {
+            AnyOwner::Person(Box::new(PeopleCommand::from_arg_matches(chat)?))
+        } else {
+            AnyOwner::Link(Shell::from_arg_matches(options)?)
         })
     }
 

@@ -136,9 +136,10 @@ impl BridgeArgs {
         })?;
         let shared = public_url.origin();
         let host = public_url.host().to_string();
-        let own = match name.contains("://") {
-            true => name.clone(),
-            false => shared.replacen(&format!("://{host}"), &format!("://{name}"), 1),
+        let own = if name.contains("://") {
+            name.clone()
+        } else {
+            shared.replacen(&format!("://{host}"), &format!("://{name}"), 1)
         };
         if own == shared {
             return Err(usage_error(format!(
@@ -175,15 +176,14 @@ impl BridgeArgs {
 }
 
 fn own_name(text: &str) -> Result<String, String> {
-    match text.contains("://") {
-        true => text
-            .parse()
+    if text.contains("://") {
+        text.parse()
             .map(|url: PublicUrl| url.origin())
-            .map_err(|error| error.to_string()),
-        false => text
-            .parse()
+            .map_err(|error| error.to_string())
+    } else {
+        text.parse()
             .map(|name: HostName| name.to_string())
-            .map_err(|error| error.to_string()),
+            .map_err(|error| error.to_string())
     }
 }
 

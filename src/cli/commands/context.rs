@@ -236,9 +236,10 @@ impl Context {
         button: &str,
         is_severe: bool,
     ) -> Result<(), ExitError> {
-        match self.options.yes {
-            true => Ok(()),
-            false => prompt::confirm(effects, button, is_severe).await,
+        if self.options.yes {
+            Ok(())
+        } else {
+            prompt::confirm(effects, button, is_severe).await
         }
     }
 }

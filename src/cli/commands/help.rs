@@ -232,9 +232,10 @@ pub(in crate::cli) fn with_current_names(released: Command) -> Command {
             });
             command = command.arg(Arg::new("room_option").long("room").hide(true));
         }
-        match CLIENT_COMMANDS.contains(&name.as_str()) {
-            true => command.arg(chat_option()),
-            false => command,
+        if CLIENT_COMMANDS.contains(&name.as_str()) {
+            command.arg(chat_option())
+        } else {
+            command
         }
     })
 }

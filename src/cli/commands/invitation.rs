@@ -98,14 +98,15 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
             let [until, days, uses] =
                 [asked.until, asked.days, asked.uses].map(Option::unwrap_or_default);
             context
-                .change(match asked.external {
-                    true => Action::InviteExternal {
+                .change(if asked.external {
+                    Action::InviteExternal {
                         rooms,
                         until,
                         days,
                         uses,
-                    },
-                    false => Action::Invite { rooms, days, uses },
+                    }
+                } else {
+                    Action::Invite { rooms, days, uses }
                 })
                 .await
         }

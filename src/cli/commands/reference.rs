@@ -88,16 +88,17 @@ fn leaves(command: &Command) -> Vec<(String, &Command)> {
     let verbs = command
         .get_subcommands()
         .filter(|it| it.get_name() != "help");
-    match command.has_subcommands() {
-        true => verbs
+    if command.has_subcommands() {
+        verbs
             .map(|verb| {
                 (
                     format!("chat {} {}", command.get_name(), verb.get_name()),
                     verb,
                 )
             })
-            .collect(),
-        false => vec![(format!("chat {}", command.get_name()), command)],
+            .collect()
+    } else {
+        vec![(format!("chat {}", command.get_name()), command)]
     }
 }
 
@@ -119,20 +120,19 @@ fn the_reference_has_every_command() {
             if !examples(command).is_empty() {
                 write!(page, "\n```\n{}\n```\n", examples(command).join("\n")).unwrap();
             }
-            match ["up", "node", "web", "tui"].contains(&command.get_name()) {
-                true => write!(
+            if ["up", "node", "web", "tui"].contains(&command.get_name()) {
+                write!(
                     page,
                     "\nSee [its settings](SETTINGS.md#{}).\n",
                     name.replace(' ', "-")
                 )
-                .unwrap(),
-                false => {
-                    page += &options_table(command.get_arguments().filter(|it| {
-                        !it.is_global_set()
-                            && !it.is_hide_set()
-                            && !["config", "log"].contains(&it.get_id().as_str())
-                    }))
-                }
+                .unwrap();
+            } else {
+                page += &options_table(command.get_arguments().filter(|it| {
+                    !it.is_global_set()
+                        && !it.is_hide_set()
+                        && !["config", "log"].contains(&it.get_id().as_str())
+                }))
             }
         }
     }

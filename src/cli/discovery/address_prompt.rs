@@ -65,9 +65,10 @@ fn next_step(is_usual: bool) -> &'static str {
 /// Returns one line that names the unreachable nodes, the reason and what to do.
 pub(crate) fn unreachable_error(why: &[(String, String)]) -> ExitError {
     // For a chat on another machine, `chat up` would only start a second, empty one.
-    let advice = match why.iter().all(|(address, _)| is_loopback(address)) {
-        true => "start one with `chat up`, or name one with --node ADDR:PORT",
-        false => "check the address (--node) and your network, or run `chat doctor` on the server",
+    let advice = if why.iter().all(|(address, _)| is_loopback(address)) {
+        "start one with `chat up`, or name one with --node ADDR:PORT"
+    } else {
+        "check the address (--node) and your network, or run `chat doctor` on the server"
     };
     failure(format!("{}; {advice}", unreachable_message(why)))
 }

@@ -97,8 +97,9 @@ async fn probe(kind: EntranceKind, address: SocketAddr) -> Result<(), String> {
         .read_line(&mut banner)
         .await
         .map_err(|error| error.to_string())?;
-    match banner.starts_with("SSH-2.0-chat") {
-        true => Ok(()),
-        false => Err(format!("another server answers: {}", banner.trim_end())),
+    if banner.starts_with("SSH-2.0-chat") {
+        Ok(())
+    } else {
+        Err(format!("another server answers: {}", banner.trim_end()))
     }
 }

@@ -31,9 +31,10 @@ pub(super) fn check(data: &Path, now: Ts) -> Vec<Finding> {
         .max();
     vec![
         check_secret(data, cluster.as_deref()),
-        match last.is_none() && nightly::is_set_up(data) {
-            true => Finding::ok(Topic::Backup, "the first nightly one is due within minutes"),
-            false => judge_backup(last, now),
+        if last.is_none() && nightly::is_set_up(data) {
+            Finding::ok(Topic::Backup, "the first nightly one is due within minutes")
+        } else {
+            judge_backup(last, now)
         },
     ]
 }
@@ -41,9 +42,10 @@ pub(super) fn check(data: &Path, now: Ts) -> Vec<Finding> {
 /// Checks the file from which the node has its secret, unless its options name one elsewhere.
 fn check_secret(data: &Path, cluster: Option<&str>) -> Finding {
     let is_service = data.starts_with(dirs::SERVICE_DIR);
-    let file = match is_service {
-        true => Some(PathBuf::from(dirs::SERVICE_SECRET)),
-        false => dirs::data_dir().ok().map(|folder| folder.join("secret")),
+    let file = if is_service {
+        Some(PathBuf::from(dirs::SERVICE_SECRET))
+    } else {
+        dirs::data_dir().ok().map(|folder| folder.join("secret"))
     };
     let found = file.and_then(|file| {
         let mode = file.metadata().ok()?.permissions().mode();
@@ -76,9 +78,10 @@ fn judge_backup(last: Option<Ts>, now: Ts) -> Finding {
         ..=0 => Finding::ok(Topic::Backup, "the last one is less than a day old"),
         days => {
             let text = format!("the last one is {} old", counted(days, "day"));
-            match days < BACKUP_DAYS_MAX {
-                true => Finding::ok(Topic::Backup, text),
-                false => Finding::warning(Topic::Backup, text, BACK_UP),
+            if days < BACKUP_DAYS_MAX {
+                Finding::ok(Topic::Backup, text)
+            } else {
+                Finding::warning(Topic::Backup, text, BACK_UP)
             }
         }
     }

@@ -72,13 +72,15 @@ pub(super) async fn run(args: &DoctorArgs) -> Result<(), ExitError> {
         }
     }
     findings.sort_by_key(|finding| finding.topic);
-    print_output(&match args.shell.json {
-        true => report::as_json(&findings),
-        false => report::as_text(&findings, &how_to_run::chat_command()),
+    print_output(&if args.shell.json {
+        report::as_json(&findings)
+    } else {
+        report::as_text(&findings, &how_to_run::chat_command())
     })?;
-    match findings.iter().any(|one| one.level == Level::Problem) {
-        true => Err(ExitError::Quietly),
-        false => Ok(()),
+    if findings.iter().any(|one| one.level == Level::Problem) {
+        Err(ExitError::Quietly)
+    } else {
+        Ok(())
     }
 }
 

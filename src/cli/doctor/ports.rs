@@ -49,7 +49,7 @@ pub(super) async fn check(checkup: &Checkup) -> Vec<Finding> {
     }
     let links = unlinked.iter().map(async |(who, at, down)| {
         let mut finding = explain_no_link(who, at).await;
-        if let (true, Some(fix)) = (checkup.join.iter().any(|join| join == at) && down.is_none(), &mut finding.fix) {
+        if checkup.join.iter().any(|join| join == at) && down.is_none() && let Some(fix) = &mut finding.fix {
             *fix += "\nif that machine is gone for good, remove `join` from the settings, and restart this node";
         }
         if let (Some(alarm), Some(fix)) = (down, &mut finding.fix) {

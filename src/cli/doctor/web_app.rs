@@ -64,12 +64,13 @@ pub(super) async fn check(
     let health = ask(&web_url, machine.peer, http::Request::get("/health"), None).await;
     let health = health.ok().and_then(|(_, body)| body).unwrap_or_default();
     let mut findings = vec![
-        match health["has_encrypted_network"] == true && url.origin().starts_with("http:") {
-            true => Finding::ok(
+        if health["has_encrypted_network"] == true && url.origin().starts_with("http:") {
+            Finding::ok(
                 Topic::Certificate,
                 "none: only people in the --encrypted-network can sign in",
-            ),
-            false => check_certificate(url, machine.peer, now).await,
+            )
+        } else {
+            check_certificate(url, machine.peer, now).await
         },
         check_websocket(&web_url, machine).await,
         check_upload(&web_url, machine.peer, file_max).await,
@@ -183,14 +184,15 @@ fn judge_health(web_url: &str, answer: Answer, checkup: Option<&Checkup>) -> Res
 async fn check_certificate(url: &PublicUrl, peer: SocketAddr, now: Ts) -> Finding {
     if url.origin().starts_with("http:") {
         let text = "none: over http, people on other machines cannot sign in with passwords";
-        return match url.is_local() {
-            true => Finding::ok(Topic::Certificate, "none is needed on this machine"),
-            false => Finding::problem(
+        return if url.is_local() {
+            Finding::ok(Topic::Certificate, "none is needed on this machine")
+        } else {
+            Finding::problem(
                 Topic::Certificate,
                 text,
                 "start the bridge with --https HOST\n\
                  without a public name, use tailscale serve, --tls-cert or --encrypted-network: see PRIVATE-NETWORK.md",
-            ),
+            )
         };
     }
     let chain = timeout(
@@ -231,11 +233,12 @@ async fn check_websocket(web_url: &str, machine: &Route) -> Finding {
     let Err(error) = query::greeting_at(web_url, machine).await else {
         return Finding::ok(Topic::WebSocket, "it opens");
     };
-    let fix = match error.to_string().contains("403") {
-        true => format!("start the bridge with --public-url {web_url}"),
-        false => "let the proxy pass the headers Upgrade and Connection; for nginx:\n\
+    let fix = if error.to_string().contains("403") {
+        format!("start the bridge with --public-url {web_url}")
+    } else {
+        "let the proxy pass the headers Upgrade and Connection; for nginx:\n\
                   proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade;"
-            .to_owned(),
+            .to_owned()
     };
     let text =
         format!("it does not open, so browsers are slow and terminals cannot connect: {error}");

@@ -15,9 +15,10 @@ pub(crate) fn draw(text: &str) -> String {
     };
     let has_colours = std::io::stdout().is_terminal()
         && std::env::var_os("NO_COLOR").is_none_or(|value| value.is_empty());
-    let (start, end) = match has_colours {
-        true => ("\x1b[97;40m", "\x1b[0m"),
-        false => ("", ""),
+    let (start, end) = if has_colours {
+        ("\x1b[97;40m", "\x1b[0m")
+    } else {
+        ("", "")
     };
     let modules = -MARGIN..code.size() + MARGIN;
     let line = |y: i32| {

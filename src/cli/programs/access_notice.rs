@@ -49,14 +49,16 @@ pub(super) async fn of_team(node: &Shared, wanted: &str, public_url: Option<&Pub
     let chat = chat_command();
     let name = node.team_name();
     let team = clean(name.as_deref().unwrap_or("This chat"), false);
-    let mut text = match is_open {
-        true => format!(
+    let mut text = if is_open {
+        format!(
             "{team} was in use before, so --team leaves it open; `{chat} team set --access invite-only` changes that.\n"
-        ),
-        false if kept > 0 && !has_owner => format!(
+        )
+    } else if kept > 0 && !has_owner {
+        format!(
             "{team} is invite-only. People who were here before and may stay: {kept}; `{chat} user list` lists them.\n"
-        ),
-        false => format!("{team} is invite-only.\n"),
+        )
+    } else {
+        format!("{team} is invite-only.\n")
     };
     if name.as_deref() != Some(wanted) {
         text += &format!("--team does not rename a team; `{chat} team set --name NAME` does.\n");

@@ -58,11 +58,10 @@ impl Started<'_> {
         };
         text += &row("terminal", &format!("{tui}{options}"));
         let is_open = |node: &Node| node.shared().accounts.look(Accounts::access).is_open();
-        let script = match nodes.iter().all(is_open) {
-            true => format!("df -h | {chat} send{option} --room ops -"),
-            false => {
-                format!("{chat} app create NAME --room ops     # prints a token for {chat} send")
-            }
+        let script = if nodes.iter().all(is_open) {
+            format!("df -h | {chat} send{option} --room ops -")
+        } else {
+            format!("{chat} app create NAME --room ops     # prints a token for {chat} send")
         };
         text += &row("scripts", &script);
         let peers = nodes.iter().filter_map(|node| Some(node.peer?.to_string()));

@@ -75,9 +75,10 @@ pub(crate) async fn run(
         token: identity.token.clone(),
         admin: local_nodes::admin_tokens(),
         keep_session: Box::new(move |session| {
-            match is_monitor && keeper.would_displace_member(session) {
-                true => Ok(()),
-                false => keeper.store_token(&session.token),
+            if is_monitor && keeper.would_displace_member(session) {
+                Ok(())
+            } else {
+                keeper.store_token(&session.token)
             }
         }),
         words: args.highlight.clone(),

@@ -78,23 +78,24 @@ pub(crate) async fn run(
     let addresses = nodes.iter().map(|node| node.listen.to_string()).collect();
     let is_public = has_bridge && setup.is_public();
     for node in &nodes {
-        match is_public {
-            true => node.shared().set_reachable(),
-            false if features.team.is_none() => control.attach(node.shared()),
-            false => {}
+        if is_public {
+            node.shared().set_reachable();
+        } else if features.team.is_none() {
+            control.attach(node.shared());
         }
     }
     let public_url = setup.reached.public_url.clone();
     let has_https = setup.tls.is_some();
-    let bridge = match has_bridge {
-        true => match setup.start(addresses, None, secret).await {
+    let bridge = if has_bridge {
+        match setup.start(addresses, None, secret).await {
             Ok(bridge) => Some(bridge),
             Err(error) => {
                 node::stop_all(nodes).await;
                 return Err(error);
             }
-        },
-        false => None,
+        }
+    } else {
+        None
     };
     let started = Started {
         nodes: &nodes,

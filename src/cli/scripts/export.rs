@@ -240,7 +240,9 @@ async fn write_rooms<W: Write>(
         writer.begin_room(info)?;
         let room = RoomRef::parse(&info.room)
             .map_err(|refusal| failure(format!("{}: {}", info.room, refusal.message)))?;
-        if let (Reader::Session(script), false) = (&*reader, room.is_direct()) {
+        if let Reader::Session(script) = &*reader
+            && !room.is_direct()
+        {
             let joined = script.client.join(room.clone(), Some(1));
             joined.map_err(failure)?;
         }

@@ -84,9 +84,10 @@ fn table(table: &Table) -> String {
 /// Keeps a line of a paragraph from becoming a heading, a rule or an item of a list.
 fn escape_block_mark(line: &str) -> String {
     let rest = line.trim_start_matches(|c: char| c == ' ' || c.is_ascii_digit());
-    match rest.starts_with(['#', '-', '+', '=', ')']) {
-        true => format!("{}\\{rest}", &line[..line.len() - rest.len()]),
-        false => line.to_owned(),
+    if rest.starts_with(['#', '-', '+', '=', ')']) {
+        format!("{}\\{rest}", &line[..line.len() - rest.len()])
+    } else {
+        line.to_owned()
     }
 }
 

@@ -31,9 +31,10 @@ const UNCALLED_TIMEOUT: Duration = Duration::from_secs(2);
 pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitError> {
     let files = upload::open_all(args, options)?;
     let has_files = !files.is_empty() || !options.forward.is_empty();
-    let mut texts = match !has_files || args.text.is_some() {
-        true => messages(&read_markdown(args, options.urgent)?),
-        false => Vec::new(),
+    let mut texts = if !has_files || args.text.is_some() {
+        messages(&read_markdown(args, options.urgent)?)
+    } else {
+        Vec::new()
     };
     if texts.is_empty() && !has_files {
         return Err(nothing_to_send());
@@ -247,9 +248,10 @@ fn is_markdown(args: &Send) -> bool {
 
 /// Converts a text that is not Markdown so that it looks as in a terminal.
 pub(crate) fn as_markdown(text: &str, is_markdown: bool) -> String {
-    match is_markdown {
-        true => printed(text).into_owned(),
-        false => verbatim(text),
+    if is_markdown {
+        printed(text).into_owned()
+    } else {
+        verbatim(text)
     }
 }
 

@@ -213,12 +213,13 @@ fn what_is_missing(stats: &Stats, health: Option<Health>, recent: &EventCounts) 
         let mut peers = figures.peers.iter();
         let peer =
             peers.find(|peer| !peer.up || peer.lag_events > recent.stored_lately(figures))?;
-        Some(match peer.up {
-            true => format!(
+        Some(if peer.up {
+            format!(
                 "{} does not have all messages yet ({} missing)",
                 peer.name, peer.lag_events
-            ),
-            false => format!("{node} has no connection to {}", peer.name),
+            )
+        } else {
+            format!("{node} has no connection to {}", peer.name)
         })
     })
 }

@@ -90,9 +90,10 @@ impl SettingsSource {
     /// Returns `None` for a node of an earlier version.
     pub(crate) fn load(data: &Path) -> Option<SettingsSource> {
         let owner = Uid::from_raw(std::fs::metadata(data).ok()?.uid());
-        let author = match owner == Uid::effective() {
-            true => None,
-            false => Some(User::from_uid(owner).ok()??),
+        let author = if owner == Uid::effective() {
+            None
+        } else {
+            Some(User::from_uid(owner).ok()??)
         };
         let text = read_for(author.as_ref(), &data.join(SOURCE_FILE)).ok()?;
         Some(SettingsSource {
@@ -132,13 +133,12 @@ impl SettingsSource {
             }
         }
         bundle.is_of_chat_up = self.table == "chat";
-        bundle.config = match with_secrets {
-            true => settings.text(),
-            false => {
-                bundle.lacks_secrets |= settings.remove_logins();
-                // A comment may have a former password.
-                settings.values().to_string()
-            }
+        bundle.config = if with_secrets {
+            settings.text()
+        } else {
+            bundle.lacks_secrets |= settings.remove_logins();
+            // A comment may have a former password.
+            settings.values().to_string()
         };
         Ok(bundle)
     }

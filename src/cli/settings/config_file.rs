@@ -153,7 +153,9 @@ impl Source<'_> {
                 let wrong = format!("there is no key \"{name}\" in [{table}]; {wanted}");
                 return Err(self.error_at(at, &wrong));
             };
-            if let (true, DeValue::Table(bindings)) = (name == KEYS, value.get_ref()) {
+            if name == KEYS
+                && let DeValue::Table(bindings) = value.get_ref()
+            {
                 let values = self.read_bindings(table, bindings)?;
                 let key = name.to_owned();
                 settings.push(Setting { key, values });

@@ -49,9 +49,10 @@ pub(crate) fn find_existing(file: Option<&Path>) -> Result<Option<Secret>, ExitE
     let is_given =
         file.is_some() || std::env::var_os(SECRET_VARIABLE).is_some_and(|v| !v.is_empty());
     let is_generated = || dirs::data_dir().is_ok_and(|data| data.join("secret").exists());
-    match is_given || is_generated() {
-        true => find(file, None).map(Some),
-        false => Ok(None),
+    if is_given || is_generated() {
+        find(file, None).map(Some)
+    } else {
+        Ok(None)
     }
 }
 

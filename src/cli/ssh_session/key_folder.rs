@@ -72,9 +72,10 @@ impl KeyFolder {
         if read_token(&token_file).as_deref().map(token_user) == user {
             gone(fs::remove_file(token_file))?;
         }
-        match self.is_kept() {
-            true => gone(fs::remove_file(self.path.join(OWNER_FILE))),
-            false => Ok(()),
+        if self.is_kept() {
+            gone(fs::remove_file(self.path.join(OWNER_FILE)))
+        } else {
+            Ok(())
         }
     }
 

@@ -76,9 +76,10 @@ pub(crate) async fn open_socket(peer: SocketAddr) -> io::Result<TcpStream> {
 
 /// Returns the error for a server whose machine has accepted the connection.
 pub(crate) fn silent(address: &str) -> io::Error {
-    let text = match is_bridge(address) {
-        true => "the server accepts connections, but does not answer",
-        false => "the program there does not answer like a chat node",
+    let text = if is_bridge(address) {
+        "the server accepts connections, but does not answer"
+    } else {
+        "the program there does not answer like a chat node"
     };
     io::Error::new(io::ErrorKind::TimedOut, text)
 }
@@ -105,9 +106,10 @@ async fn examine(
     {
         // Anybody can name a key. Only a node on this machine need not prove it.
         let named = greeting.tls.clone().filter(|_| server.stream.is_private);
-        server.chat = match is_bridge(address) {
-            true => Some(address.to_owned()),
-            false => server.stream.key.clone().or(named),
+        server.chat = if is_bridge(address) {
+            Some(address.to_owned())
+        } else {
+            server.stream.key.clone().or(named)
         };
         ask_fitness(&mut server, &greeting, purpose).await?;
         if purpose == Purpose::Session && server.fitness != Fitness::Fit && !is_bridge(address) {

@@ -105,12 +105,11 @@ impl Machine {
             ClientPhase::Dialing { since_ms } | ClientPhase::Greeting { since_ms } => {
                 Some(since_ms + DIAL_TIMEOUT_MS)
             }
-            ClientPhase::OpeningSession { since_ms, .. } => {
-                Some(match self.server.reports_changes {
-                    true => self.deadline_ms(*since_ms, OPEN_TIMEOUT_WITH_FITNESS_MS),
-                    false => self.deadline_ms(*since_ms, OPEN_TIMEOUT_MS),
-                })
-            }
+            ClientPhase::OpeningSession { since_ms, .. } => Some(if self.server.reports_changes {
+                self.deadline_ms(*since_ms, OPEN_TIMEOUT_WITH_FITNESS_MS)
+            } else {
+                self.deadline_ms(*since_ms, OPEN_TIMEOUT_MS)
+            }),
             ClientPhase::Online {
                 last_heard_ms,
                 probe_until_ms,
@@ -361,9 +360,10 @@ impl Machine {
         let has_spare = self.nodes.has_spare_machine(self.server.machines);
         self.hang_up();
         let chance = self.rng.next_f64();
-        let mut retry_in = match has_spare {
-            true => self.nodes.next_machine(),
-            false => self.nodes.next_node(chance),
+        let mut retry_in = if has_spare {
+            self.nodes.next_machine()
+        } else {
+            self.nodes.next_node(chance)
         };
         if spreads && !retry_in.is_zero() {
             retry_in = retry_in.max(Duration::from_millis(RETURN_SPREAD_MS).mul_f64(1.0 - chance));

@@ -405,9 +405,10 @@ impl Machine {
         if !was_known && re.is_none() {
             return;
         }
-        let unanswered = match self.is_online() && !room.is_direct() {
-            true => self.rooms.pending_leaves.begin(room, re),
-            false => re,
+        let unanswered = if self.is_online() && !room.is_direct() {
+            self.rooms.pending_leaves.begin(room, re)
+        } else {
+            re
         };
         if let Some(re) = unanswered {
             self.emit(ClientEvent::Unanswered { re });

@@ -56,9 +56,10 @@ impl NodeAddresses {
     /// Makes this address the current one. A new address was listed by the current node, and is trusted as far as that.
     pub(super) fn select(&mut self, address: &str) {
         if !self.all().any(|known| known == address) {
-            match self.is_discovered() || self.addresses.len() >= NODES_MAX {
-                true => self.discovered.push(address.to_owned()),
-                false => self.addresses.push(address.to_owned()),
+            if self.is_discovered() || self.addresses.len() >= NODES_MAX {
+                self.discovered.push(address.to_owned());
+            } else {
+                self.addresses.push(address.to_owned());
             }
         }
         if self.current() != address {

@@ -71,9 +71,10 @@ impl PendingLeaves {
         let is_due = |leave: &PendingLeave| leave.due_ms.is_some_and(|due_ms| due_ms <= now_ms);
         let (room, leave) = self.rooms.iter_mut().find(|(_, leave)| is_due(leave))?;
         leave.due_ms = None;
-        let request = match leave.stays_member {
-            true => request::Unsubscribe { room: room.clone() }.into(),
-            false => request::Leave { room: room.clone() }.into(),
+        let request = if leave.stays_member {
+            request::Unsubscribe { room: room.clone() }.into()
+        } else {
+            request::Leave { room: room.clone() }.into()
         };
         Some((room.clone(), request))
     }
@@ -125,9 +126,10 @@ impl PendingLeaves {
     /// response.
     pub(super) fn finish(&mut self, room: &RoomRef) -> Option<i64> {
         let done = self.rooms.remove(room)?;
-        match done.leaves_next {
-            true => self.begin(room.clone(), done.re),
-            false => done.re,
+        if done.leaves_next {
+            self.begin(room.clone(), done.re)
+        } else {
+            done.re
         }
     }
 

@@ -346,10 +346,12 @@ impl Rooms {
             }
             _ => {}
         }
-        state.sync_state = match held.more {
-            true if held.since == before => SyncState::Due(now_ms + RETRY_JOIN_MS),
-            true => SyncState::Due(0),
-            false => SyncState::Live,
+        state.sync_state = if !held.more {
+            SyncState::Live
+        } else if held.since == before {
+            SyncState::Due(now_ms + RETRY_JOIN_MS)
+        } else {
+            SyncState::Due(0)
         };
         let caught_up = !held.more;
         if let (ServerFrame::History(page), Some(uid)) = (answer, state.partner.clone()) {

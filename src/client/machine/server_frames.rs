@@ -84,8 +84,8 @@ impl Machine {
     fn request_conversations(&mut self, after: Option<String>) {
         let purpose = RequestPurpose::Conversations;
         let counts = RoomCounts::None;
-        match self.has_extensions {
-            true => self.send_request(
+        if self.has_extensions {
+            self.send_request(
                 purpose,
                 request::BrowseRooms {
                     counts,
@@ -93,8 +93,9 @@ impl Machine {
                     bounded: Some(true),
                     prefix: None,
                 },
-            ),
-            false => self.send_request(purpose, ClientFrame::Rooms),
+            );
+        } else {
+            self.send_request(purpose, ClientFrame::Rooms);
         }
     }
 

@@ -139,9 +139,10 @@ async fn exchange(
     mut request: Request<Bytes>,
 ) -> Result<(Response<Incoming>, Lease), BoxError> {
     let proxy = Proxy::from_environment(destination)?;
-    let host = match proxy.is_some() && destination.allows_all() {
-        true => None,
-        false => Some(destination.resolve().await?),
+    let host = if proxy.is_some() && destination.allows_all() {
+        None
+    } else {
+        Some(destination.resolve().await?)
     };
     let addresses = host
         .as_ref()

@@ -32,9 +32,10 @@ impl Switchboard {
             time: now(),
             limits: Limits::CURRENT,
             secure: secure && is_link_secure,
-            access: match self.lock().is_closed() {
-                true => Access::Closed,
-                false => Access::Open,
+            access: if self.lock().is_closed() {
+                Access::Closed
+            } else {
+                Access::Open
             },
             tls: None,
             hint: None,

@@ -123,7 +123,9 @@ impl Core {
             session.enter(name);
             let room = self.rooms.entry(name.clone()).or_default();
             room.members.insert(id);
-            if let (true, Some(held)) = (has_label(name), session.entering_held.take()) {
+            if let Some(held) = session.entering_held.take()
+                && has_label(name)
+            {
                 room.member_held.insert(id, held);
             }
             room.drop_equal_held(id);

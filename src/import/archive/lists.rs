@@ -185,8 +185,9 @@ impl Archive {
 
 /// Returns the later of two times, unless the new one is in the future. Such a time would outdate all later exports.
 pub(crate) fn newest(known: Ts, new: Ts) -> Ts {
-    match new > known && new.0 <= jiff::Timestamp::now().as_microsecond() {
-        true => new,
-        false => known,
+    if new > known && new.0 <= jiff::Timestamp::now().as_microsecond() {
+        new
+    } else {
+        known
     }
 }

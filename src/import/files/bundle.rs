@@ -57,9 +57,10 @@ pub(crate) fn for_each_bundle(
     path: &Path,
     handle: &mut dyn FnMut(Bundle) -> Result<(), ReadError>,
 ) -> Result<(), ReadError> {
-    let bundle = match path.is_dir() {
-        true => Bundle::of_folder(path)?,
-        false => Bundle::of_file(path, open_seekable(path)?)?,
+    let bundle = if path.is_dir() {
+        Bundle::of_folder(path)?
+    } else {
+        Bundle::of_file(path, open_seekable(path)?)?
     };
     bundle.visit(NESTING_MAX, handle)
 }
@@ -303,9 +304,10 @@ impl Bundle {
 /// Copies a pipe into a temporary file, because some formats are read twice.
 fn open_seekable(path: &Path) -> Result<File, ReadError> {
     let file = File::open(path).map_err(|error| ReadError::new(path, error))?;
-    match file.metadata().is_ok_and(|metadata| metadata.is_file()) {
-        true => Ok(file),
-        false => temporary_copy(file, path),
+    if file.metadata().is_ok_and(|metadata| metadata.is_file()) {
+        Ok(file)
+    } else {
+        temporary_copy(file, path)
     }
 }
 

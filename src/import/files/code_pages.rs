@@ -45,9 +45,12 @@ pub(crate) fn possible_originals(garbled: &str) -> Vec<String> {
 }
 
 fn to_dos(name: &str, page: &str) -> Option<Vec<u8>> {
-    let byte_of = |c: char| match c.is_ascii() {
-        true => u8::try_from(c).ok(),
-        false => u8::try_from(128 + page.chars().position(|other| other == c)?).ok(),
+    let byte_of = |c: char| {
+        if c.is_ascii() {
+            u8::try_from(c).ok()
+        } else {
+            u8::try_from(128 + page.chars().position(|other| other == c)?).ok()
+        }
     };
     name.chars().map(byte_of).collect()
 }

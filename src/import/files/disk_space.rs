@@ -17,8 +17,9 @@ pub(crate) fn check_space(file: &File, bytes: u64) -> io::Result<()> {
     };
     let [size, free] =
         [disk.f_blocks, disk.f_bavail].map(|blocks| blocks.saturating_mul(disk.f_frsize));
-    match bytes <= free.saturating_sub(SPARE_BYTES.min(size / 20)) {
-        true => Ok(()),
-        false => Err(io::Error::other("the unpacked export would fill the disk")),
+    if bytes <= free.saturating_sub(SPARE_BYTES.min(size / 20)) {
+        Ok(())
+    } else {
+        Err(io::Error::other("the unpacked export would fill the disk"))
     }
 }

@@ -160,9 +160,10 @@ impl Scanner {
         if self.depth > 0 || self.is_in_list {
             return Err(format.unfinished(object, CUT_OFF.to_owned()));
         }
-        match self.has_begun {
-            true => Ok(()),
-            false => Err("is empty: export it again".to_owned()),
+        if self.has_begun {
+            Ok(())
+        } else {
+            Err("is empty: export it again".to_owned())
         }
     }
 }

@@ -45,9 +45,10 @@ impl<'a> TextFile<'a> {
             [0xfe, 0xff, ..] | [0, 1..=0x7f, 0, 1..=0x7f, ..] => Some(UTF_16BE),
             _ => None,
         };
-        let line_end = match file.head.contains(&b'\r') && !file.head.contains(&b'\n') {
-            true => b'\r',
-            false => b'\n',
+        let line_end = if file.head.contains(&b'\r') && !file.head.contains(&b'\n') {
+            b'\r'
+        } else {
+            b'\n'
         };
         let content: Box<dyn Read + 'a> = match utf16 {
             Some(encoding) => Box::new(Utf16Reader {

@@ -85,9 +85,12 @@ fn is_tar_header(head: &[u8]) -> bool {
     let Ok(written) = u32::from_str_radix(written.trim_matches([' ', '\0']), 8) else {
         return false;
     };
-    let counted = |(at, byte): (usize, &u8)| match TAR_CHECKSUM.contains(&at) {
-        true => u32::from(b' '),
-        false => u32::from(*byte),
+    let counted = |(at, byte): (usize, &u8)| {
+        if TAR_CHECKSUM.contains(&at) {
+            u32::from(b' ')
+        } else {
+            u32::from(*byte)
+        }
     };
     header.iter().enumerate().map(counted).sum::<u32>() == written
 }

@@ -177,12 +177,11 @@ impl Iterator for Events<'_> {
             return Some(Ok(vec![self.history.topic_event(&step)]));
         }
         let events = self.history.post_events(&step);
-        Some(
-            match self.history.posts.entries[step.at as usize].has_copy {
-                true => events.and_then(|events| self.without_repeated(events)),
-                false => events,
-            },
-        )
+        Some(if self.history.posts.entries[step.at as usize].has_copy {
+            events.and_then(|events| self.without_repeated(events))
+        } else {
+            events
+        })
     }
 
     fn size_hint(&self) -> (usize, Option<usize>) {

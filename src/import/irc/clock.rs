@@ -38,9 +38,10 @@ impl LogClock {
         if self.previous.is_some_and(|previous| moment < previous) {
             moment = candidates.later().ok()?;
         }
-        self.repeats = match self.previous.replace(moment) == Some(moment) {
-            true => self.repeats + 1,
-            false => 0,
+        self.repeats = if self.previous.replace(moment) == Some(moment) {
+            self.repeats + 1
+        } else {
+            0
         };
         Some(Ts(moment.as_microsecond() + self.repeats * LINE_STEP_US))
     }

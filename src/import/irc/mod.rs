@@ -178,9 +178,10 @@ impl LogReader<'_> {
             }
             _ => line.contains("Irssi: Starting query "),
         };
-        match self.doubtful_name.as_ref().is_some_and(is_query) {
-            true => Err("belongs to a private query, and everybody could read the room: leave this file out".to_owned()),
-            false => Ok(()),
+        if self.doubtful_name.as_ref().is_some_and(is_query) {
+            Err("belongs to a private query, and everybody could read the room: leave this file out".to_owned())
+        } else {
+            Ok(())
         }
     }
 
@@ -283,8 +284,9 @@ fn former_author(line: &str) -> Option<Uid> {
 /// Returns italics, as `/me` does. A text that Markdown would change is shown as IRC shows it instead.
 fn action_markdown(nick: &str, text: &str) -> String {
     let text = text.trim();
-    match !text.is_empty() && verbatim(text) == text {
-        true => act(text),
-        false => verbatim(&format!("* {nick} {text}")),
+    if !text.is_empty() && verbatim(text) == text {
+        act(text)
+    } else {
+        verbatim(&format!("* {nick} {text}"))
     }
 }

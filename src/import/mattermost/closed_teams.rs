@@ -25,14 +25,15 @@ impl ClosedTeams {
     /// Call it for active people who are no guests. A guest reads only their own channels in any team.
     pub(super) fn add_member(&mut self, uid: &Uid, user: &MattermostUser) {
         for (name, team) in &mut self.0 {
-            match user
+            if user
                 .teams
                 .iter()
                 .flatten()
                 .any(|joined| joined.name == *name)
             {
-                true => drop(team.members.insert(uid.clone())),
-                false => team.has_outsiders = true,
+                team.members.insert(uid.clone());
+            } else {
+                team.has_outsiders = true;
             }
         }
     }

@@ -496,9 +496,10 @@ fn channel_id(team: &str, name: &str) -> Uid {
 }
 
 fn timestamp(time: i64) -> Ts {
-    match TIMES_IN_SECONDS.contains(&time) {
-        true => Ts(time * 1_000_000),
-        false => Ts(time.saturating_mul(1000)),
+    if TIMES_IN_SECONDS.contains(&time) {
+        Ts(time * 1_000_000)
+    } else {
+        Ts(time.saturating_mul(1000))
     }
 }
 

@@ -86,9 +86,10 @@ impl Downloader {
     pub(super) fn path_of(&self, file: &SharedFile) -> PathBuf {
         let is_safe =
             file.id.len() <= 64 && file.id.bytes().all(|byte| byte.is_ascii_alphanumeric());
-        match is_safe {
-            true => self.folder.join(&file.id),
-            false => self.folder.join(ids::nonce(&[&file.id]).as_str()),
+        if is_safe {
+            self.folder.join(&file.id)
+        } else {
+            self.folder.join(ids::nonce(&[&file.id]).as_str())
         }
     }
 
@@ -226,11 +227,12 @@ impl Downloader {
         if (is_page && !file.may_be_page()) || !file.matches(&File::open(part).map_err(unwritable)?)
         {
             let _ = fs::remove_file(part);
-            return Err(match is_page {
-                true => needs_token("the server sends a page instead"),
-                false => Failure::Refused(format!(
+            return Err(if is_page {
+                needs_token("the server sends a page instead")
+            } else {
+                Failure::Refused(format!(
                     "the server sends {size} bytes, which is not the size in the export"
-                )),
+                ))
             });
         }
         out.sync_all().map_err(unwritable)?;
@@ -283,12 +285,13 @@ impl Downloader {
             host.strip_suffix(domain)
                 .is_some_and(|prefix| prefix.is_empty() || prefix.ends_with('.'))
         };
-        match url.scheme() == "https" && url.port().is_none() && SLACK_DOMAINS.iter().any(is_in) {
-            true => (
+        if url.scheme() == "https" && url.port().is_none() && SLACK_DOMAINS.iter().any(is_in) {
+            (
                 url.to_string(),
                 HeaderMap::from_iter(self.token.clone().map(|token| (AUTHORIZATION, token))),
-            ),
-            false => (without_tokens(url.as_str()), HeaderMap::new()),
+            )
+        } else {
+            (without_tokens(url.as_str()), HeaderMap::new())
         }
     }
 }

@@ -161,14 +161,16 @@ impl Translator {
                 Joining::Asked | Joining::Unasked => {}
             }
             let release = move |this: &mut Translator| this.release_backlog(&state.room);
-            match this.is_waiting() {
-                true => this.steps.push_front(Box::new(release)),
-                false => release(this),
+            if this.is_waiting() {
+                this.steps.push_front(Box::new(release))
+            } else {
+                release(this)
             }
         };
-        match self.has(Capability::ReadMarker) {
-            true => self.report_marker(id, finish),
-            false => finish(self),
+        if self.has(Capability::ReadMarker) {
+            self.report_marker(id, finish);
+        } else {
+            finish(self);
         }
     }
 
@@ -201,9 +203,10 @@ impl Translator {
             }
             this.rooms.remove(at);
             let line = Line::new(&this.own_mask(), "PART").param(&target);
-            this.out.reply(&match reason.is_empty() {
-                true => line.end(),
-                false => line.text(&reason),
+            this.out.reply(&if reason.is_empty() {
+                line.end()
+            } else {
+                line.text(&reason)
             });
         });
     }
@@ -226,9 +229,10 @@ impl Translator {
         let target = self.rooms[at].target();
         let topic = self.rooms[at].topic.clone();
         let Some(new) = command.params.get(1) else {
-            return match topic.is_empty() {
-                true => self.numeric(NOTOPIC, &[&target], "No topic is set"),
-                false => self.numeric(TOPIC, &[&target], &topic),
+            return if topic.is_empty() {
+                self.numeric(NOTOPIC, &[&target], "No topic is set")
+            } else {
+                self.numeric(TOPIC, &[&target], &topic)
             };
         };
         let request = request::Topic {

@@ -113,7 +113,7 @@ impl T {
     pub(super) fn begin_response(&mut self, label: Option<&str>) {
         let is_enabled = self.has(Capability::LabeledResponse) && self.has(Capability::Batch);
         let is_label = |label: &&str| (1..=LABEL_BYTES_MAX).contains(&label.len());
-        if let (true, Some(label)) = (is_enabled, label.filter(is_label)) {
+        if is_enabled && let Some(label) = label.filter(is_label) {
             self.out.begin_response(label);
         }
     }

@@ -173,9 +173,10 @@ impl Translator {
         members.retain(|member| roster.is_none_or(|roster| roster.get(&member.uid).is_none()));
         let list = |mut names: Vec<String>| {
             names.sort_by_cached_key(|name| name.to_lowercase());
-            match names.is_empty() {
-                true => "nobody".to_owned(),
-                false => names.join(", "),
+            if names.is_empty() {
+                "nobody".to_owned()
+            } else {
+                names.join(", ")
             }
         };
         let online = roster.iter().flat_map(|roster| roster.all());

@@ -233,9 +233,10 @@ impl Translator {
         if wanted == 0 {
             return self.walk(query);
         }
-        let range = match walk.is_forward {
-            true => HistoryRange::After(walk.from),
-            false => HistoryRange::Before(walk.from),
+        let range = if walk.is_forward {
+            HistoryRange::After(walk.from)
+        } else {
+            HistoryRange::Before(walk.from)
         };
         // One more message shows whether the page would end within a millisecond.
         let size = if walk.pages == 0 {

@@ -64,7 +64,9 @@ impl Translator {
 
     pub(super) fn pong(&mut self, command: &Command) {
         let client = self.me.as_ref().and_then(|me| me.client);
-        if let (Some(client), true) = (client, command.params.contains(&self.ping_token())) {
+        if let Some(client) = client
+            && command.params.contains(&self.ping_token())
+        {
             let receipts = std::mem::take(&mut self.keep_alive.unconfirmed);
             let by_token = self.me.as_ref().and_then(|me| me.client_by_token);
             for client in by_token.into_iter().chain([client]) {

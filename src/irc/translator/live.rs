@@ -148,15 +148,12 @@ impl Translator {
         }
         // The usual case: all clients of one style get the same lines.
         let is_reply = message.reply_to.is_some() && !self.shows_replies();
-        match is_reply || is_direct || self.is_notified_by(message, Age::New) {
-            true => self
-                .out
-                .send(&self.message_lines(at, message, Age::New, &[])),
-            false => self.out.send(parsed.lines(
-                message,
-                self.style(),
-                self.shared.public_url.as_deref(),
-            )),
+        if is_reply || is_direct || self.is_notified_by(message, Age::New) {
+            self.out
+                .send(&self.message_lines(at, message, Age::New, &[]));
+        } else {
+            self.out
+                .send(parsed.lines(message, self.style(), self.shared.public_url.as_deref()));
         }
     }
 
@@ -164,9 +161,10 @@ impl Translator {
     /// knows. An app gets no quotes, only the author's name.
     fn unknown_answered<'a>(&self, at: usize, reply: &'a Message) -> Option<&'a MessageId> {
         let id = reply.reply_to.as_ref().filter(|_| !self.shows_replies())?;
-        let is_known = match self.is_app() {
-            true => self.author_name(at, id, &[]).is_some(),
-            false => self.rooms[at].known(id).is_some(),
+        let is_known = if self.is_app() {
+            self.author_name(at, id, &[]).is_some()
+        } else {
+            self.rooms[at].known(id).is_some()
         };
         (!is_known).then_some(id)
     }
@@ -276,7 +274,8 @@ impl Translator {
         let style = self.style();
         let target = self.recipient(at, &message.uid);
         let mut post = Post::of(message, &target, self.shared.public_url.as_deref());
-        if let (false, Some(id)) = (self.shows_replies(), &message.reply_to)
+        if !self.shows_replies()
+            && let Some(id) = &message.reply_to
             && let Some(name) = self.author_name(at, id, page)
         {
             let is_above = age != Age::ReadBack && self.rooms[at].is_above(id, &message.id);
@@ -315,9 +314,10 @@ impl Translator {
 
     /// Returns the target of a line from `sender`. In a direct conversation, that is the other side.
     pub(super) fn recipient(&self, at: usize, sender: &Uid) -> String {
-        match self.rooms[at].id.is_direct() && !self.is_me(sender) {
-            true => self.nick().to_owned(),
-            false => self.rooms[at].target(),
+        if self.rooms[at].id.is_direct() && !self.is_me(sender) {
+            self.nick().to_owned()
+        } else {
+            self.rooms[at].target()
         }
     }
 

@@ -56,9 +56,10 @@ impl Translator {
         let nick = command.param(2);
         if !is_channel(target) {
             // Nobody sees a user outside the rooms that they share, which IRC calls invisible.
-            return match target.eq_ignore_ascii_case(self.nick()) {
-                true => self.out.reply(&self.addressed(UMODEIS, &["+i"]).end()),
-                false => self.numeric(USERSDONTMATCH, &[], "You can only see your own modes"),
+            return if target.eq_ignore_ascii_case(self.nick()) {
+                self.out.reply(&self.addressed(UMODEIS, &["+i"]).end())
+            } else {
+                self.numeric(USERSDONTMATCH, &[], "You can only see your own modes")
             };
         }
         let Some(at) = self.require_channel(target) else {

@@ -85,7 +85,9 @@ impl Translator {
 
     /// Only after this request does a node report a member's mentions, and rooms that are left on other devices.
     pub(super) fn request_notices(&mut self) {
-        if let (true, Ok(lobby)) = (self.is_member(), RoomRef::parse(FIRST_ROOM)) {
+        if self.is_member()
+            && let Ok(lobby) = RoomRef::parse(FIRST_ROOM)
+        {
             self.send_unanswered(unread_request(lobby));
             self.request_settings();
             self.request_urgent();
@@ -144,9 +146,10 @@ impl Translator {
     }
 
     pub(super) fn enter_with(&mut self, room: RoomRef, unread: Unread) {
-        match self.gets_playback() {
-            true => self.enter(room, Joining::WithPlayback(unread)),
-            false => self.enter(room, Joining::Unasked),
+        if self.gets_playback() {
+            self.enter(room, Joining::WithPlayback(unread));
+        } else {
+            self.enter(room, Joining::Unasked);
         }
     }
 
@@ -200,9 +203,10 @@ impl Translator {
     ) {
         let confirmed = self.confirmed(&self.rooms[at].label);
         let is_new = |message: &Message| {
-            let is_seen = match self.is_me(&message.uid) {
-                true => Kind::is_of_irc(&message.id),
-                false => read.covers(&message.origin, message.seq),
+            let is_seen = if self.is_me(&message.uid) {
+                Kind::is_of_irc(&message.id)
+            } else {
+                read.covers(&message.origin, message.seq)
             };
             !is_seen && !covers(&confirmed, message)
         };

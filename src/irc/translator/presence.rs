@@ -179,7 +179,8 @@ impl Translator {
 
     fn announce_remaining(&mut self, uid: &Uid) {
         for at in 0..self.rooms.len() {
-            if let (true, Some(person)) = (self.rooms[at].is_shown, self.rooms[at].roster.get(uid))
+            if self.rooms[at].is_shown
+                && let Some(person) = self.rooms[at].roster.get(uid)
             {
                 self.announce_join(at, &person);
             }
@@ -203,9 +204,10 @@ impl Translator {
     fn announce_away(&mut self, person: &UserInfo) {
         if self.has(Capability::AwayNotify) {
             let line = Line::new(&mask(&person.name, &person.uid), "AWAY");
-            self.out.send(&match person.away {
-                true => line.text(AWAY_TEXT),
-                false => line.end(),
+            self.out.send(&if person.away {
+                line.text(AWAY_TEXT)
+            } else {
+                line.end()
             });
         }
     }
@@ -245,9 +247,12 @@ impl Translator {
 
 /// Returns a sentence that names everybody who can read a private room.
 pub(super) fn readers_text(members: &[MemberInfo]) -> String {
-    let name = |member: &MemberInfo| match member.manager {
-        true => format!("@{}", member.name),
-        false => member.name.clone(),
+    let name = |member: &MemberInfo| {
+        if member.manager {
+            format!("@{}", member.name)
+        } else {
+            member.name.clone()
+        }
     };
     let names = Vec::from_iter(members.iter().map(name)).join(", ");
     format!("This room is private. These people can read it: {names}")

@@ -32,9 +32,10 @@ impl Translator {
     pub(super) fn list_names(&mut self, at: usize) {
         let entry = |person: &UserInfo| {
             let prefix = self.prefix(at, person);
-            match self.has(Capability::UserhostInNames) {
-                true => format!("{prefix}{}", mask(&person.name, &person.uid)),
-                false => format!("{prefix}{}", person.name),
+            if self.has(Capability::UserhostInNames) {
+                format!("{prefix}{}", mask(&person.name, &person.uid))
+            } else {
+                format!("{prefix}{}", person.name)
             }
         };
         let names = Vec::from_iter(self.people_in(at).iter().map(entry));

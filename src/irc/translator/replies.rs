@@ -116,9 +116,10 @@ impl Translator {
     /// Returns a notice from the server that clients show in a room's window.
     pub(super) fn room_notice(&self, at: usize, text: &str) -> String {
         let room = &self.rooms[at];
-        match room.id.is_direct() {
-            true => wrapped(&self.addressed("NOTICE", &[]), text),
-            false => wrapped(&self.server_line("NOTICE").param(&room.target()), text),
+        if room.id.is_direct() {
+            wrapped(&self.addressed("NOTICE", &[]), text)
+        } else {
+            wrapped(&self.server_line("NOTICE").param(&room.target()), text)
         }
     }
 

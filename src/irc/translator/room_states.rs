@@ -21,9 +21,10 @@ impl Translator {
         let is_new_name = is_former && room.names.first() != Some(&told.room);
         room.names = names.into();
         if std::mem::replace(&mut room.is_archived, told.archived) != told.archived {
-            let text = match told.archived {
-                true => "This room is archived: you can read it, but not write",
-                false => "This room is no longer archived",
+            let text = if told.archived {
+                "This room is archived: you can read it, but not write"
+            } else {
+                "This room is no longer archived"
             };
             self.out.send(&self.room_notice(at, text));
         }

@@ -52,12 +52,13 @@ impl Translator {
         if target.eq_ignore_ascii_case(SERVICE) {
             return self.ask_service(kind, &text);
         }
-        let room = self
-            .reachable_room(&target)
-            .ok_or_else(|| match is_channel(&target) {
-                true => Refusal::new(ErrorCode::NotInRoom, "join the channel first"),
-                false => Refusal::new(ErrorCode::NoSuchUser, "nobody has this nick"),
-            });
+        let room = self.reachable_room(&target).ok_or_else(|| {
+            if is_channel(&target) {
+                Refusal::new(ErrorCode::NotInRoom, "join the channel first")
+            } else {
+                Refusal::new(ErrorCode::NoSuchUser, "nobody has this nick")
+            }
+        });
         let (room, text) = match room.and_then(|room| Ok((room, Text::parse(&text)?))) {
             Ok(checked) => checked,
             Err(refusal) => return self.refuse_message(&target, kind, &text, &refusal),
@@ -227,9 +228,10 @@ impl Translator {
             this.change_known(&label, &id, |known| known.deleted = true);
             if this.has(Capability::Redaction) {
                 let line = Line::new(&this.own_mask(), "REDACT").params(&[&target, &msgid]);
-                this.out.reply(&match reason.is_empty() {
-                    true => line.end(),
-                    false => line.text(&reason),
+                this.out.reply(&if reason.is_empty() {
+                    line.end()
+                } else {
+                    line.text(&reason)
                 });
             }
         });

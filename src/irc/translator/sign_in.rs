@@ -192,9 +192,10 @@ impl Translator {
             Claim::Token { token, .. } => Some(token),
             Claim::Ticket { .. } => Some(session.token.clone()),
         };
-        let shown_token = match session.guest || is_app {
-            true => "",
-            false => token.as_deref().unwrap_or(&session.token),
+        let shown_token = if session.guest || is_app {
+            ""
+        } else {
+            token.as_deref().unwrap_or(&session.token)
         };
         self.me = Some(Me {
             name: session.user.clone(),

@@ -97,9 +97,10 @@ impl Document {
             Some(_) if lead.is_blank() => {}
             Some(first) => {
                 let lead = lead.into_markdown();
-                *first = match super::blocks::may_begin_with_block(first) {
-                    true => format!("{}\n{first}", lead.trim_end()),
-                    false => lead + first,
+                *first = if super::blocks::may_begin_with_block(first) {
+                    format!("{}\n{first}", lead.trim_end())
+                } else {
+                    lead + first
                 };
             }
         }

@@ -133,9 +133,10 @@ fn as_code(cells: &[Cell]) -> String {
 
 fn code_span(code: &str) -> String {
     let ticks = "`".repeat(longest_backtick_run(code) + 1);
-    match code.starts_with('`') || code.ends_with('`') {
-        true => format!("{ticks} {code} {ticks}"),
-        false => format!("{ticks}{code}{ticks}"),
+    if code.starts_with('`') || code.ends_with('`') {
+        format!("{ticks} {code} {ticks}")
+    } else {
+        format!("{ticks}{code}{ticks}")
     }
 }
 
@@ -147,9 +148,10 @@ fn spelled(cells: &[Cell], spelling: Spelling, allows_links: bool) -> String {
         literal: Vec::with_capacity(cells.len()),
     };
     line.push_cells(cells, 0);
-    match spelling.escapes {
-        true => line.escaped(allows_links),
-        false => line.chars.into_iter().collect(),
+    if spelling.escapes {
+        line.escaped(allows_links)
+    } else {
+        line.chars.into_iter().collect()
     }
 }
 

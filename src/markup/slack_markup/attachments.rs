@@ -43,9 +43,10 @@ impl Dialect<'_> {
             }
             _ => mrkdwn::inline(&text, self.names()),
         };
-        match shown.is_blank() {
-            true => shown,
-            false => shown.linked(string(address)),
+        if shown.is_blank() {
+            shown
+        } else {
+            shown.linked(string(address))
         }
     }
 }
@@ -63,10 +64,12 @@ pub(super) fn document(json: &Value, dialect: Dialect<'_>) -> Document {
         return document;
     }
     let mark = Styled::plain(colour_mark(string(&json["color"])));
-    match json["is_share"] == true {
-        true => document.quote(body),
-        false if body.is_empty() => document = document.after(mark),
-        false => document.append(body.after(mark)),
+    if json["is_share"] == true {
+        document.quote(body);
+    } else if body.is_empty() {
+        document = document.after(mark);
+    } else {
+        document.append(body.after(mark));
     }
     document
 }

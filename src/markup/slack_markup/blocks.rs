@@ -126,9 +126,10 @@ fn table_row(cells: &[Value], rich_text: &RichText<'_>) -> Styled {
     let mut row = Styled::default();
     for (at, cell) in cells.iter().enumerate() {
         row.push_str(if at == 0 { "" } else { " | " });
-        row.push(match cell["type"] == "rich_text" {
-            true => rich_text.inline(cell),
-            false => Styled::plain(&scalar(cell.get("text").unwrap_or(&cell["value"]))),
+        row.push(if cell["type"] == "rich_text" {
+            rich_text.inline(cell)
+        } else {
+            Styled::plain(&scalar(cell.get("text").unwrap_or(&cell["value"])))
         });
     }
     row
@@ -157,9 +158,10 @@ fn push_unknown(document: &mut Document, json: &Value, names: &dyn Names) {
 
 /// Converts a text object, which is plain or in Slack's markup. Some tools send a bare string instead.
 fn text_object(json: &Value, names: &dyn Names) -> Document {
-    match json["type"] == "plain_text" {
-        true => inline_text(json, names).into(),
-        false => mrkdwn::document(string(json.get("text").unwrap_or(json)), names),
+    if json["type"] == "plain_text" {
+        inline_text(json, names).into()
+    } else {
+        mrkdwn::document(string(json.get("text").unwrap_or(json)), names)
     }
 }
 

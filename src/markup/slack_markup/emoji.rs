@@ -81,9 +81,10 @@ pub fn emoji_name(reaction: &str) -> String {
     let number = |c: char| SKIN_TONES.iter().find(|row| row.2 == c).map(|row| row.0);
     let mut tones = Vec::from_iter(found.as_str().chars().filter_map(number));
     tones.dedup();
-    match tones.is_empty() {
-        true => name,
-        false => format!("{name}::skin-tone-{}", tones.join("-")),
+    if tones.is_empty() {
+        name
+    } else {
+        format!("{name}::skin-tone-{}", tones.join("-"))
     }
 }
 

@@ -113,13 +113,14 @@ impl Converter<'_> {
             .map_or("", |done| if done { "[x] " } else { "[ ] " });
         let text = self.blocks(&item.blocks);
         // An indent would change the lines of code.
-        match item
+        if item
             .blocks
             .iter()
             .any(|block| matches!(block, Block::Code { .. }))
         {
-            true => format!("{marker} {task}{text}"),
-            false => format!("{marker} {task}{}", text.replace('\n', "\n    ")),
+            format!("{marker} {task}{text}")
+        } else {
+            format!("{marker} {task}{}", text.replace('\n', "\n    "))
         }
     }
 
@@ -182,9 +183,10 @@ fn room(text: &str, ids: &dyn Ids) -> String {
 fn link(address: &str, label: &str) -> String {
     let address = escaped(address);
     let target = address.replace('|', "%7C");
-    match label == address {
-        true => format!("<{target}>"),
-        false => format!("<{target}|{label}>"),
+    if label == address {
+        format!("<{target}>")
+    } else {
+        format!("<{target}|{label}>")
     }
 }
 

@@ -59,9 +59,10 @@ pub fn slack_message(message: &Value, names: &dyn Names) -> String {
     let has_only_text = elements(&message["blocks"]).is_empty()
         && elements(&message["attachments"]).is_empty()
         && message["mrkdwn"] != false;
-    match has_only_text {
-        true => mrkdwn(&scalar(&message["text"]), names),
-        false => whole_message(message, Dialect::Slack(names)),
+    if has_only_text {
+        mrkdwn(&scalar(&message["text"]), names)
+    } else {
+        whole_message(message, Dialect::Slack(names))
     }
 }
 
@@ -77,9 +78,10 @@ fn whole_message(message: &Value, dialect: Dialect<'_>) -> String {
     // Beside blocks, `text` is only the short form for notifications.
     let shown = blocks::document(blocks, dialect.names(), &text);
     if shown.is_empty() || !blocks::replace_text(blocks) {
-        document.append(match message["mrkdwn"] == false {
-            true => mrkdwn::literal(&text).into(),
-            false => dialect.document(&message["text"]),
+        document.append(if message["mrkdwn"] == false {
+            mrkdwn::literal(&text).into()
+        } else {
+            dialect.document(&message["text"])
         });
     }
     document.append(shown);

@@ -108,9 +108,10 @@ impl Blocks {
                 self.end_lines();
                 self.is_quote = !self.is_quote;
             }
-            let skipped = match is_marked {
-                true => marker + usize::from(line.get(marker) == Some(&' ')),
-                false => 0,
+            let skipped = if is_marked {
+                marker + usize::from(line.get(marker) == Some(&' '))
+            } else {
+                0
             };
             let end = start + line.len();
             let parsed = InlineParser::parse(source, start + skipped..end, true);
@@ -144,9 +145,10 @@ impl Blocks {
     }
 
     fn push(&mut self, block: Document) {
-        match self.is_quote {
-            true => self.document.quote(block),
-            false => self.document.append(block),
+        if self.is_quote {
+            self.document.quote(block);
+        } else {
+            self.document.append(block);
         }
     }
 }
@@ -327,20 +329,20 @@ impl<'a> InlineParser<'a> {
 
 /// Returns a link whose label has Slack's markup, unless the label is a part of the address.
 fn link(label: &str, address: &str) -> Styled {
-    let shown = match address.contains(label) {
-        true => Styled::plain(label),
-        false => {
-            let source = Source {
-                chars: label.chars().collect(),
-                references: HashMap::new(),
-            };
-            InlineParser::parse(&source, 0..source.chars.len(), false)
-        }
+    let shown = if address.contains(label) {
+        Styled::plain(label)
+    } else {
+        let source = Source {
+            chars: label.chars().collect(),
+            references: HashMap::new(),
+        };
+        InlineParser::parse(&source, 0..source.chars.len(), false)
     };
     // Slack makes a link of every phone number, with the number as its label.
-    match address.starts_with("tel:") && label.contains(|c: char| c.is_ascii_digit()) {
-        true => shown,
-        false => shown.linked(address),
+    if address.starts_with("tel:") && label.contains(|c: char| c.is_ascii_digit()) {
+        shown
+    } else {
+        shown.linked(address)
     }
 }
 

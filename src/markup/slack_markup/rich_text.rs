@@ -65,9 +65,10 @@ impl<'a> RichText<'a> {
                 }
                 _ => converted.line(self.section(part, !document.is_empty())),
             }
-            match kind == "rich_text_quote" || part["border"] == 1 {
-                true => document.quote(converted),
-                false => document.append(converted),
+            if kind == "rich_text_quote" || part["border"] == 1 {
+                document.quote(converted);
+            } else {
+                document.append(converted);
             }
         }
         document
@@ -95,9 +96,10 @@ impl<'a> RichText<'a> {
         let mut text = self.inline(part);
         // This space has only separated the text from a code block on the same line.
         let first = string(&part["elements"][0]["text"]);
-        match follows_block && first.starts_with(' ') && !first.starts_with("  ") {
-            true => text.split_off(text.length().min(1)),
-            false => text,
+        if follows_block && first.starts_with(' ') && !first.starts_with("  ") {
+            text.split_off(text.length().min(1))
+        } else {
+            text
         }
     }
 
@@ -112,9 +114,10 @@ impl<'a> RichText<'a> {
         let indent = " ".repeat(widths.iter().sum());
         let mut width = 0;
         for (at, item) in (1..).zip(elements(&list["elements"])) {
-            let marker = match list["style"] == "ordered" {
-                true => format!("{}. ", number("offset").min(OFFSET_MAX) + at),
-                false => "- ".to_owned(),
+            let marker = if list["style"] == "ordered" {
+                format!("{}. ", number("offset").min(OFFSET_MAX) + at)
+            } else {
+                "- ".to_owned()
             };
             width = marker.len();
             document.item(&format!("{indent}{marker}"), self.inline(item).into());
@@ -126,9 +129,10 @@ impl<'a> RichText<'a> {
         let pieces = elements(&part["elements"]).iter().map(|piece| {
             let label = self.words(piece);
             let address = string(&piece["url"]);
-            match address.ends_with(&label) || address.is_empty() {
-                true => label,
-                false => format!("{label} ({address})"),
+            if address.ends_with(&label) || address.is_empty() {
+                label
+            } else {
+                format!("{label} ({address})")
             }
         });
         pieces.collect()
@@ -142,9 +146,10 @@ impl<'a> RichText<'a> {
         } else {
             Styled::plain(&words)
         };
-        let text = match piece["type"] == "emoji" {
-            true => text,
-            false => text.linked(string(&piece["url"])),
+        let text = if piece["type"] == "emoji" {
+            text
+        } else {
+            text.linked(string(&piece["url"]))
         };
         let marks = STYLES.iter().filter(|(style, _)| has(style));
         marks.fold(text, |text, (_, mark)| text.marked(*mark))

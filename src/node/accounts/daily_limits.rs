@@ -27,9 +27,10 @@ enum Limit {
 /// Returns whether the user has made so many facts in the last 24 hours that one with these changes is too much.
 pub(super) fn is_exceeded(facts: &Facts, uid: &Uid, now: Ts, changes: &[Change]) -> bool {
     // Only guests share a limit with others.
-    let counted = match facts.accounts().is_guest(uid) {
-        true => facts.all(),
-        false => facts.made_by(uid),
+    let counted = if facts.accounts().is_guest(uid) {
+        facts.all()
+    } else {
+        facts.made_by(uid)
     };
     check(counted, facts.accounts(), uid, now, changes).is_err()
 }

@@ -81,9 +81,10 @@ impl SignInPauses {
     fn key(&self, address: IpAddr) -> IpAddr {
         let address = counted_address(address);
         let is_full = self.by_address.len() >= ADDRESSES_MAX;
-        match is_full && !self.by_address.contains_key(&address) {
-            true => OTHERS,
-            false => address,
+        if is_full && !self.by_address.contains_key(&address) {
+            OTHERS
+        } else {
+            address
         }
     }
 }

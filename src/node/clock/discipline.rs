@@ -195,9 +195,10 @@ impl Discipline {
     fn note_step(&mut self, now: Moment) {
         let adjustment_us = self.slew_us.saturating_add(self.correction);
         let (at, before_us) = std::mem::replace(&mut self.corrected, (now, adjustment_us));
-        let step_us = match agree(adjustment_us, before_us) {
-            true => 0,
-            false => adjustment_us.saturating_sub(before_us),
+        let step_us = if agree(adjustment_us, before_us) {
+            0
+        } else {
+            adjustment_us.saturating_sub(before_us)
         };
         let size = Duration::from_micros(step_us.unsigned_abs());
         if step_us > 0 {
@@ -206,9 +207,10 @@ impl Discipline {
             self.set_back_until = self.set_back_until.max(now) + size;
         }
         // A step to a clock that was there all along is a correction.
-        let counted_us = match self.agreeing().all(|peer| peer.has_stepped) {
-            true => step_us,
-            false => step_us.min(self.steps.sum_us.min(0).saturating_neg()),
+        let counted_us = if self.agreeing().all(|peer| peer.has_stepped) {
+            step_us
+        } else {
+            step_us.min(self.steps.sum_us.min(0).saturating_neg())
         };
         let passed_us = now.saturating_sub(at).as_micros() as i64;
         self.steps.advance(passed_us, counted_us);

@@ -38,9 +38,10 @@ impl Steps {
 
     pub(super) fn advance(&mut self, passed_us: i64, step_us: i64) {
         self.sum_us = self.sum_us.saturating_add(step_us);
-        self.pause_left_us = match step_us.saturating_abs() > HOUR_US {
-            true => PAUSE_US,
-            false => self.pause_left_us.saturating_sub(passed_us).max(0),
+        self.pause_left_us = if step_us.saturating_abs() > HOUR_US {
+            PAUSE_US
+        } else {
+            self.pause_left_us.saturating_sub(passed_us).max(0)
         };
         if self.sum_us.saturating_abs() <= HOUR_US || self.pause_left_us() == Some(0) {
             *self = Steps::default();

@@ -69,9 +69,10 @@ impl BothReplicators {
         let mesh = names_up(&*self.mesh);
         let nats = names_up(&*self.nats);
         let alarm = |name: &String| {
-            let text = match mesh.contains(name) {
-                true => format!("only the mesh reaches {name}, NATS does not"),
-                false => format!("only NATS reaches {name}, the mesh does not"),
+            let text = if mesh.contains(name) {
+                format!("only the mesh reaches {name}, NATS does not")
+            } else {
+                format!("only NATS reaches {name}, the mesh does not")
             };
             Alarm::new(AlarmKind::OneEngineOnly, text).about(name)
         };

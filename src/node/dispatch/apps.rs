@@ -287,14 +287,15 @@ pub(super) async fn find_room(
         RoomKey::Room(name) if !name.is_of_conversation() => name,
         RoomKey::Room(_) | RoomKey::Direct(..) => return Err(no_room_of_people()),
     };
-    match shared.room_exists(&name).await? {
-        true => Ok(name),
-        false => Err(Refusal::new(
+    if shared.room_exists(&name).await? {
+        Ok(name)
+    } else {
+        Err(Refusal::new(
             ErrorCode::NoSuchRoom,
             format!(
                 "there is no room {room}; create it with `chat room create {room}`, or /join {room} in a client"
             ),
-        )),
+        ))
     }
 }
 

@@ -99,9 +99,10 @@ fn find_members(shared: &Shared, users: &[UserRef]) -> Result<(Vec<Uid>, Vec<Str
         let (uid, name) = find_person(shared, user)?;
         // A list of only banned people is an error, and does not remove the group.
         let is_last_one = banned.len() + 1 == users.len();
-        match shared.accounts.look(|accounts| accounts.is_banned(&uid)) && !is_last_one {
-            true => banned.push(name.to_string()),
-            false => members.push(find_recipient(shared, user)?),
+        if shared.accounts.look(|accounts| accounts.is_banned(&uid)) && !is_last_one {
+            banned.push(name.to_string());
+        } else {
+            members.push(find_recipient(shared, user)?);
         }
     }
     Ok((members, banned))

@@ -26,9 +26,10 @@ pub(super) async fn load_history(
 ) -> Result<answer::LoadHistory, Refusal> {
     require_operator(context)?;
     let shared = &context.shared;
-    let samples = match node == shared.config.name {
-        true => lock(&shared.health.load).samples(),
-        false => shared.health.peers.load_of(&node).await,
+    let samples = if node == shared.config.name {
+        lock(&shared.health.load).samples()
+    } else {
+        shared.health.peers.load_of(&node).await
     };
     let time = shared.now();
     Ok(answer::LoadHistory {

@@ -25,9 +25,10 @@ pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> PendingReply
         Ok(decoded) => decoded,
         Err(rejected) => return PendingReply::Released(handle_rejected(session, line, rejected)),
     };
-    match priority::can_wait(session, &request) {
-        true => priority::defer(start(session, re, request, line)),
-        false => start(session, re, request, line),
+    if priority::can_wait(session, &request) {
+        priority::defer(start(session, re, request, line))
+    } else {
+        start(session, re, request, line)
     }
 }
 
@@ -118,9 +119,10 @@ pub(crate) fn handle_rejected(
     line: &str,
     (re, refusal): Rejected,
 ) -> Handling {
-    match session.is_new() {
-        true => refuse_within_limits(session, re, before_user_join(line, refusal)),
-        false => refuse_within_limits(session, re, refusal),
+    if session.is_new() {
+        refuse_within_limits(session, re, before_user_join(line, refusal))
+    } else {
+        refuse_within_limits(session, re, refusal)
     }
 }
 

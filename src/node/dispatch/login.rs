@@ -332,16 +332,18 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
     }
     shared.device_opened(session.id(), device.clone());
     let personal = shared.hub.enter(&ChannelKey::Personal(record.uid.clone()));
-    match figures_only {
+    if figures_only {
         // Without this, each request for statistics would leave a guest in the list of people.
-        true => shared.people().names.remove(&record.uid),
-        false => shared.remember(vec![record.clone()]),
+        shared.people().names.remove(&record.uid);
+    } else {
+        shared.remember(vec![record.clone()]);
     }
-    let rights = match figures_only {
-        true => Rights::Figures,
-        false => shared
+    let rights = if figures_only {
+        Rights::Figures
+    } else {
+        shared
             .accounts
-            .look(|accounts| rights_of(accounts, &record.uid)),
+            .look(|accounts| rights_of(accounts, &record.uid))
     };
     let known_here = second_factor::known(&shared, &record.uid);
     let mut known = claims.flatten().map_or(known_here, |(_, known)| known);
@@ -362,10 +364,11 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
     if user.stay == Stay::Kept {
         shared.warn_of_sign_on_limit(&record.uid);
     }
-    Ok(match user.rights.only_sends() {
+    Ok(if user.rights.only_sends() {
         // An app that may only send gets no direct messages.
-        true => answer,
-        false => answer.and(Effect::Enter(personal)),
+        answer
+    } else {
+        answer.and(Effect::Enter(personal))
     })
 }
 

@@ -267,21 +267,23 @@ impl RequestContext {
     /// Finds a user who exists for this one.
     fn find_known_user(&self, user: &UserRef) -> Result<(Uid, UserName), Refusal> {
         let found = accounts::find_user(&self.shared, user)?;
-        match self.shared.access().may_know(&self.user.uid, &found.0) {
-            true => Ok(found),
-            false => Err(accounts::no_such_user(user)),
+        if self.shared.access().may_know(&self.user.uid, &found.0) {
+            Ok(found)
+        } else {
+            Err(accounts::no_such_user(user))
         }
     }
 
     /// Checks once more that the user may see the room. Call it after reading a room for an answer, because meanwhile
     /// somebody may have taken the user out of it.
     fn check_still_visible(&self, room: &RoomKey) -> Result<(), Refusal> {
-        match self.shared.access().may_see(room, &self.user.uid) {
-            true => Ok(()),
-            false => Err(Refusal::new(
+        if self.shared.access().may_see(room, &self.user.uid) {
+            Ok(())
+        } else {
+            Err(Refusal::new(
                 ErrorCode::NoSuchRoom,
                 "you are not in this private room any more",
-            )),
+            ))
         }
     }
 

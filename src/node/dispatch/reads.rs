@@ -204,9 +204,10 @@ pub(super) fn marker_rows(
     let sent = &logs.retirement.expand_marker(sent.clone());
     // The marker leaves out logs of which this node has no events, because a faulty client could have made up their names.
     // Each would add a row to the marker on all nodes.
-    let marker = match logs.are_few() {
-        true => sent.restricted_to(&logs.held),
-        false => reader.marker_to_store(uid, room, sent, logs)?,
+    let marker = if logs.are_few() {
+        sent.restricted_to(&logs.held)
+    } else {
+        reader.marker_to_store(uid, room, sent, logs)?
     };
     let rows = marker.iter().map(|(origin, seq)| SoftRow::Read {
         uid: uid.clone(),

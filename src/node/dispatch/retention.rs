@@ -61,12 +61,13 @@ pub(super) async fn find_room(
         return Err(Refusal::new(ErrorCode::BadRoom, message));
     }
     let name = super::accounts::muting::room_of(shared, actor, room)?;
-    match shared.room_exists(&name).await? {
-        true => Ok(name),
-        false => Err(Refusal::new(
+    if shared.room_exists(&name).await? {
+        Ok(name)
+    } else {
+        Err(Refusal::new(
             ErrorCode::NoSuchRoom,
             format!("there is no room {room}"),
-        )),
+        ))
     }
 }
 
@@ -84,9 +85,10 @@ pub(super) fn author(
                 private.is_some_and(|private| private.is_manager(uid))
             });
             let message = "only a moderator of the room can set how long its messages are kept";
-            return match is_manager {
-                true => Ok(Author::Self_ { uid: uid.clone() }),
-                false => Err(forbidden(message.to_owned())),
+            return if is_manager {
+                Ok(Author::Self_ { uid: uid.clone() })
+            } else {
+                Err(forbidden(message.to_owned()))
             };
         }
         (Some(_), _) => actor.require(Rank::Administrator, "set how long a room keeps messages")?,

@@ -17,9 +17,10 @@ pub(super) async fn words(
     // The reasons tell who is in the chat, which an app that only sends may not learn.
     if shared.accounts.look(|accounts| accounts.is_app(uid)) {
         for word in &mut words {
-            let problem = match word.word.contains(' ') {
-                true => "is a full name, but a mention ends at the space: use the user name",
-                false => "notified nobody",
+            let problem = if word.word.contains(' ') {
+                "is a full name, but a mention ends at the space: use the user name"
+            } else {
+                "notified nobody"
             };
             word.likely = None;
             word.text = format!("@{} {problem}", word.word);

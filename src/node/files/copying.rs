@@ -191,9 +191,10 @@ impl Files {
                 Ok(None) | Err(_) => FileFrame::Missing { id, file },
             },
             FileFrame::Keep { id, file } => {
-                match self.settings().cache.is_none() && self.fetch(&file, Some(from)).await {
-                    true => FileFrame::Kept { id, file },
-                    false => FileFrame::Missing { id, file },
+                if self.settings().cache.is_none() && self.fetch(&file, Some(from)).await {
+                    FileFrame::Kept { id, file }
+                } else {
+                    FileFrame::Missing { id, file }
                 }
             }
             FileFrame::Part { .. } | FileFrame::Kept { .. } | FileFrame::Missing { .. } => return,

@@ -104,9 +104,10 @@ impl Files {
                 .store
                 .read(move |reader| readable_changes(reader, &log, after, up_to));
             for (message, has_expired) in read.await.map_err(io::Error::other)? {
-                let without = match has_expired {
-                    true => WithoutMessage::Remove,
-                    false => WithoutMessage::Keep,
+                let without = if has_expired {
+                    WithoutMessage::Remove
+                } else {
+                    WithoutMessage::Keep
                 };
                 self.blocking(move |files| files.change(&message, without, || Ok(())))
                     .await?;

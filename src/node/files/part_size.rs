@@ -27,9 +27,10 @@ impl PartSize {
     /// Takes the time from the request for a part to its arrival.
     pub(super) fn adjust(&mut self, took: Duration) {
         self.fastest = self.fastest.min(took);
-        self.bytes = match took - self.fastest < QUEUEING_MAX {
-            true => (self.bytes * 2).min(PART_BYTES_MAX),
-            false => (self.bytes / 2).max(PART_BYTES_MIN),
+        self.bytes = if took - self.fastest < QUEUEING_MAX {
+            (self.bytes * 2).min(PART_BYTES_MAX)
+        } else {
+            (self.bytes / 2).max(PART_BYTES_MIN)
         };
     }
 }

@@ -174,9 +174,10 @@ impl Files {
         self.change(&key.message, WithoutMessage::Keep, || {
             // Another task may have replaced the file meanwhile.
             let now = unless_missing(std::fs::metadata(self.folder.path(key)))?;
-            match now.is_some_and(|now| now.ino() == metadata.ino()) {
-                true => self.folder.remove(key),
-                false => Ok(()),
+            if now.is_some_and(|now| now.ino() == metadata.ino()) {
+                self.folder.remove(key)
+            } else {
+                Ok(())
             }
         })?;
         Ok(None)

@@ -101,9 +101,10 @@ impl Files {
         let mut found = Usage::default();
         let mut outcome = Ok(());
         for message in self.folder.messages(shard)? {
-            let without = match rules.erased.contains(&message.id().uid()) {
-                true => WithoutMessage::Remove,
-                false => rules.without_message,
+            let without = if rules.erased.contains(&message.id().uid()) {
+                WithoutMessage::Remove
+            } else {
+                rules.without_message
             };
             let tidied = self.tidy(&message, without);
             outcome = outcome.and(tidied.map(|files| found.add(&files)));

@@ -79,12 +79,13 @@ async fn save(shared: &Shared) {
     let path = shared.config.data.join(FILE_NAME);
     let now = shared.steady();
     let all = lock(&shared.app_feeds).snapshot(now);
-    let writing = shared
-        .tasks
-        .spawn_blocking(move || match all.is_empty() && !path.exists() {
-            true => Ok(()),
-            false => private_file::replace(&path, &serde_json::to_string(&all)?),
-        });
+    let writing = shared.tasks.spawn_blocking(move || {
+        if all.is_empty() && !path.exists() {
+            Ok(())
+        } else {
+            private_file::replace(&path, &serde_json::to_string(&all)?)
+        }
+    });
     // A failing disk has an alarm already.
     if let Ok(Err(error)) = writing.await {
         tracing::debug!(%error, "the progress of bots cannot be saved");

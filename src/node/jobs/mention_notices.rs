@@ -242,9 +242,10 @@ async fn notify_in_room(shared: &Shared, room: RoomName, message: Message, is_ne
         let mut message = Box::new(message.clone());
         shared.access().view(&key, uid).apply_to(&mut message);
         shared.watchers.set_mentioned_in(uid, &room, true);
-        let notice = match shared.has_session_in(uid, &key) {
-            true => ExtensionBody::Called { message },
-            false => ExtensionBody::Mentioned { message },
+        let notice = if shared.has_session_in(uid, &key) {
+            ExtensionBody::Called { message }
+        } else {
+            ExtensionBody::Mentioned { message }
         };
         shared.tell_watchers([uid], notice);
     }
@@ -256,9 +257,10 @@ async fn notify_in_room(shared: &Shared, room: RoomName, message: Message, is_ne
 
 /// Returns the watchers whom the message notifies, and who may see the room but have a session outside of it.
 fn absent_and_notified(shared: &Shared, room: &RoomName, message: &Message) -> BTreeSet<Uid> {
-    let mut notified = match room.is_of_conversation() {
-        true => shared.access().private_members(room).into_iter().collect(),
-        false => shared.people_named_in(message.text.as_deref().unwrap_or_default(), message.ts),
+    let mut notified = if room.is_of_conversation() {
+        shared.access().private_members(room).into_iter().collect()
+    } else {
+        shared.people_named_in(message.text.as_deref().unwrap_or_default(), message.ts)
     };
     let key = RoomKey::Room(room.clone());
     notified.retain(|uid| {

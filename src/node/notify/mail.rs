@@ -139,9 +139,10 @@ impl MailServer {
             (_, 465) => "; port 465 usually needs smtps://",
             _ => "",
         };
-        let text = match error.is_timeout() {
-            true => "the server does not answer in time".to_owned(),
-            false => clean(&explain_certificate(&error.to_string()), false),
+        let text = if error.is_timeout() {
+            "the server does not answer in time".to_owned()
+        } else {
+            clean(&explain_certificate(&error.to_string()), false)
         };
         text + hint
     }
@@ -251,10 +252,12 @@ pub async fn send(
         return Err(Failure::unreachable(detail));
     };
     Err(Failure {
-        kind: match error.is_permanent() {
-            true if refuses_chat => FailureKind::Unauthorized,
-            true => FailureKind::Rejected,
-            false => FailureKind::Passing(None),
+        kind: if !error.is_permanent() {
+            FailureKind::Passing(None)
+        } else if refuses_chat {
+            FailureKind::Unauthorized
+        } else {
+            FailureKind::Rejected
         },
         answer: format!("the mail server answers {code}"),
         detail,

@@ -182,9 +182,10 @@ impl Pager {
                 .max(page.from)
                 .max(done.not_before)
                 .max(pace);
-            let first_turn = match job_order.is_unchanged_since(page.since) {
-                true => due,
-                false => job_order.first_turn(due, waits.turn),
+            let first_turn = if job_order.is_unchanged_since(page.since) {
+                due
+            } else {
+                job_order.first_turn(due, waits.turn)
             };
             let mut retry_at = device.retry.map_or(Ts(0), |retry| retry.at);
             if is_new(page) && page.from > device.tried_at {

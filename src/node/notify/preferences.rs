@@ -43,9 +43,10 @@ impl Preferences {
                 let known = levels.entry(room.clone()).or_default();
                 *known = new.max(*known);
                 let followers = tables.followers.entry(room).or_default();
-                match known.level() == Some(NotifyLevel::All) {
-                    true => followers.insert(uid),
-                    false => followers.remove(&uid),
+                if known.level() == Some(NotifyLevel::All) {
+                    followers.insert(uid);
+                } else {
+                    followers.remove(&uid);
                 };
             }
         }

@@ -116,9 +116,10 @@ impl Schedule {
 
     /// Returns how many older notes were dropped to make room.
     pub fn add(&mut self, key: QueueKey, note: Note, now: Ts) -> usize {
-        let dropped = match self.notes >= NOTES_MAX {
-            true => self.drop_oldest(),
-            false => 0,
+        let dropped = if self.notes >= NOTES_MAX {
+            self.drop_oldest()
+        } else {
+            0
         };
         let queue = self.queues.entry(key).or_insert_with_key(|key| {
             self.wakeups.insert((now, key.clone()));
@@ -189,9 +190,10 @@ impl Schedule {
             Outcome::Postponed if queue.oldest() == oldest => queue.backoff,
             Outcome::Postponed | Outcome::Ended => None,
         };
-        match queue.entries.is_empty() {
-            true => _ = self.queues.remove(&attempt.key),
-            false => _ = self.wakeups.insert((now, attempt.key)),
+        if queue.entries.is_empty() {
+            _ = self.queues.remove(&attempt.key);
+        } else {
+            _ = self.wakeups.insert((now, attempt.key));
         }
     }
 

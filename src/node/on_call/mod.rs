@@ -370,8 +370,9 @@ pub(crate) fn continue_from(schedule: &Schedule, new: &mut Rotation, now: Ts) {
 
 /// Returns the time from which an app's silence counts. A wrong clock may have dated the expectation in the future.
 pub(crate) fn silent_since(expected: &Expectation, last_beat: Ts, now: Ts) -> Ts {
-    match last_beat.0 > 0 && expected.at.0 - now.0 > AGREEMENT_US {
-        true => last_beat,
-        false => last_beat.max(expected.at),
+    if last_beat.0 > 0 && expected.at.0 - now.0 > AGREEMENT_US {
+        last_beat
+    } else {
+        last_beat.max(expected.at)
     }
 }

@@ -172,9 +172,10 @@ impl People {
             );
         } else if let Some(partner) = room.other_side(uid) {
             // The conversation with one's own former guest account stays one of two people.
-            let own = match partner == uid {
-                true => self.names.with_claimed(uid),
-                false => [vec![uid], self.names.former_users_of(uid, &self.presence)].concat(),
+            let own = if partner == uid {
+                self.names.with_claimed(uid)
+            } else {
+                [vec![uid], self.names.former_users_of(uid, &self.presence)].concat()
             };
             for other in self.names.with_claimed(partner) {
                 for earlier in own.iter().map(|own| RoomKey::direct(own, other)) {

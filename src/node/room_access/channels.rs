@@ -11,15 +11,15 @@ impl RoomAccess<'_> {
     /// Returns the key of the channel from which this user's sessions read the room under its present name. A room has a
     /// separate channel for each name under which its readers see it.
     pub(crate) fn channel_of(&self, room: &RoomName, uid: &Uid) -> ChannelKey {
-        self.accounts
-            .look(|accounts| match accounts.rooms.is_private(room) {
-                true => {
-                    let room = accounts.imported.shown_room(room);
-                    let label = accounts.private_label(room, uid).unwrap_or(room);
-                    ChannelKey::private(room.clone(), label.clone())
-                }
-                false => ChannelKey::open(room, accounts.room_names.name_of(room)),
-            })
+        self.accounts.look(|accounts| {
+            if accounts.rooms.is_private(room) {
+                let room = accounts.imported.shown_room(room);
+                let label = accounts.private_label(room, uid).unwrap_or(room);
+                ChannelKey::private(room.clone(), label.clone())
+            } else {
+                ChannelKey::open(room, accounts.room_names.name_of(room))
+            }
+        })
     }
 
     /// Returns the channel for a session that calls the room `asked`, which may be a former name.
@@ -33,17 +33,18 @@ impl RoomAccess<'_> {
 
     /// Returns a channel for each name that leads the user to the room.
     pub(crate) fn channels_for(&self, room: &RoomName, uid: &Uid) -> Vec<ChannelKey> {
-        self.accounts
-            .look(|accounts| match accounts.rooms.is_private(room) {
-                true if accounts.imported.is_shown_elsewhere(room) => Vec::new(),
-                true => {
-                    let labels = accounts.private_labels(room, uid).into_iter();
-                    labels
-                        .map(|label| ChannelKey::private(room.clone(), label))
-                        .collect()
-                }
-                false => open_channels(accounts, room),
-            })
+        self.accounts.look(|accounts| {
+            if !accounts.rooms.is_private(room) {
+                open_channels(accounts, room)
+            } else if accounts.imported.is_shown_elsewhere(room) {
+                Vec::new()
+            } else {
+                let labels = accounts.private_labels(room, uid).into_iter();
+                labels
+                    .map(|label| ChannelKey::private(room.clone(), label))
+                    .collect()
+            }
+        })
     }
 
     /// Returns whether the user may see the channel's room, and its name still leads there.
@@ -73,12 +74,13 @@ impl RoomAccess<'_> {
     /// Returns the view of a room that is not a direct conversation.
     pub(crate) fn named_view(&self, label: String) -> RoomView {
         // Each published message comes by here, and should not wait for the people's lock in a chat without imports.
-        match self
+        if self
             .accounts
             .look(|accounts| accounts.imported.iter().next().is_some())
         {
-            true => RoomView::named(label).with_owners(self.people().names.owners()),
-            false => RoomView::named(label),
+            RoomView::named(label).with_owners(self.people().names.owners())
+        } else {
+            RoomView::named(label)
         }
     }
 

@@ -158,9 +158,10 @@ impl RoomAccess<'_> {
         let partner = match room {
             RoomRef::Room(name) => {
                 let key = RoomKey::Room(self.log_name(name));
-                return match self.may_see(&key, uid) {
-                    true => Ok(key),
-                    false => Err(no_such_room(&format!("there is no room {name}"))),
+                return if self.may_see(&key, uid) {
+                    Ok(key)
+                } else {
+                    Err(no_such_room(&format!("there is no room {name}")))
                 };
             }
             RoomRef::Private(label) => {

@@ -44,9 +44,10 @@ impl ChannelKey {
 
     /// Returns the key for the readers who know an open room by `name`.
     pub(crate) fn open(room: &RoomName, name: &RoomName) -> ChannelKey {
-        match room == name {
-            true => ChannelKey::Room(room.clone()),
-            false => ChannelKey::private(room.clone(), name.as_open_label()),
+        if room == name {
+            ChannelKey::Room(room.clone())
+        } else {
+            ChannelKey::private(room.clone(), name.as_open_label())
         }
     }
 
@@ -173,9 +174,10 @@ impl Signal {
     pub async fn woken(&self) {
         poll_fn(|context| {
             self.task.register(context.waker());
-            match lock(&self.ready).is_empty() {
-                true => Poll::Pending,
-                false => Poll::Ready(()),
+            if lock(&self.ready).is_empty() {
+                Poll::Pending
+            } else {
+                Poll::Ready(())
             }
         })
         .await;

@@ -166,10 +166,11 @@ impl NodeSession {
     /// Returns the client's IP address if the client keeps no token, as in text mode. The address then stands for a guest.
     pub fn text_mode_address(&self) -> Option<IpAddr> {
         let address = self.address.to_canonical();
-        self.keeps_no_token.then_some(match address.is_loopback() {
+        self.keeps_no_token.then_some(if address.is_loopback() {
             // All loopback addresses mean the same machine.
-            true => Ipv4Addr::LOCALHOST.into(),
-            false => address,
+            Ipv4Addr::LOCALHOST.into()
+        } else {
+            address
         })
     }
 
@@ -185,9 +186,10 @@ impl NodeSession {
             signed_in_at,
             last_seen,
             address: self.address.to_canonical().to_string(),
-            name: match self.text_mode {
-                true => "telnet".to_owned(),
-                false => self.device_name.to_string(),
+            name: if self.text_mode {
+                "telnet".to_owned()
+            } else {
+                self.device_name.to_string()
             },
             exposed: !self.secure,
         }

@@ -33,9 +33,10 @@ impl Shared {
             .ask(app, connection.clone(), nodes.as_ref(), now);
         connection.state = state;
         // The successor's node may have missed earlier frames.
-        let mut news = match was_active && state == TurnState::Closed {
-            true => feed.whole_news(app, None),
-            false => Vec::new(),
+        let mut news = if was_active && state == TurnState::Closed {
+            feed.whole_news(app, None)
+        } else {
+            Vec::new()
         };
         drop(feeds);
         news.push(AppNews {

@@ -250,14 +250,15 @@ impl Shared {
     pub(crate) fn announce_membership(&self, uid: &Uid, room: &RoomName, member: bool) {
         let key = RoomKey::Room(room.clone());
         let is_crowded = self.people().presence.total(room) as usize > CROWDED_ABOVE;
-        let mut users = BTreeSet::from_iter(match is_crowded && !self.access().is_external(uid) {
-            true => [
+        let mut users = BTreeSet::from_iter(if is_crowded && !self.access().is_external(uid) {
+            [
                 self.watchers.of_everybody(),
                 self.watchers.watching(uid),
                 vec![uid.clone()],
             ]
-            .concat(),
-            false => self.watchers.all(),
+            .concat()
+        } else {
+            self.watchers.all()
         });
         if users.is_empty() || !self.access().may_see(&key, uid) {
             return;

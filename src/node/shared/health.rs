@@ -197,11 +197,12 @@ impl Shared {
         let reporting = self.health.peers.last();
         let is_released = |name: &str| reporting.iter().all(|report| report.node.name != name);
         let mut nodes = self.replicator().nodes().into_iter();
-        let mut figures = match nodes.any(|node| node.up && is_released(&node.name)) {
-            true => timeout(FIGURES_WAIT_MAX, self.replicator().figures(None))
+        let mut figures = if nodes.any(|node| node.up && is_released(&node.name)) {
+            timeout(FIGURES_WAIT_MAX, self.replicator().figures(None))
                 .await
-                .unwrap_or_default(),
-            false => Vec::new(),
+                .unwrap_or_default()
+        } else {
+            Vec::new()
         };
         figures.retain(|figures| is_released(&figures.node));
         let report = |figures| released::report(figures, RecentLoad::default(), self.now());
@@ -327,12 +328,13 @@ impl Shared {
                     server: bridge.server.clone(),
                     ..bridge.bridge.clone()
                 };
-                match bridge.is_stopping {
-                    true => sighting.absent.push(Member {
+                if bridge.is_stopping {
+                    sighting.absent.push(Member {
                         absence: Some(stop),
                         ..member
-                    }),
-                    false => sighting.up.push(member),
+                    });
+                } else {
+                    sighting.up.push(member);
                 }
             }
         }

@@ -42,7 +42,10 @@ impl Shared {
     ) -> BTreeSet<Uid> {
         let is_by_person = !message.origin.is_of_import()
             && !self.accounts.look(|accounts| accounts.is_app(&message.uid));
-        let (Some(text), Some(edited), true) = (&message.text, message.edited, is_by_person) else {
+        if !is_by_person {
+            return BTreeSet::new();
+        }
+        let (Some(text), Some(edited)) = (&message.text, message.edited) else {
             return BTreeSet::new();
         };
         let mut named = self.people_named_in(text, message.ts);
@@ -268,9 +271,10 @@ impl Shared {
 }
 
 fn explain_full_name(mention: &FullNameMention<'_>, notifies_first_word: bool) -> UncalledWord {
-    let notified = match notifies_first_word {
-        true => format!("@{}", fold_name(mention.first_word())),
-        false => "nobody".to_owned(),
+    let notified = if notifies_first_word {
+        format!("@{}", fold_name(mention.first_word()))
+    } else {
+        "nobody".to_owned()
     };
     let name = mention.name;
     let owners = &mention.owners;

@@ -38,9 +38,12 @@ impl Shared {
         let node = self.to_arc().ok_or(StoreError::Closed)?;
         let key = RoomKey::Room(room.clone());
         let is_everybodys = room.as_str() == FIRST_ROOM;
-        let read = move |reader: &Reader| match is_everybodys {
-            true => node.all_who_stay(reader, &key, &after, limit),
-            false => node.all_who_joined(reader, &key, &after, limit),
+        let read = move |reader: &Reader| {
+            if is_everybodys {
+                node.all_who_stay(reader, &key, &after, limit)
+            } else {
+                node.all_who_joined(reader, &key, &after, limit)
+            }
         };
         self.store.read(read).await
     }

@@ -24,9 +24,10 @@ pub(crate) async fn make_member(
     except: Option<SessionId>,
 ) -> Result<(), StoreError> {
     let stored = read(shared, uid, room).await?;
-    match stored.own.has_joined(&stored.marker) {
-        true => Ok(()),
-        false => store_member(shared, uid, room, stored, except).await,
+    if stored.own.has_joined(&stored.marker) {
+        Ok(())
+    } else {
+        store_member(shared, uid, room, stored, except).await
     }
 }
 
@@ -41,9 +42,10 @@ pub(crate) async fn store_member(
     let is_return = stored.own.is_off_again();
     // The membership of a private room has its own time.
     let added = shared.member_since(room, uid);
-    let begins_now = match is_return {
-        true => stored.marks.is_leave_recorded() && added <= Some(stored.marks.dismissed),
-        false => stored.marks.joined == Ts(0) && added.is_none(),
+    let begins_now = if is_return {
+        stored.marks.is_leave_recorded() && added <= Some(stored.marks.dismissed)
+    } else {
+        stored.marks.joined == Ts(0) && added.is_none()
     };
     let is_new_member = is_return || room.as_str() != FIRST_ROOM;
     let mut rows = Vec::new();

@@ -14,9 +14,10 @@ impl Shared {
         // Facts and the entry for retired logs came in the same release.
         let is_allowed = || self.replicator().nodes_without_facts().is_empty();
         let retirement = self.store.retirement(self.now(), is_allowed);
-        match self.health.all_retire_early.load(Relaxed) {
-            true => retirement.early(),
-            false => retirement,
+        if self.health.all_retire_early.load(Relaxed) {
+            retirement.early()
+        } else {
+            retirement
         }
     }
 

@@ -100,9 +100,10 @@ impl Shared {
 
     /// Returns who gets in. With `--team`, a node that is still starting lets nobody expect an open chat.
     pub(crate) fn announced_access(&self) -> Access {
-        match self.team.name.get().is_some() && !self.accounts.is_current() {
-            true => Access::Closed,
-            false => self.accounts.look(Accounts::access),
+        if self.team.name.get().is_some() && !self.accounts.is_current() {
+            Access::Closed
+        } else {
+            self.accounts.look(Accounts::access)
         }
     }
 

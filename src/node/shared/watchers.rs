@@ -222,9 +222,10 @@ impl Watchers {
     /// edits and deletions, which can end the mention.
     pub fn set_mentioned_in(&self, uid: &Uid, room: &RoomName, has_mentions: bool) {
         if let Some(watcher) = lock(&self.0).users.get_mut(uid) {
-            match has_mentions {
-                true => watcher.mentioned_in.insert(room.clone()),
-                false => watcher.mentioned_in.remove(room),
+            if has_mentions {
+                watcher.mentioned_in.insert(room.clone());
+            } else {
+                watcher.mentioned_in.remove(room);
             };
         }
     }
@@ -298,13 +299,12 @@ impl Shared {
         let line = encode(&frame);
         for uid in users.into_iter().filter(|uid| self.watchers.contains(uid)) {
             if let Some(channel) = self.hub.find(&ChannelKey::Personal(uid.clone())) {
-                channel.push_passing(match self.access().is_external(uid) {
-                    true => {
-                        let mut own = frame.clone();
-                        self.access().restrict(&mut own.body, uid);
-                        encode(&own)
-                    }
-                    false => line.clone(),
+                channel.push_passing(if self.access().is_external(uid) {
+                    let mut own = frame.clone();
+                    self.access().restrict(&mut own.body, uid);
+                    encode(&own)
+                } else {
+                    line.clone()
                 });
             }
         }

@@ -52,9 +52,10 @@ impl DayIndex {
                 let mut high = head;
                 while last < high {
                     let middle = last + (high - last).div_ceil(2);
-                    match day_of(middle)? == day {
-                        true => last = middle,
-                        false => high = middle - 1,
+                    if day_of(middle)? == day {
+                        last = middle;
+                    } else {
+                        high = middle - 1;
                     }
                 }
                 days.push((day, last));

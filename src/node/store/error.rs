@@ -87,9 +87,10 @@ impl From<rusqlite::Error> for StoreError {
             error,
             FromSqlConversionFailure(..) | InvalidColumnType(..) | Utf8Error(..)
         );
-        match is_damage {
-            true => StoreError::Damaged(error.to_string()),
-            false => StoreError::Unavailable(error.to_string()),
+        if is_damage {
+            StoreError::Damaged(error.to_string())
+        } else {
+            StoreError::Unavailable(error.to_string())
         }
     }
 }

@@ -53,9 +53,10 @@ impl VersionGate {
     /// `who` is such as `the node n2`.
     pub(crate) fn admits(&self, who: &str, version: Version) -> bool {
         let is_admitted = version >= self.required();
-        match is_admitted {
-            true => drop(lock(&self.refused).remove(who)),
-            false => self.note_refusal(who),
+        if is_admitted {
+            lock(&self.refused).remove(who);
+        } else {
+            self.note_refusal(who);
         }
         is_admitted
     }

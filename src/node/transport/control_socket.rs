@@ -195,10 +195,13 @@ impl ControlConnection {
             ControlRequest::UndoImport { run, dry_run } => {
                 ControlAnswer::Undone(undo::begin(shared, &run, dry_run).await?)
             }
-            ControlRequest::ContinueUndo => match undo::proceed(shared).await? {
-                true => ControlAnswer::Undoing,
-                false => ControlAnswer::Done,
-            },
+            ControlRequest::ContinueUndo => {
+                if undo::proceed(shared).await? {
+                    ControlAnswer::Undoing
+                } else {
+                    ControlAnswer::Done
+                }
+            }
             ControlRequest::FileRules => ControlAnswer::FileRules {
                 max: shared.files.settings().max,
                 page: shared

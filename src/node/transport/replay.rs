@@ -244,7 +244,9 @@ impl ReplayTask {
 
     fn gap_page(&mut self) -> ReplayPage {
         let mut rooms: Vec<_> = self.rooms.drain(..).collect();
-        if let (true, Some(name)) = (rooms.is_empty(), self.channel.key.room()) {
+        if rooms.is_empty()
+            && let Some(name) = self.channel.key.room()
+        {
             rooms.push((
                 RoomKey::Room(name.clone()),
                 VersionVector::clone(&self.held),

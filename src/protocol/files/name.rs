@@ -123,9 +123,10 @@ impl FileName {
 
     /// Returns the text of the link.
     pub(super) fn label(&self) -> String {
-        match self.in_address() == *self {
-            true => self.plain_label(),
-            false => self.escaped(),
+        if self.in_address() == *self {
+            self.plain_label()
+        } else {
+            self.escaped()
         }
     }
 

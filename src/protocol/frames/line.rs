@@ -118,14 +118,13 @@ impl LineBuffer {
             Ok(text) if text.trim().is_empty() => None,
             Ok(text) => Some(Line::Text(text)),
             Err(_) => {
-                let message = match self.telnet.is_binary() {
+                let message = if self.telnet.is_binary() {
                     // The telnet client mistook a byte of a UTF-8 character for one of its command keys, which damaged
                     // the line. The `telnet` module has since asked the client for 8-bit data, so the line will arrive
                     // intact if the user types it again.
-                    true => {
-                        "your telnet mistook a character for a control key, and the line was skipped: type it again"
-                    }
-                    false => "the line is not UTF-8, and was skipped",
+                    "your telnet mistook a character for a control key, and the line was skipped: type it again"
+                } else {
+                    "the line is not UTF-8, and was skipped"
                 };
                 Some(Line::Skipped(Refusal::new(ErrorCode::NotUtf8, message)))
             }

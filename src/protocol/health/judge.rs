@@ -74,9 +74,10 @@ fn down_alarm(member: &Member, all: &[(Member, Presence)], now: Ts) -> Alarm {
         Role::Node => "",
         Role::Bridge => "; its log tells of a wrong MTU",
     };
-    let how = match member.absence.is_some_and(|absence| absence.is_planned) {
-        true => ", since it was shut down",
-        false => "",
+    let how = if member.absence.is_some_and(|absence| absence.is_planned) {
+        ", since it was shut down"
+    } else {
+        ""
     };
     let machine = match member.host.as_str() {
         "" => "its machine",

@@ -230,9 +230,10 @@ fn removed_lines(
     apps: &[String],
     nodes: &[UnconfirmedNode],
 ) -> Vec<String> {
-    let mut lines = vec![match removed {
-        true => format!("{user} is removed"),
-        false => format!("{user} can sign in again"),
+    let mut lines = vec![if removed {
+        format!("{user} is removed")
+    } else {
+        format!("{user} can sign in again")
     }];
     if open && removed {
         let hint = "the chat is open, so the person can come back under another name; \
@@ -364,9 +365,10 @@ fn device_text(name: &str) -> &str {
 fn device_lines(devices: &[DeviceInfo], time: impl Fn(Ts) -> String) -> Vec<String> {
     let line = |(number, device): (usize, &DeviceInfo)| {
         let name = device_text(&device.name);
-        let seen = match device.this {
-            true => "this device".to_owned(),
-            false => format!("last seen {}", time(device.seen)),
+        let seen = if device.this {
+            "this device".to_owned()
+        } else {
+            format!("last seen {}", time(device.seen))
         };
         let since = time(device.since);
         format!(

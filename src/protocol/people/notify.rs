@@ -138,9 +138,10 @@ impl QuietHours {
 
     /// Returns whether the minute of the day is in these hours, which may span midnight.
     pub fn contains(self, minute: u16) -> bool {
-        match self.from < self.until {
-            true => (self.from..self.until).contains(&minute),
-            false => minute >= self.from || minute < self.until,
+        if self.from < self.until {
+            (self.from..self.until).contains(&minute)
+        } else {
+            minute >= self.from || minute < self.until
         }
     }
 
@@ -149,10 +150,12 @@ impl QuietHours {
         let time = Timestamp::from_microsecond(ts.0).ok()?;
         let local = zone.to_datetime(time);
         let minute = local.hour() as u16 * 60 + local.minute() as u16;
-        let day = match minute < self.until {
-            _ if !self.contains(minute) => return None,
-            true => local.date(),
-            false => local.date().tomorrow().ok()?,
+        let day = if !self.contains(minute) {
+            return None;
+        } else if minute < self.until {
+            local.date()
+        } else {
+            local.date().tomorrow().ok()?
         };
         let end = day.at((self.until / 60) as i8, (self.until % 60) as i8, 0, 0);
         // At the end of summer time, the clocks show one hour twice.

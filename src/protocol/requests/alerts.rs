@@ -53,9 +53,10 @@ impl TryFrom<String> for AlertKey {
     type Error = Refusal;
 
     fn try_from(text: String) -> Result<AlertKey, Refusal> {
-        match is_hex(&text, AlertKey::DIGITS) {
-            true => Ok(AlertKey(text)),
-            false => Err(Refusal::field("key", "needs 10 hexadecimal digits")),
+        if is_hex(&text, AlertKey::DIGITS) {
+            Ok(AlertKey(text))
+        } else {
+            Err(Refusal::field("key", "needs 10 hexadecimal digits"))
         }
     }
 }

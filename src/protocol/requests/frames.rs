@@ -36,9 +36,10 @@ impl Erased {
             counted(self.reactions, "reaction"),
             counted(self.devices, "device")
         );
-        let mut lines = vec![match self.done {
-            true => format!("{} is removed; erased: {what}", self.user),
-            false => format!("this would remove {} and erase {what}, for good", self.user),
+        let mut lines = vec![if self.done {
+            format!("{} is removed; erased: {what}", self.user)
+        } else {
+            format!("this would remove {} and erase {what}, for good", self.user)
         }];
         if !self.former.is_empty() {
             let former = self.former.join(", ");
@@ -157,9 +158,10 @@ impl ExtensionFrame {
     /// Returns one line of JSON with its line end. If a client could not read so long a line, returns an error instead.
     pub fn encode(&self) -> Vec<u8> {
         let line = super::to_line(self);
-        match line.len() <= SERVER_LINE_BYTES_MAX {
-            true => line,
-            false => super::answer_too_long(self.re.clone()).encode(),
+        if line.len() <= SERVER_LINE_BYTES_MAX {
+            line
+        } else {
+            super::answer_too_long(self.re.clone()).encode()
         }
     }
 }

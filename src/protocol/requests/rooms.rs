@@ -129,9 +129,10 @@ impl ExternalInvitation {
 
 impl ExternalMember {
     pub fn line(&self, time: impl Fn(Ts) -> String) -> String {
-        let rooms = match self.rooms.is_empty() {
-            true => "no open room".to_owned(),
-            false => self.rooms.join(", "),
+        let rooms = if self.rooms.is_empty() {
+            "no open room".to_owned()
+        } else {
+            self.rooms.join(", ")
         };
         let until = self
             .until

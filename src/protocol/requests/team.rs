@@ -86,12 +86,13 @@ impl TeamInfo {
             Some(name) => format!("the team is called {name}"),
             None => "the team has no name".to_owned(),
         };
-        let rooms = match self.rooms.is_empty() {
-            true => "new members land in the lobby".to_owned(),
-            false => format!(
+        let rooms = if self.rooms.is_empty() {
+            "new members land in the lobby".to_owned()
+        } else {
+            format!(
                 "new members land in the lobby and in {}",
                 self.rooms.join(", ")
-            ),
+            )
         };
         let warning = self.exposed.then(|| OPEN_WARNING.to_owned());
         [name, rooms].into_iter().chain(warning).collect()

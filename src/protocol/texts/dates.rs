@@ -158,9 +158,10 @@ impl<'a> FilterValue<'a> {
     }
 
     fn as_typed(&self) -> String {
-        match self.is_quoted {
-            true => format!("\"{}\"", self.text),
-            false => self.text.clone(),
+        if self.is_quoted {
+            format!("\"{}\"", self.text)
+        } else {
+            self.text.clone()
         }
     }
 }
@@ -299,9 +300,10 @@ fn today(zone: &TimeZone, now: Ts) -> Option<Date> {
 
 /// Parses `2026-11-01`, `2026-1-5` or `20261101`.
 fn parse_date(day: &str) -> Option<Date> {
-    let parts: Vec<&str> = match day.is_ascii() && day.len() == 8 && is_number(day) {
-        true => vec![&day[..4], &day[4..6], &day[6..]],
-        false => day.split('-').collect(),
+    let parts: Vec<&str> = if day.is_ascii() && day.len() == 8 && is_number(day) {
+        vec![&day[..4], &day[4..6], &day[6..]]
+    } else {
+        day.split('-').collect()
     };
     let [year, month, day] = parts[..] else {
         return None;

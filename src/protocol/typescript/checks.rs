@@ -108,10 +108,12 @@ impl Generator<'_> {
 
     fn property_check(&mut self, property: &Property) -> String {
         let name = &property.name;
-        match property.is_optional {
-            _ if UNCHECKED.contains(&name.as_str()) => format!("{name}: check.anything"),
-            true => format!("{name}: check.optional({})", self.check(&property.of)),
-            false => format!("{name}: {}", self.check(&property.of)),
+        if UNCHECKED.contains(&name.as_str()) {
+            format!("{name}: check.anything")
+        } else if property.is_optional {
+            format!("{name}: check.optional({})", self.check(&property.of))
+        } else {
+            format!("{name}: {}", self.check(&property.of))
         }
     }
 
@@ -199,12 +201,13 @@ fn tokens(definition: &str) -> Vec<String> {
     let first = parts.next().unwrap_or_default();
     let after_comments = parts.map(|part| part.split_once("*/").unwrap().1);
     let code: String = std::iter::once(first).chain(after_comments).collect();
-    let spaced = code
-        .chars()
-        .map(|c| match c.is_alphanumeric() || "_\" ".contains(c) {
-            true => c.to_string(),
-            false => format!(" {c} "),
-        });
+    let spaced = code.chars().map(|c| {
+        if c.is_alphanumeric() || "_\" ".contains(c) {
+            c.to_string()
+        } else {
+            format!(" {c} ")
+        }
+    });
     let spaced = spaced.collect::<String>().replace("{   [", "{[");
     spaced.split_whitespace().map(String::from).collect()
 }

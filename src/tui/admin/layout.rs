@@ -118,9 +118,10 @@ impl Layout<'_> {
                 self.lines.push(std::mem::take(&mut line));
                 used = 0;
             }
-            line.push_span(match Some(list) == self.panel.list {
-                true => Span::styled(format!("[{title}]"), self.state.theme.chosen()),
-                false => Span::raw(format!(" {title} ")),
+            line.push_span(if Some(list) == self.panel.list {
+                Span::styled(format!("[{title}]"), self.state.theme.chosen())
+            } else {
+                Span::raw(format!(" {title} "))
             });
             self.targets
                 .push((self.lines.len(), used..used + cells, Target::Tab(list)));

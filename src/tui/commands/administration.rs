@@ -175,9 +175,10 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
         uses: None,
     });
     // The node rejects words that are no rooms, such as a misspelt name or a date.
-    match arguments.is_empty() {
-        true => ask(state, request),
-        false => admin::change_or(state, &action, move |state| ask(state, request)),
+    if arguments.is_empty() {
+        ask(state, request)
+    } else {
+        admin::change_or(state, &action, move |state| ask(state, request))
     }
 }
 
@@ -213,14 +214,15 @@ pub(super) fn app(state: &mut State, arguments: &str) -> Outcome {
         ["off"] => (false, Vec::new()),
         rooms => (true, parse_rooms(rooms.iter().copied(), RoomRef::parse)?),
     };
-    match on {
-        true => create_app(
+    if on {
+        create_app(
             state,
             name,
             rooms,
             if read { AppKind::Bot } else { AppKind::Script },
-        ),
-        false => ask(
+        )
+    } else {
+        ask(
             state,
             AccountRequest::App {
                 name,
@@ -228,7 +230,7 @@ pub(super) fn app(state: &mut State, arguments: &str) -> Outcome {
                 read,
                 on,
             },
-        ),
+        )
     }
 }
 
@@ -342,14 +344,15 @@ pub(super) fn unban(state: &mut State, arguments: &str) -> Outcome {
 
 fn remove(state: &mut State, arguments: &str, on: bool) -> Outcome {
     let (user, why) = parse_user(state, arguments)?;
-    let action = match on {
-        true => Action::Ban {
+    let action = if on {
+        Action::Ban {
             user: user.to_string(),
             reason: why.clone(),
-        },
-        false => Action::Unban {
+        }
+    } else {
+        Action::Unban {
             user: user.to_string(),
-        },
+        }
     };
     admin::change_or(state, &action, move |state| {
         remove_at_older_node(state, user, why, on)
@@ -362,12 +365,13 @@ fn remove_at_older_node(state: &mut State, user: UserRef, why: String, on: bool)
         why: Some(why.clone()),
     };
     let released = AccountRequest::Remove { user, on, why };
-    match on && state.has_current_node() {
-        true => state
+    if on && state.has_current_node() {
+        state
             .ask_node(request)
             .or_at(ErrorCode::UnknownType, |state| ask(state, released))
-            .then(answers::show),
-        false => ask(state, released),
+            .then(answers::show)
+    } else {
+        ask(state, released)
     }
 }
 

@@ -30,9 +30,10 @@ pub(super) fn forward(state: &mut State, arguments: &str) -> Outcome {
     let message = state.room().and_then(|room| room.timeline.message(&id));
     let message = message.ok_or("there is no such message here")?.clone();
     forwarding::check(state, &message)?;
-    let place = match arguments.starts_with(['#', '&', '@']) {
-        true => arguments.to_owned(),
-        false => format!("#{arguments}"),
+    let place = if arguments.starts_with(['#', '&', '@']) {
+        arguments.to_owned()
+    } else {
+        format!("#{arguments}")
     };
     let effects = rooms::message(state, &place)?;
     forwarding::put_into_composer(state, &message);

@@ -119,13 +119,17 @@ fn parse_pause(text: &str) -> Option<u32> {
 }
 
 fn show_settings(state: &mut State) {
-    let list = |items: Vec<String>| match items.is_empty() {
-        true => "none".to_owned(),
-        false => items.join(", "),
+    let list = |items: Vec<String>| {
+        if items.is_empty() {
+            "none".to_owned()
+        } else {
+            items.join(", ")
+        }
     };
-    let place = match notify::are_kept_by_node(state) {
-        true => "on all your devices",
-        false => "on this device",
+    let place = if notify::are_kept_by_node(state) {
+        "on all your devices"
+    } else {
+        "on this device"
     };
     let shown = state
         .room()

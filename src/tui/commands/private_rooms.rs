@@ -58,9 +58,10 @@ pub(super) fn manager(state: &mut State, arguments: &str) -> Outcome {
 
 fn change_members(state: &mut State, arguments: &str, on: bool, manager: bool) -> Outcome {
     if state.room().is_some_and(|room| room.group.is_some()) {
-        return match on && !manager && !arguments.is_empty() {
-            true => groups::open_with_more(state, arguments),
-            false => reject("the people of a conversation are fixed: /add NAME begins a new one"),
+        return if on && !manager && !arguments.is_empty() {
+            groups::open_with_more(state, arguments)
+        } else {
+            reject("the people of a conversation are fixed: /add NAME begins a new one")
         };
     }
     // An open room has a list of readers only among the external members.

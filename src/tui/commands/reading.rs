@@ -58,9 +58,10 @@ pub(super) fn replies(state: &mut State, arguments: &str) -> Outcome {
             refresh::reload(state, at);
         }
     }
-    state.show_flash(match state.device.shows_replies {
-        false => "replies appear only in their threads; /replies show changes that",
-        true => "replies appear in the room too; /replies fold hides them",
+    state.show_flash(if state.device.shows_replies {
+        "replies appear in the room too; /replies fold hides them"
+    } else {
+        "replies appear only in their threads; /replies show changes that"
     });
     Ok(Vec::new())
 }

@@ -60,9 +60,10 @@ fn rename_room(state: &mut State, room: RoomRef, name: String) -> Outcome {
 fn list_archived(state: &mut State) -> Outcome {
     let asking = state.ask_node(request::ArchivedRooms { after: None });
     asking.then_all_pages(|state, all| {
-        let mut lines = vec![match all.rooms.is_empty() {
-            true => "no room is archived".to_owned(),
-            false => "archived rooms; /join ROOM reads one:".to_owned(),
+        let mut lines = vec![if all.rooms.is_empty() {
+            "no room is archived".to_owned()
+        } else {
+            "archived rooms; /join ROOM reads one:".to_owned()
         }];
         let rooms = all.rooms.iter();
         lines.extend(rooms.map(|room| format!("{}  {}", room_title(&room.room), room.topic)));
@@ -75,9 +76,10 @@ fn list_externals(state: &mut State) -> Outcome {
     asking.then_all_pages(|state, mut all| {
         all.people
             .sort_by_cached_key(|person| person.name.to_lowercase());
-        let hint = match all.people.is_empty() {
-            true => "nobody is external; /invite ROOM… external invites somebody",
-            false => "/external NAME add ROOM…, remove ROOM…, until DATE|never, or off",
+        let hint = if all.people.is_empty() {
+            "nobody is external; /invite ROOM… external invites somebody"
+        } else {
+            "/external NAME add ROOM…, remove ROOM…, until DATE|never, or off"
         };
         answers::show_with(state, all, Some(hint.to_owned()));
     })
@@ -86,13 +88,16 @@ fn list_externals(state: &mut State) -> Outcome {
 /// Handles `/rename`, which is for people, but which people also try on rooms.
 pub(super) fn rename(state: &mut State, arguments: &str) -> Outcome {
     let (first, rest) = split_word(arguments);
-    match is_room(state, first) && state.directory.find(first).is_none() {
-        true if rest.is_empty() => reject(format!("which new name? /room rename {first} NEW")),
-        true => room(state, &format!("rename {arguments}")),
-        false if rest.is_empty() => {
-            reject("/room rename NEW renames this room, /rename NAME NEWNAME a person")
+    if is_room(state, first) && state.directory.find(first).is_none() {
+        if rest.is_empty() {
+            reject(format!("which new name? /room rename {first} NEW"))
+        } else {
+            room(state, &format!("rename {arguments}"))
         }
-        false => administration::rename(state, arguments),
+    } else if rest.is_empty() {
+        reject("/room rename NEW renames this room, /rename NAME NEWNAME a person")
+    } else {
+        administration::rename(state, arguments)
     }
 }
 

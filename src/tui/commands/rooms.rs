@@ -48,7 +48,9 @@ pub(super) fn leave(state: &mut State, arguments: &str) -> Outcome {
     }
     let (room, mut effects) = membership::close(state, at, None);
     effects.extend([state.save_outbox(), state.save_rooms()]);
-    if let (false, Some(reference)) = (room.is_direct(), room.to_room_ref()) {
+    if !room.is_direct()
+        && let Some(reference) = room.to_room_ref()
+    {
         let asking = state.ask_node(request::Leave {
             room: reference.clone(),
         });

@@ -47,9 +47,10 @@ pub(crate) fn away_set(state: &mut State, on: bool) {
     if let Some(me) = &mut state.me {
         me.away = on;
     }
-    state.show_flash(match on {
-        true => "you are away: /back when you are here again",
-        false => "you are here again",
+    state.show_flash(if on {
+        "you are away: /back when you are here again"
+    } else {
+        "you are here again"
     });
 }
 
@@ -70,9 +71,10 @@ pub(super) fn mute(state: &mut State, arguments: &str) -> Outcome {
     let name = room.name.clone();
     let title = room.title();
     let on = !room.muted;
-    state.show_flash(match on {
-        true => format!("muted {title}: only mentions count; /mute unmutes it"),
-        false => format!("unmuted {title}"),
+    state.show_flash(if on {
+        format!("muted {title}: only mentions count; /mute unmutes it")
+    } else {
+        format!("unmuted {title}")
     });
     Ok(preferences::set_muted(state, name, on))
 }

@@ -245,9 +245,10 @@ pub fn delete(state: &mut State) -> Outcome {
 /// Returns the selected message if the user may try to delete it. For messages of other users, the node makes the final
 /// check: administrators may delete them in public rooms, and managers in private rooms.
 fn deletable_message(state: &State) -> Result<MessageId, String> {
-    match state.may_moderate() {
-        true => Ok(stored_message(state)?.message.id.clone()),
-        false => own_message(state),
+    if state.may_moderate() {
+        Ok(stored_message(state)?.message.id.clone())
+    } else {
+        own_message(state)
     }
 }
 

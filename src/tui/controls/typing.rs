@@ -47,9 +47,10 @@ pub(crate) fn make_way(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> 
             state.flash_news("the key is not remembered");
         }
     }
-    match !state.has_dialog() && (had_dialog || is_slash) {
-        true => selection::leave_marked(state),
-        false => Vec::new(),
+    if !state.has_dialog() && (had_dialog || is_slash) {
+        selection::leave_marked(state)
+    } else {
+        Vec::new()
     }
 }
 

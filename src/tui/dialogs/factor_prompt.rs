@@ -61,9 +61,10 @@ pub(crate) fn set_up(
     has_password: bool,
     problem: Option<&str>,
 ) {
-    let (purpose, ask) = match has_password {
-        true => (FactorPurpose::Password, ASK_PASSWORD),
-        false => (FactorPurpose::TurnOn(None), ASK_FIRST_CODE),
+    let (purpose, ask) = if has_password {
+        (FactorPurpose::Password, ASK_PASSWORD)
+    } else {
+        (FactorPurpose::TurnOn(None), ASK_FIRST_CODE)
     };
     let why = problem.map_or(ask.to_owned(), |problem| format!("{problem}. {ask}"));
     open(state, purpose, Some(setup), &why);

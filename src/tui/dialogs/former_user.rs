@@ -64,7 +64,9 @@ pub fn split_arguments(arguments: &str) -> (&str, bool) {
 pub fn leave(state: &mut State, is_same_person: bool) {
     state.former.leaving = None;
     if let (Some(me), Some(token)) = (&state.me, &state.former.token)
-        && let (false, true, Ok(name)) = (me.member, is_same_person, UserName::parse(&me.name))
+        && !me.member
+        && is_same_person
+        && let Ok(name) = UserName::parse(&me.name)
     {
         state.former.leaving = Some(FormerUser {
             name,
@@ -159,12 +161,13 @@ pub fn accepted(state: &mut State) {
 pub fn refused(state: &mut State, error: &ErrorFrame) {
     if let (Some(guest), Some(me)) = (&state.former.saved, &state.me) {
         // The refusal is news only to somebody who has conversations to lose.
-        let text = match state.rooms.iter().any(TuiRoom::is_direct) {
-            true => format!(
+        let text = if state.rooms.iter().any(TuiRoom::is_direct) {
+            format!(
                 "you are {} now, without your earlier conversations as {}: {}",
                 me.name, guest.name, error.message
-            ),
-            false => format!("you are {} now", me.name),
+            )
+        } else {
+            format!("you are {} now", me.name)
         };
         state.flash_news(text);
     }

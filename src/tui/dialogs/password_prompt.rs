@@ -139,7 +139,9 @@ fn end_access(state: &mut State) {
     let sent = asking.then(|state, ended| {
         state.show_flash("done");
         answers::show(state, ended);
-        if let (Some(me), true) = (&state.me, state.account.has_second_factor) {
+        if let Some(me) = &state.me
+            && state.account.has_second_factor
+        {
             let text = format!(
                 "two-factor authentication stays on; if it is not yours, the operator removes it \
                  with: chat user reset-2fa {}",
@@ -210,18 +212,19 @@ pub fn ask_for_new(state: &mut State) -> Result<(), String> {
         return Err(NOT_SECURE.to_owned());
     }
     let is_member = state.me.as_ref().is_some_and(|me| me.member);
-    state.overlay = Overlay::Password(match is_member {
-        true => PasswordPrompt::new(
+    state.overlay = Overlay::Password(if is_member {
+        PasswordPrompt::new(
             PasswordPurpose::Current,
             "Your current password, to change it. If you have lost it, press Enter.",
-        ),
-        false => PasswordPrompt::new(
+        )
+    } else {
+        PasswordPrompt::new(
             PasswordPurpose::New { old: None },
             format!(
                 "With a password, your name stays yours, and you can sign in on other devices. Those that are signed in \
                  already will ask for it. It has {PASSWORD_CHARS_MIN} characters at least; Tab shows them."
             ),
-        ),
+        )
     });
     Ok(())
 }

@@ -119,9 +119,10 @@ fn open_selected(state: &mut State) -> Vec<Effect> {
     let id = message.id.clone();
     state.monitor.open = false;
     // The search closes after the jump, so that going back returns to its results.
-    let effects = match state.has_v0_4_requests() {
-        true => links::go_to(state, &room, &id),
-        false => jump::to(state, &room, &id),
+    let effects = if state.has_v0_4_requests() {
+        links::go_to(state, &room, &id)
+    } else {
+        jump::to(state, &room, &id)
     };
     state.overlay = Overlay::None;
     effects

@@ -291,9 +291,10 @@ fn other_rooms(state: &State, others: &[RoomInfo]) -> Vec<SwitcherEntry> {
         .collect();
     rooms.sort_by_key(|info| (Reverse(info.total), info.room.as_str()));
     let entries = rooms.into_iter().map(|info| {
-        let mut note = match state.directory.groups.contains_key(&info.room) {
-            true => "an earlier conversation".to_owned(),
-            false => format!("not joined, {} here", info.total),
+        let mut note = if state.directory.groups.contains_key(&info.room) {
+            "an earlier conversation".to_owned()
+        } else {
+            format!("not joined, {} here", info.total)
         };
         if !info.topic.is_empty() {
             note = format!("{note}, {}", info.topic);

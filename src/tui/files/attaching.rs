@@ -91,9 +91,10 @@ pub(crate) fn links_checked(state: &mut State, closed: Option<FileLink>) {
 /// Says that a text does not fit into the composer.
 pub(crate) fn refuse_long_text(state: &mut State) {
     let key = key_of(state, FeatureAction::Attach);
-    let way = match can_offer(state) {
-        true => format!("; {key} attaches it as a file"),
-        false => String::new(),
+    let way = if can_offer(state) {
+        format!("; {key} attaches it as a file")
+    } else {
+        String::new()
     };
     state.flash_news(format!(
         "that is too long to write here, {} characters at most{way}",
@@ -178,9 +179,10 @@ pub(crate) fn add(state: &mut State, files: Vec<Attachment>) {
         let Some(message) = state.attached_mut() else {
             return;
         };
-        match message.files.iter().any(|known| known.path == file.path) {
-            true => state.show_flash(format!("{} is attached already", file.name)),
-            false => message.files.push(file),
+        if message.files.iter().any(|known| known.path == file.path) {
+            state.show_flash(format!("{} is attached already", file.name));
+        } else {
+            message.files.push(file);
         }
     }
 }
@@ -195,9 +197,10 @@ pub(crate) fn send(state: &mut State, text: &str, reply_to: Option<MessageId>) -
     if let Some((file, why)) = files.find_map(|file| Some((file, file.failure()?))) {
         return Err(describe_failure(state, &file.name, why));
     }
-    let mut parts = match text.trim().is_empty() {
-        true => Vec::new(),
-        false => sending::split(text)?,
+    let mut parts = if text.trim().is_empty() {
+        Vec::new()
+    } else {
+        sending::split(text)?
     };
     let chars_max = TEXT_CHARS_MAX.saturating_sub(message.link_chars());
     let last = parts.pop_if(|last| last.as_str().chars().count() <= chars_max);
@@ -228,9 +231,10 @@ pub(crate) fn resend(state: &mut State) -> Vec<Effect> {
         file.upload = Upload::Idle;
         has_failed = true;
     }
-    match has_failed {
-        true => Vec::new(),
-        false => outbox::resend(state, |_| true),
+    if has_failed {
+        Vec::new()
+    } else {
+        outbox::resend(state, |_| true)
     }
 }
 

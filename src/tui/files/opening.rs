@@ -173,9 +173,10 @@ fn read(state: &mut State, link: FileLink) -> Outcome {
         return Err(format!("not connected, and {} is {NOT_COPIED}", link.name));
     }
     let size = link.key.file.size;
-    let part = match size > READ_BYTES_MAX as u64 {
-        true => format!("only the first {} of ", ByteSize(READ_BYTES_MAX as u64)),
-        false => String::new(),
+    let part = if size > READ_BYTES_MAX as u64 {
+        format!("only the first {} of ", ByteSize(READ_BYTES_MAX as u64))
+    } else {
+        String::new()
     };
     show_text(
         state,

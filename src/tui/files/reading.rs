@@ -113,9 +113,10 @@ pub(crate) fn saved(state: &mut State, id: TransferId, result: Result<String, St
 /// Opens the viewer with these images, of which there is at least one.
 pub(super) fn view_images(state: &mut State, images: Vec<FileLink>) -> Outcome {
     if state.files.previews.graphics == Graphics::Off {
-        return Err(match state.ssh.is_in_use {
-            true => "images are off, because NO_COLOR is set".to_owned(),
-            false => "images are off here: start with --images blocks".to_owned(),
+        return Err(if state.ssh.is_in_use {
+            "images are off, because NO_COLOR is set".to_owned()
+        } else {
+            "images are off here: start with --images blocks".to_owned()
         });
     }
     let list = match state.panel.take() {

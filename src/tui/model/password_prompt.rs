@@ -52,9 +52,10 @@ impl PasswordPrompt {
 
     /// Returns the password as the screen shows it, as dots or as text, fitted to `columns`.
     pub fn shown(&self, columns: usize) -> String {
-        match self.is_readable {
-            true => truncate(&sanitize_text(&self.typed, false), columns),
-            false => "•".repeat(self.chars().min(columns)),
+        if self.is_readable {
+            truncate(&sanitize_text(&self.typed, false), columns)
+        } else {
+            "•".repeat(self.chars().min(columns))
         }
     }
 

@@ -380,9 +380,10 @@ pub(crate) fn partner_key(label: &str) -> Option<NameKey> {
 
 /// Returns the title of a room or a direct conversation: `#ops`, `&leads` or `@bob`.
 pub fn room_title(name: &str) -> String {
-    match name.starts_with(['@', PRIVATE_PREFIX]) {
-        true => name.to_owned(),
-        false => format!("#{name}"),
+    if name.starts_with(['@', PRIVATE_PREFIX]) {
+        name.to_owned()
+    } else {
+        format!("#{name}")
     }
 }
 

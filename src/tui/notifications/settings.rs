@@ -66,9 +66,10 @@ pub fn set_level(state: &mut State, level: NotifyLevel) -> Outcome {
         .ok_or("no room is open: /join ROOM opens one")?;
     let is_sent = send(state, state.has_current_node(), level_change(room, level))?;
     state.device.has_unsent_levels |= !is_sent;
-    match is_default {
-        true => state.device.levels.remove(&name),
-        false => state.device.levels.insert(name, level),
+    if is_default {
+        state.device.levels.remove(&name);
+    } else {
+        state.device.levels.insert(name, level);
     };
     confirm(state, level_text(level, &title), is_sent);
     Ok(Vec::new())
@@ -88,7 +89,10 @@ pub fn set_pause(state: &mut State, minutes: u32) -> Outcome {
 pub fn set_quiet(state: &mut State, hours: Option<Quiet>, zone: Option<TimeZone>) -> Outcome {
     let is_for_node = notify::are_kept_by_node(state);
     let name = zone_name(zone.as_ref().unwrap_or(&state.zone));
-    if let (true, Some(hours), None) = (is_for_node, hours, &name) {
+    if is_for_node
+        && let Some(hours) = hours
+        && name.is_none()
+    {
         return Err(format!("in which time zone? /quiet {hours} Europe/Berlin"));
     }
     if !is_for_node && zone.is_some() {
@@ -142,9 +146,10 @@ fn send(state: &mut State, is_for_node: bool, change: request::Notify) -> Result
 }
 
 fn confirm(state: &mut State, text: String, is_sent: bool) {
-    state.show_flash(match is_sent {
-        true => text,
-        false => format!("{text} (on this device)"),
+    state.show_flash(if is_sent {
+        text
+    } else {
+        format!("{text} (on this device)")
     });
 }
 

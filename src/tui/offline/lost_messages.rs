@@ -22,10 +22,15 @@ pub(super) fn on_restore(state: &mut State, restore: &Restore) {
     lost.is_provisional = false;
     lost.remove(|message| restore.kept.covers(&message.origin, message.seq));
     collect(state, |message| restore.has_lost(message));
-    let rest = match state.offline.copy.lost.messages.is_empty() {
-        false if is_news => "/lost shows the messages that it has lost",
-        true if is_news && !restore.had_survivor => "later changes may be missing",
-        _ => return,
+    if !is_news {
+        return;
+    }
+    let rest = if !state.offline.copy.lost.messages.is_empty() {
+        "/lost shows the messages that it has lost"
+    } else if !restore.had_survivor {
+        "later changes may be missing"
+    } else {
+        return;
     };
     let backup = state.format_time(restore.backup_at, "%-d %b %H:%M");
     state.flash_news(format!(

@@ -82,11 +82,14 @@ fn opened(
     if !room.is_direct() {
         remember(state, &found.room, found.people);
     }
-    let mut effects = departure.arrive(state, |state| match room.is_direct() {
-        true => membership::show_conversation(state, |state| {
-            conversation::open(state, &found.room, other.as_ref())
-        }),
-        false => membership::enter(state, &room),
+    let mut effects = departure.arrive(state, |state| {
+        if room.is_direct() {
+            membership::show_conversation(state, |state| {
+                conversation::open(state, &found.room, other.as_ref())
+            })
+        } else {
+            membership::enter(state, &room)
+        }
     });
     if !text.is_empty() {
         let message = OutboxContent::Message {

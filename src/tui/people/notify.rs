@@ -80,9 +80,10 @@ pub fn for_counting(state: &State) -> (Option<Vec<String>>, Option<Vec<UserRef>>
 
 /// Applies the lists that the node keeps.
 fn apply(state: &mut State, words: Vec<String>, ignore: &[IgnoredUser]) -> Vec<Effect> {
-    let (mut all_words, mut ignored) = match are_kept_by_node(state) {
-        true => (Vec::new(), IgnoredUsers::default()),
-        false => (state.device.words.clone(), state.ignored.clone()),
+    let (mut all_words, mut ignored) = if are_kept_by_node(state) {
+        (Vec::new(), IgnoredUsers::default())
+    } else {
+        (state.device.words.clone(), state.ignored.clone())
     };
     all_words.retain(|word| !words.contains(word));
     all_words.extend(words);

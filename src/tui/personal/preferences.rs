@@ -80,9 +80,10 @@ pub fn apply(state: &mut State, preferences: UserPreferences) -> Vec<Effect> {
 pub fn toggle_favourite(state: &mut State, at: usize) -> Outcome {
     let room = &state.rooms[at];
     let on = !state.device.favourites.contains(&room.name);
-    let text = match on {
-        true => format!("{} is a favourite; /favourite removes it", room.title()),
-        false => format!("{} is not a favourite any more", room.title()),
+    let text = if on {
+        format!("{} is a favourite; /favourite removes it", room.title())
+    } else {
+        format!("{} is not a favourite any more", room.title())
     };
     let change = request::Preferences {
         room: Some(
@@ -118,9 +119,10 @@ pub fn set_alarms_when_quiet(state: &mut State, on: bool) -> Outcome {
     };
     state.ask_node(change).then(move |state, stored| {
         // A node of version 0.4.0 ignores this setting, and answers as if it had stored it.
-        state.show_flash(match stored.alarms_when_quiet.unwrap_or_default() == on {
-            true => alarms_text(on),
-            false => "not changed: this setting needs a node of version 0.5.0",
+        state.show_flash(if stored.alarms_when_quiet.unwrap_or_default() == on {
+            alarms_text(on)
+        } else {
+            "not changed: this setting needs a node of version 0.5.0"
         });
         apply(state, stored)
     })
@@ -149,31 +151,35 @@ pub fn lines(state: &State) -> Vec<String> {
 }
 
 fn bare_names_text(on: bool) -> &'static str {
-    match on {
-        true => "your name notifies you, also without @",
-        false => "within a sentence, your name notifies you only with @",
+    if on {
+        "your name notifies you, also without @"
+    } else {
+        "within a sentence, your name notifies you only with @"
     }
 }
 
 fn urgent_text(on: bool) -> &'static str {
-    match on {
-        true => "urgent messages notify you in quiet hours and pauses too",
-        false => "urgent messages are silent in quiet hours and pauses",
+    if on {
+        "urgent messages notify you in quiet hours and pauses too"
+    } else {
+        "urgent messages are silent in quiet hours and pauses"
     }
 }
 
 fn alarms_text(on: bool) -> &'static str {
-    match on {
-        true => "alarms notify you in quiet hours and pauses too",
-        false => "alarms are silent in quiet hours and pauses",
+    if on {
+        "alarms notify you in quiet hours and pauses too"
+    } else {
+        "alarms are silent in quiet hours and pauses"
     }
 }
 
 pub fn set_muted(state: &mut State, room: String, on: bool) -> Vec<Effect> {
     state.device.unsent_muting.insert(room.clone(), on);
-    match on {
-        true => state.muted.insert(room),
-        false => state.muted.remove(&room),
+    if on {
+        state.muted.insert(room);
+    } else {
+        state.muted.remove(&room);
     };
     store_muted(state)
 }

@@ -18,9 +18,10 @@ pub(crate) fn toggle(state: &mut State) {
             (MessageTarget::Post(id), Some(room)) => room.timeline.unfolded.remove(id),
             (MessageTarget::Pending(_), _) | (_, None) => false,
         };
-    match has_changed {
-        true => reader::scroll_into_view(state, &target),
-        false => state.show_flash("nothing is folded in this message"),
+    if has_changed {
+        reader::scroll_into_view(state, &target);
+    } else {
+        state.show_flash("nothing is folded in this message");
     }
 }
 

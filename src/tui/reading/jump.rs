@@ -23,9 +23,10 @@ pub fn to(state: &mut State, room: &str, id: &MessageId) -> Vec<Effect> {
 /// Like [`to`], for a jump that has waited for its room, and so is no further step for going back.
 pub fn resume(state: &mut State, room: &str, id: &MessageId) -> Vec<Effect> {
     let direct = room.starts_with('@');
-    let found = match direct {
-        true => Some(conversation::open(state, room, None)),
-        false => state.index_of(room),
+    let found = if direct {
+        Some(conversation::open(state, room, None))
+    } else {
+        state.index_of(room)
     };
     let Some(at) = found else {
         state.show_flash(format!("you are not in {} any more", room_title(room)));

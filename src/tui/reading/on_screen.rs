@@ -26,9 +26,10 @@ pub fn report(state: &mut State) {
     if !state.has_v0_4_requests() || !state.has_node() || !visibility::is_watching(state) {
         return;
     }
-    match state.thread.is_some() {
-        true => read_thread(state),
-        false => read_room(state),
+    if state.thread.is_some() {
+        read_thread(state);
+    } else {
+        read_room(state);
     }
 }
 
@@ -134,7 +135,9 @@ fn look(state: &mut State) -> Vec<(MessageId, Ts)> {
 
 fn read_part(state: &mut State, request: impl TypedRequest) {
     let asking = state.ask_node(request).on_failure(|state, failure| {
-        if let (Some(room), true) = (state.rooms.get_mut(state.active), failure.is_passing()) {
+        if let Some(room) = state.rooms.get_mut(state.active)
+            && failure.is_passing()
+        {
             room.count.read_up_to = None;
         }
     });

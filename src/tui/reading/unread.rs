@@ -121,12 +121,11 @@ pub fn message_changes(state: &mut State, at: usize, update: &MessageUpdate) {
             None => room.mentions > 0 || state.mentions_in(text) != Mentions::default(),
         }
     };
-    let is_stale = match update.deleted {
-        true => room.unread > 0,
-        false => {
-            (room.unread > 0 || room.count.has_folded)
-                && update.text.as_deref().is_some_and(changes_mention)
-        }
+    let is_stale = if update.deleted {
+        room.unread > 0
+    } else {
+        (room.unread > 0 || room.count.has_folded)
+            && update.text.as_deref().is_some_and(changes_mention)
     };
     let room = &mut state.rooms[at];
     room.count.is_stale |= is_stale;

@@ -87,21 +87,21 @@ fn put_into_composer(state: &mut State, command: &str) {
 
 /// Shows a failure in a notice that takes the typed text until the user closes it.
 pub(crate) fn interrupt_typing(state: &mut State, why: String) {
-    match state.has_dialog() || state.monitor.open {
-        true => state.flash_news(why),
-        false => {
-            state.overlay = Overlay::LostRoom {
-                text: sanitize_text(&why, false),
-                typed: false,
-            }
+    if state.has_dialog() || state.monitor.open {
+        state.flash_news(why);
+    } else {
+        state.overlay = Overlay::LostRoom {
+            text: sanitize_text(&why, false),
+            typed: false,
         }
     }
 }
 
 /// Fails while it is uncertain in which room the user believes to be.
 pub(crate) fn check_arrived(state: &State) -> Result<(), &'static str> {
-    match state.is_asking(Topic::Destination) {
-        true => Err("not sent: the other room is not open yet"),
-        false => Ok(()),
+    if state.is_asking(Topic::Destination) {
+        Err("not sent: the other room is not open yet")
+    } else {
+        Ok(())
     }
 }

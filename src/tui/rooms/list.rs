@@ -83,9 +83,10 @@ pub(crate) fn toggle_section(state: &mut State, section: RoomSection) {
 
 pub(crate) fn toggle_only_unread(state: &mut State) -> Outcome {
     state.device.lists_only_unread ^= true;
-    state.show_flash(match state.device.lists_only_unread {
-        true => "only favourites and unread rooms are listed",
-        false => "all rooms are listed",
+    state.show_flash(if state.device.lists_only_unread {
+        "only favourites and unread rooms are listed"
+    } else {
+        "all rooms are listed"
     });
     Ok(Vec::new())
 }

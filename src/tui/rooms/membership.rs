@@ -182,7 +182,9 @@ pub fn close(state: &mut State, at: usize, back: Option<&str>) -> (TuiRoom, Vec<
         .files
         .unsent
         .retain(|files| files.words.is_some() || !files.place.is_in(&room));
-    if let (true, Some(newest)) = (room.is_direct(), room.timeline.newest_ts()) {
+    if room.is_direct()
+        && let Some(newest) = room.timeline.newest_ts()
+    {
         state.closed_conversations.insert(room.name.clone(), newest);
     }
     match at.cmp(&state.active) {
@@ -253,10 +255,9 @@ pub fn open_outbox_rooms(state: &mut State) -> Vec<Effect> {
         let room = &mut state.rooms[at];
         own.room = room.name.clone();
         own.with = room.with.clone();
-        if let (false, Ok(name)) = (
-            is_open && room.join_plan == JoinPlan::Done,
-            RoomRef::parse(&own.room),
-        ) && !name.is_direct()
+        if !(is_open && room.join_plan == JoinPlan::Done)
+            && let Ok(name) = RoomRef::parse(&own.room)
+            && !name.is_direct()
         {
             joins.push(join(room, &name));
         }

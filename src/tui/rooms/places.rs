@@ -65,9 +65,10 @@ fn join_waiting(state: &mut State) -> Vec<Effect> {
     waiting.sort_by_key(|room| rank(room));
     let mut effects = Vec::new();
     for room in waiting {
-        let (limit, count) = match room.is_conversation() {
-            true => (PLACES_MAX.saturating_sub(rooms), &mut conversations),
-            false => (PLACES_MAX, &mut rooms),
+        let (limit, count) = if room.is_conversation() {
+            (PLACES_MAX.saturating_sub(rooms), &mut conversations)
+        } else {
+            (PLACES_MAX, &mut rooms)
         };
         room.join_plan = JoinPlan::OnDemand;
         if let Some(name) = room.to_room_ref().filter(|_| *count < limit) {

@@ -163,9 +163,10 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
             });
             let draft = left.composer.text();
             let has_draft = !draft.trim().is_empty();
-            let kept = match has_draft {
-                true => " To see what you were writing there, press Up in an empty line.",
-                false => "",
+            let kept = if has_draft {
+                " To see what you were writing there, press Up in an empty line."
+            } else {
+                ""
             };
             if has_draft {
                 state.sent_lines.push(draft);

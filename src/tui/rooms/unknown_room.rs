@@ -63,9 +63,10 @@ fn ask_user(state: &mut State, departure: Departure, name: &str, is_missing: boo
         &format!("{command} in an empty composer")
     };
     let meant = did_you_mean(state, name);
-    let question = match is_missing {
-        true => format!("there is no room #{name}. {how} creates it as a public room.{meant}"),
-        false => format!("#{name} may not exist. {how} joins or creates it.{meant}"),
+    let question = if is_missing {
+        format!("there is no room #{name}. {how} creates it as a public room.{meant}")
+    } else {
+        format!("#{name} may not exist. {how} joins or creates it.{meant}")
     };
     departure.fail(state, "", question);
     state.to_confirm = is_untouched.then_some(command);

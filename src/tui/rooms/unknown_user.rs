@@ -46,13 +46,14 @@ pub fn close_conversation(state: &mut State, room: &str) -> Option<Vec<Effect>> 
         "" => format!("there is no user {name}: /who lists who is in a room"),
         meant => format!("there is no user {name}.{meant}"),
     };
-    match is_shown {
-        true => Departure::begin(state, &format!("/msg {name}")).fail(
+    if is_shown {
+        Departure::begin(state, &format!("/msg {name}")).fail(
             state,
             &text.unwrap_or_default(),
             why,
-        ),
-        false => state.flash_news(why),
+        );
+    } else {
+        state.flash_news(why);
     }
     effects.extend([Effect::KeepDrafts(OnDisk::Now), state.save_outbox()]);
     Some(effects)

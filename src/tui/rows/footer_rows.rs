@@ -56,9 +56,10 @@ pub(super) fn replies(
         .filter(|person| !state.ignored.hides(&person.uid, &person.name));
     let names: Vec<&str> = people.map(|person| person.name.as_str()).collect();
     let cells = cells.saturating_sub(width(&count) + width(&unread));
-    let names = match names.is_empty() {
-        true => String::new(),
-        false => truncate(&format!(" · {}", names.join(", ")), cells),
+    let names = if names.is_empty() {
+        String::new()
+    } else {
+        truncate(&format!(" · {}", names.join(", ")), cells)
     };
     vec![Line::from(vec![
         Span::styled(count, state.theme.strong()),

@@ -91,9 +91,10 @@ pub(super) fn pointer(
     };
     let noun = if count == 1 { "reply" } else { "replies" };
     let head = truncate(&format!("↳ {count} {new}{noun}{mention}"), cells);
-    let thread = match above == Some(&pointer.root) {
-        true => " in the thread above".to_owned(),
-        false => format!(" to {}", describe(state, room, &pointer.root)),
+    let thread = if above == Some(&pointer.root) {
+        " in the thread above".to_owned()
+    } else {
+        format!(" to {}", describe(state, room, &pointer.root))
     };
     let thread = truncate(&thread, cells.saturating_sub(width(&head)));
     let mut rows = vec![Line::from(vec![

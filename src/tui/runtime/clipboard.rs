@@ -36,9 +36,10 @@ pub(super) fn read_image() -> Result<(&'static str, Vec<u8>), String> {
         let printed = printed.map_err(|error| format!("osascript: {error}"))?;
         return Ok(("png", decode_applescript_png(&printed).ok_or(NO_IMAGE)?));
     }
-    let mut why = match is_behind_ssh() {
-        true => "ssh does not pass the clipboard's images on: copy the file here, then /file PATH",
-        false => "no clipboard can be read here: /file PATH attaches a file",
+    let mut why = if is_behind_ssh() {
+        "ssh does not pass the clipboard's images on: copy the file here, then /file PATH"
+    } else {
+        "no clipboard can be read here: /file PATH attaches a file"
     };
     for (_, program, arguments) in READERS.iter().filter(|(variable, ..)| is_set(variable)) {
         match read_with(program, arguments) {

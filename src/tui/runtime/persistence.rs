@@ -100,9 +100,10 @@ impl Runtime {
         self.saved_active_room = None;
         self.save_shown_room();
         let errors: Vec<&str> = self.save_errors.values().map(String::as_str).collect();
-        match errors.is_empty() {
-            true => Ok(()),
-            false => Err(errors.join("; ")),
+        if errors.is_empty() {
+            Ok(())
+        } else {
+            Err(errors.join("; "))
         }
     }
 }

@@ -18,9 +18,10 @@ impl Runtime {
         guard: &Guard,
         keyboard: &Keyboard,
     ) -> io::Result<()> {
-        match std::mem::take(&mut self.state.shell.wants_suspend) {
-            true => self.suspend(Pid::from_raw(0), guard, keyboard).await,
-            false => Ok(()),
+        if std::mem::take(&mut self.state.shell.wants_suspend) {
+            self.suspend(Pid::from_raw(0), guard, keyboard).await
+        } else {
+            Ok(())
         }
     }
 

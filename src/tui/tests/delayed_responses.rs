@@ -306,7 +306,7 @@ impl Simulation {
         }
         self.alice.press(KeyCode::Esc);
         self.alice.state.composer_mut().reset();
-        let (true, Some(room)) = (was_taken, room) else {
+        let Some(room) = room.filter(|_| was_taken) else {
             return;
         };
         let (command, argument) = line.split_once(' ').unwrap_or((&line, ""));

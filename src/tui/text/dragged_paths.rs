@@ -27,9 +27,10 @@ pub(crate) fn parse_typed(text: &str) -> Vec<String> {
 
 fn parse_line(line: &str) -> Option<Vec<String>> {
     // An address has no quotes, and an apostrophe in it is a letter.
-    let words = match line.starts_with(SCHEME) {
-        true => Some(line.split_ascii_whitespace().map(str::to_owned).collect()),
-        false => shell_words(line),
+    let words = if line.starts_with(SCHEME) {
+        Some(line.split_ascii_whitespace().map(str::to_owned).collect())
+    } else {
+        shell_words(line)
     };
     let paths = words.and_then(|words| words.iter().map(|word| path_of(word)).collect());
     paths.or_else(|| Some(vec![path_of(line.trim_ascii_end())?]))
@@ -79,9 +80,12 @@ mod tests {
     /// Writes a path in each way in which terminals do.
     fn written(path: &str, way: usize) -> String {
         let escape = |is_special: fn(char) -> bool| -> String {
-            let each = path.chars().map(|c| match is_special(c) {
-                true => format!("\\{c}"),
-                false => c.to_string(),
+            let each = path.chars().map(|c| {
+                if is_special(c) {
+                    format!("\\{c}")
+                } else {
+                    c.to_string()
+                }
             });
             each.collect()
         };

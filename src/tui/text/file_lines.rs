@@ -39,9 +39,10 @@ pub(crate) fn join<'a>(words: &'a str, lines: impl IntoIterator<Item = &'a str>)
 pub(crate) fn with_names(message: &Message) -> Option<Cow<'_, str>> {
     let (words, files) = split(&message.id, message.text.as_deref()?);
     let names = files.iter().map(|file| file.link.name.as_str());
-    Some(match files.is_empty() {
-        true => Cow::Borrowed(words),
-        false => Cow::Owned(join(words, names)),
+    Some(if files.is_empty() {
+        Cow::Borrowed(words)
+    } else {
+        Cow::Owned(join(words, names))
     })
 }
 

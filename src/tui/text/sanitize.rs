@@ -139,9 +139,10 @@ pub fn expand_tabs(text: &str, cells: &mut usize) -> String {
 
 /// Returns the width of a sanitized text in cells.
 pub fn width(text: &str) -> usize {
-    match is_printable_ascii(text) {
-        true => text.len(),
-        false => text.graphemes(true).map(grapheme_width).sum(),
+    if is_printable_ascii(text) {
+        text.len()
+    } else {
+        text.graphemes(true).map(grapheme_width).sum()
     }
 }
 

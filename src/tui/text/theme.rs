@@ -273,9 +273,10 @@ impl Theme {
     pub fn name(self, uid: &Uid) -> Style {
         let names = self.palette().names;
         let hash = name_hash(uid);
-        self.paint(match HAS_256_COLOURS.load(Ordering::Relaxed) {
-            true => Color::Indexed(MUTED_NAMES[hash % MUTED_NAMES.len()]),
-            false => names[hash % names.len()],
+        self.paint(if HAS_256_COLOURS.load(Ordering::Relaxed) {
+            Color::Indexed(MUTED_NAMES[hash % MUTED_NAMES.len()])
+        } else {
+            names[hash % names.len()]
         })
     }
 }

@@ -16,9 +16,10 @@ use crate::reading::{attention, visibility};
 pub fn follow(state: &mut State, id: MessageId, on: bool) -> Outcome {
     let asking = state.ask_node(request::FollowThread { id, on });
     asking.then(|state, thread| {
-        state.show_flash(match thread.following {
-            true => "you follow this thread: each reply notifies you",
-            false => "you no longer follow this thread",
+        state.show_flash(if thread.following {
+            "you follow this thread: each reply notifies you"
+        } else {
+            "you no longer follow this thread"
         });
         state.apply_thread_state(&thread);
         if let Some(Panel::Threads(open)) = &mut state.panel
@@ -40,9 +41,10 @@ pub fn toggle(state: &mut State, id: MessageId) -> Outcome {
 }
 
 pub fn follow_or_ask(state: &mut State, thread: ThreadState) -> Outcome {
-    match thread.following {
-        true => state.ask_to_remove(Removal::Following, thread.id),
-        false => follow(state, thread.id, true),
+    if thread.following {
+        state.ask_to_remove(Removal::Following, thread.id)
+    } else {
+        follow(state, thread.id, true)
     }
 }
 
@@ -89,9 +91,10 @@ pub fn changed(state: &mut State, thread: Option<&ThreadState>) {
     state.attention.are_threads_stale |= state.is_asking(Topic::UnreadThreads);
     let mut thread = thread.clone();
     if state.has_pending_read(&thread.room) && thread.unread > 0 {
-        match thread.unread == 1 && state.has_read_past(&thread) {
-            true => thread.unread = 0,
-            false => state.attention.are_threads_stale = true,
+        if thread.unread == 1 && state.has_read_past(&thread) {
+            thread.unread = 0;
+        } else {
+            state.attention.are_threads_stale = true;
         }
     }
     state.apply_thread_state(&thread);

@@ -65,9 +65,10 @@ fn continue_room(state: &mut State) -> bool {
     if room.position == ScrollPosition::Newest && !has_jumped {
         return false;
     }
-    match !has_jumped && has_reached(state, room.count.oldest().map(|oldest| oldest.ts)) {
-        true => page_down(state),
-        false => navigation::reopen_at_unread(state),
+    if !has_jumped && has_reached(state, room.count.oldest().map(|oldest| oldest.ts)) {
+        page_down(state)
+    } else {
+        navigation::reopen_at_unread(state)
     }
 }
 

@@ -47,9 +47,10 @@ impl ImageSupport {
     pub(crate) fn detect(setting: ImageSetting, has_colour: bool) -> ImageSupport {
         let variable = |name: &str| std::env::var(name).unwrap_or_default();
         // Half blocks and placeholders consist of colours.
-        let setting = match has_colour {
-            true => setting,
-            false => ImageSetting::Fixed(Graphics::Off),
+        let setting = if has_colour {
+            setting
+        } else {
+            ImageSetting::Fixed(Graphics::Off)
         };
         ImageSupport::choose(setting, variable, output_of)
     }
@@ -72,18 +73,20 @@ impl ImageSupport {
                 let answer = run("tmux", &["display-message", "-p", TMUX_FORMAT]).to_lowercase();
                 let (passthrough, outer) = answer.split_once(' ').unwrap_or_default();
                 let is_kitty = setting != ImageSetting::Auto || has_placeholders(outer);
-                match is_kitty && ["1", "on", "all"].contains(&passthrough) {
-                    true => Graphics::Kitty,
-                    false => Graphics::Blocks,
+                if is_kitty && ["1", "on", "all"].contains(&passthrough) {
+                    Graphics::Kitty
+                } else {
+                    Graphics::Blocks
                 }
             }
             // Behind ssh, the tmux of the other machine cannot be asked.
             ImageSetting::Fixed(Graphics::Kitty) if is_in_tmux && !is_in_other => Graphics::Kitty,
             ImageSetting::Fixed(graphics) if is_direct => graphics,
             ImageSetting::Auto if is_direct && term.contains("kitty") && is_set("KITTY_PID") => {
-                match is_old_kitty(&run("kitty", &["--version"])) {
-                    true => Graphics::Blocks,
-                    false => Graphics::Kitty,
+                if is_old_kitty(&run("kitty", &["--version"])) {
+                    Graphics::Blocks
+                } else {
+                    Graphics::Kitty
                 }
             }
             ImageSetting::Auto if is_direct => by_environment(&term, &variable),

@@ -97,9 +97,12 @@ impl Encoder {
     }
 
     fn blocks(&self, blocks: Halfblocks) -> Preview {
-        let colour = |colour| match self.support.has_true_colour {
-            true => colour,
-            false => nearest_of_256(colour),
+        let colour = |colour| {
+            if self.support.has_true_colour {
+                colour
+            } else {
+                nearest_of_256(colour)
+            }
         };
         rows(&render(&Protocol::Halfblocks(blocks)), |cell| {
             let symbol = ["▀", "▄"]

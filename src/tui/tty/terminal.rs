@@ -171,9 +171,10 @@ fn set_up(mouse: bool) -> io::Result<()> {
 }
 
 fn for_xterm(sequence: &str) -> &str {
-    match std::env::var("TERM").is_ok_and(|term| term.starts_with("xterm")) {
-        true => sequence,
-        false => "",
+    if std::env::var("TERM").is_ok_and(|term| term.starts_with("xterm")) {
+        sequence
+    } else {
+        ""
     }
 }
 

@@ -244,10 +244,11 @@ fn name_refused(state: &mut State, name: &UserName, error: ErrorFrame) -> Vec<Ef
     if state.ticket.is_none() {
         state.directory.typed_full_name = None;
     }
-    let effects = match error.code == ErrorCode::Forbidden && state.me.is_some() {
+    let effects = if error.code == ErrorCode::Forbidden && state.me.is_some() {
         // An administrator has removed the user from the chat, so drop the messages of private rooms.
-        true => private_rooms::forget_all(state),
-        false => Vec::new(),
+        private_rooms::forget_all(state)
+    } else {
+        Vec::new()
     };
     // The node has refused the saved sign-in. If the user has started the program with a sign-in code or link, try that
     // instead.

@@ -208,9 +208,10 @@ pub fn people_list(state: &mut State, room: &str, members: Option<&[MemberInfo]>
     );
     let offline = names(true);
     if members.is_none() && !offline.is_empty() {
-        text = match state.rooms[at].details.lacks_members {
-            true => format!("{text}\nmany more members are offline"),
-            false => format!("{text}\n{} offline: {}", offline.len(), offline.join(", ")),
+        text = if state.rooms[at].details.lacks_members {
+            format!("{text}\nmany more members are offline")
+        } else {
+            format!("{text}\n{} offline: {}", offline.len(), offline.join(", "))
         };
     }
     if let Some(members) = members {

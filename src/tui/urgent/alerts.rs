@@ -65,9 +65,10 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
 
 /// Returns who has written the message, and where. The text is not sanitized.
 pub fn origin(state: &State, urgent: &UrgentMessage) -> String {
-    match urgent.room.starts_with('@') {
-        true => urgent.from.clone(),
-        false => format!("{} in {}", urgent.from, state.title_of(&urgent.room)),
+    if urgent.room.starts_with('@') {
+        urgent.from.clone()
+    } else {
+        format!("{} in {}", urgent.from, state.title_of(&urgent.room))
     }
 }
 
@@ -108,9 +109,12 @@ pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
         .ask_node(request::Acknowledge {
             id: Some(id.clone()),
         })
-        .on_failure(|state, failure| match failure.is_passing() {
-            true => Ok(acknowledge_later(state, room, id)),
-            false => Err(failure.why),
+        .on_failure(|state, failure| {
+            if failure.is_passing() {
+                Ok(acknowledge_later(state, room, id))
+            } else {
+                Err(failure.why)
+            }
         })
         .then(|state, answer| {
             state.show_flash("acknowledged");

@@ -52,10 +52,13 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) -> Option<Position> 
     draw_lines(lines.collect::<Vec<_>>(), area, buffer);
     if composer.is_empty() && composer.purpose == Purpose::New {
         let here = match state.room() {
-            Some(_) if state.shows_archived_room() => match state.may_moderate() {
-                true => "archived: /room unarchive brings it back",
-                false => "archived: you can read, but not write",
-            },
+            Some(_) if state.shows_archived_room() => {
+                if state.may_moderate() {
+                    "archived: /room unarchive brings it back"
+                } else {
+                    "archived: you can read, but not write"
+                }
+            }
             Some(_) if state.attached().is_some() => "add a text, or just send",
             Some(_) if state.thread.is_some() => "reply in this thread",
             Some(_) => WRITE_HERE,

@@ -102,12 +102,12 @@ fn title(state: &State) -> String {
 }
 
 fn instructions(setup: &FactorSetup, has_picture: bool, has_colour: bool) -> String {
-    let how = match has_picture {
-        true => "Scan this with an authenticator app, or give it this key:",
-        false if has_colour => {
-            "A larger window shows a QR code. Or give an authenticator app this key:"
-        }
-        false => "Give an authenticator app this key:",
+    let how = if has_picture {
+        "Scan this with an authenticator app, or give it this key:"
+    } else if has_colour {
+        "A larger window shows a QR code. Or give an authenticator app this key:"
+    } else {
+        "Give an authenticator app this key:"
     };
     let key = &setup.key;
     let codes = setup.recovery_codes.join("  ");

@@ -51,9 +51,10 @@ pub(super) fn draw_attached(state: &State, area: Rect, buffer: &mut Buffer) {
         let name_cells = cells.saturating_sub(width(&details)).max(cells / 2);
         let name = truncate(&format!("{FILE_SIGN}{name}"), name_cells);
         let details = pad(&details, cells.saturating_sub(width(&name)));
-        let style = match has_failed {
-            true => theme.wrong(),
-            false => theme.quiet(),
+        let style = if has_failed {
+            theme.wrong()
+        } else {
+            theme.quiet()
         };
         Line::from(vec![
             Span::styled(name, theme.strong()),
@@ -82,9 +83,10 @@ pub(super) fn draw_viewer(state: &State, viewer: &Viewer, buffer: &mut Buffer) {
         1 => String::new(),
         count => format!(" · {} of {count}, ←/→", viewer.at + 1),
     };
-    let saves = match state.ssh.is_in_use {
-        true => String::new(),
-        false => format!(" · {} saves", key_of(state, FeatureAction::Save)),
+    let saves = if state.ssh.is_in_use {
+        String::new()
+    } else {
+        format!(" · {} saves", key_of(state, FeatureAction::Save))
     };
     let closes = key_hint(state, Action::Choice(ListAction::Leave), "closes");
     let details = file_rows::details(link);

@@ -100,9 +100,10 @@ pub(crate) fn page_rows(state: &State) -> usize {
 }
 
 fn area(screen: Rect) -> Rect {
-    let width = match screen.width > WIDE_COLUMNS {
-        true => WIDE_COLUMNS,
-        false => screen.width.min(COLUMNS),
+    let width = if screen.width > WIDE_COLUMNS {
+        WIDE_COLUMNS
+    } else {
+        screen.width.min(COLUMNS)
     };
     let height = screen.height.saturating_sub(2).max(screen.height.min(3));
     screen.centered(Constraint::Length(width), Constraint::Length(height))
@@ -289,9 +290,10 @@ fn entry(
     cells: usize,
 ) -> Vec<Line<'static>> {
     let label = label.trim_end();
-    let label_cells = match cells < BESIDE_FROM_CELLS {
-        true => 1,
-        false => cells / CELLS_PER_LABEL_CELL,
+    let label_cells = if cells < BESIDE_FROM_CELLS {
+        1
+    } else {
+        cells / CELLS_PER_LABEL_CELL
     };
     let gap = if help.is_empty() || name.is_empty() {
         ""

@@ -79,9 +79,12 @@ impl QrPicture {
 
     /// Draws the code in black on white, because some cameras do not read inverted ones.
     pub(super) fn draw(&self, left: u16, top: u16, buffer: &mut Buffer) {
-        let colour = |x: i32, y: i32| match self.0.get_module(x - MARGIN, y - MARGIN) {
-            true => Color::Black,
-            false => Color::White,
+        let colour = |x: i32, y: i32| {
+            if self.0.get_module(x - MARGIN, y - MARGIN) {
+                Color::Black
+            } else {
+                Color::White
+            }
         };
         for (row, y) in (top..).zip((0..self.side()).step_by(2)) {
             for (column, x) in (left..).zip(0..self.side()) {

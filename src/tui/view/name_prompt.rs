@@ -39,9 +39,10 @@ pub fn draw(
         Some(_) => ("your name", "joins", "cancels"),
         None => ("your name", "joins", "quits"),
     };
-    let style = match is_suggestion {
-        true => state.theme.chosen(),
-        false => state.theme.plain(),
+    let style = if is_suggestion {
+        state.theme.chosen()
+    } else {
+        state.theme.plain()
     };
     draw_prompt(
         state,

@@ -38,9 +38,10 @@ pub(super) fn draw_list(state: &State, links: &LinkList, buffer: &mut Buffer) ->
             }
         };
         let rest = pad(&rest, cells.saturating_sub(width(&name)));
-        let (sign, style) = match at == links.list.at {
-            true => ("▸ ", theme.chosen()),
-            false => ("  ", theme.plain()),
+        let (sign, style) = if at == links.list.at {
+            ("▸ ", theme.chosen())
+        } else {
+            ("  ", theme.plain())
         };
         let spans = [
             Span::raw(sign),
@@ -54,9 +55,10 @@ pub(super) fn draw_list(state: &State, links: &LinkList, buffer: &mut Buffer) ->
 
 /// A host that does not fit loses its start, because its end tells who owns it.
 fn end_of_host(host: &str, cells: usize) -> String {
-    match host.len() > cells {
-        true => format!("…{}", &host[host.len() - cells.saturating_sub(1)..]),
-        false => host.to_owned(),
+    if host.len() > cells {
+        format!("…{}", &host[host.len() - cells.saturating_sub(1)..])
+    } else {
+        host.to_owned()
     }
 }
 
@@ -67,13 +69,14 @@ pub(super) fn draw_text(state: &State, view: &TextView, buffer: &mut Buffer) {
     Clear.render(whole, buffer);
     let height = text_view_rows(state);
     let count = view.row_count();
-    let mut hints = match view.top > 0 || count > height {
-        true => format!(
+    let mut hints = if view.top > 0 || count > height {
+        format!(
             " · {}–{} of {count}",
             view.top + 1,
             count.min(view.top + height)
-        ),
-        false => String::new(),
+        )
+    } else {
+        String::new()
     };
     hints += &key_hint(state, Action::Choice(ListAction::Leave), "closes");
     let title = files::saving(state).unwrap_or_else(|| view.title.clone());

@@ -32,9 +32,10 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
         return;
     };
     let cells = usize::from(inner.width);
-    let heading = match state.has_node() {
-        true => truncate(&format!(" {}", count(state, room)), cells),
-        false => " people".to_owned(),
+    let heading = if state.has_node() {
+        truncate(&format!(" {}", count(state, room)), cells)
+    } else {
+        " people".to_owned()
     };
     let heading = Line::from(Span::styled(heading, state.theme.quiet()));
     let people = members::listed(state, room);
@@ -51,9 +52,10 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
         .map(|user| row(state, user, cells));
     let more = total.max(people.len()).saturating_sub(in_sight);
     let rest = (more > 0 || room.details.lacks_members).then(|| {
-        let text = match room.details.lacks_members {
-            true => truncate(" many more", cells),
-            false => truncate(&format!(" +{more} more"), cells),
+        let text = if room.details.lacks_members {
+            truncate(" many more", cells)
+        } else {
+            truncate(&format!(" +{more} more"), cells)
         };
         Line::from(Span::styled(text, state.theme.quiet()))
     });

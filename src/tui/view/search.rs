@@ -75,9 +75,10 @@ fn result_count(state: &State) -> String {
         (Phase::Idle | Phase::Failed(_), _) | (_, 0) => String::new(),
         (Phase::Done, count) => {
             let more = if search.more { " and more" } else { "" };
-            match search.by_prefix {
-                true => format!(" no exact match; {count}{more} found with *{partial} "),
-                false => format!(" {count}{more} found{partial} "),
+            if search.by_prefix {
+                format!(" no exact match; {count}{more} found with *{partial} ")
+            } else {
+                format!(" {count}{more} found{partial} ")
             }
         }
     }

@@ -22,9 +22,10 @@ pub(crate) fn check(state: &State, text: &str) -> Result<(), String> {
     if state.files.edited != Some(place(state)) {
         return Err("the room or message that you were writing in is gone".to_owned());
     }
-    match text.trim_end().chars().count() > CHARS_MAX {
-        true => Err(format!("the text has more than {CHARS_MAX} characters")),
-        false => Ok(()),
+    if text.trim_end().chars().count() > CHARS_MAX {
+        Err(format!("the text has more than {CHARS_MAX} characters"))
+    } else {
+        Ok(())
     }
 }
 

@@ -156,9 +156,10 @@ pub(crate) fn send_uploaded(state: &mut State) -> Vec<Effect> {
         {
             continue;
         }
-        match own.uid.as_ref() == Some(&me.uid) {
-            true => effects.extend(own.send_effect(&mut state.files, state.now)),
-            false => own.failed = Some("you are another user now".to_owned()),
+        if own.uid.as_ref() == Some(&me.uid) {
+            effects.extend(own.send_effect(&mut state.files, state.now));
+        } else {
+            own.failed = Some("you are another user now".to_owned());
         }
         has_failed |= own.failed.is_some();
     }

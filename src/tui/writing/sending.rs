@@ -41,9 +41,10 @@ pub fn send(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outco
 /// Returns the messages that a text becomes.
 pub(crate) fn split(text: &str) -> Result<Vec<Text>, String> {
     let parts = messages(text);
-    match (1..=PARTS_MAX).contains(&parts.len()) {
-        true => Ok(parts),
-        false => Ok(vec![parse(text)?]),
+    if (1..=PARTS_MAX).contains(&parts.len()) {
+        Ok(parts)
+    } else {
+        Ok(vec![parse(text)?])
     }
 }
 

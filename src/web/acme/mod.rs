@@ -266,9 +266,10 @@ impl Acme {
                 self.store(interrupted)
                     .map_err(|error| harmless(error.into()))?;
                 let issued = order::finalize(&mut order).await.map_err(|error| {
-                    match error.is_refusal() {
-                        true => harmless(error),
-                        false => (error, Loss::Certificate),
+                    if error.is_refusal() {
+                        harmless(error)
+                    } else {
+                        (error, Loss::Certificate)
                     }
                 })?;
                 let text = serde_json::to_string(&issued).expect("plain data always becomes JSON");
@@ -311,11 +312,10 @@ impl Acme {
             renews_at.map_err(|why| format!("the new certificate cannot be used: {why}"))?;
         folder::write(&self.folder.certificate, pem)
             .map_err(|error| format!("{error}, so a restart loses the new certificate"))?;
-        match now() < renews_at + CLOCK_TOLERANCE_S {
-            true => Ok(()),
-            false => {
-                Err("the new certificate seems old already; check this machine's clock".to_owned())
-            }
+        if now() < renews_at + CLOCK_TOLERANCE_S {
+            Ok(())
+        } else {
+            Err("the new certificate seems old already; check this machine's clock".to_owned())
         }
     }
 
@@ -339,9 +339,10 @@ impl Acme {
             );
             return;
         };
-        let sooner = match pause.can_be_ended(now) {
-            true => format!("; {} tries at once", hangup_command(std::process::id())),
-            false => ", as the certificate authority asks".to_owned(),
+        let sooner = if pause.can_be_ended(now) {
+            format!("; {} tries at once", hangup_command(std::process::id()))
+        } else {
+            ", as the certificate authority asks".to_owned()
         };
         let minutes = ((next + 30) / 60).max(1);
         tracing::error!("{failure}. The next try is in {minutes} min{sooner}");

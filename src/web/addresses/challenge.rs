@@ -61,9 +61,10 @@ fn configured(app: &App, caller: &Caller) -> Vec<String> {
         && caller.address_source == AddressSource::Connection
         && caller.asks_for_localhost;
     let listen = app.addresses.listen;
-    let socket = match listen.ip().is_unspecified() {
-        true => SocketAddr::from((Ipv4Addr::LOCALHOST, listen.port())),
-        false => listen,
+    let socket = if listen.ip().is_unspecified() {
+        SocketAddr::from((Ipv4Addr::LOCALHOST, listen.port()))
+    } else {
+        listen
     };
     if is_local && public.is_none() && socket.ip().is_loopback() {
         let scheme = if app.tls.is_some() { "https" } else { "http" };

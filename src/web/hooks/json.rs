@@ -50,9 +50,12 @@ impl Usage {
 
 /// Parses JSON. A string may contain a raw line feed or tab, as in the bodies that shell scripts put together.
 pub(super) fn parse(text: &str, limits: Limits) -> Result<Parsed, serde_json::Error> {
-    parse_strictly(text, limits).or_else(|error| match text.len() <= REPAIRED_BYTES_MAX {
-        true => parse_strictly(&with_escaped_controls(text), limits),
-        false => Err(error),
+    parse_strictly(text, limits).or_else(|error| {
+        if text.len() <= REPAIRED_BYTES_MAX {
+            parse_strictly(&with_escaped_controls(text), limits)
+        } else {
+            Err(error)
+        }
     })
 }
 

@@ -65,9 +65,10 @@ pub async fn receive(
     headers: HeaderMap,
     body: Body,
 ) -> Response<Body> {
-    let markup = match uri.path().starts_with("/hooks/") {
-        true => Markup::Mattermost,
-        false => Markup::Slack,
+    let markup = if uri.path().starts_with("/hooks/") {
+        Markup::Mattermost
+    } else {
+        Markup::Slack
     };
     let delivered = async {
         // The token is checked before a large body is read, so that only a hook's own senders can use up the budget.

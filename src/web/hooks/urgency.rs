@@ -110,9 +110,10 @@ impl Paged {
 
     /// Returns the text below a line that names them.
     pub(super) fn before(&self, text: &str) -> String {
-        let whole = match self.names.is_empty() {
-            true => text.to_owned(),
-            false => format!("@{}\n{text}", self.names.join(" @")),
+        let whole = if self.names.is_empty() {
+            text.to_owned()
+        } else {
+            format!("@{}\n{text}", self.names.join(" @"))
         };
         match whole.chars().nth(TEXT_CHARS_MAX) {
             Some(_) => whole

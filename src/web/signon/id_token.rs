@@ -84,9 +84,10 @@ fn decode(token: &str, keys: &KeySet, expected: &Expected<'_>) -> Result<ClaimSe
     validation.validate_nbf = true;
     validation.set_required_spec_claims(&["iss", "sub", "aud", "exp"]);
     validation.set_audience(&[expected.client_id]);
-    match expected.issuer == GOOGLE[0] {
-        true => validation.set_issuer(&GOOGLE),
-        false => validation.set_issuer(&[expected.issuer]),
+    if expected.issuer == GOOGLE[0] {
+        validation.set_issuer(&GOOGLE);
+    } else {
+        validation.set_issuer(&[expected.issuer]);
     }
     for key in keys.candidates(&header) {
         match jsonwebtoken::decode::<ClaimSet>(token, key, &validation) {
@@ -95,9 +96,10 @@ fn decode(token: &str, keys: &KeySet, expected: &Expected<'_>) -> Result<ClaimSe
             Err(error) => return Err(explain(&error)),
         }
     }
-    match header.kid.is_some_and(|id| keys.has(&id)) {
-        true => Err(BadToken::Signature),
-        false => Err(BadToken::UnknownKey),
+    if header.kid.is_some_and(|id| keys.has(&id)) {
+        Err(BadToken::Signature)
+    } else {
+        Err(BadToken::UnknownKey)
     }
 }
 

@@ -50,9 +50,10 @@ impl RequestCounts {
             return true;
         }
         let count = self.by_network.entry(network).or_default();
-        let max = match self.total < BUSY_FROM {
-            true => PER_NETWORK_MAX,
-            false => PER_NETWORK_BUSY_MAX,
+        let max = if self.total < BUSY_FROM {
+            PER_NETWORK_MAX
+        } else {
+            PER_NETWORK_BUSY_MAX
         };
         if *count >= max {
             return false;

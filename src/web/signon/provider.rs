@@ -413,9 +413,10 @@ fn read_json<T: DeserializeOwned>(url: &Url, answer: &Response<Bytes>) -> Result
     serde_json::from_slice(answer.body()).map_err(|error| {
         // Other errors of the parser may quote a token.
         let text = error.to_string();
-        let what = match text.starts_with("missing field") {
-            true => text.split(" at line").next().unwrap_or_default(),
-            false => "not the JSON of OpenID Connect",
+        let what = if text.starts_with("missing field") {
+            text.split(" at line").next().unwrap_or_default()
+        } else {
+            "not the JSON of OpenID Connect"
         };
         Failure::unavailable(format!("the answer of {url} is not valid: {what}"))
     })

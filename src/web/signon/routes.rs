@@ -152,14 +152,15 @@ async fn finish(
     let (id, person) = match visit.signon.cookies.open(visit.scheme, &headers, now()) {
         Some((id, Stage::Admitted(person))) => (id, person),
         Some((_, Stage::Failed(failure))) => {
-            let cookie = match failure.is_of_account {
-                true => visit.signon.cookies.seal(
+            let cookie = if failure.is_of_account {
+                visit.signon.cookies.seal(
                     visit.scheme,
                     &Stage::Refused(Prompt::SelectAccount),
                     random()?,
                     now(),
-                ),
-                false => visit.scheme.clear_cookie(),
+                )
+            } else {
+                visit.scheme.clear_cookie()
             };
             return Ok((
                 [(header::SET_COOKIE, cookie)],

@@ -49,9 +49,10 @@ pub(super) async fn history(call: &Call) -> Result<Value, ApiError> {
     for _ in 0..PAGES_MAX {
         let request = request::History {
             room: channel.room.clone(),
-            range: match goes_forward {
-                true => HistoryRange::After(reached.unwrap_or(range.oldest)),
-                false => reached.map_or(HistoryRange::Newest, HistoryRange::Before),
+            range: if goes_forward {
+                HistoryRange::After(reached.unwrap_or(range.oldest))
+            } else {
+                reached.map_or(HistoryRange::Newest, HistoryRange::Before)
             },
             limit: Some(HISTORY_MAX),
         };

@@ -46,13 +46,16 @@ pub(super) async fn info(call: &Call) -> Result<Value, ApiError> {
 
 pub(super) fn of_message(bot: &Bot, message: &Message) -> Vec<Value> {
     let links = links(message);
-    let id = |link: &FileLink| match message.uid == *bot.uid() && links.len() == 1 {
-        true => UploadId {
-            nonce: message.nonce.to_string(),
-            name: link.name.clone(),
+    let id = |link: &FileLink| {
+        if message.uid == *bot.uid() && links.len() == 1 {
+            UploadId {
+                nonce: message.nonce.to_string(),
+                name: link.name.clone(),
+            }
+            .encode()
+        } else {
+            format!("F{}", ids::to_hex(&String::from(link.key.clone())))
         }
-        .encode(),
-        false => format!("F{}", ids::to_hex(&String::from(link.key.clone()))),
     };
     links
         .iter()

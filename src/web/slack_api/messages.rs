@@ -76,10 +76,10 @@ impl<'a> MessageView<'a> {
         let text = message.text.as_deref().unwrap_or_default();
         let was_converted =
             message.nonce.as_str().starts_with(NONCE_PREFIX) || is_hook_nonce(&message.nonce);
-        match message.uid == *self.bot.uid() || (was_converted && self.people.is_app(&message.uid))
-        {
-            true => from_markdown(text, self),
-            false => as_typed(text, self),
+        if message.uid == *self.bot.uid() || (was_converted && self.people.is_app(&message.uid)) {
+            from_markdown(text, self)
+        } else {
+            as_typed(text, self)
         }
     }
 }

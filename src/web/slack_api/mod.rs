@@ -181,9 +181,10 @@ async fn run(
         Presence::Hidden,
     )
     .await?;
-    let scopes = match bot.may_read {
-        true => format!("{SENDING_SCOPES},{READING_SCOPES}"),
-        false => SENDING_SCOPES.to_owned(),
+    let scopes = if bot.may_read {
+        format!("{SENDING_SCOPES},{READING_SCOPES}")
+    } else {
+        SENDING_SCOPES.to_owned()
     };
     let call = Call {
         bot,

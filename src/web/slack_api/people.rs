@@ -103,16 +103,15 @@ pub(super) async fn bot_info(call: &Call) -> Result<Value, ApiError> {
         .text("bot")
         .unwrap_or_else(|| ids::bot(bot.uid()));
     let uid = ids::parse_user(&asked, &['B']).ok_or_else(unknown)?;
-    let name = match uid == *bot.uid() {
-        true => bot.name().to_owned(),
-        false => {
-            People::find(bot, [format!("={uid}")])
-                .await?
-                .apps
-                .pop()
-                .ok_or_else(unknown)?
-                .name
-        }
+    let name = if uid == *bot.uid() {
+        bot.name().to_owned()
+    } else {
+        People::find(bot, [format!("={uid}")])
+            .await?
+            .apps
+            .pop()
+            .ok_or_else(unknown)?
+            .name
     };
     Ok(json!({"bot": {
         "id": asked,

@@ -88,9 +88,10 @@ impl Bindings {
             }
         }
         differences.extend(missing.iter().map(|frame| format!("missing    {frame}")));
-        match differences.is_empty() {
-            true => Ok(()),
-            false => Err(format!("{}\n{}", step.place, differences.join("\n"))),
+        if differences.is_empty() {
+            Ok(())
+        } else {
+            Err(format!("{}\n{}", step.place, differences.join("\n")))
         }
     }
 

@@ -101,9 +101,10 @@ pub async fn inject(world: &mut Cluster, fault: Fault) -> Result<()> {
     };
     let reachable = reachable.with_context(|| format!("the fault {}", fault.name()))?;
     let healed = Instant::now();
-    let caught_up = match world.servers.is_empty() {
-        true => None,
-        false => wait_caught_up(world, fault).await?,
+    let caught_up = if world.servers.is_empty() {
+        None
+    } else {
+        wait_caught_up(world, fault).await?
     };
     world.faults.push(InjectedFault {
         fault,

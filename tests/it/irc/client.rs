@@ -83,9 +83,10 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Irc<S> {
 }
 
 pub fn without_tags(line: &str) -> &str {
-    match line.starts_with('@') {
-        true => line.split_once(' ').unwrap().1,
-        false => line,
+    if line.starts_with('@') {
+        line.split_once(' ').unwrap().1
+    } else {
+        line
     }
 }
 

@@ -50,9 +50,10 @@ impl Export {
     pub fn with(mut self, listing: &str, entry: Value, messages: Value) -> Export {
         let id = entry["id"].as_str().unwrap().to_owned();
         let post = |(at, message): (usize, &Value)| {
-            let mut post = match message.is_array() {
-                true => json!({"user": message[0], "text": message[1]}),
-                false => message.clone(),
+            let mut post = if message.is_array() {
+                json!({"user": message[0], "text": message[1]})
+            } else {
+                message.clone()
             };
             post["ts"] = json!(format!("{}.000100", 1_700_000_000 + at * 10));
             post

@@ -91,12 +91,13 @@ fn encode(prefix: &str, key: &[u8]) -> String {
     for byte in key {
         bits += &format!("{byte:08b}");
     }
-    let sum = bits
-        .chars()
-        .fold(0_u16, |sum, bit| match (sum >= 0x8000) != (bit == '1') {
-            true => (sum << 1) ^ 0x1021,
-            false => sum << 1,
-        });
+    let sum = bits.chars().fold(0_u16, |sum, bit| {
+        if (sum >= 0x8000) != (bit == '1') {
+            (sum << 1) ^ 0x1021
+        } else {
+            sum << 1
+        }
+    });
     bits += &format!("{:016b}0000", sum.swap_bytes());
     let digit = |at: usize| usize::from_str_radix(&bits[at * 5..][..5], 2).unwrap();
     (0..bits.len() / 5)

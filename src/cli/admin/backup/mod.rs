@@ -43,12 +43,11 @@ const NEEDS_SAME_SECRET: &str = "this backup does not contain the chat's secret.
 pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), ExitError> {
     let piped = options.stdout.then(PipedBackup::for_stdout).transpose()?;
     let data = operator_folder(args.data.as_ref())?;
-    let secret = match args.without_secret {
-        true => {
-            print_notice(PROGRAM, NEEDS_SAME_SECRET);
-            None
-        }
-        false => Some(find_secret(&data, args.secret_file.as_deref())?),
+    let secret = if args.without_secret {
+        print_notice(PROGRAM, NEEDS_SAME_SECRET);
+        None
+    } else {
+        Some(find_secret(&data, args.secret_file.as_deref())?)
     };
     // A script that keeps the newest backups would otherwise replace the real ones with empty ones.
     if provenance::is_new(&data)

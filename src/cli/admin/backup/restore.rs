@@ -103,13 +103,14 @@ fn reject_folder(path: &Path) -> Result<(), ExitError> {
             .iter()
             .filter_map(|(file, _)| file.file_name()?.to_str()),
     );
-    Err(failure(match names.is_empty() {
-        true => format!("{} is a folder, and has no backup", path.display()),
-        false => format!(
+    Err(failure(if names.is_empty() {
+        format!("{} is a folder, and has no backup", path.display())
+    } else {
+        format!(
             "{} is a folder; name one of its backups: {}",
             path.display(),
             names.join(", ")
-        ),
+        )
     }))
 }
 

@@ -102,12 +102,13 @@ fn check_own_name(name: &HostName, export: &Export) -> Result<(), ExitError> {
 }
 
 fn read_export(file: &Path) -> Result<Export, ExitError> {
-    let reader: Box<dyn Read> = match file == Path::new("-") {
-        true => Box::new(std::io::stdin()),
-        false => Box::new(
+    let reader: Box<dyn Read> = if file == Path::new("-") {
+        Box::new(std::io::stdin())
+    } else {
+        Box::new(
             std::fs::File::open(file)
                 .map_err(|error| failure(format!("{}: {error}", file.display())))?,
-        ),
+        )
     };
     let mut bytes = Vec::new();
     reader

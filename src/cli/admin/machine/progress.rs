@@ -131,9 +131,10 @@ pub(super) async fn print_what_is_left(settings: &Settings) -> Result<(), ExitEr
         );
     }
     let lacks_own_record = web("own-name").filter(|_| addresses.is_empty());
-    let target = match addresses.is_empty() {
-        true => "this machine's public address".to_owned(),
-        false => Vec::from_iter(addresses).join(" and "),
+    let target = if addresses.is_empty() {
+        "this machine's public address".to_owned()
+    } else {
+        Vec::from_iter(addresses).join(" and ")
     };
     let ports = |all: &[(Option<&str>, Option<&str>)]| {
         let used = all.iter().filter_map(|(set, usual)| set.or(*usual));

@@ -121,9 +121,10 @@ async fn run_with(
 ) -> Result<(), ExitError> {
     let mut node = ControlClient::connect(shell.data.as_ref()).await?;
     let answer = node.control(request).await?;
-    match shell.json {
-        true => print_output(&(serde_json::to_string(&answer).map_err(failure)? + "\n")).map(drop),
-        false => print_lines(&lines(answer)),
+    if shell.json {
+        print_output(&(serde_json::to_string(&answer).map_err(failure)? + "\n")).map(drop)
+    } else {
+        print_lines(&lines(answer))
     }
 }
 

@@ -37,9 +37,10 @@ pub(crate) async fn room(args: &RoomArgs) -> Result<(), ExitError> {
     let answer = ask(&args.shell, request).await?;
     let is_undone = answer.needs_confirmation();
     show(&args.shell, answer, "")?;
-    match is_undone {
-        true => Err(failure("the room is not archived: add --yes to stop them")),
-        false => Ok(()),
+    if is_undone {
+        Err(failure("the room is not archived: add --yes to stop them"))
+    } else {
+        Ok(())
     }
 }
 

@@ -53,9 +53,10 @@ pub(crate) async fn print_owner_link(shell: &Shell) -> Result<(), ExitError> {
     let ControlAnswer::Ticket { ticket } = node.control(&ControlRequest::OwnerLink).await? else {
         return Err(failure(OLDER_NODE));
     };
-    match shell.json {
-        true => print(&ServerFrame::Account(AccountAnswer::Ticket(ticket)).encode()),
-        false => print(owner_link_text(&ticket, name(&mut node).await.as_deref()).as_bytes()),
+    if shell.json {
+        print(&ServerFrame::Account(AccountAnswer::Ticket(ticket)).encode());
+    } else {
+        print(owner_link_text(&ticket, name(&mut node).await.as_deref()).as_bytes());
     }
     Ok(())
 }

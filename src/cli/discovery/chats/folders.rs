@@ -95,14 +95,15 @@ fn choose(
         chats.position(server)
     });
     let hash = blake3::hash(addresses.first().map_or("", String::as_str).as_bytes());
-    match chats.0.iter().all(|chat| chat.folders.is_empty()) {
-        true => with_folder(chats, found, addresses, FIRST_FOLDER),
-        false => with_folder(
+    if chats.0.iter().all(|chat| chat.folders.is_empty()) {
+        with_folder(chats, found, addresses, FIRST_FOLDER)
+    } else {
+        with_folder(
             chats,
             found,
             addresses,
             &format!("chats/{}", &hash.to_hex()[..12]),
-        ),
+        )
     }
 }
 

@@ -18,9 +18,10 @@ pub(super) fn read(state: &Path) -> KnownChats {
     let mut chats = KnownChats::default();
     for (place, folder) in pairs(&text("chats/index")) {
         let chat = with_folder(&mut chats, folder);
-        match is_key(place) {
-            true => chat.key = Some(place.to_owned()),
-            false => chat.addresses.push(place.to_owned()),
+        if is_key(place) {
+            chat.key = Some(place.to_owned());
+        } else {
+            chat.addresses.push(place.to_owned());
         }
     }
     for line in text("chats/names").lines() {

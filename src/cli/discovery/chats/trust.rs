@@ -52,10 +52,11 @@ pub(crate) fn reset(address: &str) -> Result<(), ExitError> {
         }
         Ok(was_known)
     });
-    match was_known.map_err(failure)? {
-        true => Ok(()),
-        false => Err(failure(format!(
+    if was_known.map_err(failure)? {
+        Ok(())
+    } else {
+        Err(failure(format!(
             "nothing is remembered about {address}; `chat login` lists the known chats"
-        ))),
+        )))
     }
 }

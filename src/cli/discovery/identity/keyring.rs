@@ -289,14 +289,13 @@ impl SavedIdentity {
     /// Says once why the last server was not given the saved token.
     pub(crate) fn take_withheld_notice(&self) -> Option<String> {
         let Server { address, keys } = lock(&self.held).withheld_from.take()?;
-        Some(match keys.is_empty() {
-            true => format!(
+        Some(if keys.is_empty() {
+            format!(
                 "your saved sign-in was not sent to {address}, which cannot prove that it is the same chat. A bridge proves \
                  its --public-url, from version 0.5.0 on"
-            ),
-            false => {
-                format!("your saved sign-in is for another chat, so it was not sent to {address}")
-            }
+            )
+        } else {
+            format!("your saved sign-in is for another chat, so it was not sent to {address}")
         })
     }
 }

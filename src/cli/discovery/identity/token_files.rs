@@ -52,9 +52,10 @@ pub(super) fn of_user(state: &Path, name: &UserName) -> Vec<TokenFile> {
     let own = all(state, |file| {
         file.to_lowercase() == name.as_str().to_lowercase()
     });
-    match own.is_empty() {
-        true => all(state, |file| file == name.key().as_str()),
-        false => own,
+    if own.is_empty() {
+        all(state, |file| file == name.key().as_str())
+    } else {
+        own
     }
 }
 

@@ -30,9 +30,10 @@ pub(crate) async fn run(args: &GetArgs) -> Result<(), ExitError> {
     if to_output {
         return fetch(&servers, &args.link, &progress, &mut io::stdout()).await;
     }
-    let name = match args.output.is_none() && args.link.name.has_gap() {
-        true => servers.whole_name(&args.link).await.map_err(failure)?,
-        false => args.link.name.clone(),
+    let name = if args.output.is_none() && args.link.name.has_gap() {
+        servers.whole_name(&args.link).await.map_err(failure)?
+    } else {
+        args.link.name.clone()
     };
     let own_name = PathBuf::from(name.as_str());
     let path = args.output.as_ref().unwrap_or(&own_name);

@@ -54,9 +54,10 @@ pub(in crate::cli::scripts) fn open_all(
         let wanted = named
             .filter(|_| inputs == 0 || is_input(path))
             .unwrap_or_else(own);
-        let opened = match is_input(path) {
-            true => spool(io::stdin().lock()),
-            false => open(path),
+        let opened = if is_input(path) {
+            spool(io::stdin().lock())
+        } else {
+            open(path)
         };
         let (file, size) =
             opened.map_err(|error| failure(format!("{}: {error}", path.display())))?;
@@ -74,9 +75,10 @@ fn open(path: &Path) -> io::Result<(File, u64)> {
     let file = File::open(path)?;
     let metadata = file.metadata()?;
     // The files in /proc claim to be empty.
-    match metadata.is_file() && metadata.len() > 0 {
-        true => Ok((file, metadata.len())),
-        false => spool(file),
+    if metadata.is_file() && metadata.len() > 0 {
+        Ok((file, metadata.len()))
+    } else {
+        spool(file)
     }
 }
 

@@ -244,9 +244,10 @@ impl Translator {
             return;
         }
         if self.has(Capability::MessageTags) {
-            let target = match self.rooms[at].id.is_direct() && !is_own {
-                true => self.nick().to_owned(),
-                false => self.rooms[at].target(),
+            let target = if self.rooms[at].id.is_direct() && !is_own {
+                self.nick().to_owned()
+            } else {
+                self.rooms[at].target()
             };
             let line = reaction.line(&self.mask_by_name(at, name), &known.id);
             self.out

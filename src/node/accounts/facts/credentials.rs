@@ -121,10 +121,12 @@ impl Accounts {
 
     fn removal(&self, uid: &Uid) -> Option<Occasion> {
         let account = self.get(uid).filter(|account| account.removed)?;
-        Some(match account.has_lapsed {
-            _ if self.erased.contains(uid) => Occasion::Erase,
-            true => Occasion::Lapse,
-            false => Occasion::Ban,
+        Some(if self.erased.contains(uid) {
+            Occasion::Erase
+        } else if account.has_lapsed {
+            Occasion::Lapse
+        } else {
+            Occasion::Ban
         })
     }
 
@@ -204,10 +206,12 @@ impl Accounts {
     }
 
     fn credential_kind_of_app(&self, app: &AppAccount) -> CredentialKind {
-        match app.rooms.iter().any(|room| self.rooms.is_private(room)) {
-            _ if app.read => CredentialKind::ReadingApps,
-            true => CredentialKind::PrivateWebhooks,
-            false => CredentialKind::OpenWebhooks,
+        if app.read {
+            CredentialKind::ReadingApps
+        } else if app.rooms.iter().any(|room| self.rooms.is_private(room)) {
+            CredentialKind::PrivateWebhooks
+        } else {
+            CredentialKind::OpenWebhooks
         }
     }
 }

@@ -115,11 +115,12 @@ impl ImportedPeople {
     }
 
     pub(crate) fn lists_as_private(&self, room: &RoomName) -> bool {
-        match room.is_of_private_room() {
-            true => self.room(room.as_str()).is_some(),
-            false => self.rooms().any(|listed| {
+        if room.is_of_private_room() {
+            self.room(room.as_str()).is_some()
+        } else {
+            self.rooms().any(|listed| {
                 listed.state.room == *room && listed.state.access == ImportedAccess::Private
-            }),
+            })
         }
     }
 

@@ -96,9 +96,10 @@ impl Accounts {
         let users = self.sign_ons.links.keys();
         let over = users.filter(|&uid| is_of_issuer(uid) && !self.is_removed(uid) && is_over(uid));
         let over: Vec<Uid> = over.cloned().collect();
-        match over.is_empty() || self.is_recovering(issuer, now) {
-            true => Vec::new(),
-            false => over,
+        if over.is_empty() || self.is_recovering(issuer, now) {
+            Vec::new()
+        } else {
+            over
         }
     }
 

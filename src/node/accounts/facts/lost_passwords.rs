@@ -169,9 +169,10 @@ impl Accounts {
         if replacement.is_some_and(|replacement| replacement.device != sign_in.at) {
             return Err(NotReplaced::ByOtherDevice);
         }
-        match self.has_undone_replacement(uid, now) {
-            true => Err(NotReplaced::Undone),
-            false => Ok(()),
+        if self.has_undone_replacement(uid, now) {
+            Err(NotReplaced::Undone)
+        } else {
+            Ok(())
         }
     }
 

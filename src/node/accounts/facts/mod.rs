@@ -210,9 +210,10 @@ impl Facts {
     /// Returns the first `limit` facts of [`Facts::missing_from`], in the short form if `held` asks for it.
     pub(super) fn for_peer(&self, held: &VersionVector, limit: usize) -> Vec<Arc<Fact>> {
         let missing = self.missing_from(held).take(limit);
-        match is_short_form(held) {
-            true => missing.map(|fact| self.short_form(fact)).collect(),
-            false => missing.cloned().collect(),
+        if is_short_form(held) {
+            missing.map(|fact| self.short_form(fact)).collect()
+        } else {
+            missing.cloned().collect()
         }
     }
 

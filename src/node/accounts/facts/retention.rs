@@ -61,9 +61,10 @@ impl Retention {
 impl RetentionLimit {
     /// Returns the earliest time at which messages are deleted.
     pub fn begins(&self) -> Ts {
-        match self.at_once {
-            true => Ts(0),
-            false => Ts(self.fact.ts.0 + DELAY_US),
+        if self.at_once {
+            Ts(0)
+        } else {
+            Ts(self.fact.ts.0 + DELAY_US)
         }
     }
 

@@ -327,11 +327,11 @@ impl Accounts {
 
     /// Erasing removes every user, but only an earlier ban keeps the person from getting a new account.
     fn bars_linked_people(&self, uid: &Uid) -> bool {
-        match self.erased.contains(uid) {
-            true => self
-                .get(uid)
-                .is_some_and(|account| account.was_banned_when_erased),
-            false => self.is_banned(uid),
+        if self.erased.contains(uid) {
+            self.get(uid)
+                .is_some_and(|account| account.was_banned_when_erased)
+        } else {
+            self.is_banned(uid)
         }
     }
 

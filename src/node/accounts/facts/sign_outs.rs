@@ -152,9 +152,10 @@ impl Accounts {
         if let Some(account) = self.get(uid) {
             self.check_account(account, sign_in)?;
         }
-        match self.is_guest(uid) && self.access() == Access::Closed && !self.is_kept(uid) {
-            true => Err(SignedOut::Closed),
-            false => Ok(()),
+        if self.is_guest(uid) && self.access() == Access::Closed && !self.is_kept(uid) {
+            Err(SignedOut::Closed)
+        } else {
+            Ok(())
         }
     }
 

@@ -97,9 +97,12 @@ impl Team {
 impl Accounts {
     /// Returns whether an owner's link that the fact `made` has created still works. It ends for good with the next owner.
     pub(super) fn awaits_owner(&self, made: &Fact) -> bool {
-        let is_earlier = |(origin, seq): &(Origin, Seq)| match *origin == made.origin {
-            true => *seq < made.seq,
-            false => made.knew.covers(origin, *seq),
+        let is_earlier = |(origin, seq): &(Origin, Seq)| {
+            if *origin == made.origin {
+                *seq < made.seq
+            } else {
+                made.knew.covers(origin, *seq)
+            }
         };
         self.team.owner_facts.iter().all(is_earlier) && !self.has_owner()
     }

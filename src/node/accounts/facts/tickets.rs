@@ -172,16 +172,13 @@ impl Accounts {
             {
                 return false;
             }
-            match self.is_ended(id, ticket) {
-                true => {
-                    ticket.user().is_none()
-                        && closing.is_none_or(|closing| ticket.made.fact.knew(closing))
-                }
-                false => {
-                    self.bypasses_second_factor(ticket)
-                        || (!self.may_still(ticket)
-                            && ticket.by.as_ref().is_some_and(|by| !self.is_removed(by)))
-                }
+            if self.is_ended(id, ticket) {
+                ticket.user().is_none()
+                    && closing.is_none_or(|closing| ticket.made.fact.knew(closing))
+            } else {
+                self.bypasses_second_factor(ticket)
+                    || (!self.may_still(ticket)
+                        && ticket.by.as_ref().is_some_and(|by| !self.is_removed(by)))
             }
         };
         let mut ids = Vec::from_iter(self.tickets.iter().filter(is_due).map(|(id, _)| id.clone()));

@@ -112,9 +112,10 @@ impl Accounts {
         if pending.has_name_conflict {
             self.assign_all_names();
         }
-        match pending.has_name_conflict || !Arc::ptr_eq(&imported, &self.imported) {
-            true => self.index_all_names(),
-            false => named.iter().for_each(|uid| self.index_names(uid)),
+        if pending.has_name_conflict || !Arc::ptr_eq(&imported, &self.imported) {
+            self.index_all_names();
+        } else {
+            named.iter().for_each(|uid| self.index_names(uid));
         }
     }
 

@@ -257,9 +257,10 @@ impl KnownNodes {
             // link ended over an hour ago or before this node started. In that case, `down_s` is calculated from the
             // saved time `seen`, and can be an hour too high.
             let saved = || u64::try_from((now.0 - seen.0) / 1_000_000).unwrap_or(0);
-            let down_s = match self.named(name).any(KnownNode::is_linked) {
-                true => 0,
-                false => lost(name).unwrap_or_else(saved).max(1),
+            let down_s = if self.named(name).any(KnownNode::is_linked) {
+                0
+            } else {
+                lost(name).unwrap_or_else(saved).max(1)
             };
             UnconfirmedNode {
                 name: name.to_owned(),

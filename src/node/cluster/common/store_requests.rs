@@ -72,11 +72,12 @@ pub async fn store_soft_page(
         gathered.rev = page.rev;
     }
     gathered.more = page.more || !is_taken;
-    let next = match page.more && gathered.rows.len() < GATHERED_ROWS_MAX {
-        true => lock(progress)
+    let next = if page.more && gathered.rows.len() < GATHERED_ROWS_MAX {
+        lock(progress)
             .rows_stored(started.elapsed(), peer, 0, true)
-            .max(Some(gathered.rev)),
-        false => store_gathered(node, progress, started, peer, &mut gathered).await,
+            .max(Some(gathered.rev))
+    } else {
+        store_gathered(node, progress, started, peer, &mut gathered).await
     };
     next.map(|since| PeerFrame::SoftAsk { since })
 }

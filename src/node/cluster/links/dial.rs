@@ -283,9 +283,10 @@ async fn dial(shared: Arc<LinksState>, address: String) {
     ) {
         shared.address_book().set_accepting(&address, false);
     }
-    let stranger = match vain.is_other_cluster() {
-        true => shared.address_book().mark_other_cluster(&address),
-        false => None,
+    let stranger = if vain.is_other_cluster() {
+        shared.address_book().mark_other_cluster(&address)
+    } else {
+        None
     };
     if let Some(new) = stranger {
         if new {

@@ -208,10 +208,12 @@ impl Driver {
     }
 
     fn tick_interval(&self, quiet_from: Moment) -> Duration {
-        match self.peers.is_empty() {
-            _ if self.now() < quiet_from => TICK_INTERVAL,
-            false => QUIET_INTERVAL,
-            true => ticks::IDLE,
+        if self.now() < quiet_from {
+            TICK_INTERVAL
+        } else if self.peers.is_empty() {
+            ticks::IDLE
+        } else {
+            QUIET_INTERVAL
         }
     }
 

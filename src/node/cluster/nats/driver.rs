@@ -231,9 +231,10 @@ impl NatsDriver {
             .peers
             .iter()
             .filter(|(_, peer)| !is_connected || now > peer.pong_at + SILENCE_MAX);
-        let reason = match is_connected {
-            true => "the node does not answer",
-            false => "this node has no connection to NATS",
+        let reason = if is_connected {
+            "the node does not answer"
+        } else {
+            "this node has no connection to NATS"
         };
         for id in silent.map(|(id, _)| *id).collect::<Vec<_>>() {
             self.link_down(id, reason);

@@ -35,9 +35,10 @@ pub fn encode_frames(frames: &[PeerFrame]) -> Result<Vec<u8>, PeerFrameError> {
     for frame in frames {
         packet.extend_from_slice(&frame.encode()?);
     }
-    match packet.len() <= FRAGMENTS_MAX * MESSAGE_BYTES_MAX {
-        true => Ok(packet),
-        false => Err(PeerFrameError::TooLong(packet.len())),
+    if packet.len() <= FRAGMENTS_MAX * MESSAGE_BYTES_MAX {
+        Ok(packet)
+    } else {
+        Err(PeerFrameError::TooLong(packet.len()))
     }
 }
 

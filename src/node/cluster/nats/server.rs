@@ -26,9 +26,10 @@ impl FromStr for NatsServer {
     fn from_str(text: &str) -> Result<NatsServer, &'static str> {
         const EXPECTED: &str = "expected the URL of a NATS server, such as nats://10.0.0.5:4222; \
                                 in a password, write / as %2F and # as %23";
-        let url = match text.contains("://") {
-            true => Url::parse(text),
-            false => Url::parse(&format!("nats://{text}")),
+        let url = if text.contains("://") {
+            Url::parse(text)
+        } else {
+            Url::parse(&format!("nats://{text}"))
         };
         let url = url.map_err(|_| EXPECTED)?;
         if !matches!(url.scheme(), "nats" | "tls") {

@@ -88,13 +88,17 @@ pub fn plan(
                 us: *chance.pick(&[-HOUR_US, -5_000_000, -200_000, 200_000, 5_000_000, DAY_US]),
                 restart: chance.one_in(2),
             },
-            _ => match chance.one_in(2) {
-                false if lasts > LATE_FROM => Fault::LatePeers { node: restored },
-                in_place => Fault::Restore {
-                    node: restored,
-                    in_place,
-                },
-            },
+            _ => {
+                let in_place = chance.one_in(2);
+                if !in_place && lasts > LATE_FROM {
+                    Fault::LatePeers { node: restored }
+                } else {
+                    Fault::Restore {
+                        node: restored,
+                        in_place,
+                    }
+                }
+            }
         };
         planned.push(PlannedFault { at, lasts, fault });
     }

@@ -126,14 +126,18 @@ fn entries(context: &RequestContext) -> Result<Vec<Entry>, Refusal> {
     });
     for (id, name, app) in apps {
         let rooms = app.rooms.into_iter().map(RoomKey::Room);
-        let rooms = rooms.map(|room| match shared.access().may_see(&room, uid) {
-            true => context.room_label(&room),
-            false => "a room that you have left".to_owned(),
+        let rooms = rooms.map(|room| {
+            if shared.access().may_see(&room, uid) {
+                context.room_label(&room)
+            } else {
+                "a room that you have left".to_owned()
+            }
         });
         let rooms = Vec::from_iter(rooms).join(", ");
-        let text = match app.read {
-            true => format!("the app {name}, which reads and writes in {rooms}"),
-            false => format!("the webhook {name}, which writes in {rooms}"),
+        let text = if app.read {
+            format!("the app {name}, which reads and writes in {rooms}")
+        } else {
+            format!("the webhook {name}, which writes in {rooms}")
         };
         entries.push(Entry::new("app", id.as_str(), text, vec![app_ending(&id)]));
     }

@@ -203,11 +203,12 @@ async fn make_full_member(
 
 /// Checks that the user may change who is in a room.
 pub(in crate::dispatch) fn check_internal(shared: &Shared, uid: &Uid) -> Result<(), Refusal> {
-    match shared.access().is_external(uid) {
-        true => Err(forbidden(
+    if shared.access().is_external(uid) {
+        Err(forbidden(
             "an external member cannot add or remove people: ask a team member".to_owned(),
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }
 
@@ -242,13 +243,14 @@ pub(crate) fn check_none(shared: &Shared) -> Result<(), Refusal> {
                 .tickets(now)
                 .any(|(_, ticket)| ticket.external_terms().is_some())
     });
-    match has_some {
-        true => Err(forbidden(
+    if has_some {
+        Err(forbidden(
             "this chat has external members or invitations for them, and they could read everything in an open chat: \
              chat user list --role external and chat invitation list list them"
                 .to_owned(),
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }
 
@@ -275,12 +277,13 @@ pub(crate) fn find_member(
 }
 
 fn check_end_date(shared: &Shared, until: Option<Ts>) -> Result<(), Refusal> {
-    match until.is_some_and(|until| until <= shared.now()) {
-        true => Err(Refusal::new(
+    if until.is_some_and(|until| until <= shared.now()) {
+        Err(Refusal::new(
             ErrorCode::BadFrame,
             "the end date has passed already",
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }
 

@@ -202,9 +202,10 @@ async fn forget_node(
     let health = shared.judge_health();
     let is_known = health.nodes.iter().any(|known| known.name == node)
         || health.bridges.iter().any(|bridge| bridge.name == node);
-    let message = match is_known {
-        true => format!("{node} is still running: stop it first"),
-        false => format!("there is no node or bridge named {node}; `chat machine list` lists them"),
+    let message = if is_known {
+        format!("{node} is still running: stop it first")
+    } else {
+        format!("there is no node or bridge named {node}; `chat machine list` lists them")
     };
     Err(Refusal::new(ErrorCode::BadFrame, message))
 }

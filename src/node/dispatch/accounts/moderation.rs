@@ -47,19 +47,17 @@ pub(in crate::dispatch) fn people_page(
     only_guests: bool,
 ) -> Result<answer::PeoplePage, Refusal> {
     actor.require(Rank::Administrator, "list the people")?;
-    let (all, end) = match only_guests {
-        true => (guests(shared), None),
-        false => {
-            let members = shared.accounts.look(|accounts| {
-                let later = accounts
-                    .members_from(pages::start_after(after.as_deref()))
-                    .filter(|uid| Some(uid.as_str()) > after.as_deref());
-                Vec::from_iter(later.take(PAGE_ITEMS_MAX + 1).cloned())
-            });
-            let end =
-                (members.len() > PAGE_ITEMS_MAX).then(|| members[PAGE_ITEMS_MAX - 1].to_string());
-            (listed_with(shared, &members, |_| true), end)
-        }
+    let (all, end) = if only_guests {
+        (guests(shared), None)
+    } else {
+        let members = shared.accounts.look(|accounts| {
+            let later = accounts
+                .members_from(pages::start_after(after.as_deref()))
+                .filter(|uid| Some(uid.as_str()) > after.as_deref());
+            Vec::from_iter(later.take(PAGE_ITEMS_MAX + 1).cloned())
+        });
+        let end = (members.len() > PAGE_ITEMS_MAX).then(|| members[PAGE_ITEMS_MAX - 1].to_string());
+        (listed_with(shared, &members, |_| true), end)
     };
     let Page { items, next } = pages::page(all, after, |person| person.uid.as_str())
         .ending_at(end, |person| person.uid.as_str());
@@ -104,9 +102,10 @@ fn listed_with(
         uids.dedup();
         uids.retain(|uid| !people.names.is_only_imported(uid));
         let info = |uid: &Uid| {
-            let seen = match people.presence.is_here(uid) {
-                true => now,
-                false => people.names.last_here(uid).unwrap_or(Ts(0)),
+            let seen = if people.presence.is_here(uid) {
+                now
+            } else {
+                people.names.last_here(uid).unwrap_or(Ts(0))
             };
             Some(PersonInfo {
                 app: accounts.is_app(uid),
@@ -145,12 +144,11 @@ pub(crate) async fn set_rank(
 ) -> Result<AccountOutcome, Refusal> {
     let (uid, name) = find_user(shared, user).map_err(|mut unknown| {
         if rank == Rank::Owner && actor.user.is_none() {
-            unknown.message += match shared.accounts.look(Accounts::has_owner) {
-                true => ": `chat user list` lists the names, and `chat invitation create` lets somebody in",
-                false => {
+            unknown.message += if shared.accounts.look(Accounts::has_owner) {
+": `chat user list` lists the names, and `chat invitation create` lets somebody in"
+} else {
                     ": `chat invitation create --owner` prints a link whose first user becomes the owner"
-                }
-            };
+                };
         }
         unknown
     })?;
@@ -200,9 +198,10 @@ pub(crate) fn check_not_removed(
     uid: &Uid,
     name: &UserName,
 ) -> Result<(), Refusal> {
-    match shared.accounts.look(|accounts| accounts.is_removed(uid)) {
-        true => Err(forbidden(format!("{name} is banned from this chat"))),
-        false => Ok(()),
+    if shared.accounts.look(|accounts| accounts.is_removed(uid)) {
+        Err(forbidden(format!("{name} is banned from this chat")))
+    } else {
+        Ok(())
     }
 }
 
@@ -214,9 +213,10 @@ pub(in crate::dispatch) async fn remove(
     why: &str,
 ) -> Result<Banned, Refusal> {
     actor.require(Rank::Administrator, "ban people")?;
-    let (uid, name) = match on {
-        true => find_person(shared, user)?,
-        false => find_user(shared, user)?,
+    let (uid, name) = if on {
+        find_person(shared, user)?
+    } else {
+        find_user(shared, user)?
     };
     let rank = shared.accounts.look(|accounts| accounts.rank(&uid));
     actor.require_above(rank, name.as_str())?;
@@ -233,9 +233,10 @@ pub(in crate::dispatch) async fn remove(
         external_members::check_may_return(shared, &uid, &name).await?;
     }
     shared.check_facts_possible()?;
-    let (mut changes, invitations) = match on {
-        true => removal_endings(shared, Occasion::Ban, &uid),
-        false => Default::default(),
+    let (mut changes, invitations) = if on {
+        removal_endings(shared, Occasion::Ban, &uid)
+    } else {
+        Default::default()
     };
     changes.insert(
         0,
@@ -312,9 +313,10 @@ pub(crate) async fn set_access(
     // The change is made, so its answer must not fail for its length. Those who were named to be kept always fit.
     let keep = guests(shared);
     Ok(
-        match pages::fitting(&keep, SERVER_LINE_BYTES_MAX * 7 / 8) == keep.len() {
-            true => access_answer(shared, keep, nodes),
-            false => AccountOutcome::Done,
+        if pages::fitting(&keep, SERVER_LINE_BYTES_MAX * 7 / 8) == keep.len() {
+            access_answer(shared, keep, nodes)
+        } else {
+            AccountOutcome::Done
         },
     )
 }

@@ -47,9 +47,10 @@ pub(in crate::dispatch) async fn rename(
         }
         shared.rename_guest(&uid, name);
     } else {
-        let by = match is_self {
-            true => Author::Self_ { uid: uid.clone() },
-            false => actor.author(),
+        let by = if is_self {
+            Author::Self_ { uid: uid.clone() }
+        } else {
+            actor.author()
         };
         let kept = ExtensionChange::FormerNameKept { uid: uid.clone() }.into_change();
         let mut changes = vec![Change::Name {

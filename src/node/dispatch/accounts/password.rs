@@ -246,15 +246,12 @@ impl RequestContext {
         let now = self.shared.now();
         let is_random = self.has_random_password();
         if self.is_device_exposed().await? {
-            let message = match is_random {
-                true => {
-                    "choose your password on another device, because others could read this one's earlier \
+            let message = if is_random {
+                "choose your password on another device, because others could read this one's earlier \
                      connections, and may know its token"
-                }
-                false => {
-                    "your current password is needed too, because others could read this device's earlier \
+            } else {
+                "your current password is needed too, because others could read this device's earlier \
                      connections, and may know its token"
-                }
             };
             return Err(Refusal::new(ErrorCode::BadPassword, message));
         }
@@ -320,11 +317,10 @@ impl RequestContext {
                 .find(old.clone(), vec![current.clone()], from)
         };
         if when_queue_has_room(find).await?.is_none() {
-            let message = match self.has_random_password() {
-                true => {
-                    "you use single sign-on and have no password yet: leave the current one out"
-                }
-                false => "that is not your current password",
+            let message = if self.has_random_password() {
+                "you use single sign-on and have no password yet: leave the current one out"
+            } else {
+                "that is not your current password"
             };
             return Err(Refusal::new(ErrorCode::BadPassword, message));
         }

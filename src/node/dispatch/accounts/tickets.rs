@@ -166,12 +166,13 @@ async fn store_ticket(
 }
 
 fn from_one_to(field: &str, value: u32, max: u32) -> Result<u32, Refusal> {
-    match (1..=max).contains(&value) {
-        true => Ok(value),
-        false => Err(Refusal::field(
+    if (1..=max).contains(&value) {
+        Ok(value)
+    } else {
+        Err(Refusal::field(
             field,
             format!("is a number from 1 to {max}"),
-        )),
+        ))
     }
 }
 
@@ -436,9 +437,10 @@ pub(super) fn grant(
                 .map(|room| shared.external_room_change(uid, room, true)),
         );
     }
-    let by = match changes.len() > before {
-        true => Author::Machine,
-        false => Author::Self_ { uid: uid.clone() },
+    let by = if changes.len() > before {
+        Author::Machine
+    } else {
+        Author::Self_ { uid: uid.clone() }
     };
     changes.push(Change::TicketUsed {
         id: id.clone(),

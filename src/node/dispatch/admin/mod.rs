@@ -42,13 +42,14 @@ impl Admin<'_> {
     }
 
     fn require_full_member(&self, doing: &str) -> Result<(), Refusal> {
-        match self
+        if self
             .actor
             .uid()
             .is_some_and(|uid| self.shared.access().is_external(uid))
         {
-            true => self.require_administrator(),
-            false => self.actor.require_password(doing),
+            self.require_administrator()
+        } else {
+            self.actor.require_password(doing)
         }
     }
 

@@ -405,14 +405,17 @@ fn describe_room_access(
     fact: &Fact,
     change: &ExtensionChange,
 ) -> Option<(Decision, Option<Uid>)> {
-    let named = |room: &RoomName| match shared.access().is_private(room) {
-        true => "the room".to_owned(),
-        false => shared.accounts.look(|accounts| {
-            accounts
-                .room_names
-                .name_at(room, Ts(fact.ts.0 - 1))
-                .to_string()
-        }),
+    let named = |room: &RoomName| {
+        if shared.access().is_private(room) {
+            "the room".to_owned()
+        } else {
+            shared.accounts.look(|accounts| {
+                accounts
+                    .room_names
+                    .name_at(room, Ts(fact.ts.0 - 1))
+                    .to_string()
+            })
+        }
     };
     Some(match change.clone() {
         ExtensionChange::RoomRenamed {

@@ -138,9 +138,10 @@ impl EventPage {
                 && let Some(id) = message_of(event)
             {
                 let Some(message) = reader.message(&id)? else {
-                    match self.waits_for(id) {
-                        true => held_up.push(&event.origin),
-                        false => self.since.advance(&event.origin, event.seq),
+                    if self.waits_for(id) {
+                        held_up.push(&event.origin);
+                    } else {
+                        self.since.advance(&event.origin, event.seq);
                     }
                     continue;
                 };

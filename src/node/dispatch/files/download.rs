@@ -70,9 +70,10 @@ pub(super) async fn download(request: &FileRequest, path: &str) -> Result<FileRe
         FileKind::Image(_) if link.key.file.pixels.is_none() => FileKind::Other,
         kind => kind,
     };
-    let how = match kind == FileKind::Other || has("download") {
-        true => "attachment",
-        false => "inline",
+    let how = if kind == FileKind::Other || has("download") {
+        "attachment"
+    } else {
+        "inline"
     };
     let mut response = content(request, file, &etag);
     for (name, value) in HEADERS {

@@ -112,9 +112,10 @@ fn payer(request: &FileRequest, uid: &Uid) -> Payer {
         let is_chosen = accounts.is_app(uid) || accounts.rank(uid) > Rank::Member;
         accounts.is_guest(uid) || (accounts.access() == Access::Open && !is_chosen)
     });
-    match is_anybody {
-        true => Payer::Address(counted_address(request.address())),
-        false => Payer::User(uid.clone()),
+    if is_anybody {
+        Payer::Address(counted_address(request.address()))
+    } else {
+        Payer::User(uid.clone())
     }
 }
 

@@ -117,10 +117,11 @@ fn summary(counter: &Counter<'_>, room: &RoomKey) -> Result<Option<RoomSummary>,
     let is_listed = room_name(room).is_some_and(|name| {
         !shared.access().is_shown_elsewhere(name) && !shared.access().is_archived(name)
     });
-    match is_listed && shared.access().may_see(room, counter.uid) {
-        true => counter
+    if is_listed && shared.access().may_see(room, counter.uid) {
+        counter
             .reader
-            .room_summary(room, || online_count(&shared.people(), room) > 0),
-        false => Ok(None),
+            .room_summary(room, || online_count(&shared.people(), room) > 0)
+    } else {
+        Ok(None)
     }
 }

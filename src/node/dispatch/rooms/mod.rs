@@ -86,12 +86,13 @@ fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomNam
 /// Checks that the client can receive private rooms. A browser cannot if it is connected through an old version of the
 /// web bridge.
 pub(super) fn check_knows_private_rooms(context: &RequestContext) -> Result<(), Refusal> {
-    match context.user.knows_private_rooms {
-        true => Ok(()),
-        false => Err(Refusal::new(
+    if context.user.knows_private_rooms {
+        Ok(())
+    } else {
+        Err(Refusal::new(
             ErrorCode::Unavailable,
             "private rooms need a newer web server (chat-web): upgrade it first",
-        )),
+        ))
     }
 }
 
@@ -128,17 +129,19 @@ fn enter_to_send(
 }
 
 fn enter_within_limit(user: &User, channel: &ChannelKey) -> Result<(), Refusal> {
-    match user.enter_room(channel, SESSION_ROOMS_MAX) {
-        true => Ok(()),
-        false => Err(too_many_rooms()),
+    if user.enter_room(channel, SESSION_ROOMS_MAX) {
+        Ok(())
+    } else {
+        Err(too_many_rooms())
     }
 }
 
 /// Checks that the session can enter one more room, before that room is created.
 pub(super) fn check_can_enter_another(user: &User) -> Result<(), Refusal> {
-    match user.rooms().len() < SESSION_ROOMS_MAX {
-        true => Ok(()),
-        false => Err(too_many_rooms()),
+    if user.rooms().len() < SESSION_ROOMS_MAX {
+        Ok(())
+    } else {
+        Err(too_many_rooms())
     }
 }
 
@@ -266,9 +269,10 @@ async fn check_may_create(context: &RequestContext, name: &RoomName) -> Result<(
     else {
         return Ok(());
     };
-    match context.shared.room_exists(name).await? {
-        true => Ok(()),
-        false => Err(muted),
+    if context.shared.room_exists(name).await? {
+        Ok(())
+    } else {
+        Err(muted)
     }
 }
 

@@ -31,9 +31,10 @@ pub(super) async fn add(
     }
     let adding = async {
         let stored = read(shared, &user.uid, room).await?;
-        match is_asked || !(stored.marks.is_leave_recorded() || room.is_of_conversation()) {
-            true => store_member(shared, &user.uid, room, stored, Some(user.session)).await,
-            false => Ok(()),
+        if is_asked || !(stored.marks.is_leave_recorded() || room.is_of_conversation()) {
+            store_member(shared, &user.uid, room, stored, Some(user.session)).await
+        } else {
+            Ok(())
         }
     };
     if let Err(error) = adding.await {
@@ -60,9 +61,10 @@ pub(super) async fn remove(context: &RequestContext, room: &RoomName) {
         return;
     };
     let added = shared.member_since(room, uid);
-    let is_member = match own.is_off_again() {
-        true => !room.is_of_conversation() && added > Some(marks.dismissed),
-        false => own.has_joined(&marker) || shared.check_facts_possible().is_ok(),
+    let is_member = if own.is_off_again() {
+        !room.is_of_conversation() && added > Some(marks.dismissed)
+    } else {
+        own.has_joined(&marker) || shared.check_facts_possible().is_ok()
     };
     if !is_member {
         return;

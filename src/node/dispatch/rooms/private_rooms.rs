@@ -116,9 +116,10 @@ async fn set_role(
     let shared = &context.shared;
     let own = &context.user.uid;
     let name = private_room(shared, room, own)?;
-    let (uid, user_name) = match on {
-        true => find_person(shared, user)?,
-        false => find_user(shared, user)?,
+    let (uid, user_name) = if on {
+        find_person(shared, user)?
+    } else {
+        find_user(shared, user)?
     };
     // An app's rooms are those of its token. Earlier versions have let people give it a role too, which can still go.
     if shared.accounts.look(|accounts| accounts.is_app(&uid))

@@ -137,16 +137,17 @@ pub(crate) fn author(
         actor.require(Rank::Administrator, &format!("{what} a public room"))?;
         return Ok(actor.author());
     };
-    match shared.accounts.look(|accounts| {
+    if shared.accounts.look(|accounts| {
         accounts
             .rooms
             .get(room)
             .is_some_and(|private| private.is_manager(uid))
     }) {
-        true => Ok(Author::Self_ { uid: uid.clone() }),
-        false => Err(forbidden(format!(
+        Ok(Author::Self_ { uid: uid.clone() })
+    } else {
+        Err(forbidden(format!(
             "only its moderators can {what} a private room"
-        ))),
+        )))
     }
 }
 
@@ -241,12 +242,13 @@ pub(crate) async fn check_name_free(
                 || shared.room_exists(name).await?
         }
     };
-    match is_taken {
-        true => Err(Refusal::new(
+    if is_taken {
+        Err(Refusal::new(
             ErrorCode::NameTaken,
             format!("another room has or had the name {name}"),
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }
 

@@ -91,9 +91,10 @@ impl<'a> Authors<'a> {
                 .push((format!("from:{typed} stands for {}.", list(&meant)), None));
             return Ok(keys(&meant).into_iter().chain(exact).collect());
         }
-        let note = match similar.is_empty() {
-            true => format!("Nobody is named {typed}."),
-            false => format!("Nobody is named {typed}. Did you mean {}?", list(&similar)),
+        let note = if similar.is_empty() {
+            format!("Nobody is named {typed}.")
+        } else {
+            format!("Nobody is named {typed}. Did you mean {}?", list(&similar))
         };
         let exact = exact.ok_or_else(|| Refusal::field("query", note.as_str()))?;
         self.notes.push((note, Some(exact.clone())));

@@ -39,9 +39,10 @@ pub(in crate::dispatch) async fn page(
     if context.user.rights == Rights::Everything {
         shared.watchers.add_with_directory(uid, is_partial);
     }
-    let mut users = match is_partial {
-        true => first_of_many(shared, uid),
-        false => known_users(shared, uid, after.as_deref(), PAGE_ITEMS_MAX + 1),
+    let mut users = if is_partial {
+        first_of_many(shared, uid)
+    } else {
+        known_users(shared, uid, after.as_deref(), PAGE_ITEMS_MAX + 1)
     };
     users.retain(|user| Some(user.as_str()) > after.as_deref());
     let apps = after

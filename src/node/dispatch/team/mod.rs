@@ -49,12 +49,11 @@ pub(super) fn find_recipient(shared: &Shared, user: &UserRef) -> Result<Uid, Ref
 fn check_may_add(context: &RequestContext, other: &Uid) -> Result<(), Refusal> {
     let is_stranger =
         |accounts: &Accounts| accounts.is_guest(&context.user.uid) && !accounts.is_guest(other);
-    match context.shared.accounts.look(is_stranger) {
-        true => {
-            let message =
-                "set a password first: a guest cannot add members to a room or a conversation";
-            Err(Refusal::new(ErrorCode::Forbidden, message))
-        }
-        false => Ok(()),
+    if context.shared.accounts.look(is_stranger) {
+        let message =
+            "set a password first: a guest cannot add members to a room or a conversation";
+        Err(Refusal::new(ErrorCode::Forbidden, message))
+    } else {
+        Ok(())
     }
 }

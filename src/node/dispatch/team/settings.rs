@@ -297,8 +297,9 @@ pub(super) fn check_member(context: &RequestContext, what: &str) -> Result<(), R
 
 pub(super) fn check_secure(is_secure: bool, what: &str) -> Result<(), Refusal> {
     let message = || format!("{what} are saved only over an encrypted connection");
-    match is_secure {
-        true => Ok(()),
-        false => Err(Refusal::new(ErrorCode::Forbidden, message())),
+    if is_secure {
+        Ok(())
+    } else {
+        Err(Refusal::new(ErrorCode::Forbidden, message()))
     }
 }

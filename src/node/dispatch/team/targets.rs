@@ -44,9 +44,10 @@ pub(in crate::dispatch) async fn change(
         (None, None) if is_test => None,
         (None, None) => return Err(Refusal::field("kind", "is missing")),
     };
-    let tests = match is_test && !is_removal {
-        true => Some(test(context, id.as_ref()).await?),
-        false => None,
+    let tests = if is_test && !is_removal {
+        Some(test(context, id.as_ref()).await?)
+    } else {
+        None
     };
     let mut answer = notify_answer(context).await;
     answer.target = id.map(String::from);
@@ -216,23 +217,25 @@ async fn checked_address(
 }
 
 fn check_topic(url: String) -> Result<String, Refusal> {
-    match url::Url::parse(&url).is_ok_and(|url| url.path() == "/") {
-        true => Err(Refusal::new(
+    if url::Url::parse(&url).is_ok_and(|url| url.path() == "/") {
+        Err(Refusal::new(
             ErrorCode::BadFrame,
             "the URL needs a topic, as in https://ntfy.example/TOPIC",
-        )),
-        false => Ok(url),
+        ))
+    } else {
+        Ok(url)
     }
 }
 
 fn check_token(token: String) -> Result<String, Refusal> {
     let is_word = token.bytes().all(|byte| byte.is_ascii_graphic());
-    match is_word && (1..=TOKEN_BYTES_MAX).contains(&token.len()) {
-        true => Ok(token),
-        false => Err(Refusal::field(
+    if is_word && (1..=TOKEN_BYTES_MAX).contains(&token.len()) {
+        Ok(token)
+    } else {
+        Err(Refusal::field(
             "token",
             format!("is one word of up to {TOKEN_BYTES_MAX} ASCII characters"),
-        )),
+        ))
     }
 }
 
@@ -325,10 +328,12 @@ async fn store(
 
 fn check_offered(context: &RequestContext, kind: TargetKind) -> Result<(), Refusal> {
     let options = context.shared.notifier.options();
-    let message = match options.is_off {
-        _ if options.offers(kind) => return Ok(()),
-        true => "the operator has turned notifications from this node off",
-        false => "this node sends no mail, because the operator has not set up a mail server",
+    let message = if options.offers(kind) {
+        return Ok(());
+    } else if options.is_off {
+        "the operator has turned notifications from this node off"
+    } else {
+        "this node sends no mail, because the operator has not set up a mail server"
     };
     Err(Refusal::new(ErrorCode::Forbidden, message))
 }

@@ -253,9 +253,10 @@ fn masked(text: &str) -> String {
         let is_time =
             word.len() >= 5 && word.contains([':', '-']) && !word.contains(char::is_alphabetic);
         let is_number = word.len() >= 8 && word.chars().all(|c| c.is_ascii_hexdigit());
-        match is_time || is_number {
-            true => piece.replacen(word, "*", 1),
-            false => piece.to_owned(),
+        if is_time || is_number {
+            piece.replacen(word, "*", 1)
+        } else {
+            piece.to_owned()
         }
     });
     words.collect()

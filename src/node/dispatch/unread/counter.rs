@@ -277,13 +277,14 @@ impl Counter<'_> {
         }
         let is_by_default = name.as_str() == FIRST_ROOM || added.is_some();
         let is_left_in_older_version = own.is_off_again() && !marks.is_leave_recorded();
-        match is_in
+        if is_in
             || own.is_on()
             || (own.was_never_on() && has_marker)
             || (is_by_default && !is_left_in_older_version)
         {
-            true => (Membership::Member, since),
-            false => (Membership::Outside, NEVER),
+            (Membership::Member, since)
+        } else {
+            (Membership::Outside, NEVER)
         }
     }
 
@@ -393,9 +394,10 @@ impl Counter<'_> {
             return Ok(true);
         }
         let is_member = message.ts >= state.member_since;
-        let own = match message.reply_to.is_some() && message.ts >= self.following_since()? {
-            true => self.thread_of(state, message)?,
-            false => None,
+        let own = if message.reply_to.is_some() && message.ts >= self.following_since()? {
+            self.thread_of(state, message)?
+        } else {
+            None
         };
         Ok(
             match own.filter(|own| own.follows_at(message.ts).is_some()) {

@@ -176,11 +176,12 @@ pub(in crate::dispatch) fn check_keywords(words: Vec<String>) -> Result<Vec<Stri
 }
 
 pub(in crate::dispatch) fn check_ignored(users: Vec<UserRef>) -> Result<Vec<UserRef>, Refusal> {
-    match users.len() <= IGNORED_MAX {
-        true => Ok(users),
-        false => Err(Refusal::new(
+    if users.len() <= IGNORED_MAX {
+        Ok(users)
+    } else {
+        Err(Refusal::new(
             ErrorCode::BadFrame,
             format!("you can ignore {IGNORED_MAX} people at most"),
-        )),
+        ))
     }
 }

@@ -31,9 +31,10 @@ impl Counter<'_> {
         state: &ReadState,
         message: &ScannedMessage<'_>,
     ) -> Result<bool, StoreError> {
-        match self.filter.folds_replies {
-            true => Ok(self.mentions(state, message)),
-            false => self.notifies(state, message),
+        if self.filter.folds_replies {
+            Ok(self.mentions(state, message))
+        } else {
+            self.notifies(state, message)
         }
     }
 

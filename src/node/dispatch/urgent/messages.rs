@@ -131,9 +131,10 @@ fn raise_alarm(shared: &Shared, room: &RoomKey, message: &Message, refusal: &Ref
         .look(|accounts| accounts.is_app(&message.uid))
     {
         // The reason may name the room.
-        let (text, reason) = match shared.is_public(room) {
-            true => (message.text.as_deref(), refusal.message.as_str()),
-            false => (None, "it was rejected in a private room"),
+        let (text, reason) = if shared.is_public(room) {
+            (message.text.as_deref(), refusal.message.as_str())
+        } else {
+            (None, "it was rejected in a private room")
         };
         shared
             .notifier

@@ -183,13 +183,14 @@ fn alert_group(
 }
 
 fn check_is_app(context: &RequestContext) -> Result<(), Refusal> {
-    match context
+    if context
         .shared
         .accounts
         .look(|accounts| accounts.is_app(&context.user.uid))
     {
-        true => Ok(()),
-        false => Err(forbidden("only an app reports alerts and heartbeats")),
+        Ok(())
+    } else {
+        Err(forbidden("only an app reports alerts and heartbeats"))
     }
 }
 

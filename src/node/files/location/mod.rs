@@ -130,9 +130,12 @@ fn tiff_has_location(file: &File, start: &[u8]) -> Option<bool> {
         b"MM\0*" => false,
         _ => return None,
     };
-    let number = |bytes: &[u8]| match is_little {
-        true => big_endian(bytes.iter().rev()),
-        false => big_endian(bytes.iter()),
+    let number = |bytes: &[u8]| {
+        if is_little {
+            big_endian(bytes.iter().rev())
+        } else {
+            big_endian(bytes.iter())
+        }
     };
     let value = |directory: u64, tag: u16| {
         let count = number(&read(file, directory..directory + 2).ok()?);

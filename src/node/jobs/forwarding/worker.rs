@@ -103,17 +103,20 @@ impl Worker {
         let shared = &self.shared;
         let home = &self.webhook.node;
         let is_home = *home == shared.config.name;
-        let leads = match destination.is_loopback() && !shared.tuning.shares_loopback {
-            true => is_home,
-            false => shared.job_order().leads(Order::Preferring(home)),
+        let leads = if destination.is_loopback() && !shared.tuning.shares_loopback {
+            is_home
+        } else {
+            shared.job_order().leads(Order::Preferring(home))
         };
         if !leads {
             self.left_to_others_at = Instant::now();
         }
-        let wait = match is_home {
-            true if shared.replicator().nodes().is_empty() => Duration::ZERO,
-            true => PROGRESS_WAIT,
-            false => self.shared.timer(TAKE_OVER_AFTER),
+        let wait = if !is_home {
+            self.shared.timer(TAKE_OVER_AFTER)
+        } else if shared.replicator().nodes().is_empty() {
+            Duration::ZERO
+        } else {
+            PROGRESS_WAIT
         };
         leads && self.left_to_others_at.elapsed() >= wait
     }

@@ -136,11 +136,12 @@ async fn post(
         let id = MessageId::new(&ALARMS_APP, &nonce(&RoomKey::direct(&ALARMS_APP, uid))?);
         pushes.push(push_unstored(shared, uid, id, text.clone()));
     }
-    match join_all(pushes).await.contains(&true) {
-        true => Ok(true),
-        false => Err(unavailable(
+    if join_all(pushes).await.contains(&true) {
+        Ok(true)
+    } else {
+        Err(unavailable(
             "the node cannot store, and no owner's device can be notified",
-        )),
+        ))
     }
 }
 

@@ -140,9 +140,10 @@ impl Follower {
                 break;
             };
             self.followed.advance(&event.origin, event.seq);
-            let source = match earlier.covers(&event.origin, event.seq) {
-                true => Source::BeforeStart,
-                false => Source::New,
+            let source = if earlier.covers(&event.origin, event.seq) {
+                Source::BeforeStart
+            } else {
+                Source::New
             };
             noting.note(&event, source, schedule).await;
         }
@@ -165,9 +166,10 @@ fn last_before(
     while low < high {
         let middle = low + (high - low).div_ceil(2);
         let next = reader.readable_events(log, middle - 1..high, 1, PAGE_BYTES_MAX)?;
-        match next.first().is_some_and(|event| event.ts < time) {
-            true => low = middle,
-            false => high = middle - 1,
+        if next.first().is_some_and(|event| event.ts < time) {
+            low = middle;
+        } else {
+            high = middle - 1;
         }
     }
     Ok(low)

@@ -118,12 +118,12 @@ impl Noting {
         let audience = self.audience();
         let id = MessageId::new(&event.uid, &event.nonce);
         // An edit has erased the first text before this node saw it. The present text is the best guess at it.
-        let edited = match event.body.is_erased() {
-            true => self
-                .present_message(id.clone())
+        let edited = if event.body.is_erased() {
+            self.present_message(id.clone())
                 .await
-                .and_then(|message| message.text),
-            false => None,
+                .and_then(|message| message.text)
+        } else {
+            None
         };
         let text = edited.as_deref().unwrap_or(text);
         let mut notified = audience.mentioned(text);

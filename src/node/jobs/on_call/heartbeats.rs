@@ -166,9 +166,10 @@ impl Heartbeats {
         };
         let (ended, mut open): (Vec<_>, Vec<_>) = pages.into_iter().partition(is_outdated);
         for page in &ended {
-            let text = match watched.last > watched.expected.at {
-                true => "A heartbeat has arrived.",
-                false => "An administrator has changed this heartbeat, so its time counts anew.",
+            let text = if watched.last > watched.expected.at {
+                "A heartbeat has arrived."
+            } else {
+                "An administrator has changed this heartbeat, so its time counts anew."
             };
             self.resolve(page, text).await?;
         }

@@ -100,9 +100,10 @@ impl Attempt {
             let sent: &Sent = &by_room[&note.room];
             let is_open = |note: &Note| !sent.covers(&note.origin, note.seq);
             if is_open(note) && is_wanted(note)? && is_open(note) {
-                match is_stale(&self.key, note, now) {
-                    true => stale += 1,
-                    false => kept.push(entry),
+                if is_stale(&self.key, note, now) {
+                    stale += 1;
+                } else {
+                    kept.push(entry);
                 }
             }
         }

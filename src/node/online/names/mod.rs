@@ -301,9 +301,10 @@ impl Names {
     /// name was last claimed, because the stored last-seen time is backdated.
     pub fn last_here(&self, uid: &Uid) -> Option<Ts> {
         let record = &self.users.get(uid)?.record;
-        Some(match self.is_script(uid) {
-            true => record.claimed_at,
-            false => record.last_seen,
+        Some(if self.is_script(uid) {
+            record.claimed_at
+        } else {
+            record.last_seen
         })
     }
 
@@ -471,13 +472,14 @@ impl Names {
         }
         let free = self.free_name(name, by, presence, now);
         let member = self.is_members(&name.key(), by.uid);
-        let message = match member {
-            true => format!(
+        let message = if member {
+            format!(
                 "the name {name} belongs to a member: sign in with the password, or take {free}, which is free"
-            ),
-            false => format!(
+            )
+        } else {
+            format!(
                 "the name {name} is taken; {free} is free. If you are {name} on another device, get a code there"
-            ),
+            )
         };
         Err(Refusal {
             suggestion: Some(free.into()),

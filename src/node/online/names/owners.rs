@@ -97,10 +97,11 @@ impl Names {
         for person in self.imported.iter() {
             let owner = self.holder(&person.uid);
             let is_claimed = *owner != person.uid || self.members.contains_key(owner);
-            let name = match is_claimed {
-                true => self.name_of(owner),
+            let name = if is_claimed {
+                self.name_of(owner)
+            } else {
                 // A later run has renamed the person.
-                false => self.imported.names_of(owner).nth(1).map(|_| &person.name),
+                self.imported.names_of(owner).nth(1).map(|_| &person.name)
             };
             let Some(name) = name else {
                 continue;

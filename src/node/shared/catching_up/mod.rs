@@ -222,9 +222,10 @@ impl Shared {
         let absent = self.surroundings(&[]).absent;
         let is_known = |name: &str| absent.iter().any(|other| other == name);
         let is_all = name == ALL_NODES && !is_known(name);
-        let names = match is_all {
-            true => absent.clone(),
-            false => vec![name.to_owned()],
+        let names = if is_all {
+            absent.clone()
+        } else {
+            vec![name.to_owned()]
         };
         self.judge_health();
         let named = (!is_all).then_some(name);
@@ -283,9 +284,7 @@ impl Shared {
             let pause = match verdict {
                 Verdict::Ready => {
                     let is_own_log = readiness.provenance == Provenance::Own;
-                    if let (false, Some(restore)) =
-                        (is_own_log, &mut lock(&self.catch_up.record).restore)
-                    {
+                    if !is_own_log && let Some(restore) = &mut lock(&self.catch_up.record).restore {
                         restore.had_survivor = around.has_survivor();
                     }
                     let Err(refusal) = self.start_team(is_own_log).await else {
@@ -304,9 +303,10 @@ impl Shared {
                         is_late && !matches!(reason, Reason::Looking | Reason::Fetching);
                     let is_stuck = needs_help && !matches!(reason, Reason::Silent(_));
                     self.show_status(readiness.waiting_alarm(&reason), is_stuck, needs_help);
-                    match peer_states.is_empty() && !is_late {
-                        true => CATCH_UP_POLL,
-                        false => ASK_PAUSE,
+                    if peer_states.is_empty() && !is_late {
+                        CATCH_UP_POLL
+                    } else {
+                        ASK_PAUSE
                     }
                 }
                 Verdict::Wait(_) => ASK_PAUSE,

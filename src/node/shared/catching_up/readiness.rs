@@ -185,9 +185,10 @@ impl Readiness {
             return Verdict::Ready;
         }
         if !is_linked && !around.knows_others && !search.is_told {
-            return match search.is_trying && self.provenance != Provenance::Own {
-                true => Verdict::Wait(Reason::Looking),
-                false => Verdict::Ready,
+            return if search.is_trying && self.provenance != Provenance::Own {
+                Verdict::Wait(Reason::Looking)
+            } else {
+                Verdict::Ready
             };
         }
         let mut silent = search.silent.clone();
@@ -214,9 +215,12 @@ impl Readiness {
     ) -> Verdict {
         let is_linked = !around.linked.is_empty();
         let has_waited = uptime >= self.found_at.unwrap_or_default() + ALONE_WAIT;
-        let when = |is_due: bool, verdict| match is_due {
-            true => verdict,
-            false => Verdict::Wait(Reason::Looking),
+        let when = |is_due: bool, verdict| {
+            if is_due {
+                verdict
+            } else {
+                Verdict::Wait(Reason::Looking)
+            }
         };
         if around.linked.contains(&PeerState::Restarted) {
             return when(has_waited || !search.is_trying, Verdict::Ready);

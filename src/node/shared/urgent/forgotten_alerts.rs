@@ -43,13 +43,14 @@ pub(crate) async fn remind(shared: &Arc<Shared>, urgent: Urgent) -> Result<(), R
     if number < 1 || is_sent || previous.is_some_and(|at| now.0 - at.0 < pause_us) {
         return Ok(());
     }
-    let names = match urgent.cause.groups.is_empty() {
-        true => urgent
+    let names = if urgent.cause.groups.is_empty() {
+        urgent
             .people
             .iter()
             .map(|uid| shared.named_user(uid).name)
-            .collect(),
-        false => urgent.cause.groups,
+            .collect()
+    } else {
+        urgent.cause.groups
     };
     let text = format!(
         "@{} still firing, although `{name}` has acknowledged it.",

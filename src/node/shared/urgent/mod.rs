@@ -42,9 +42,10 @@ pub(crate) struct UrgentState {
 impl UrgentState {
     /// Returns the people for whom the message waits; once it is over, those whom it has named.
     pub(crate) fn people(&self) -> Vec<&Uid> {
-        match self.state.waits() {
-            true => self.responders.paged.iter().map(|(uid, _)| uid).collect(),
-            false => self.urgent.people.iter().collect(),
+        if self.state.waits() {
+            self.responders.paged.iter().map(|(uid, _)| uid).collect()
+        } else {
+            self.urgent.people.iter().collect()
         }
     }
 }

@@ -37,12 +37,13 @@ impl Shared {
     pub(crate) fn addressees(&self, names: impl IntoIterator<Item = String>) -> Addressees {
         let mut found = Addressees::default();
         for name in BTreeSet::from_iter(names) {
-            match self
+            if self
                 .accounts
                 .look(|accounts| accounts.groups.members_at(&name, NEVER).is_empty())
             {
-                true => found.people.extend(self.user_named(&name)),
-                false => found.groups.push(fold_name(&name)),
+                found.people.extend(self.user_named(&name));
+            } else {
+                found.groups.push(fold_name(&name));
             }
         }
         found
@@ -56,12 +57,13 @@ impl Shared {
             let on_call = self
                 .schedule(group)
                 .paged(now, now, |uid| self.can_be_paged(uid, author, room));
-            match on_call.is_empty() {
-                true => people.extend(
+            if on_call.is_empty() {
+                people.extend(
                     self.accounts
                         .look(|accounts| accounts.groups.members_at(group, NEVER).to_vec()),
-                ),
-                false => people.extend(on_call.into_iter().map(|(uid, _)| uid)),
+                );
+            } else {
+                people.extend(on_call.into_iter().map(|(uid, _)| uid));
             }
         }
         people
@@ -86,9 +88,10 @@ impl Shared {
                 for (uid, from) in accounts.groups.set_after(group, since) {
                     may_acknowledge.insert(uid.clone());
                     // A wrong clock may have dated changes in the future. Of those, only the present members count.
-                    match from <= now {
-                        true => added.push((uid, from)),
-                        false => added.extend(present.contains(&uid).then_some((uid, since))),
+                    if from <= now {
+                        added.push((uid, from));
+                    } else {
+                        added.extend(present.contains(&uid).then_some((uid, since)));
                     }
                 }
             });

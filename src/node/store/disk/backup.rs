@@ -198,9 +198,10 @@ pub fn save_contents(
     // A node would not serve with a damaged fact, so such a backup could not replace it.
     let facts = schema::open_reader(&draft.path).and_then(|copy| Reader::new(copy).facts());
     facts.map_err(not_read)?;
-    let files = match contents.with_files {
-        true => backup_files::add(&draft.path, &FileFolder::in_data(folder), progress),
-        false => Ok(SavedFiles::default()),
+    let files = if contents.with_files {
+        backup_files::add(&draft.path, &FileFolder::in_data(folder), progress)
+    } else {
+        Ok(SavedFiles::default())
     };
     let files = files.map_err(|error| match error {
         FilesError::Log(error) => not_read(error),

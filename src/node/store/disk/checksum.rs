@@ -35,9 +35,10 @@ pub(super) fn verify(path: &Path) -> io::Result<Checksum> {
     if !block.starts_with(BLOCK_START) {
         return Ok(Checksum::Missing);
     }
-    Ok(match block == block_for(file.take(covered))? {
-        true => Checksum::Right,
-        false => Checksum::Wrong,
+    Ok(if block == block_for(file.take(covered))? {
+        Checksum::Right
+    } else {
+        Checksum::Wrong
     })
 }
 

@@ -146,9 +146,12 @@ fn check_length(dir: &Path, log: &File) -> Result<(), StoreError> {
     let is_cut = match <[u8; HEADER_BYTES]>::try_from(header) {
         Err(_) => true,
         // The pages that the file lacks may be in the write-ahead log. The first page alone holds no table.
-        Ok(header) => database_size(&header).is_some_and(|size| match has_wal {
-            true => bytes < size.bytes() && !has_all_pages(&dir.join(LOG_FILE)),
-            false => bytes < size.bytes() || size.pages <= 1,
+        Ok(header) => database_size(&header).is_some_and(|size| {
+            if has_wal {
+                bytes < size.bytes() && !has_all_pages(&dir.join(LOG_FILE))
+            } else {
+                bytes < size.bytes() || size.pages <= 1
+            }
         }),
     };
     match (is_cut, bytes) {

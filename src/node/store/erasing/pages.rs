@@ -106,9 +106,10 @@ fn unused_space(page: &[u8]) -> Range<usize> {
     };
     let pointers_end = header + 2 * number(3);
     let cells_start = number(5);
-    match pointers_end <= cells_start && cells_start <= page.len() {
-        true => pointers_end..cells_start,
-        false => 0..0,
+    if pointers_end <= cells_start && cells_start <= page.len() {
+        pointers_end..cells_start
+    } else {
+        0..0
     }
 }
 

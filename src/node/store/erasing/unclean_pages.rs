@@ -54,9 +54,10 @@ impl UncleanPages {
 
     /// Cleans the noted pages within the open transaction: if they are many, or if a wipe needs it.
     pub(in crate::store) fn clean(&self, conn: &Connection, is_wipe: bool) -> rusqlite::Result<()> {
-        match is_wipe || self.pages.len() >= CLEANED_FROM_PAGES {
-            true => clean_pages(conn, self.pages.iter().copied()),
-            false => Ok(()),
+        if is_wipe || self.pages.len() >= CLEANED_FROM_PAGES {
+            clean_pages(conn, self.pages.iter().copied())
+        } else {
+            Ok(())
         }
     }
 
@@ -82,9 +83,10 @@ impl UncleanPages {
 
     /// Returns where the commits since [`UncleanPages::note_sync`] are in the write-ahead log.
     pub(in crate::store) fn unsynced_bytes(&self) -> Range<u64> {
-        match self.has_lost_track {
-            true => 0..u64::MAX,
-            false => self.position_of(self.frames_synced)..self.position_of(self.frames_read),
+        if self.has_lost_track {
+            0..u64::MAX
+        } else {
+            self.position_of(self.frames_synced)..self.position_of(self.frames_read)
         }
     }
 
@@ -108,9 +110,10 @@ impl UncleanPages {
             for frame in bytes.chunks(self.frame_bytes) {
                 let (header, page) = frame.split_at(FRAME_HEADER_BYTES as usize);
                 let number = u32::from_be_bytes([header[0], header[1], header[2], header[3]]);
-                match looks_unclean(page) {
-                    true => self.pages.insert(number),
-                    false => self.pages.remove(&number),
+                if looks_unclean(page) {
+                    self.pages.insert(number);
+                } else {
+                    self.pages.remove(&number);
                 };
             }
             self.frames_read += count;

@@ -88,9 +88,12 @@ pub(in crate::store) fn prepare_file(conn: &Connection) -> Result<(), StoreError
     }
     conn.pragma_update(None, "auto_vacuum", INCREMENTAL)?;
     let rewritten = conn.execute_batch("VACUUM").map_err(StoreError::from);
-    let noted = rewritten.and_then(|()| match is_used {
-        true => set_meta_number(conn, ERASURES_KEY, erasure_count(conn)? + 1),
-        false => Ok(()),
+    let noted = rewritten.and_then(|()| {
+        if is_used {
+            set_meta_number(conn, ERASURES_KEY, erasure_count(conn)? + 1)
+        } else {
+            Ok(())
+        }
     });
     if let Err(error) = noted {
         // The attempt may have filled the disk with a write-ahead log.

@@ -85,12 +85,13 @@ impl Reader {
         // Most logs have ended long ago, so the search tries the end first.
         let mut next = high;
         while low < high {
-            match self
+            if self
                 .event(origin, next)?
                 .is_some_and(|event| event.ts <= ts)
             {
-                true => low = next,
-                false => high = next - 1,
+                low = next;
+            } else {
+                high = next - 1;
             }
             next = (low + high).div_ceil(2);
         }

@@ -167,9 +167,10 @@ impl Reader {
         let mut found = Vec::with_capacity(rids.len());
         for rid in rids {
             let summary = self.summary(rid)?;
-            let stays = match removed.contains(&rid) {
-                true => self.has_message_in(rid)? || used(&summary.room),
-                false => summary.last > Ts(0) || self.room_exists(&summary.room)?,
+            let stays = if removed.contains(&rid) {
+                self.has_message_in(rid)? || used(&summary.room)
+            } else {
+                summary.last > Ts(0) || self.room_exists(&summary.room)?
             };
             if stays {
                 found.push(summary);

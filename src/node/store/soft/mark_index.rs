@@ -42,9 +42,10 @@ impl Log {
         for after in (cursor..self.soft_rev).step_by(CURSOR_EVERY_REVS as usize) {
             self.index_marks_between(after, after + CURSOR_EVERY_REVS)?;
         }
-        match cursor == self.soft_rev {
-            true => Ok(()),
-            false => set_meta_number(&self.conn, CURSOR_KEY, self.soft_rev),
+        if cursor == self.soft_rev {
+            Ok(())
+        } else {
+            set_meta_number(&self.conn, CURSOR_KEY, self.soft_rev)
         }
     }
 

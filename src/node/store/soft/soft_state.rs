@@ -249,9 +249,10 @@ impl Reader {
         let mut marker = VersionVector::new();
         let mut own = Switch::default();
         self.visit_marker_rows(uid, room, |origin, seq| {
-            match origin == *register::OWN_ROOMS {
-                true => own = Switch::from_count(seq),
-                false => marker.advance(&origin, seq),
+            if origin == *register::OWN_ROOMS {
+                own = Switch::from_count(seq);
+            } else {
+                marker.advance(&origin, seq);
             }
         })?;
         Ok((marker, own))

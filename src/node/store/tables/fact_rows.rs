@@ -183,13 +183,11 @@ fn encode(fact: &Fact) -> Result<String, StoreError> {
 /// Returns `None` if the row is damaged.
 fn decode(json: &[u8]) -> Option<Fact> {
     let fact: Fact = serde_json::from_slice(json).ok()?;
-    let is_intact = match json.starts_with(CHECKSUM_START.as_bytes()) {
-        true => {
-            let (start, fields) =
-                json.split_at_checked(CHECKSUM_START.len() + CHECKSUM_DIGITS + 2)?;
-            start == checksum_field(fields).as_bytes()
-        }
-        false => !fact.changes.iter().any(Change::looks_damaged),
+    let is_intact = if json.starts_with(CHECKSUM_START.as_bytes()) {
+        let (start, fields) = json.split_at_checked(CHECKSUM_START.len() + CHECKSUM_DIGITS + 2)?;
+        start == checksum_field(fields).as_bytes()
+    } else {
+        !fact.changes.iter().any(Change::looks_damaged)
     };
     is_intact.then_some(fact)
 }

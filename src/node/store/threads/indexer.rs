@@ -242,9 +242,10 @@ impl Log {
             let mut events = select.query((oid, after, is_new))?;
             while let Some(event) = events.next()? {
                 let (id, is_message, is_reply): (String, bool, bool) = event.try_into()?;
-                match is_message && !is_new {
-                    true => threads.add(&parse_id(id)?, is_reply)?,
-                    false => threads.update(vec![parse_id(id)?])?,
+                if is_message && !is_new {
+                    threads.add(&parse_id(id)?, is_reply)?;
+                } else {
+                    threads.update(vec![parse_id(id)?])?;
                 }
             }
             Ok(())

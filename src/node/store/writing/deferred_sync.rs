@@ -58,9 +58,10 @@ impl Writer {
             self.checkpoints
                 .write_again(self.unclean.unsynced_bytes())?;
         }
-        match unsynced == Unsynced::Nothing || has_changes {
-            true => Ok(()),
-            false => probe(&self.log),
+        if unsynced == Unsynced::Nothing || has_changes {
+            Ok(())
+        } else {
+            probe(&self.log)
         }
     }
 

@@ -63,9 +63,10 @@ impl Merge<'_> {
                 self.merge_update(event, place, rid)?
             }
         };
-        Ok(match event.origin.is_of_import() {
-            true => Outcome::Hidden,
-            false => outcome,
+        Ok(if event.origin.is_of_import() {
+            Outcome::Hidden
+        } else {
+            outcome
         })
     }
 

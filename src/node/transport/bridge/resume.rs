@@ -182,11 +182,14 @@ impl BridgeLink {
         {
             heard.ahead = None;
         }
-        if let (true, ChannelKey::Personal(uid)) = (moved, &heard.key) {
+        if moved && let ChannelKey::Personal(uid) = &heard.key {
             // The replay has skipped the warning that the sessions got when they opened here.
             self.shared.warn_of_sign_on_limit(uid);
         }
-        if let (true, Some(room), Some(label)) = (moved, heard.key.room(), heard.key.room_label()) {
+        if moved
+            && let Some(room) = heard.key.room()
+            && let Some(label) = heard.key.room_label()
+        {
             // Users may have joined or left while these sessions moved here, and the sessions got no notice of it. So
             // all sessions in the room get the current list of users.
             let present = self.shared.people().present(room, label).encode();

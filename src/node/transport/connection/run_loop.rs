@@ -168,9 +168,10 @@ impl Connection {
             // The accounts have changed during this round, and `fill_output` may have consumed the wake-up for that.
             return Round::Again;
         }
-        match self.only_listens() {
-            true => Round::Listen,
-            false => Round::Wait,
+        if self.only_listens() {
+            Round::Listen
+        } else {
+            Round::Wait
         }
     }
 

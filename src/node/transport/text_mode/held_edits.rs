@@ -12,9 +12,10 @@ impl TextMode {
         if update.deleted {
             self.held_edits.take(&update.id);
         }
-        let shown = match update.text.is_some() && !update.deleted {
-            true => self.held_edits.hold(update.id.clone(), update, now),
-            false => Some(update),
+        let shown = if update.text.is_some() && !update.deleted {
+            self.held_edits.hold(update.id.clone(), update, now)
+        } else {
+            Some(update)
         };
         if let Some(update) = shown {
             self.frame(&ServerFrame::MessageUpdate(update), out);

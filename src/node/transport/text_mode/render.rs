@@ -101,9 +101,10 @@ fn session_opened(mode: &mut TextMode, session: &Session, out: &mut Vec<u8>) {
     if mode.team.exposed && session.rank >= Rank::Administrator {
         write_notice(out, OPEN_WARNING);
     }
-    match mode.is_external(&session.uid) {
-        true => mode.send_and_wait(AwaitedRequest::FirstRoom, ClientFrame::Rooms),
-        false => input::auto_join(mode, FIRST_ROOM, out),
+    if mode.is_external(&session.uid) {
+        mode.send_and_wait(AwaitedRequest::FirstRoom, ClientFrame::Rooms);
+    } else {
+        input::auto_join(mode, FIRST_ROOM, out);
     }
     mode.watch_urgent();
 }
@@ -119,9 +120,10 @@ fn room_entered(mode: &mut TextMode, room: &Room, out: &mut Vec<u8>) {
         "" => String::new(),
         topic => format!(": {topic}"),
     };
-    let new = match room.created && room.room != FIRST_ROOM {
-        true => ", a new room",
-        false => "",
+    let new = if room.created && room.room != FIRST_ROOM {
+        ", a new room"
+    } else {
+        ""
     };
     let kept = room.retention.map_or(String::new(), |days| {
         format!(" (messages are {})", account_text::kept_for(days))
@@ -153,9 +155,10 @@ fn lose_room(mode: &mut TextMode, room: &str, now: Option<&str>, out: &mut Vec<u
     let Some(now) = now.filter(|_| mode.awaited.is_none()) else {
         return false;
     };
-    let text = match room.starts_with('&') {
-        true => format!("{room} was renamed to {now}"),
-        false => format!("{room} is private now, and is named {now}"),
+    let text = if room.starts_with('&') {
+        format!("{room} was renamed to {now}")
+    } else {
+        format!("{room} is private now, and is named {now}")
     };
     write_notice(out, &text);
     input::auto_join(mode, now, out);
@@ -248,9 +251,10 @@ fn renamed(mode: &mut TextMode, renamed: &Renamed, out: &mut Vec<u8>) {
             let has_new_number = to
                 .strip_prefix(&**from)
                 .is_some_and(|end| end.starts_with('-'));
-            let reason = match has_new_number {
-                true => format!(": the name {from} was somebody else's first"),
-                false => String::new(),
+            let reason = if has_new_number {
+                format!(": the name {from} was somebody else's first")
+            } else {
+                String::new()
             };
             write_notice(out, &format!("you are {to} now{reason}"));
         }
@@ -451,9 +455,10 @@ fn message(mode: &mut TextMode, message: &Message, out: &mut Vec<u8>) {
         Some(text) if !message.deleted => text.as_str(),
         Some(_) | None => "(deleted)",
     };
-    let mark = match mode.is_external(&message.uid) {
-        true => " (external)",
-        false => "",
+    let mark = if mode.is_external(&message.uid) {
+        " (external)"
+    } else {
+        ""
     };
     let mut line = format!("{time} {room}{}{mark}{to}: {text}", message.from);
     if message.edited.is_some() && !message.deleted {

@@ -142,17 +142,19 @@ impl Monitor {
                 .any(|column| column.value.is_none() && self.passes(&(column.text)(row)))
         });
         // Bridges without a node come last, until the user sorts.
-        match self.nodes.sort == Sort::default() {
-            true => rows,
-            false => columns::sorted(rows, MACHINES, self.nodes.sort),
+        if self.nodes.sort == Sort::default() {
+            rows
+        } else {
+            columns::sorted(rows, MACHINES, self.nodes.sort)
         }
     }
 
     /// The busiest come first, until the user sorts.
     pub(crate) fn room_rows(&self) -> Vec<RoomRow> {
-        let mut rows = match self.rooms.sort == Sort::default() {
-            true => columns::rooms(self.cluster()),
-            false => columns::room_rows(self.cluster(), self.rooms.sort),
+        let mut rows = if self.rooms.sort == Sort::default() {
+            columns::rooms(self.cluster())
+        } else {
+            columns::room_rows(self.cluster(), self.rooms.sort)
         };
         rows.retain(|row| self.passes(&row.name));
         rows
@@ -185,9 +187,10 @@ impl Monitor {
             List::Events => return,
         };
         let sort = &mut self.table_mut(self.list).sort;
-        match reverses {
-            true => sort.reversed = !sort.reversed,
-            false => sort.step(columns),
+        if reverses {
+            sort.reversed = !sort.reversed;
+        } else {
+            sort.step(columns);
         }
     }
 

@@ -209,9 +209,12 @@ impl<R: TypedRequest> Asking<'_, R> {
         instead: impl FnOnce(&mut State) -> Outcome + Keepable,
     ) -> Self {
         let otherwise = Arc::clone(&self.on_failure);
-        self.on_failure(move |state, failure| match failure.code == Some(code) {
-            true => instead(state),
-            false => Ok(otherwise(state, failure)),
+        self.on_failure(move |state, failure| {
+            if failure.code == Some(code) {
+                instead(state)
+            } else {
+                Ok(otherwise(state, failure))
+            }
         })
     }
 

@@ -133,9 +133,12 @@ impl State {
             (None, None) => true,
         };
         let is_known = |word: &str| {
-            let is_named_by_word = |name: &str| match name.is_ascii() && word.is_ascii() {
-                true => name.eq_ignore_ascii_case(word),
-                false => fold_name(name) == fold_name(word),
+            let is_named_by_word = |name: &str| {
+                if name.is_ascii() && word.is_ascii() {
+                    name.eq_ignore_ascii_case(word)
+                } else {
+                    fold_name(name) == fold_name(word)
+                }
             };
             let mut groups = self.attention.groups.iter();
             let mut people = self.directory.people.values();

@@ -30,9 +30,10 @@ pub(crate) struct Notifications {
 
 /// The level of a room for which the user has chosen none.
 pub(crate) fn default_level(room: &TuiRoom) -> NotifyLevel {
-    match room.is_conversation() {
-        true => NotifyLevel::All,
-        false => NotifyLevel::Mentions,
+    if room.is_conversation() {
+        NotifyLevel::All
+    } else {
+        NotifyLevel::Mentions
     }
 }
 

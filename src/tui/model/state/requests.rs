@@ -107,17 +107,16 @@ impl State {
             bounded: Some(true),
             ..Default::default()
         };
-        let sent = match is_shown {
-            true => self
-                .ask_node(request::ListRooms { after: None })
+        let sent = if is_shown {
+            self.ask_node(request::ListRooms { after: None })
                 .or_at(old, unpaged)
-                .then_all_pages(keep),
-            false => self
-                .ask_node(browse)
+                .then_all_pages(keep)
+        } else {
+            self.ask_node(browse)
                 .queued(priority)
                 .quietly()
                 .or_at(old, unpaged)
-                .then_all_pages(keep),
+                .then_all_pages(keep)
         };
         sent.unwrap_or_default()
     }

@@ -157,9 +157,10 @@ fn ssh_key() -> KeyFingerprint {
 }
 
 fn enter(alice: &mut TestClient, line: &str, is_pasted: bool) {
-    match is_pasted {
-        true => alice.handle_event(TuiEvent::Paste(line.to_owned())),
-        false => alice.type_text(line),
+    if is_pasted {
+        alice.handle_event(TuiEvent::Paste(line.to_owned()));
+    } else {
+        alice.type_text(line);
     }
     alice.press(KeyCode::Enter);
 }
@@ -307,13 +308,15 @@ fn a_reply_goes_to_the_message_that_a_jump_or_a_click_has_marked() {
     let asked = messages()[1].id.clone();
     for (by_click, by_command) in [(false, false), (false, true), (true, false), (true, true)] {
         let mut alice = owner();
-        match by_click {
-            true => click(&mut alice, "staging"),
-            false => drop(crate::reading::jump::to(&mut alice.state, "lobby", &asked)),
+        if by_click {
+            click(&mut alice, "staging");
+        } else {
+            crate::reading::jump::to(&mut alice.state, "lobby", &asked);
         }
-        match by_command {
-            true => alice.type_text("/reply "),
-            false => on_message(&mut alice, "r"),
+        if by_command {
+            alice.type_text("/reply ");
+        } else {
+            on_message(&mut alice, "r");
         }
         alice.submit("yes");
         assert!(

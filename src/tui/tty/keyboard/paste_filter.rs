@@ -131,7 +131,9 @@ impl PasteFilter {
                 };
             }
         }
-        if let (PasteState::Pasting(stands), true) = (&mut self.state, goes_on) {
+        if let PasteState::Pasting(stands) = &mut self.state
+            && goes_on
+        {
             *stands = until;
         }
     }

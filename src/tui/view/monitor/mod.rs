@@ -121,12 +121,13 @@ fn body(state: &State, area: Rect, buffer: &mut Buffer) {
         return tables::draw(state, chosen, false, area, buffer);
     }
     let machines = u16::try_from(state.monitor.names(List::Nodes).len()).unwrap_or(u16::MAX);
-    let (wanted, most) = match is_framed {
-        true => (
+    let (wanted, most) = if is_framed {
+        (
             machines.max(1).saturating_add(3),
             (area.height * 3 / 5).min(area.height - 4),
-        ),
-        false => (machines.saturating_add(1), area.height),
+        )
+    } else {
+        (machines.saturating_add(1), area.height)
     };
     let left = area.height - wanted.min(most);
     let lists = match left {

@@ -111,9 +111,10 @@ fn events(state: &State, area: Rect, buffer: &mut Buffer) {
 fn event_line(state: &State, event: &ClusterEvent, cells: usize) -> Line<'static> {
     let theme = state.theme;
     let age_us = state.now.0.saturating_sub(event.at.0);
-    let time = match age_us < DAY_US {
-        true => format::clock(event.at, &state.zone),
-        false => pad(&format!("{} d ago", age_us / DAY_US), 8),
+    let time = if age_us < DAY_US {
+        format::clock(event.at, &state.zone)
+    } else {
+        pad(&format!("{} d ago", age_us / DAY_US), 8)
     };
     let style = match event.what.severity() {
         Severity::Good => theme.good(),
@@ -202,10 +203,12 @@ impl<T> TableView<'_, T> {
         let column = &self.columns[at];
         let sort = self.state.monitor.table(self.list).sort;
         let is_descending = column.value.is_some() != sort.reversed;
-        let arrow = match sort.column == at && (at > 0 || sort.reversed) {
-            true if is_descending => "↓",
-            true => "↑",
-            false => "",
+        let arrow = if !(sort.column == at && (at > 0 || sort.reversed)) {
+            ""
+        } else if is_descending {
+            "↓"
+        } else {
+            "↑"
         };
         format!("{}{arrow}", columns::title_in_words(column.title))
     }

@@ -132,9 +132,10 @@ pub fn alarm_lines(theme: Theme, alarms: &[Alarm], cells: u16, rows: u16) -> Vec
         if room == 0 {
             break;
         }
-        let more = match room == left && hidden > 0 {
-            true => format!(" (+{hidden} more)"),
-            false => String::new(),
+        let more = if room == left && hidden > 0 {
+            format!(" (+{hidden} more)")
+        } else {
+            String::new()
         };
         lines.extend(explain(theme, alarm, &more, cells, room));
     }

@@ -326,9 +326,10 @@ fn named(pairs: &Pairs) -> Styled {
 }
 
 fn values(values: &Pairs) -> Styled {
-    match values.is_empty() {
-        true => Styled::default(),
-        false => Styled::joined([Styled::plain("values:"), named(values)], " "),
+    if values.is_empty() {
+        Styled::default()
+    } else {
+        Styled::joined([Styled::plain("values:"), named(values)], " ")
     }
 }
 
@@ -337,9 +338,10 @@ fn links(links: &Pairs, size: Size) -> Styled {
     let mut links: Vec<_> = links.iter().collect();
     links.sort_by_key(|(label, _)| !label.starts_with("runbook"));
     let shown = links.into_iter().take(PAIRS_MAX).map(|(label, address)| {
-        match address.len() <= size.address {
-            true => Styled::plain(label).linked(address),
-            false => Styled::plain(&format!("{label} (address too long)")),
+        if address.len() <= size.address {
+            Styled::plain(label).linked(address)
+        } else {
+            Styled::plain(&format!("{label} (address too long)"))
         }
     });
     Styled::joined(shown, " · ")

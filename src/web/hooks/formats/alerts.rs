@@ -174,9 +174,10 @@ impl Alert {
         }
         links.retain(|_, address| is_address(address));
         for (name, value) in pairs(&json["annotations"]) {
-            match is_address(&value) {
-                true => links.insert(link_label(&name), value),
-                false => annotations.insert(name, value),
+            if is_address(&value) {
+                links.insert(link_label(&name), value);
+            } else {
+                annotations.insert(name, value);
             };
         }
         let millisecond = start.map(Timestamp::as_millisecond);

@@ -60,9 +60,10 @@ impl ForgeLine {
 
     /// Adds `text` after `word`, unless it is empty.
     pub(super) fn detail(self, word: &str, text: &str) -> ForgeLine {
-        match text.is_empty() {
-            true => self,
-            false => self.text(word).text(text),
+        if text.is_empty() {
+            self
+        } else {
+            self.text(word).text(text)
         }
     }
 
@@ -181,9 +182,10 @@ fn commit_line(commit: &Value) -> Styled {
 fn link(label: &str, address: &str) -> Styled {
     let is_web = address.starts_with("https://") || address.starts_with("http://");
     let label = words(label);
-    match is_web && address.len() <= ADDRESS_BYTES_MAX {
-        true => label.linked(address),
-        false => label,
+    if is_web && address.len() <= ADDRESS_BYTES_MAX {
+        label.linked(address)
+    } else {
+        label
     }
 }
 
@@ -205,8 +207,9 @@ fn words(text: &str) -> Styled {
 
 /// A text can be made so that Markdown cannot express its code. Then this replaces each `@` by a lookalike.
 fn without_mentions(markdown: String) -> String {
-    match prose(&markdown).iter().any(|piece| piece.contains('@')) {
-        true => markdown.replace('@', "＠"),
-        false => markdown,
+    if prose(&markdown).iter().any(|piece| piece.contains('@')) {
+        markdown.replace('@', "＠")
+    } else {
+        markdown
     }
 }

@@ -201,9 +201,10 @@ fn topic(line: ForgeLine, event: &str, json: &Value, topic: &Value, kind: &str) 
         "" => text(topic, "/html_url"),
         address => address,
     };
-    let said = match json["action"] == "deleted" {
-        true => "",
-        false => first_text(
+    let said = if json["action"] == "deleted" {
+        ""
+    } else {
+        first_text(
             json,
             &[
                 "/comment/body",
@@ -215,7 +216,7 @@ fn topic(line: ForgeLine, event: &str, json: &Value, topic: &Value, kind: &str) 
                 "/requested_team/name",
                 "/milestone/title",
             ],
-        ),
+        )
     };
     line.term(&verb)
         .text(kind)

@@ -131,9 +131,10 @@ fn push(line: ForgeLine, parsed: &Parsed, project: &str) -> String {
     let before = text(json, "/before");
     let after = text(json, "/after");
     let commits = elements(json, "/commits");
-    let compare = match is_nothing(before) {
-        true => format!("{project}/-/commits/{after}"),
-        false => format!("{project}/-/compare/{before}...{after}"),
+    let compare = if is_nothing(before) {
+        format!("{project}/-/commits/{after}")
+    } else {
+        format!("{project}/-/compare/{before}...{after}")
     };
     let total = json["total_commits_count"]
         .as_u64()

@@ -157,11 +157,11 @@ impl FieldLines {
     }
 
     fn push_line(&mut self, name: &str, value: &str) {
-        match self.lines.len() < OTHER_FIELDS_MAX {
-            true => self
-                .lines
-                .push(shortened(&format!("{name}: {value}"), FIELD_CHARS_MAX)),
-            false => self.left_out += 1,
+        if self.lines.len() < OTHER_FIELDS_MAX {
+            self.lines
+                .push(shortened(&format!("{name}: {value}"), FIELD_CHARS_MAX));
+        } else {
+            self.left_out += 1;
         }
     }
 }

@@ -67,12 +67,13 @@ pub(super) fn notice(
         _ => return text_notice(body.trim(), false),
     };
     if let Some(report) = alerts::Report::read(&parsed) {
-        return match report.can_be_followed() {
-            true => Ok(HookNotice::Alerts(report)),
-            false => Ok(HookNotice::UndatedAlerts(
+        return if report.can_be_followed() {
+            Ok(HookNotice::Alerts(report))
+        } else {
+            Ok(HookNotice::UndatedAlerts(
                 messages(&without_bot_mentions(&report.message(None, &[]), bots)),
                 report,
-            )),
+            ))
         };
     }
     // Gitea sends its header with the formats of Slack, Discord and Teams too, and GitLab with any template.
@@ -86,9 +87,10 @@ pub(super) fn notice(
     // In any format, a Git server only quotes what others have written. A card holds data too.
     let convert = |json: &Value| {
         let convert = |json: &Value| message::convert(json, markup).unwrap_or_default();
-        let text = match event.is_some() || !cards::teams(json).is_empty() {
-            true => without_bot_mentions(&convert(json), bots),
-            false => convert_guarding_bots(json, bots, convert),
+        let text = if event.is_some() || !cards::teams(json).is_empty() {
+            without_bot_mentions(&convert(json), bots)
+        } else {
+            convert_guarding_bots(json, bots, convert)
         };
         Some(text).filter(|text| !text.is_empty())
     };
@@ -101,9 +103,10 @@ pub(super) fn notice(
         return text_notice(&text, payload.used.is_cut)
             .map(|notice| with_priority(notice, &payload.json));
     }
-    let Parsed { json, used } = match parsed.used.exceeds(MESSAGE_LIMITS) {
-        true => json::parse(&body, MESSAGE_LIMITS).map_err(|_| no_text())?,
-        false => parsed,
+    let Parsed { json, used } = if parsed.used.exceeds(MESSAGE_LIMITS) {
+        json::parse(&body, MESSAGE_LIMITS).map_err(|_| no_text())?
+    } else {
+        parsed
     };
     let text = convert(&json).or(event).unwrap_or_default();
     text_notice(&text, used.is_cut).map(|notice| with_priority(notice, &json))

@@ -165,13 +165,14 @@ impl Incident<'_> {
         let mut at_most = u32::MAX;
         while at_least < at_most {
             let number = at_least + at_least.min((at_most - at_least) / 2);
-            match self
+            if self
                 .hook
                 .has_sent(&self.numbered(b"message", alert, number))
                 .await?
             {
-                true => at_least = number + 1,
-                false => at_most = number,
+                at_least = number + 1;
+            } else {
+                at_most = number;
             }
         }
         Ok(at_least)

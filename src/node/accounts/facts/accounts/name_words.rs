@@ -72,12 +72,13 @@ pub(crate) fn has_prefix(name: &str, prefix: &str) -> bool {
 
 /// Takes case and accents away.
 fn searchable(text: &str) -> String {
-    match text.is_ascii() {
-        true => text.to_ascii_lowercase(),
-        false => fold_name(text)
+    if text.is_ascii() {
+        text.to_ascii_lowercase()
+    } else {
+        fold_name(text)
             .nfd()
             .filter(|c| !is_combining_mark(*c))
-            .collect(),
+            .collect()
     }
 }
 

@@ -50,11 +50,10 @@ impl External {
         let limits = latest(status.iter().copied())
             .into_iter()
             .filter_map(|decision| Some((end_date_in(decision.change())?, &*decision.fact)));
-        let (until, fact) = match status.is_empty() {
-            true => void_entry()
-                .map(|fact| (fact.changes.iter().find_map(end_date_in).flatten(), fact))?,
-            false => limits
-                .min_by_key(|(until, fact)| (until.unwrap_or(Ts(i64::MAX)), !removes(fact)))?,
+        let (until, fact) = if status.is_empty() {
+            void_entry().map(|fact| (fact.changes.iter().find_map(end_date_in).flatten(), fact))?
+        } else {
+            limits.min_by_key(|(until, fact)| (until.unwrap_or(Ts(i64::MAX)), !removes(fact)))?
         };
         let unbroken = status
             .iter()

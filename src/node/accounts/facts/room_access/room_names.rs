@@ -48,13 +48,14 @@ impl RoomNames {
         let archives =
             |change| matches!(change, Some(ExtensionChange::RoomArchived { on: true, .. }));
         let latest = latest(decisions.additions.iter());
-        match !latest.is_empty()
+        if !latest.is_empty()
             && latest
                 .iter()
                 .all(|decision| archives(decision.change().extension()))
         {
-            true => self.archived.insert(room.clone()),
-            false => self.archived.remove(room),
+            self.archived.insert(room.clone());
+        } else {
+            self.archived.remove(room);
         };
     }
 

@@ -114,9 +114,12 @@ impl AddressBook {
                 .get(address)
                 .is_some_and(|entry| entry.identity == PeerIdentity::ThisNode)
         };
-        let place = |(name, all): (&String, &BTreeSet<String>)| match all.iter().any(is_own) {
-            true => format!("another node than itself at {name}"),
-            false => name.clone(),
+        let place = |(name, all): (&String, &BTreeSet<String>)| {
+            if all.iter().any(is_own) {
+                format!("another node than itself at {name}")
+            } else {
+                name.clone()
+            }
         };
         PeerSearch {
             is_told: !self.names.is_empty(),

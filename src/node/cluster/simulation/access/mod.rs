@@ -85,12 +85,13 @@ fn run(seed: u64) -> Result<(), String> {
         node.facts.add(all.clone());
         node.facts.set_time(Ts(STEPS * decisions::STEP_US));
     }
-    match nodes
+    if nodes
         .iter()
         .all(|node| node.facts.accounts() == nodes[0].facts.accounts())
     {
-        true => Ok(()),
-        false => Err("the nodes have the same facts, but different accounts".to_owned()),
+        Ok(())
+    } else {
+        Err("the nodes have the same facts, but different accounts".to_owned())
     }
 }
 

@@ -254,9 +254,10 @@ impl Plan<'_> {
         let accounts = self.accounts;
         let room = &place.room;
         let is_guest = accounts.is_external(uid) || self.is_imported_guest(uid);
-        let role = match place.people.contains(uid) && !is_guest {
-            true => RoomRole::Manager,
-            false => RoomRole::Member,
+        let role = if place.people.contains(uid) && !is_guest {
+            RoomRole::Manager
+        } else {
+            RoomRole::Member
         };
         let private = accounts.rooms.get(room);
         let is_settled = private

@@ -271,9 +271,10 @@ impl Batch<'_> {
             _ => members <= CONVERSATION_PEOPLE_MAX && self.may_need_upgrade().await,
         };
         self.run.report.conversations += usize::from(is_conversation && listing.has_messages);
-        match is_conversation {
-            true => ImportedAccess::Conversation,
-            false => ImportedAccess::Private,
+        if is_conversation {
+            ImportedAccess::Conversation
+        } else {
+            ImportedAccess::Private
         }
     }
 

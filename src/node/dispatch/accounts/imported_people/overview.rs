@@ -80,9 +80,10 @@ pub(crate) fn people_with_code(shared: &Shared) -> HashSet<Uid> {
 
 /// Returns the user who has claimed the imported person `uid`.
 pub(super) fn owner(accounts: &Accounts, uid: &Uid) -> Option<Uid> {
-    match accounts.is_guest(uid) {
-        true => accounts.former_users().successor(uid, |_| false).cloned(),
-        false => Some(uid.clone()),
+    if accounts.is_guest(uid) {
+        accounts.former_users().successor(uid, |_| false).cloned()
+    } else {
+        Some(uid.clone())
     }
 }
 

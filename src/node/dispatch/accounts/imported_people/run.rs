@@ -67,9 +67,10 @@ impl ImportedLists {
             {
                 return Err(Refusal::field("rooms", format!("has the open room {room}")));
             }
-            let is_known = match imported.has_had(&person.uid) {
-                true => imported.get(&person.uid).is_some(),
-                false => shared.people().name(&person.uid).is_some(),
+            let is_known = if imported.has_had(&person.uid) {
+                imported.get(&person.uid).is_some()
+            } else {
+                shared.people().name(&person.uid).is_some()
             };
             match imported.get(&person.uid) {
                 // This is a user of this chat, whose own export is being imported.
@@ -189,12 +190,12 @@ impl ImportedLists {
                     accounts.rooms.rooms_of(&uid).next().is_some() || accounts.is_external(&uid)
                 })
             };
-            let outcome = match has_messages {
-                false if holder.has_arrived || has_roles() => {
-                    access::settle(shared, &lists, &holder).await?
-                }
-                true if holder.has_arrived => landing::land(shared, &lists, &holder).await?,
-                _ => continue,
+            let outcome = if !has_messages && (holder.has_arrived || has_roles()) {
+                access::settle(shared, &lists, &holder).await?
+            } else if has_messages && holder.has_arrived {
+                landing::land(shared, &lists, &holder).await?
+            } else {
+                continue;
             };
             self.report.removals.extend(outcome.removals);
             self.report.notes.extend(outcome.notes);
@@ -220,14 +221,12 @@ impl ImportedLists {
         changes: Vec<Change>,
         dry_run: bool,
     ) -> Result<(), Refusal> {
-        match dry_run {
-            true => self.unstored.extend(changes),
-            false if changes.is_empty() => {}
-            false => drop(
-                shared
-                    .decide(Author::Machine, log.as_str(), changes)
-                    .await?,
-            ),
+        if dry_run {
+            self.unstored.extend(changes);
+        } else if !changes.is_empty() {
+            shared
+                .decide(Author::Machine, log.as_str(), changes)
+                .await?;
         }
         Ok(())
     }
@@ -240,9 +239,10 @@ impl ImportedLists {
         let feature = "importing conversations, archived or renamed channels";
         let version = FOR_ROOM_ACCESS.version;
         let was_required = shared.accounts.gate.required() >= version;
-        let checked = match dry_run {
-            true => shared.check_versions(FOR_ROOM_ACCESS, feature).await,
-            false => shared.require_versions(FOR_ROOM_ACCESS, feature).await,
+        let checked = if dry_run {
+            shared.check_versions(FOR_ROOM_ACCESS, feature).await
+        } else {
+            shared.require_versions(FOR_ROOM_ACCESS, feature).await
         };
         self.report.notes.extend(match &checked {
             Ok(()) if was_required => None,

@@ -39,9 +39,10 @@ impl Batch<'_> {
         for other in &listing.other_rooms {
             let channel = &listing.name;
             let count = other.messages;
-            let from = match other.room.is_of_private_room() {
-                true => "a private room".to_owned(),
-                false => format!("#{}", shared.access().open_name(&other.room)),
+            let from = if other.room.is_of_private_room() {
+                "a private room".to_owned()
+            } else {
+                format!("#{}", shared.access().open_name(&other.room))
             };
             let outcome = if let Some(obstacle) = obstacle(shared, &other.room, room) {
                 format!("stay in {from}, because {obstacle}")

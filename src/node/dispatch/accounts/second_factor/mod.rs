@@ -145,13 +145,14 @@ pub(super) async fn tell(shared: &Shared, uid: &Uid, notice: &str) {
 
 /// A factor whose seed has ended can be replaced.
 fn check_lacks_factor(shared: &Shared, uid: &Uid) -> Result<(), Refusal> {
-    match shared.accounts.look(|accounts| {
+    if shared.accounts.look(|accounts| {
         accounts.second_factor(uid).is_some() && !accounts.is_second_factor_due(uid)
     }) {
-        true => Err(forbidden(format!(
+        Err(forbidden(format!(
             "{FEATURE} is on already; for another phone, turn it off first"
-        ))),
-        false => Ok(()),
+        )))
+    } else {
+        Ok(())
     }
 }
 

@@ -103,20 +103,19 @@ async fn stop(attempt: &Attempt<'_>, name: &UserName) -> Outcome {
     let shared = attempt.admin.shared;
     let app = find_app(shared, attempt.admin.actor, name)?
         .ok_or_else(|| invalid(format!("there is no app or incoming webhook {name}")))?;
-    match shared
+    if shared
         .accounts
         .look(|accounts| accounts.heartbeats.contains_key(&app))
     {
-        true => {
-            store(
-                attempt,
-                app,
-                None,
-                format!("Heartbeats of {name} are no longer expected."),
-            )
-            .await
-        }
-        false => Ok(unchanged(format!("no heartbeat of {name} is expected"))),
+        store(
+            attempt,
+            app,
+            None,
+            format!("Heartbeats of {name} are no longer expected."),
+        )
+        .await
+    } else {
+        Ok(unchanged(format!("no heartbeat of {name} is expected")))
     }
 }
 

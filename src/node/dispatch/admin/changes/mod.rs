@@ -222,12 +222,13 @@ impl Attempt<'_> {
 
     /// Returns a further line for the effects of a change that is the first to need this version.
     fn downgrade_line(&self, needs: Requirement) -> String {
-        match self.admin.shared.accounts.gate.required() < needs.version {
-            true => format!(
+        if self.admin.shared.accounts.gate.required() < needs.version {
+            format!(
                 "\nAfter this, the chat cannot be downgraded below {}.",
                 needs.version
-            ),
-            false => String::new(),
+            )
+        } else {
+            String::new()
         }
     }
 

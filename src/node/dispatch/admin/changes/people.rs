@@ -113,11 +113,10 @@ fn after_removal(
 }
 
 pub(super) fn last_owner_line(attempt: &Attempt<'_>, target: &Target) -> &'static str {
-    match target.rank == Rank::Owner && !attempt.admin.shared.accounts.look(Accounts::has_owner) {
-        true => {
-            "\nThe chat has no owner now, so nobody gets its alarms. Appoint one with `chat user role NAME owner`."
-        }
-        false => "",
+    if target.rank == Rank::Owner && !attempt.admin.shared.accounts.look(Accounts::has_owner) {
+        "\nThe chat has no owner now, so nobody gets its alarms. Appoint one with `chat user role NAME owner`."
+    } else {
+        ""
     }
 }
 

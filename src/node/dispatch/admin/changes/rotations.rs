@@ -367,17 +367,15 @@ fn coverable(attempt: &Attempt<'_>, name: &str) -> Result<Rotating, Refusal> {
             .filter(|change| change.at > day_ago)
             .count()
     });
-    let why = match attempt.admin.may_cover(&group) {
-        false => format!(
+    let why = if !attempt.admin.may_cover(&group) {
+        format!(
             "only administrators and the people in the rotation of @{} can change its covers",
             group.name
-        ),
-        true if changes >= CHANGES_PER_DAY_MAX
-            && attempt.admin.require_administrator().is_err() =>
-        {
-            format!("this schedule has changed {changes} times within a day: ask an administrator")
-        }
-        true => return Ok(group),
+        )
+    } else if changes >= CHANGES_PER_DAY_MAX && attempt.admin.require_administrator().is_err() {
+        format!("this schedule has changed {changes} times within a day: ask an administrator")
+    } else {
+        return Ok(group);
     };
     Err(Refusal::new(ErrorCode::Forbidden, why))
 }

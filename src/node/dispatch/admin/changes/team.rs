@@ -90,10 +90,12 @@ pub(super) async fn set_retention(
     if before.0 == days && (before.1 || !now) {
         return Ok(unchanged(format!("messages {state}")));
     }
-    let start = match now {
-        _ if days == 0 => "",
-        true => "\nDeleting begins at once.",
-        false => "\nDeleting begins in an hour. Until then, a longer retention cancels it.",
+    let start = if days == 0 {
+        ""
+    } else if now {
+        "\nDeleting begins at once."
+    } else {
+        "\nDeleting begins in an hour. Until then, a longer retention cancels it."
     };
     if days > 0 {
         attempt.ask("Set retention", &format!("Messages and files in {place} will be deleted when they are {} old. They cannot be restored.{start}", counted(days, "day")), now)?;
@@ -231,11 +233,10 @@ pub(super) async fn allow_offline_copies(attempt: &Attempt<'_>, on: bool) -> Out
     {
         return Ok(unchanged(format!("offline copies are {rule} already")));
     }
-    let effect = match on {
-        true => "Members' devices will store their pinned, saved and newest messages.",
-        false => {
-            "Each device will delete its stored messages when it next connects. An app that starts during an outage will then show none."
-        }
+    let effect = if on {
+        "Members' devices will store their pinned, saved and newest messages."
+    } else {
+        "Each device will delete its stored messages when it next connects. An app that starts during an outage will then show none."
     };
     attempt.confirm(&format!("Turn {rule}"), effect)?;
     shared.check_facts_possible()?;
@@ -257,10 +258,11 @@ pub(super) async fn require_two_factor(attempt: &Attempt<'_>, on: bool) -> Outco
             "two-factor authentication is {rule} already"
         )));
     }
-    attempt.confirm(&format!("Make it {rule}"), &match on {
-        true => format!("Nobody will be able to sign in or join with a password alone. {} without two-factor authentication will stay signed in, and be reminded.", counted(before.without, "member")),
-        false => "Members will be able to turn two-factor authentication off, and sign in with a password alone.".to_owned(),
-    })?;
+    attempt.confirm(&format!("Make it {rule}"), &if on {
+format!("Nobody will be able to sign in or join with a password alone. {} without two-factor authentication will stay signed in, and be reminded.", counted(before.without, "member"))
+} else {
+"Members will be able to turn two-factor authentication off, and sign in with a password alone.".to_owned()
+})?;
     second_factor::policy(shared, actor, Some(on), None).await?;
     Ok(report(format!("Two-factor authentication is {rule}.")))
 }

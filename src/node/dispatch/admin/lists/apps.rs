@@ -219,14 +219,16 @@ fn app_problem(admin: &Admin<'_>, uid: &Uid, app: &AppAccount) -> Option<&'stati
 fn outgoing_problem(admin: &Admin<'_>, name: &str, to: &Forward) -> Option<&'static str> {
     let shared = admin.shared;
     let health = lock(&shared.health.latest).clone();
-    match () {
-        () if shared.access().is_private(&to.room) => Some("stopped: room is private"),
-        () if shared.access().is_archived(&to.room) => Some("stopped: room is archived"),
-        () => health
+    if shared.access().is_private(&to.room) {
+        Some("stopped: room is private")
+    } else if shared.access().is_archived(&to.room) {
+        Some("stopped: room is archived")
+    } else {
+        health
             .alarms
             .iter()
             .any(|alarm| alarm.kind == AlarmKind::WebhookStopped && alarm.subject == name)
-            .then_some("stopped: see the alarm"),
+            .then_some("stopped: see the alarm")
     }
 }
 

@@ -33,11 +33,10 @@ pub(super) async fn describe(admin: &Admin<'_>, app: &Uid) -> Result<Option<Cell
         duration_text(expected.every_s)
     );
     Ok(Some(
-        match seconds_since(silent_since(&expected, last, shared.now()).0)
-            >= expected.every_s.into()
-        {
-            true => Cell::warning(format!("overdue: {text}")),
-            false => Cell::text(text),
+        if seconds_since(silent_since(&expected, last, shared.now()).0) >= expected.every_s.into() {
+            Cell::warning(format!("overdue: {text}"))
+        } else {
+            Cell::text(text)
         },
     ))
 }

@@ -112,27 +112,33 @@ fn row(admin: &Admin<'_>, uid: &Uid, name: &str) -> Row {
         .or_else(|| people.names.last_here(uid));
     drop(people);
     let cells = admin.shared.accounts.look(|accounts| {
-        let status = match () {
-            () if accounts.erased.contains(uid) => Cell::warning("erased"),
-            () if accounts.has_lapsed(uid) => Cell::warning("expired sign-on"),
-            () if accounts.has_only_expired(uid) => Cell::warning("expired"),
-            () if accounts.is_removed(uid) => Cell::warning("banned"),
-            () if is_unclaimed(accounts, uid) => Cell::text("unclaimed"),
-            () if accounts.is_guest(uid)
-                && accounts.check_device(uid, DeviceSignIn::default()).is_err() =>
-            {
-                Cell::text("locked out")
-            }
-            () if accounts.muted_until(uid, None, now).is_some() => Cell::warning("silenced"),
-            () => Cell::text("active"),
+        let status = if accounts.erased.contains(uid) {
+            Cell::warning("erased")
+        } else if accounts.has_lapsed(uid) {
+            Cell::warning("expired sign-on")
+        } else if accounts.has_only_expired(uid) {
+            Cell::warning("expired")
+        } else if accounts.is_removed(uid) {
+            Cell::warning("banned")
+        } else if is_unclaimed(accounts, uid) {
+            Cell::text("unclaimed")
+        } else if accounts.is_guest(uid)
+            && accounts.check_device(uid, DeviceSignIn::default()).is_err()
+        {
+            Cell::text("locked out")
+        } else if accounts.muted_until(uid, None, now).is_some() {
+            Cell::warning("silenced")
+        } else {
+            Cell::text("active")
         };
-        let two_factor = match () {
-            () if !accounts.is_member(uid) => "",
-            () if accounts.second_factor(uid).is_some() && !accounts.is_second_factor_due(uid) => {
-                "on"
-            }
-            () if accounts.has_chosen_password(uid) => "off",
-            () => "SSO",
+        let two_factor = if !accounts.is_member(uid) {
+            ""
+        } else if accounts.second_factor(uid).is_some() && !accounts.is_second_factor_due(uid) {
+            "on"
+        } else if accounts.has_chosen_password(uid) {
+            "off"
+        } else {
+            "SSO"
         };
         let role = if accounts.is_external(uid) {
             "external"
@@ -212,8 +218,8 @@ pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
             .require_above(accounts.rank(&uid), name.as_str())
             .is_ok()
             && !accounts.erased.contains(&uid);
-        match may_change {
-            true => [
+        if may_change {
+            [
                 role_forms(admin, accounts, &uid, rooms),
                 account_forms(
                     admin,
@@ -222,8 +228,9 @@ pub(super) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
                     accounts.muted_until(&uid, None, now).is_some(),
                 ),
             ]
-            .concat(),
-            false => Vec::new(),
+            .concat()
+        } else {
+            Vec::new()
         }
     });
     Ok(item)
@@ -318,11 +325,12 @@ fn account_forms(
                         .hint("Otherwise it stays theirs for 90 days"),
                 ),
             Form::new("Reset password", &Action::ResetPassword { user: user() }),
-            match is_silenced {
-                true => silence("Let them write again", "0"),
-                false => silence("Silence", "60")
+            if is_silenced {
+                silence("Let them write again", "0")
+            } else {
+                silence("Silence", "60")
                     .with(Text.field("minutes", "Minutes"))
-                    .with(reason()),
+                    .with(reason())
             },
         ]);
     }
@@ -333,16 +341,17 @@ fn account_forms(
         ));
     }
     forms.push(
-        match accounts.is_banned(uid) && !accounts.has_only_expired(uid) {
-            true => Form::new("Unban", &Action::Unban { user: user() }),
-            false => Form::new(
+        if accounts.is_banned(uid) && !accounts.has_only_expired(uid) {
+            Form::new("Unban", &Action::Unban { user: user() })
+        } else {
+            Form::new(
                 "Ban (deactivate)",
                 &Action::Ban {
                     user: user(),
                     reason: String::new(),
                 },
             )
-            .with(reason()),
+            .with(reason())
         },
     );
     if admin.actor.rank() == Rank::Owner {

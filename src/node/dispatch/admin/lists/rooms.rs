@@ -218,9 +218,10 @@ fn forms(admin: &Admin<'_>, name: &RoomName, label: &str) -> Vec<Form> {
             )
             .with(Text.field("name", "New name")),
         );
-        forms.push(match admin.shared.access().is_archived(name) {
-            true => Form::new("Unarchive", &Action::UnarchiveRoom { room: room() }),
-            false => Form::new("Archive", &Action::ArchiveRoom { room: room() }),
+        forms.push(if admin.shared.access().is_archived(name) {
+            Form::new("Unarchive", &Action::UnarchiveRoom { room: room() })
+        } else {
+            Form::new("Archive", &Action::ArchiveRoom { room: room() })
         });
     }
     forms

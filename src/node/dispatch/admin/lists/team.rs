@@ -41,23 +41,22 @@ fn guest_choices(admin: &Admin<'_>) -> Vec<String> {
 }
 
 fn access_setting(admin: &Admin<'_>, is_open: bool) -> (Cell, Form) {
-    match is_open {
-        true => {
-            let guests = guest_choices(admin);
-            let mut form = Form::new(
-                "Make invite-only",
-                &Action::MakeInviteOnly { keep: Vec::new() },
-            );
-            form.fields.extend(
-                (!guests.is_empty())
-                    .then(|| SomeOf.field("keep", "Guests who may stay").choices(guests)),
-            );
-            (Cell::warning("open"), form)
-        }
-        false => (
+    if is_open {
+        let guests = guest_choices(admin);
+        let mut form = Form::new(
+            "Make invite-only",
+            &Action::MakeInviteOnly { keep: Vec::new() },
+        );
+        form.fields.extend(
+            (!guests.is_empty())
+                .then(|| SomeOf.field("keep", "Guests who may stay").choices(guests)),
+        );
+        (Cell::warning("open"), form)
+    } else {
+        (
             Cell::text("invite-only"),
             Form::new("Open to everybody", &Action::OpenChat {}),
-        ),
+        )
     }
 }
 
@@ -171,9 +170,10 @@ pub(super) fn setting(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal
         ..RowDetails::default()
     };
     item.add("value", "Now", found.value);
-    match admin.actor.rank() >= found.role {
-        true => item.actions.push(found.form),
-        false => item.add("role", "Can be changed by", Cell::text("an owner")),
+    if admin.actor.rank() >= found.role {
+        item.actions.push(found.form);
+    } else {
+        item.add("role", "Can be changed by", Cell::text("an owner"));
     }
     Ok(item)
 }

@@ -222,9 +222,10 @@ impl Snapshot<'_> {
                 all
             };
             bytes += size_of_all(&messages);
-            let threads = match self.broadcasts.is_some() {
-                true => threads::describe(reader, &stored, &messages)?,
-                false => None,
+            let threads = if self.broadcasts.is_some() {
+                threads::describe(reader, &stored, &messages)?
+            } else {
+                None
             };
             let messages = context.view(&wanted.room).messages(messages);
             rooms.push((

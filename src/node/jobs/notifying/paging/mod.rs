@@ -108,9 +108,10 @@ impl Paging {
                 && now < end_of_rounds(urgent.since, waits)
         };
         let changing = Vec::from_iter(self.watched.iter().filter(|urgent| !rests(urgent)).cloned());
-        let states = match changing.is_empty() {
-            true => Vec::new(),
-            false => Arc::clone(&shared).urgent_states(changing).await?,
+        let states = if changing.is_empty() {
+            Vec::new()
+        } else {
+            Arc::clone(&shared).urgent_states(changing).await?
         };
         let mut open = Vec::new();
         let is_caught_up = was_caught_up && shared.is_up_to_date(Need::CaughtUp);

@@ -276,31 +276,31 @@ fn alarm(
                 .iter()
                 .any(|(_, progress)| progress.rounds > 0)
     };
-    let why = match devices.is_empty() {
-        _ if !job_order.has_turn(after(urgent.since, patience), Default::default(), now) => {
-            return None;
-        }
-        false if is_paged => return None,
-        false => "no push service or mail server has accepted it",
-        true => "they have no notification device, are banned, or have silenced it",
+    let why = if !job_order.has_turn(after(urgent.since, patience), Default::default(), now) {
+        return None;
+    } else if devices.is_empty() {
+        "they have no notification device, are banned, or have silenced it"
+    } else if is_paged {
+        return None;
+    } else {
+        "no push service or mail server has accepted it"
     };
     let is_public = shared.is_public(&urgent.room);
-    let which = match is_public {
-        true => {
-            let names = Vec::from_iter(
-                urgent_state
-                    .people()
-                    .into_iter()
-                    .map(|uid| shared.named_user(uid).name),
-            );
-            format!(
-                "of {} in {} for {}",
-                urgent_state.author,
-                shared.access().room_label(&urgent.room, &urgent.id.uid()),
-                names.join(", ")
-            )
-        }
-        false => "for people in a private room or conversation".to_owned(),
+    let which = if is_public {
+        let names = Vec::from_iter(
+            urgent_state
+                .people()
+                .into_iter()
+                .map(|uid| shared.named_user(uid).name),
+        );
+        format!(
+            "of {} in {} for {}",
+            urgent_state.author,
+            shared.access().room_label(&urgent.room, &urgent.id.uid()),
+            names.join(", ")
+        )
+    } else {
+        "for people in a private room or conversation".to_owned()
     };
     Some(nobody_paged(
         &urgent.id,

@@ -120,18 +120,20 @@ async fn tell_owners(shared: &Shared, urgent_state: &UrgentState, end: Ts) -> Re
     let hour = end.0 / (end.0 - since.0).max(1);
     for owner in owners {
         // Push services get this text.
-        let text = match shared.is_public(room) {
-            true => format!(
+        let text = if shared.is_public(room) {
+            format!(
                 "Nobody has acknowledged a page of `{}` in `{}` within an hour: {}",
                 urgent_state.author,
                 shared.access().room_label(room, &owner),
                 shared.link_to(id)
-            ),
-            false if shared.access().may_see(room, &owner) => format!(
+            )
+        } else if shared.access().may_see(room, &owner) {
+            format!(
                 "Nobody has acknowledged a page within an hour: {}",
                 shared.link_to(id)
-            ),
-            false => "Nobody has acknowledged a page in a private room within an hour.".to_owned(),
+            )
+        } else {
+            "Nobody has acknowledged a page in a private room within an hour.".to_owned()
         };
         let hash = nonce_of(&format!("{owner} {UNANSWERED} {author} {hour}"));
         let nonce = Nonce::parse(&format!("{ALARM_NONCE_PREFIX}{hash}"))?;

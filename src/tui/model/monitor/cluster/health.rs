@@ -42,9 +42,10 @@ impl Cluster {
         let own = std::mem::take(&mut self.events);
         for event in &health.events {
             let text = event.text.clone();
-            let what = match event.is_over {
-                true => ClusterEventKind::Over(text),
-                false => ClusterEventKind::Alarm(text),
+            let what = if event.is_over {
+                ClusterEventKind::Over(text)
+            } else {
+                ClusterEventKind::Alarm(text)
             };
             let at = Ts(event
                 .at
