@@ -237,7 +237,7 @@ impl Input<'_> {
                 let is_negative = bits < (1 << length) / 2;
                 return Some(bits - i64::from(is_negative) * ((1 << length) - 1));
             }
-            code = code - count;
+            code -= count;
             values = &values[count..];
         }
         None

@@ -80,8 +80,8 @@ pub(super) async fn send_all(
     for (at, key) in keys.iter().enumerate() {
         let sent = send_one(&mut node, key, open(at)?).await;
         if sent.map_err(incomplete)? {
-            files = files + 1;
-            bytes = bytes + key.file.size;
+            files += 1;
+            bytes += key.file.size;
         }
     }
     let stored = count(files, bytes);

@@ -107,8 +107,8 @@ pub fn matches_pattern(pattern: &str, text: &str) -> bool {
                 retry = Some((in_pattern, in_text + 1));
             }
             (Some(c), _) if *c == '?' || c.eq_ignore_ascii_case(&text[in_text]) => {
-                in_pattern = in_pattern + 1;
-                in_text = in_text + 1;
+                in_pattern += 1;
+                in_text += 1;
             }
             (_, Some(next)) => {
                 (in_pattern, in_text) = next;

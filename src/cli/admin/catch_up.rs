@@ -90,7 +90,7 @@ impl CatchUpWait {
             }
             None => {
                 self.round_began = now;
-                self.rounds_done = self.rounds_done + 1;
+                self.rounds_done += 1;
             }
         }
         match self.rounds_done {

@@ -175,7 +175,7 @@ mod tests {
         roll.start_at(room(5, &[], false).since);
         let at_another_place = |seq: u64| {
             let mut again = live(seq);
-            again.ts.0 = again.ts.0 - 5;
+            again.ts.0 -= 5;
             again.seq = seq + 1;
             again.origin = chat_protocol::Origin::parse("n2-b").unwrap();
             again

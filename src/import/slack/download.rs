@@ -128,8 +128,8 @@ impl Downloader {
             };
             match result {
                 Ok(size) => {
-                    done = done + 1;
-                    bytes = bytes + size;
+                    done += 1;
+                    bytes += size;
                 }
                 Err(failure) => drop(failures.insert(id, failure)),
             }

@@ -202,7 +202,7 @@ impl Line {
         }
         let mut label = cells.to_vec();
         for cell in &mut label {
-            cell.marks = cell.marks & !open;
+            cell.marks &= !open;
             cell.link = None;
         }
         self.push_syntax(&format!(

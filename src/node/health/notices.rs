@@ -152,7 +152,7 @@ impl Notices {
         for key in alarms.keys() {
             let episode = self.episodes.entry(key.clone());
             let more = |episode: &mut Episode| {
-                episode.lasted_us = episode.lasted_us + passed_us;
+                episode.lasted_us += passed_us;
                 episode.seen_at = now;
             };
             episode.and_modify(more).or_insert(fresh);

@@ -90,8 +90,8 @@ impl FileName {
             let mut bytes = 0;
             let mut chars = 0;
             let fits = |letter: &&str| {
-                bytes = bytes + letter.len();
-                chars = chars + encoded_chars(letter);
+                bytes += letter.len();
+                chars += encoded_chars(letter);
                 bytes <= half && chars <= (room - encoded_chars(GAP)) / 2
             };
             letters.take_while(fits).map(str::len).sum::<usize>()

@@ -135,7 +135,7 @@ impl Search<'_> {
                 reader.scan_mentions(&state.room, outside, &filter.signed_words(), add)?;
             if seen_from > from {
                 from = seen_from;
-                self.scanned = self.scanned + STEP_MESSAGES_MAX;
+                self.scanned += STEP_MESSAGES_MAX;
             }
         }
         Ok(from)

@@ -31,7 +31,7 @@ fn replayed(store: &Store) -> (Vec<String>, u64) {
             }
         }
         since = replay.since;
-        skipped = skipped + unreadable;
+        skipped += unreadable;
         if !replay.more {
             return (texts(&messages), skipped);
         }
