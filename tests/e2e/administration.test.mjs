@@ -23,7 +23,8 @@ async function owner_on(browser, on_end, device) {
 for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: TOUCH_PHONE })) {
   test(`the Administration view on a ${name}`, async ({ browser, on_end }) => {
     const { team, page, leaver } = await owner_on(browser, on_end, device);
-    const [seen, dialog] = [complaints(page), page.getByRole("dialog")];
+    const seen = complaints(page);
+    const dialog = page.getByRole("dialog");
     const invitations = () => team.people("invitation", "list");
 
     await test.step("changes nothing by looking, and fits the screen", async () => {
@@ -32,7 +33,7 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: TOUCH_PHO
         await press(page, list);
         await dialog.getByText(/in total|none yet/).waitFor();
         await expect
-          .poll(() => dialog.locator("nav + div").evaluate((it) => it.scrollWidth <= it.clientWidth), list)
+          .poll(() => dialog.locator("nav + div").evaluate((pane) => pane.scrollWidth <= pane.clientWidth), list)
           .toBe(true);
       }
       assert.deepEqual([team.people("audit-log"), invitations()], [before, []]);

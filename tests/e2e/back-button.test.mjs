@@ -1,7 +1,7 @@
 // Tests that Back returns to the scroll position, the open thread and the search results.
 import { assert_accessible } from "./support/axe.mjs";
 import { say } from "./support/browser.mjs";
-import { article } from "./support/page-checks.mjs";
+import { article, composer } from "./support/stack.mjs";
 import { empty_team, room_link, TOUCH_PHONE } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
 
@@ -15,7 +15,7 @@ async function long_room(browser, on_end, device) {
   return team.sign_in("ann", device, `${team.url}#ops`);
 }
 
-/** Runs `act`, and waits until the page has added its entry to the history. */
+/** Runs `act`, and waits until the web app has added its entry to the history. */
 async function step(page, act) {
   const entry = () => page.evaluate(() => history.state.id);
   const before = await entry();
@@ -23,7 +23,7 @@ async function step(page, act) {
   await expect.poll(entry).not.toBe(before);
 }
 
-test("Back returns to the same pixel with the thread open, and Forward leaves again", async ({ browser, on_end }) => {
+test("Back returns to the same pixel with the thread open, and to search results; Forward leaves again", async ({ browser, on_end }) => {
   const page = await long_room(browser, on_end);
   await page.getByRole("button", { name: "1 reply" }).click();
   await article(page, "db2 lags").waitFor();
@@ -38,6 +38,17 @@ test("Back returns to the same pixel with the thread open, and Forward leaves ag
   await expect.poll(async () => Math.abs((await row.boundingBox()).y - y)).toBeLessThan(2);
   await page.goForward();
   await expect(page).toHaveTitle(/^dev/);
+
+  await step(page, () => room_link(page, "ops").click());
+  await composer(page).fill("/search production");
+  await composer(page).press("Enter");
+  const result = page.getByRole("group", { name: "Results" }).getByText("production");
+  await result.waitFor();
+  await page.keyboard.press("Control+k");
+  await page.getByRole("dialog").getByRole("combobox").fill("dev");
+  await step(page, () => page.keyboard.press("Enter"));
+  await page.goBack();
+  await expect(result).toBeVisible();
 });
 
 test("Back returns to the same step of a long thread", async ({ browser, on_end }) => {
@@ -57,18 +68,6 @@ test("Back returns to the same step of a long thread", async ({ browser, on_end 
 
   await page.goBack();
   await expect.poll(async () => Math.abs((await row.boundingBox()).y - y)).toBeLessThan(2);
-});
-
-test("Back returns to search results that were left by the switcher", async ({ browser, on_end }) => {
-  const page = await long_room(browser, on_end);
-  await say(page, "/search production");
-  const result = page.getByRole("group", { name: "Results" }).getByText("production");
-  await result.waitFor();
-  await page.keyboard.press("Control+k");
-  await page.getByRole("dialog").getByRole("combobox").fill("dev");
-  await step(page, () => page.keyboard.press("Enter"));
-  await page.goBack();
-  await expect(result).toBeVisible();
 });
 
 test("on a phone, Back from a search result returns to the results, and then to the room's end", async ({ browser, on_end }) => {

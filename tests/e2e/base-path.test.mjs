@@ -1,15 +1,18 @@
-// Tests the page behind nginx, which serves it at the path `/chat/` of a site. The configuration of nginx comes from
+// Tests the web app behind nginx, which serves it at the path `/chat/` of a site. The configuration of nginx comes from
 // docs/HTTPS.md.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 
-import { join_as, say, worker_is_active } from "./support/browser.mjs";
-import { lasting_address, root, start, until, workspace } from "./support/programs.mjs";
+import { say_and_wait, worker_is_active } from "./support/browser.mjs";
+import { lasting_address, root, until } from "./support/programs.mjs";
+import { stage } from "./support/stack.mjs";
 import { test } from "./support/test.mjs";
 
-let space, node, web, nginx, url;
+let chat;
+let nginx;
+let url;
 
 /** Returns the first nginx configuration under this heading of docs/HTTPS.md. */
 function configuration(heading) {
@@ -17,21 +20,17 @@ function configuration(heading) {
   return section.split("```nginx\n")[1].split("```")[0];
 }
 
-test.beforeAll(async () => {
-  space = workspace();
-  const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
-  node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
-  const to = ["--listen", "127.0.0.1:0", "--node", node.ready.nodes[0].listen, "--secret-file", space.secret];
-  web = await start("chat-web", [...to, "--trusted-proxy", "127.0.0.1"], space);
+test.beforeAll(async ({ browser }) => {
+  chat = await stage(browser, { web_args: ["--trusted-proxy", "127.0.0.1"] });
   const address = await lasting_address();
-  const server = configuration("Below a path").replace("127.0.0.1:8080", web.ready.web).replace("listen 80;", `listen ${address};`);
-  const folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${space.folder}/${name};`);
+  const server = configuration("Below a path").replace("127.0.0.1:8080", new URL(chat.url).host).replace("listen 80;", `listen ${address};`);
+  const folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${chat.folder}/${name};`);
   const user = process.getuid() === 0 ? "user root;" : "";
   writeFileSync(
-    `${space.folder}/nginx.conf`,
-    `${user} daemon off; pid ${space.folder}/pid; error_log stderr; events {} http { access_log off; ${folders.join(" ")}\n${server} }`,
+    `${chat.folder}/nginx.conf`,
+    `${user} daemon off; pid ${chat.folder}/pid; error_log stderr; events {} http { access_log off; ${folders.join(" ")}\n${server} }`,
   );
-  nginx = spawn("nginx", ["-e", "stderr", "-c", `${space.folder}/nginx.conf`], { stdio: "inherit" });
+  nginx = spawn("nginx", ["-e", "stderr", "-c", `${chat.folder}/nginx.conf`], { stdio: "inherit" });
   url = `http://${address}/chat/`;
   await until("nginx answers", async () => (await fetch(url)).ok);
 });
@@ -42,16 +41,15 @@ test.afterAll(async () => {
     nginx.kill();
     await gone;
   }
-  await web?.kill();
-  await node?.kill();
-  space?.close();
+  await chat?.close();
 });
 
-test("the page works below a path and requests nothing outside of it", async ({ browser }) => {
+test("the web app works below a path and requests nothing outside of it", async ({ browser, on_end }) => {
   const asked = [];
   const context = await browser.newContext();
   context.on("request", (request) => asked.push(request.url()));
-  const alice = await join_as(browser, `${url}#ops`, "alice");
+  const alice = await chat.writer("alice", "ops");
+  on_end(alice.close);
   const sockets = [];
   const bob = await context.newPage();
   bob.on("websocket", (socket) => sockets.push(socket.url().split("?")[0]));
@@ -59,8 +57,9 @@ test("the page works below a path and requests nothing outside of it", async ({ 
   await bob.goto(`${url.slice(0, -1)}#ops`);
   await bob.getByRole("textbox", { name: "Your name" }).fill("bob");
   await bob.getByRole("button", { name: "Join" }).click();
-  await say(bob, "from below");
-  await alice.locator("article", { hasText: "from below" }).waitFor();
+  await say_and_wait(bob, "from below");
+  await alice.send("from above");
+  await bob.locator("article", { hasText: "from above" }).waitFor();
   // The sign-in page also opens a WebSocket, to learn whether the chat is closed. All WebSockets must go to the same
   // URL under `/chat/`.
   assert.deepEqual([...new Set(sockets)], [`${url.replace("http", "ws")}ws`]);

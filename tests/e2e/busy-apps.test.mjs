@@ -49,20 +49,18 @@ test("IRC and telnet show a streamed answer once", QUICK, async ({ on_end }) => 
   }
 });
 
-test("piped text mentions no bot, and says so", QUICK, async ({ on_end }) => {
+test("piped text and a command that has to be split mention no bot, and say so", QUICK, async ({ on_end }) => {
   const { nodes, ann, run } = await bot_chat(on_end);
   const script = run([program("chat"), "send", "--node", nodes[1].listen, "--name", "ci", "ops", "-"]);
   script.child.stdin.end("@ann explain @robot deploy\n");
   await script.gone;
   assert.match(script.output, /mentions no bot/);
   assert.equal((await ann.expect({ type: "history", room: "ops" })).messages.at(-1).text, "@ann explain ＠robot deploy");
-});
 
-test("a command that has to be split mentions no bot, which would miss its end", async ({ on_end }) => {
-  const { nodes, ann, run } = await bot_chat(on_end);
+  // The bot would miss the end of this command.
   const command = `@robot deploy ${"host ".repeat(900)}--dry-run`;
-  const script = run([program("chat"), "send", "--node", nodes[1].listen, "--name", "ci", "ops", command]);
-  await script.gone;
-  assert.match(script.output, /split into several messages mentions no bot/);
+  const long_script = run([program("chat"), "send", "--node", nodes[1].listen, "--name", "cd", "ops", command]);
+  await long_script.gone;
+  assert.match(long_script.output, /split into several messages mentions no bot/);
   assert.match((await ann.expect({ type: "history", room: "ops" })).messages.at(-2).text, /^＠robot deploy/);
 });

@@ -1,4 +1,4 @@
-// Tests who is called in the page: followed threads, mentions that call nobody, groups and urgent messages.
+// Tests whom the web app notifies: followed threads, mentions of nobody, groups and urgent messages.
 
 import assert from "node:assert/strict";
 
@@ -12,7 +12,9 @@ import { expect, test } from "./support/test.mjs";
 
 test("a followed thread keeps its unread mark until it is opened, and can be left", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
-  const [maya, ivo, lena] = [await team.member("maya"), await team.member("ivo"), await team.member("lena")];
+  const maya = await team.member("maya");
+  const ivo = await team.member("ivo");
+  const lena = await team.member("lena");
   const page = await team.sign_in("maya");
   await in_settings(page, () => page.getByLabel("Fold replies").uncheck());
   const question = await maya.send("Release on Thursday?");
@@ -37,9 +39,10 @@ test("a followed thread keeps its unread mark until it is opened, and can be lef
   assert.equal((await maya.ask({ type: "thread_state", id: question.id })).following, false);
 });
 
-test("a mention of nobody is not marked, and a group from the dialog calls its people", async ({ browser, on_end }) => {
+test("a mention of nobody is not marked, and a group from the dialog mentions its people", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
-  const [, noor] = [await team.member("maya"), await team.member("noor.haddad")];
+  await team.member("maya");
+  const noor = await team.member("noor.haddad");
   team.people("owner", "maya");
   const page = await team.sign_in("maya");
   await say(page, "@noor please look");
@@ -60,13 +63,17 @@ test("a mention of nobody is not marked, and a group from the dialog calls its p
   await page.keyboard.type("the shop is slow\n");
   await article(page, "the shop is slow").locator(".bg-accent-soft").waitFor();
   const mentions = async () => (await noor.ask({ type: "mentions" })).messages.map(({ text }) => text);
-  await until("noor is called", async () => (await mentions()).includes("@oncall the shop is slow"));
+  await until("noor is mentioned", async () => (await mentions()).includes("@oncall the shop is slow"));
 });
 
-test("an urgent message waits in a bar in any room, and its room sees who took it", async ({ browser, on_end }) => {
+test("an urgent message waits in a bar in any room, and a member who covers a shift takes all its pages", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
-  for (const name of ["maya", "ivo"]) await team.member(name, "lobby", "dev");
-  const [maya, ivo] = [await team.sign_in("maya"), await team.sign_in("ivo")];
+  const owner = await team.member("maya", "lobby", "dev");
+  await team.member("ivo", "lobby", "dev");
+  team.people("owner", "maya");
+  await owner.ask({ type: "set_group", name: "oncall", users: ["maya"] });
+  const maya = await team.sign_in("maya");
+  const ivo = await team.sign_in("ivo");
   await room_link(ivo, "dev").click();
   await say(maya, "/urgent it names nobody");
   await maya.getByText("The message was sent, but is not urgent.").waitFor();
@@ -77,14 +84,7 @@ test("an urgent message waits in a bar in any room, and its room sees who took i
   await bar.getByRole("button", { name: "Acknowledge" }).click();
   await bar.waitFor({ state: "detached" });
   await article(maya, "the shop is down").getByText("ivo has acknowledged it").waitFor();
-});
 
-test("an owner starts a rotation, and a member covers a shift and takes all its pages", async ({ browser, on_end }) => {
-  const team = await empty_team(browser, on_end);
-  const [owner] = [await team.member("maya"), await team.member("ivo")];
-  team.people("owner", "maya");
-  await owner.ask({ type: "set_group", name: "oncall", users: ["maya"] });
-  const [maya, ivo] = [await team.sign_in("maya"), await team.sign_in("ivo")];
   await administer(maya, "Groups", "oncall", "Rotate", "+ ivo", "Continue");
   await maya.getByText("maya: from now").waitFor();
   await press(maya, "Rotate", "Done", "Close");
@@ -92,7 +92,7 @@ test("an owner starts a rotation, and a member covers a shift and takes all its 
   await say(ivo, "/oncall");
   await table_row(ivo, "now").getByRole("button", { name: "maya" }).click();
   await press(ivo, "Cover", "Continue", "Cover", "Done", "Close");
-  for (const text of ["the shop is down", "the disk is full"]) await say(maya, `/urgent @oncall ${text}`);
+  for (const text of ["the queue is stuck", "the disk is full"]) await say(maya, `/urgent @oncall ${text}`);
   await ivo.getByRole("button", { name: "All 2" }).click();
-  await expect(maya.getByText("ivo has acknowledged it")).toHaveCount(2);
+  await expect(maya.getByText("ivo has acknowledged it")).toHaveCount(3);
 });

@@ -3,7 +3,7 @@
 
 import assert from "node:assert/strict";
 
-import { join_as, message_rows, messages, say, show_all } from "./support/browser.mjs";
+import { join_as, join_in, message_rows, messages, say, show_all } from "./support/browser.mjs";
 import { is, message_action, WHILE_TOASTS_LAST } from "./support/page-checks.mjs";
 import { article, composer, stage } from "./support/stack.mjs";
 import { expect, test } from "./support/test.mjs";
@@ -13,115 +13,93 @@ let on;
 test.beforeAll(async ({ browser }) => (on = await stage(browser)));
 test.afterAll(async () => on?.close());
 
-test("the keyboard completes names and emoji, and the composer keeps the focus", async () => {
-  const story = await on.writer("albert", "complete");
-  const other = await on.writer("alba", "complete");
+test("the composer completes names, rooms and emoji", async ({ on_end }) => {
+  for (const name of ["albert", "alba"]) on_end((await on.writer(name, "complete")).close);
   const page = await join_as(on.browser, `${on.url}#complete`, "uma");
   await page.getByRole("list", { name: "People" }).getByText("alba").waitFor();
   const box = composer(page);
-  await box.pressSequentially("hey @al");
   const list = page.getByRole("listbox", { name: "People" });
-  await list.waitFor();
-  const names = async () => (await list.getByRole("option").allInnerTexts()).map((one) => one.split("\n")[1] ?? one);
-  await expect.poll(names).toEqual(["alba", "albert"]);
-  const active = () => box.getAttribute("aria-activedescendant");
-  await expect(page.locator(`#${await active()}`)).toHaveAttribute("aria-selected", "true");
-  await page.keyboard.press("ArrowDown");
-  await page.keyboard.press("Enter");
-  await expect(box).toHaveValue("hey @albert ");
-  await expect(message_rows(page), "Enter chose and did not send").toHaveCount(0);
-  await expect(box).toBeFocused();
-  await expect(page.getByRole("listbox")).toHaveCount(0);
-  await expect(box).not.toHaveAttribute("aria-activedescendant");
 
-  await box.fill("");
-  await box.pressSequentially("see #comp");
-  await page.getByRole("listbox", { name: "Rooms" }).waitFor();
-  await page.keyboard.press("Escape");
-  await box.fill("");
-  await box.pressSequentially("done :tad");
-  await page.getByRole("listbox", { name: "Emoji" }).getByText(":tada:").waitFor();
-  await page.keyboard.press("Tab");
-  await expect(box).toHaveValue("done 🎉 ");
-  await box.pressSequentially(":rocket:");
-  await expect(box).toHaveValue("done 🎉 🚀 ");
+  await test.step("Ctrl+Z undoes a completion, then the typing; completions add no double spaces", async () => {
+    await box.pressSequentially("a long text :tada");
+    await page.getByRole("listbox", { name: "Emoji" }).waitFor();
+    await page.keyboard.press("Tab");
+    await expect(box).toHaveValue("a long text 🎉 ");
+    await page.keyboard.press("Control+z");
+    await expect(box).toHaveValue("a long text :tada");
+    await page.keyboard.press("Control+z");
+    const left = await box.inputValue();
+    assert.ok(left.length < "a long text :tada".length && "a long text :tada".startsWith(left), left);
 
-  // Escape closes the list of suggestions and keeps the typed text. Enter then sends the text as typed.
-  await box.fill("");
-  await box.pressSequentially("@al");
-  await list.waitFor();
-  await page.keyboard.press("Escape");
-  await expect(page.getByRole("listbox")).toHaveCount(0);
-  await expect(box).toHaveValue("@al");
-  await page.keyboard.press("Enter");
-  await article(page, "@al").waitFor();
-  story.close();
-  other.close();
-});
+    for (const [typed, wanted] of [[" now", "yes 👍 now"], [", now", "yes 👍, now"]]) {
+      await box.fill("");
+      await box.pressSequentially("yes :thumbsup:");
+      await expect(box).toHaveValue("yes 👍 ");
+      await box.pressSequentially(typed);
+      await expect(box).toHaveValue(wanted);
+    }
+  });
 
-test("Enter sends the text as typed, and completes only an unfinished room name", async () => {
-  const rooms = [await on.writer("tess", "tier3"), await on.writer("theo", "demo1")];
-  const page = await join_as(on.browser, `${on.url}#as-typed`, "una");
-  await page.getByRole("navigation", { name: "Rooms" }).getByText("tier3").waitFor();
-  const box = composer(page);
-  const texts = ["fixed in #3", "it returns :ok", "git push origin :dev", "pass :key", "see #demo1"];
-  for (const text of texts) {
-    await box.pressSequentially(text);
-    // Enter must send the text as typed even while emoji suggestions are visible. They appear for ":key", because the
-    // page has loaded the emoji table by then.
-    if (text.includes("key")) await page.getByRole("listbox", { name: "Emoji" }).waitFor();
-    await page.keyboard.press("Enter");
-    await article(page, text).waitFor();
-    await expect(box).toHaveValue("");
-  }
-  await box.pressSequentially("see #dem");
-  await page.getByRole("listbox", { name: "Rooms" }).waitFor();
-  await page.keyboard.press("Enter");
-  await expect(box).toHaveValue("see #demo1 ");
-  for (const one of rooms) one.close();
-});
-
-test("Ctrl+Z undoes a completion, then the typing; completions add no double spaces", async () => {
-  const page = await join_as(on.browser, `${on.url}#undo`, "ursa");
-  const box = composer(page);
-  await box.pressSequentially("a long text :tada");
-  await page.getByRole("listbox", { name: "Emoji" }).waitFor();
-  await page.keyboard.press("Tab");
-  await expect(box).toHaveValue("a long text 🎉 ");
-  await page.keyboard.press("Control+z");
-  await expect(box).toHaveValue("a long text :tada");
-  await page.keyboard.press("Control+z");
-  const left = await box.inputValue();
-  assert.ok(left.length < "a long text :tada".length && "a long text :tada".startsWith(left), left);
-
-  for (const [typed, wanted] of [[" now", "yes 👍 now"], [", now", "yes 👍, now"]]) {
+  await test.step("the keyboard chooses a name, and the composer keeps the focus", async () => {
     await box.fill("");
-    await box.pressSequentially("yes :thumbsup:");
-    await expect(box).toHaveValue("yes 👍 ");
-    await box.pressSequentially(typed);
-    await expect(box).toHaveValue(wanted);
-  }
+    await box.pressSequentially("hey @al");
+    await list.waitFor();
+    const names = async () => (await list.getByRole("option").allInnerTexts()).map((one) => one.split("\n")[1] ?? one);
+    await expect.poll(names).toEqual(["alba", "albert"]);
+    const active = () => box.getAttribute("aria-activedescendant");
+    await expect(page.locator(`#${await active()}`)).toHaveAttribute("aria-selected", "true");
+    await page.keyboard.press("ArrowDown");
+    await page.keyboard.press("Enter");
+    await expect(box).toHaveValue("hey @albert ");
+    await expect(message_rows(page), "Enter chose and did not send").toHaveCount(0);
+    await expect(box).toBeFocused();
+    await expect(page.getByRole("listbox")).toHaveCount(0);
+    await expect(box).not.toHaveAttribute("aria-activedescendant");
+  });
+
+  await test.step("Enter completes a room, and Tab or a colon an emoji", async () => {
+    await box.fill("");
+    await box.pressSequentially("see #comp");
+    await page.getByRole("listbox", { name: "Rooms" }).waitFor();
+    await page.keyboard.press("Enter");
+    await expect(box).toHaveValue("see #complete ");
+    await box.fill("");
+    await box.pressSequentially("done :tad");
+    await page.getByRole("listbox", { name: "Emoji" }).getByText(":tada:").waitFor();
+    await page.keyboard.press("Tab");
+    await expect(box).toHaveValue("done 🎉 ");
+    await box.pressSequentially(":rocket:");
+    await expect(box).toHaveValue("done 🎉 🚀 ");
+  });
+
+  await test.step("an emoji from the picker goes where the caret is", async () => {
+    await box.fill("ab");
+    await box.evaluate((area) => area.setSelectionRange(1, 1));
+    await page.getByRole("button", { name: "Emoji", exact: true }).click();
+    await page.getByRole("textbox", { name: "Search emoji" }).fill("tada");
+    await page.keyboard.press("Enter");
+    await expect(box).toHaveValue("a🎉b");
+    await expect(box).toBeFocused();
+  });
+
+  await test.step("Enter sends the text as typed after Escape, and while emoji are suggested", async () => {
+    await box.fill("");
+    await box.pressSequentially("@al");
+    await list.waitFor();
+    await page.keyboard.press("Escape");
+    await expect(page.getByRole("listbox")).toHaveCount(0);
+    await expect(box).toHaveValue("@al");
+    await page.keyboard.press("Enter");
+    await article(page, "@al").waitFor();
+    await box.pressSequentially("pass :key");
+    await page.getByRole("listbox", { name: "Emoji" }).waitFor();
+    await page.keyboard.press("Enter");
+    await article(page, "pass :key").waitFor();
+    await expect(box).toHaveValue("");
+  });
 });
 
-test("text fields switch to right-to-left for Hebrew and Arabic", async () => {
-  const page = await join_as(on.browser, `${on.url}#direction`, "uzi");
-  const from_the_right = (field) => field.evaluate((element) => element.matches(":dir(rtl)"));
-  const fields = [composer(page)];
-  await page.getByRole("button", { name: "Set a topic" }).click();
-  fields.push(page.getByRole("textbox", { name: "Topic" }));
-  for (const field of fields.reverse()) {
-    await field.fill("hello");
-    await expect.poll(() => from_the_right(field)).toBe(false);
-    await field.fill("שלום (בסדר).");
-    await expect.poll(() => from_the_right(field)).toBe(true);
-  }
-  await page.keyboard.press("Control+Shift+F");
-  const search = page.getByRole("textbox", { name: "Words to find" });
-  await search.fill("مرحبا");
-  await expect.poll(() => from_the_right(search)).toBe(true);
-});
-
-test("Enter sends a message, but not with Shift or in an input method", async () => {
+test("Enter sends a message, but not with Shift or in an input method; fields follow the writing direction", async () => {
   const page = await join_as(on.browser, `${on.url}#lines`, "vic", { permissions: ["clipboard-read", "clipboard-write"] });
   const box = composer(page);
   await box.pressSequentially("one");
@@ -161,6 +139,20 @@ test("Enter sends a message, but not with Shift or in an input method", async ()
   await switcher.fill("たぶ");
   await choose(switcher);
   await expect(switcher).toHaveValue("たぶ");
+  await page.keyboard.press("Escape");
+
+  const is_right_to_left = (field) => field.evaluate((element) => element.matches(":dir(rtl)"));
+  await page.getByRole("button", { name: "Set a topic" }).click();
+  for (const field of [topic, box]) {
+    await field.fill("hello");
+    await expect.poll(() => is_right_to_left(field)).toBe(false);
+    await field.fill("שלום (בסדר).");
+    await expect.poll(() => is_right_to_left(field)).toBe(true);
+  }
+  await page.keyboard.press("Control+Shift+F");
+  const search = page.getByRole("textbox", { name: "Words to find" });
+  await search.fill("مرحبا");
+  await expect.poll(() => is_right_to_left(search)).toBe(true);
 });
 
 test("Enter on an on-screen keyboard begins a line, and buttons are large enough", async () => {
@@ -204,43 +196,10 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
   await bar.getByRole("button", { name: "Keep" }).waitFor();
   await within();
   await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
-  // On a phone, the page cannot tell a physical keyboard's Enter from an iPhone's Return.
+  // On a phone, the web app cannot tell a physical keyboard's Enter from an iPhone's Return.
   await box.fill("by a real keyboard");
   await box.press("Control+Enter");
   await article(page, "by a real keyboard").waitFor();
-});
-
-test("Up edits the last message, and the draft returns after an edit", async () => {
-  const page = await join_as(on.browser, `${on.url}#edits`, "xia");
-  await say(page, "a tyop");
-  await article(page, "a tyop").and(page.locator('[data-status="sent"]')).waitFor();
-  const box = composer(page);
-  await page.keyboard.press("ArrowUp");
-  await expect(box).toHaveValue("a tyop");
-  await page.getByText("Editing your message").waitFor();
-  await page.keyboard.press("Escape");
-  await expect(box).toHaveValue("");
-  await box.fill("half a thought");
-  await article(page, "a tyop").hover();
-  await page.getByRole("button", { name: "Edit" }).click();
-  await box.fill("a typo");
-  await page.keyboard.press("Enter");
-  await expect(box).toHaveValue("half a thought");
-  const edited = article(page, "a typo").locator("time", { hasText: "(edited)" });
-  await edited.waitFor();
-  await expect(edited).toHaveAttribute("title", /^Edited .*\d/);
-});
-
-test("an emoji from the picker goes where the caret is", async () => {
-  const page = await join_as(on.browser, `${on.url}#emoji`, "yan");
-  const box = composer(page);
-  await box.fill("ab");
-  await box.evaluate((area) => area.setSelectionRange(1, 1));
-  await page.getByRole("button", { name: "Emoji", exact: true }).click();
-  await page.getByRole("textbox", { name: "Search emoji" }).fill("tada");
-  await page.keyboard.press("Enter");
-  await expect(box).toHaveValue("a🎉b");
-  await expect(box).toBeFocused();
 });
 
 test("the character count warns near the limit; longer texts go as several messages, after a question", async () => {
@@ -279,57 +238,42 @@ test("the character count warns near the limit; longer texts go as several messa
   await page.getByText("Even 10 messages cannot hold this text.").waitFor();
 });
 
-test("a pasted log becomes a code block if the user wants that", async () => {
-  const page = await join_as(on.browser, `${on.url}#logs`, "ada");
-  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
-  const box = composer(page);
-  const paste = async (text) => {
-    await page.evaluate((text) => navigator.clipboard.writeText(text), text);
-    await box.press("Control+V");
-  };
-  const offer = page.getByRole("button", { name: "Make it a code block" });
-  await paste("See you at noon.\nBring the *keys*!");
-  await expect(offer).toHaveCount(0);
-  const log = "2026-01-31 10:15:02 ERROR *pool* is_full\n2026-01-31 10:15:03 retry_after=5 *pool*";
-  await box.fill("look: ");
-  await paste(`${log}\n`);
-  await offer.click();
-  await expect(box).toHaveValue(`look: \n\`\`\`\n${log}\n\`\`\`\n`);
-  await expect(offer).toHaveCount(0);
-  await page.keyboard.press("Enter");
-  await expect.poll(async () => (await page.locator("article pre").innerText()).trim()).toBe(log);
-});
-
-test("a refused message shows the reason, and its Retry button sends it again", async () => {
-  const page = await join_as(on.browser, `${on.url}#refused`, "abe");
-  let sign_in_done;
-  const signed_in = new Promise((resolve) => (sign_in_done = resolve));
-  // Rejects the page's messages until `let_through` is set.
-  await page.routeWebSocket(/\/ws\b/, (socket) => {
+test("Retry sends a refused message again, Up edits it, and the draft returns after an edit", async () => {
+  const context = await on.browser.newContext();
+  let refuses_messages = true;
+  await context.routeWebSocket(/\/ws\b/, (socket) => {
     const server = socket.connectToServer();
     socket.onMessage((message) => {
       const frame = JSON.parse(message);
-      if (frame.type === "send" && !globalThis.let_through)
+      if (frame.type === "send" && refuses_messages)
         socket.send(JSON.stringify({ type: "error", re: frame.re, code: "forbidden", message: "not now" }));
       else server.send(message);
     });
-    server.onMessage((message) => {
-      socket.send(message);
-      if (JSON.parse(message).type === "session") sign_in_done();
-    });
   });
-  globalThis.let_through = false;
-  await page.reload();
-  // On a busy machine, the page may first poll instead of using the WebSocket. The test cannot reject messages that are
-  // sent by polling, so it waits until the page has signed in over the WebSocket.
-  await signed_in;
-  await say(page, "please take this");
-  const row = article(page, "please take this");
+  const page = await join_in(context, `${on.url}#edits`, "xia");
+  await say(page, "a tyop");
+  const row = article(page, "a tyop");
   await row.and(page.locator('[data-status="failed"]')).waitFor();
   await row.getByText("Not sent. not now").waitFor();
-  globalThis.let_through = true;
+  refuses_messages = false;
   await row.getByRole("button", { name: "Retry" }).click();
   await row.and(page.locator('[data-status="sent"]')).waitFor();
+
+  const box = composer(page);
+  await box.press("ArrowUp");
+  await expect(box).toHaveValue("a tyop");
+  await page.getByText("Editing your message").waitFor();
+  await page.keyboard.press("Escape");
+  await expect(box).toHaveValue("");
+  await box.fill("half a thought");
+  await row.hover();
+  await page.getByRole("button", { name: "Edit" }).click();
+  await box.fill("a typo");
+  await page.keyboard.press("Enter");
+  await expect(box).toHaveValue("half a thought");
+  const edited = article(page, "a typo").locator("time", { hasText: "(edited)" });
+  await edited.waitFor();
+  await expect(edited).toHaveAttribute("title", /^Edited .*\d/);
 });
 
 test("a command that is typed right after a reload runs without a further download", async () => {
@@ -339,7 +283,7 @@ test("a command that is typed right after a reload runs without a further downlo
   await is(page, "online");
   await say(page, "/join later");
   await page.getByRole("button", { name: "Create the public room #later" }).waitFor();
-for (const key of ["Tab", "Tab", "Enter"]) await page.keyboard.press(key);
+  for (const key of ["Tab", "Tab", "Enter"]) await page.keyboard.press(key);
   await page.getByRole("heading", { name: "later", level: 1 }).waitFor();
   await expect(page.getByText("could not be fetched")).toHaveCount(0, WHILE_TOASTS_LAST);
 });

@@ -1,19 +1,23 @@
-// Tests profile pictures, a person's card, and what Back and Return do on a phone.
+// Tests profile pictures, the end of a status, a person's card, and what Back and Return do on a phone.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 
+import { assert_accessible } from "./support/axe.mjs";
 import { say } from "./support/browser.mjs";
+import { in_settings } from "./support/page-checks.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { empty_team, room_link, show_rooms, TOUCH_PHONE } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
 
-test("a picture reaches the others, who fetch it once, and a click on the author shows the card", async ({ browser, on_end }) => {
+test("a picture reaches the others, who fetch it once, a click on the author shows the card, and a status gets an end", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
-  const [lena] = [await team.member("lena"), await team.member("ivo")];
+  const lena = await team.member("lena");
+  const ivo = await team.member("ivo");
   await lena.ask({ type: "profile", full_name: "Lena Berg", status: "on call" });
   await lena.send("good morning");
-  const [own, other] = [await team.sign_in("lena"), await team.sign_in("ivo")];
+  const own = await team.sign_in("lena");
+  const other = await team.sign_in("ivo");
   await say(own, "/picture");
   const choose = (buffer) => own.locator("dialog input[type=file]").setInputFiles({ name: "me.png", mimeType: "image/png", buffer });
   await choose(Buffer.from("no picture"));
@@ -38,6 +42,22 @@ test("a picture reaches the others, who fetch it once, and a click on the author
   await own.keyboard.type("hi");
   await expect(composer(own)).toBeFocused();
   await expect(composer(own)).toHaveValue("hi");
+
+  const status_minutes = async () => {
+    const { people } = await ivo.ask({ type: "find_users", users: ["lena"] });
+    return Math.round((people[0].status_until / 1000 - Date.now()) / 60_000);
+  };
+  await in_settings(own, async (dialog) => {
+    await dialog.getByText("Account", { exact: true }).click();
+    await dialog.getByLabel("Clear it").selectOption("in 4 hours");
+    await assert_accessible(own, "the end of a status");
+    await dialog.getByRole("button", { name: "Save" }).click();
+    await expect.poll(status_minutes).toBe(240);
+  });
+  await ivo.ask({ type: "profile", status: "in the lift" });
+  await expect(own.getByText("in the lift")).toBeVisible();
+  await ivo.ask({ type: "profile", status: "" });
+  await expect(own.getByText("in the lift")).toBeHidden();
 });
 
 test("on a phone, Back closes what covers the room, and Return breaks the line", async ({ browser, on_end }) => {

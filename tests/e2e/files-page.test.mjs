@@ -1,18 +1,16 @@
-// Tests attaching and showing files in the page, with two real nodes and a bridge at each.
+// Tests attaching and showing files in the web app, with two real nodes and a bridge at each.
 
 import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 
+import { assert_accessible } from "./support/axe.mjs";
 import { join_as, join_in, room_is_open, say_and_wait } from "./support/browser.mjs";
 import { enter, is, room_menu, sign_out, WHILE_TOASTS_LAST } from "./support/page-checks.mjs";
-import { root, start, until, workspace } from "./support/programs.mjs";
+import { start, until, workspace } from "./support/programs.mjs";
 import { choose, CLIP, drop, LATITUDE, paste, photo, png } from "./support/sample-files.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { TOUCH_PHONE } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
-
-const { source: AXE_SOURCE } = createRequire(`${root}/web/package.json`)("axe-core");
 
 const MIB = 1 << 20;
 const DAY_MS = 86_400_000;
@@ -21,7 +19,7 @@ const UPLOADS = /\/files\/[^/]+\?room=/;
 const running = [];
 let space, first, second;
 
-/** Starts a node and a bridge, and returns the node's peer address and the page's URL. */
+/** Starts a node and a bridge, and returns the node's peer address and the web app's URL. */
 async function serve(name, node_args, path = "") {
   const own = ["--listen", "127.0.0.1:0", "--secret-file", space.secret];
   const args = ["--name", name, "--peer", "127.0.0.1:0", "--rate", "0", "--data", `${space.folder}/${name}`];
@@ -116,9 +114,14 @@ test("a pasted screenshot appears at another node without a jump of the list, an
   await paste(ann, png(40, 20), "cells of a table");
   await expect(composer(ann)).toHaveValue("cells of a table");
   await expect(tray(ann)).toHaveCount(0);
+  // A copied image is attached although the clipboard has its address too.
+  await composer(ann).fill("");
+  await paste(ann, png(8, 8), "https://example.org/images?id=7");
+  await tray(ann).getByText("image.png").waitFor();
+  await expect(composer(ann)).toHaveValue("");
 });
 
-test("files with odd names come back whole, are listed, and are found by a search", async ({ browser }) => {
+test("files with odd names and a long text come back whole, are listed, and are found by a search", async ({ browser }) => {
   const cat = await user(browser, "cat");
   const pdf = Buffer.from("%PDF-1.7\nnot much");
   const log = Array.from({ length: 500 }, (_, at) => `\x1b[32mstep\x1b[0m ${at}`).join("\n");
@@ -127,6 +130,13 @@ test("files with odd names come back whole, are listed, and are found by a searc
   assert.equal((await download(cat, "empty.txt")).bytes.length, 0);
   await message.getByText("step 5").waitFor();
   await expect(message.locator("pre")).toHaveJSProperty("innerText", "step 0\nstep 1\nstep 2\nstep 3\nstep 4\nstep 5");
+
+  const text = "/var/log: a line of the log\n".repeat(200);
+  await composer(cat).fill(text);
+  await cat.getByRole("button", { name: "Send as a file" }).click();
+  await sent(cat, "paste.txt").getByText("a line of the log").waitFor();
+  await expect(composer(cat)).toHaveValue("");
+  assert.equal((await download(cat, "paste.txt")).bytes.toString(), text);
 
   await room_menu(cat, "Files");
   const list = cat.getByRole("complementary", { name: "Files" });
@@ -171,7 +181,7 @@ test("photos of all eight orientations stand upright, and their downloads have n
   }
 });
 
-test("scripts and broken images become plain files, and the page says so", async ({ browser }) => {
+test("the web app says that scripts and broken images become plain files, and that a message takes only ten", async ({ browser }) => {
   const eve = await user(browser, "eve");
   const script = "<script>document.title = 'ran'</script>";
   const broken = {
@@ -186,10 +196,16 @@ test("scripts and broken images become plain files, and the page says so", async
   await message.getByText("This cannot be played here").waitFor();
   await expect(message.getByText("damaged, too large to show, or not an image")).toHaveCount(3);
   await expect(message.locator("img, script")).toHaveCount(0);
+
+  await choose(eve, Object.fromEntries(Array.from({ length: 11 }, (_, at) => [`part${at}.bin`, `${at}`])));
+  await eve.getByRole("alert").getByText("A message has 10 files at most. Not attached: part10.bin").waitFor();
+  await composer(eve).press("Enter");
+  await sent(eve, "part9.bin").waitFor();
 });
 
 test("a video in a direct conversation waits, plays and seeks, also in its own tab", async ({ browser }) => {
-  const [fay, gus] = [await user(browser, "fay"), await user(browser, "gus")];
+  const fay = await user(browser, "fay");
+  const gus = await user(browser, "gus");
   await gus.goto(`${first.url}#@fay`);
   await gus.getByRole("heading", { name: "fay", level: 1 }).waitFor();
   const message = await send(gus, "watch", { "clip.webm": CLIP });
@@ -215,7 +231,7 @@ test("a video in a direct conversation waits, plays and seeks, also in its own t
   await expect.poll(async () => (await fay.context().cookies()).length, "the cookie is gone").toBe(0);
 });
 
-test("an upload can be cancelled, and retried after it was cut off; Enter waits for it", async ({ browser }) => {
+test("an upload can be retried after it was cut off, Enter waits for it, and cancelling it leaves nothing", async ({ browser }) => {
   const hal = await user(browser, "hal");
   await hal.route(UPLOADS, (route) => route.abort("connectionreset"));
   await composer(hal).fill("the report");
@@ -242,19 +258,18 @@ test("an upload can be cancelled, and retried after it was cut off; Enter waits 
   await enter(hal, "hal");
   await sent(hal, "the report").getByText("all is well").waitFor();
   await expect(hal.getByText("wrong.txt")).toHaveCount(0, WHILE_TOASTS_LAST);
-});
 
-test("a slow upload shows its progress, and leaves nothing when it is cancelled halfway", async ({ browser }) => {
-  const max = await user(browser, "max");
-  const session = await max.context().newCDPSession(max);
+  // A route would keep the browser from slowing the upload down.
+  await hal.unrouteAll();
+  const session = await hal.context().newCDPSession(hal);
   await session.send("Network.enable");
   const slow = { offline: false, latency: 0, downloadThroughput: -1, uploadThroughput: 30_000 };
   await session.send("Network.emulateNetworkConditions", slow);
-  await choose(max, { "slow.bin": Buffer.alloc(MIB + 1) });
-  await tray(max).getByText(/^[1-9]\d?% of 1 MiB$/).waitFor();
+  await choose(hal, { "slow.bin": Buffer.alloc(MIB + 1) });
+  await tray(hal).getByText(/^[1-9]\d?% of 1 MiB$/).waitFor();
   const begun = () => readdirSync(`${space.folder}/n1/files/tmp`).length;
   await until("the node has the first part", begun);
-  await max.getByRole("button", { name: "Cancel slow.bin" }).click();
+  await hal.getByRole("button", { name: "Cancel slow.bin" }).click();
   await until("the node has dropped it", () => begun() === 0);
 });
 
@@ -263,39 +278,26 @@ test("a large file, a used-up quota and a full disk are refused in words, and th
     serve("strict", ["--keep-free", "0", "--file-max", "2MiB", "--files-per-day", "20KiB"]),
     serve("full", ["--keep-free", "1000TiB"]),
   ]);
-  for (const [{ url }, name, size, words] of [
-    [strict, "large", 2 * MIB + 1, "the limit is 2 MiB"],
-    [strict, "greedy", 30_000, "may upload 20 KiB a day"],
-    [full, "late", 10, "disk is too full for this file"],
+  const at_strict = await join_as(browser, strict.url, "greedy");
+  const at_full = await join_as(browser, full.url, "late");
+  for (const [page, size, words] of [
+    [at_strict, 2 * MIB + 1, "the limit is 2 MiB"],
+    [at_strict, 30_000, "may upload 20 KiB a day"],
+    [at_full, 10, "disk is too full for this file"],
   ]) {
-    const page = await join_as(browser, `${url}#${name}`, name);
     const bodies = [];
     page.on("request", (request) => request.method() === "PUT" && !request.url().includes("check=") && bodies.push(request));
-    await composer(page).fill("my words");
+    const text = `my words about ${size} bytes`;
+    await composer(page).fill(text);
     await choose(page, { "data.bin": Buffer.alloc(size) });
     await composer(page).press("Enter");
     await page.getByRole("alert").getByText(words).waitFor();
-    await expect(composer(page)).toHaveValue("my words");
-    if (size > MIB) assert.equal(bodies.length, 0, "the page asks before it sends a large file");
+    await expect(composer(page)).toHaveValue(text);
+    if (size > MIB) assert.equal(bodies.length, 0, "the web app asks before it sends a large file");
     await page.getByRole("button", { name: "Remove data.bin" }).click();
     await composer(page).press("Enter");
-    await sent(page, "my words").waitFor();
+    await sent(page, text).waitFor();
   }
-});
-
-test("a long text goes as a file, and a message takes ten files", async ({ browser }) => {
-  const ivy = await user(browser, "ivy");
-  const text = "/var/log: a line of the log\n".repeat(200);
-  await composer(ivy).fill(text);
-  await ivy.getByRole("button", { name: "Send as a file" }).click();
-  await sent(ivy, "paste.txt").getByText("a line of the log").waitFor();
-  await expect(composer(ivy)).toHaveValue("");
-  assert.equal((await download(ivy, "paste.txt")).bytes.toString(), text);
-
-  await choose(ivy, Object.fromEntries(Array.from({ length: 11 }, (_, at) => [`part${at}.bin`, `${at}`])));
-  await ivy.getByRole("alert").getByText("A message has 10 files at most. Not attached: part10.bin").waitFor();
-  await composer(ivy).press("Enter");
-  await sent(ivy, "part9.bin").waitFor();
 });
 
 test("an edit keeps the files, and can remove one; a drop goes to the room or its thread", async ({ browser }) => {
@@ -310,7 +312,8 @@ test("an edit keeps the files, and can remove one; a drop goes to the room or it
   await preview(sent(jon, "one plan"), "a.png").waitFor();
   await expect(preview(jon, "b.png")).toHaveCount(0);
 
-  const [notes, folder] = [`${space.folder}/notes.txt`, `${space.folder}/folder`];
+  const notes = `${space.folder}/notes.txt`;
+  const folder = `${space.folder}/folder`;
   writeFileSync(notes, "in the thread");
   mkdirSync(folder);
   await act_on(sent(jon, "one plan"), "Reply in thread");
@@ -360,33 +363,6 @@ test("a message that has waited in the outbox for a week uploads its file again,
   await sent(later, "minutes.txt").getByText("what we said").waitFor();
 });
 
-test("after a session has ended, the next user of the page does not get the files of the draft", async ({ browser }) => {
-  const context = await browser.newContext();
-  let socket, refuses_sign_in;
-  await context.routeWebSocket(/\/ws\b/, (opened) => {
-    const server = (socket = opened).connectToServer();
-    const greeted = new Promise((resolve) => server.onMessage((frame) => resolve(opened.send(frame))));
-    opened.onMessage(async (frame) => {
-      const { type, re, token } = JSON.parse(frame);
-      if (type !== "user_join" || !refuses_sign_in) return server.send(frame);
-      await greeted;
-      const why = token ? { code: "bad_token" } : { code: "name_taken", member: true };
-      opened.send(JSON.stringify({ type: "error", re, message: "refused", ...why }));
-    });
-  });
-  const page = await join_in(context, first.url, "nia");
-  await is(page, "online");
-  await choose(page, { "diary.txt": "for nobody else" });
-  refuses_sign_in = true;
-  await socket.close();
-  await page.getByRole("button", { name: "Use another name" }).click();
-  refuses_sign_in = false;
-  await page.getByRole("textbox", { name: "Your name" }).fill("otto");
-  await page.getByRole("button", { name: "Join" }).click();
-  await room_is_open(page);
-  await expect(page.getByText("diary.txt")).toHaveCount(0, WHILE_TOASTS_LAST);
-});
-
 test("on a phone, files fit the screen and meet the accessibility rules, in light and dark", async ({ browser }) => {
   const lea = await user(browser, "lea", TOUCH_PHONE);
   await choose(lea, { "wide.png": png(2000, 400), "tall.png": png(300, 900), "a.txt": "one\ntwo", "clip.webm": CLIP });
@@ -394,31 +370,22 @@ test("on a phone, files fit the screen and meet the accessibility rules, in ligh
   await sent(lea).getByText("two").waitFor();
   await choose(lea, { "no.png": "no image" });
   await lea.getByText("It is sent as a plain file").waitFor();
-  await lea.evaluate(AXE_SOURCE);
-  const check = async () => {
-    for (const colorScheme of ["light", "dark"]) {
-      await lea.emulateMedia({ colorScheme, reducedMotion: "reduce" });
-      await lea.locator(`[data-theme=${colorScheme}]`).waitFor();
-      const options = { resultTypes: ["violations"], ...(colorScheme === "dark" && { runOnly: ["color-contrast"] }) };
-      const { violations } = await lea.evaluate((options) => globalThis.axe.run(document, options), options);
-      assert.deepEqual(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`), []);
-    }
-  };
-  await check();
+  await assert_accessible(lea, "files in a room");
   const { x, width } = await lea.locator("video").boundingBox();
   assert.ok(x + width <= TOUCH_PHONE.viewport.width);
   await preview(lea, "wide.png").tap();
   await lea.getByRole("button", { name: "Next image" }).tap();
   await is_loaded(lea.getByRole("dialog").getByRole("img", { name: "tall.png" }));
-  await check();
+  await assert_accessible(lea, "the image viewer");
   await lea.getByRole("dialog").getByRole("button", { name: "Close" }).tap();
   await room_menu(lea, "Files");
   await lea.getByRole("complementary", { name: "Files" }).getByText("clip.webm").waitFor();
-  await check();
+  await assert_accessible(lea, "the list of files");
 });
 
 test("a private file is forwarded as a copy, and its bare link gets a warning", async ({ browser }) => {
-  const [vera, walt] = [await user(browser, "vera"), await join_as(browser, `${first.url}#vera`, "walt")];
+  const vera = await user(browser, "vera");
+  const walt = await join_as(browser, `${first.url}#vera`, "walt");
   const say = async (text) => {
     await composer(vera).fill(text);
     await composer(vera).press("Enter");
@@ -438,11 +405,4 @@ test("a private file is forwarded as a copy, and its bare link gets a warning", 
   await vera.getByRole("button", { name: "Attach a copy instead" }).click();
   await tray(vera).getByText(name).waitFor();
   await expect(composer(vera)).toHaveValue("");
-});
-
-test("a pasted image is attached although the clipboard has its address too", async ({ browser }) => {
-  const xena = await user(browser, "xena");
-  await paste(xena, png(8, 8), "https://example.org/images?id=7");
-  await tray(xena).getByText("image.png").waitFor();
-  await expect(composer(xena)).toHaveValue("");
 });

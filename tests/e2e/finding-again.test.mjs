@@ -1,4 +1,5 @@
-// Tests that people find things again in the page: where they stopped reading, old messages, saved ones, and their rooms.
+// Tests that people find things again in the web app: where they stopped reading, old messages, saved ones, and their
+// rooms.
 
 import assert from "node:assert/strict";
 
@@ -17,7 +18,8 @@ async function from_menu(page, text, item) {
 
 test("reading goes on where it stopped, a jump reads one message, and a mark outlasts a reload", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
-  const [maya, ivo] = [await team.member("maya", "lobby", "dev"), await team.member("ivo", "dev")];
+  const maya = await team.member("maya", "lobby", "dev");
+  const ivo = await team.member("ivo", "dev");
   const page = await team.sign_in("maya");
   for (let n = 0; n < 90; n++) await ivo.send(n === 88 ? "@maya item 88." : `item ${n}.`);
   const counts = async () => (await maya.ask({ type: "unread", room: "dev" })).rooms[0];
@@ -69,10 +71,11 @@ test("search finds a room that the user has left, and a saved message has its re
   assert.equal((await maya.ask({ type: "history", room: "@maya" })).messages.length, 1);
 });
 
-test("among 40 rooms a call is never out of sight, and favourites and muting follow the user", async ({ browser, on_end }) => {
+test("among 40 rooms a mention is never out of sight, and favourites and muting follow the user", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
   const rooms = Array.from({ length: 40 }, (_, n) => `room-${n + 10}`);
-  const [maya, lena] = [await team.member("maya", "lobby", ...rooms), await team.member("lena", "room-30")];
+  const maya = await team.member("maya", "lobby", ...rooms);
+  const lena = await team.member("lena", "room-30");
   const page = await team.sign_in("maya");
   const listed = page.getByRole("navigation", { name: "Rooms" }).getByRole("link");
   await room_link(page, "room-49").waitFor();
@@ -95,7 +98,7 @@ test("among 40 rooms a call is never out of sight, and favourites and muting fol
   await room_link(page, "room-30").waitFor();
   await expect(listed).toHaveCount(4);
 
-  // An earlier version of the page has muted a room in this browser.
+  // An earlier version of the web app has muted a room in this browser.
   await page.addInitScript(() => {
     localStorage.setItem("chat.muted", '["room-11"]');
     localStorage.removeItem("chat.moved");

@@ -21,7 +21,7 @@ const IDLE_MS = 2000;
 
 let chat, ann;
 test.beforeAll(async ({ full_browser }) => {
-  // The full browser also fetches the page's icon.
+  // The full browser also fetches the web app's icon.
   chat = await stage(full_browser);
   ann = await chat.writer("ann", "lobby");
   await ann.send("**Welcome** to the team");
@@ -42,8 +42,8 @@ test("a newcomer's first load is at most 160 KiB", async ({ on_end }) => {
   assert.ok(bytes <= FIRST_LOAD_BYTES_MAX, `load large or rare parts on demand:\n${list}`);
 });
 
-// After the sign-in, the service worker saves all other parts of the page for starts without a network. The user does
-// not wait for this copy, so the limit does not cover it.
+// After the sign-in, the service worker saves all other parts of the web app for starts without a network. The user
+// does not wait for this copy, so the limit does not cover it.
 test("the offline copy downloads no asset a second time", async ({ on_end }) => {
   const downloads = await first_visit(on_end, "ben", "allow");
   console.log(`first load and offline copy: ${kib(total(downloads.map(as_released)))}`);

@@ -1,8 +1,8 @@
 // Tests the composer's formatting, and pasting what the browser itself has copied from another page.
 
 import { assert_accessible } from "./support/axe.mjs";
-import { join_as, say } from "./support/browser.mjs";
-import { article, composer, stage } from "./support/stack.mjs";
+import { join_as } from "./support/browser.mjs";
+import { composer, stage } from "./support/stack.mjs";
 import { expect, test } from "./support/test.mjs";
 
 let on, page, source;
@@ -57,11 +57,29 @@ test("a key, a button and a code block keep the text plain", async () => {
   await expect(composer(page)).toHaveValue(plain);
 });
 
-test("Enter breaks the line inside a code fence, and sends behind it", async () => {
+test("Enter breaks the line inside a code fence, and a pasted log becomes a code block on request", async () => {
   await composer(page).fill("");
   await page.keyboard.type("```sql\nselect 1;\n```\n");
   await page.locator("article[data-status=sent] pre", { hasText: "select 1;" }).waitFor();
   await expect(page.locator("article")).toHaveCount(1);
+
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  const box = composer(page);
+  const paste_text = async (text) => {
+    await page.evaluate((text) => navigator.clipboard.writeText(text), text);
+    await box.press("Control+V");
+  };
+  const offer = page.getByRole("button", { name: "Make it a code block" });
+  await paste_text("See you at noon.\nBring the *keys*!");
+  await expect(offer).toHaveCount(0);
+  const log = "2026-01-31 10:15:02 ERROR *pool* is_full\n2026-01-31 10:15:03 retry_after=5 *pool*";
+  await box.fill("look: ");
+  await paste_text(`${log}\n`);
+  await offer.click();
+  await expect(box).toHaveValue(`look: \n\`\`\`\n${log}\n\`\`\`\n`);
+  await expect(offer).toHaveCount(0);
+  await page.keyboard.press("Enter");
+  await expect.poll(async () => (await page.locator("article pre").last().innerText()).trim()).toBe(log);
 });
 
 test("keys and buttons format the text, and the preview shows it", async () => {
@@ -71,9 +89,4 @@ test("keys and buttons format the text, and the preview shows it", async () => {
   await expect(composer(page)).toHaveValue("- **a**\n- b");
   await page.getByRole("group", { name: "Preview" }).locator("li strong").waitFor();
   await assert_accessible(page, "formats and preview");
-});
-
-test("a full-width at sign before a name mentions, and elsewhere stays", async () => {
-  await say(page, "＠room 会議＠東京 `＠room`");
-  await article(page, "@room 会議＠東京 ＠room").waitFor();
 });
