@@ -1,8 +1,9 @@
-// Tests the page's message list: new content does not move the messages that the reader looks at.
+// Tests the web app's message list: new content does not move the messages that the reader looks at.
 
 import assert from "node:assert/strict";
 
 import { numbers, open_list, ROWS_MAX, scroll_back, text } from "./support/message-list.mjs";
+import { composer } from "./support/stack.mjs";
 import { ALONE, expect, test } from "./support/test.mjs";
 
 // These stories check positions frame by frame, and a busy machine drops frames.
@@ -31,7 +32,7 @@ test("new messages, edits and resizing do not move the reader's position", async
 
   await page.evaluate(() => {
     list.view.scrollTop -= 5000;
-    // With a mouse wheel, the page gets the new position and the event together. For a script the event comes later,
+    // With a mouse wheel, the web app gets the new position and the event together. For a script the event comes later,
     // and a render in between would restore the old position.
     list.view.dispatchEvent(new Event("scroll"));
   });
@@ -54,7 +55,7 @@ test("new messages, edits and resizing do not move the reader's position", async
     assert.ok(moved <= 0.5, `${what}: moved by ${moved} px`);
     assert.ok(Math.abs((await place()) - top) <= 1, `${what}: ${await place()} instead of ${top}`);
   };
-  // The test edits the message directly above the watched one. The page renders only rows near the view, but the row
+  // The test edits the message directly above the watched one. The web app renders only rows near the view, but the row
   // directly above is always among them, however tall it is.
   const above = `m${number - 1}`;
   const shown = (text) => async () => (await page.locator("article", { hasText: text }).count()) > 0;
@@ -141,12 +142,16 @@ test("the keyboard moves between messages, and scrolling does not lose the focus
     page.evaluate(() => Number(document.activeElement.dataset.messageId?.slice(1) ?? NaN));
   const visible = () =>
     page.evaluate(() => {
-      const [one, view] = [document.activeElement.getBoundingClientRect(), list.view.getBoundingClientRect()];
-      return one.bottom > view.top && one.top < view.bottom;
+      const row = document.activeElement.getBoundingClientRect();
+      const view = list.view.getBoundingClientRect();
+      return row.bottom > view.top && row.top < view.bottom;
     });
+  await expect
+    .poll(async () => new Set(await positions(page)), "screen readers get no numbers for a part of a room")
+    .toEqual(new Set(["/"]));
   await page.locator(`article[data-message-id="m2999"]`).focus();
   for (let n = 2998; n > 2900; n--) {
-    // The page loads older messages as the focus comes near them.
+    // The web app loads older messages as the focus comes near them.
     await expect.poll(() => numbers(page), `message ${n} is loaded`).toContain(n);
     await page.keyboard.press("ArrowUp");
     await expect.poll(focused).toBe(n);
@@ -167,7 +172,7 @@ test("the keyboard moves between messages, and scrolling does not lose the focus
   await page.keyboard.press("ArrowDown");
   const here = first + 1;
   await expect.poll(focused).toBe(here);
-  // The page renders only the rows near the viewport. The focused message is an exception: it stays in the DOM however
+  // The web app renders only the rows near the viewport. The focused message is an exception: it stays in the DOM however
   // far the reader scrolls.
   for (const step of [9000, 9000, -30_000, 15_000]) {
     await page.evaluate((step) => (list.view.scrollTop += step), step);
@@ -202,18 +207,7 @@ test("clicking a quote shows the quoted message; separators mark days and new me
   await expect.poll(() => page.getByRole("separator").allInnerTexts()).toContain("New");
 });
 
-test("a reader at the end still sees the newest message while writing many lines", async ({ browser, on_end }) => {
-  const { page } = await open_list(browser, on_end, { messages: 100, text });
-  await page.getByRole("textbox", { name: "Message", exact: true }).focus();
-  for (let line = 0; line < 8; line++) {
-    await page.keyboard.press("Shift+Enter");
-    await page.evaluate(() => list.painted().then(list.frame));
-    const below = await page.evaluate(() => list.view.scrollHeight - list.view.scrollTop - list.view.clientHeight);
-    assert.ok(below < 2, `${below} pixels are below the view after ${line + 1} line ends`);
-  }
-});
-
-test("a toast covers neither the newest message nor the composer", async ({ browser, on_end }) => {
+test("neither a toast nor a draft of many lines covers the newest message", async ({ browser, on_end }) => {
   const { page, server } = await open_list(browser, on_end, { messages: 100, text });
   server.say({ type: "signed_in", device: "chat-tui", address: "10.0.0.7" });
   const toast = page.getByText("has signed in as you.");
@@ -221,9 +215,18 @@ test("a toast covers neither the newest message nor the composer", async ({ brow
   await expect(async () => {
     const newest = await page.locator('article[data-message-id="m99"]').boundingBox();
     const shown = await toast.boundingBox();
-    const field = await page.getByRole("textbox", { name: "Message", exact: true }).boundingBox();
+    const field = await composer(page).boundingBox();
     assert.ok(newest.y + newest.height <= shown.y && shown.y + shown.height <= field.y);
   }, "the newest message, the toast and the composer follow each other").toPass();
+  await page.getByRole("button", { name: "Close this notice" }).click();
+
+  await composer(page).focus();
+  for (let line = 0; line < 8; line++) {
+    await page.keyboard.press("Shift+Enter");
+    await page.evaluate(() => list.painted().then(list.frame));
+    const below = await page.evaluate(() => list.view.scrollHeight - list.view.scrollTop - list.view.clientHeight);
+    assert.ok(below < 2, `${below} pixels are below the view after ${line + 1} line ends`);
+  }
 });
 
 test("a room with many unread messages opens at the first of them, with its line", async ({ browser, on_end }) => {
@@ -249,18 +252,17 @@ test("a room with many unread messages opens at the first of them, with its line
   await expect(button, "the reader has seen the line").toHaveCount(0);
 });
 
-test("messages are numbered for screen readers only if the whole room is loaded", async ({ browser, on_end }) => {
-  const of = (page) =>
-    page
-      .locator("article")
-      .evaluateAll((all) => all.map((one) => [one.ariaPosInSet, one.ariaSetSize].join("/")));
-  const few = await open_list(browser, on_end, { messages: 3, text });
-  await expect.poll(async () => (await of(few.page)).join(), "they are numbered").toBe("1/3,2/3,3/3");
-  few.server.post();
-  await expect.poll(async () => (await of(few.page)).join(), "one more").toBe("1/4,2/4,3/4,4/4");
-  const many = await open_list(browser, on_end, { messages: 500, text });
-  await expect.poll(async () => (await of(many.page)).every((one) => one === "/")).toBe(true);
+test("messages are numbered for screen readers if the whole room is loaded", async ({ browser, on_end }) => {
+  const { page, server } = await open_list(browser, on_end, { messages: 3, text });
+  await expect.poll(() => positions(page), "they are numbered").toEqual(["1/3", "2/3", "3/3"]);
+  server.post();
+  await expect.poll(() => positions(page), "one more").toEqual(["1/4", "2/4", "3/4", "4/4"]);
 });
+
+/** Returns the position of each rendered message as a screen reader gets it, such as `1/3`, or `/` for none. */
+function positions(page) {
+  return page.locator("article").evaluateAll((rows) => rows.map((row) => [row.ariaPosInSet, row.ariaSetSize].join("/")));
+}
 
 /** Scrolls up until the page contains the message with that number. */
 async function scroll_up_to(page, number) {

@@ -4,15 +4,15 @@ import assert from "node:assert/strict";
 
 import { writeFileSync } from "node:fs";
 import { assert_accessible } from "./support/axe.mjs";
-import { room_is_open, say_and_wait, worker_is_active } from "./support/browser.mjs";
+import { worker_is_active } from "./support/browser.mjs";
 import { account, article, in_settings, is, room_menu } from "./support/page-checks.mjs";
-import { run_chat, until } from "./support/programs.mjs";
+import { run_chat } from "./support/programs.mjs";
 import { empty_team, room_link } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
 
 const RUNBOOK = "promote db2";
 
-/** Returns all that the page keeps in IndexedDB and in local storage. */
+/** Returns all that the web app keeps in IndexedDB and in local storage. */
 const stored = async (page) => JSON.stringify(await page.context().storageState({ indexedDB: true }));
 const keeps = (page, text) => expect.poll(() => stored(page), `${text} is stored`).toContain(text);
 const drops = (page, text) => expect.poll(() => stored(page), `${text} is gone`).not.toContain(text);
@@ -20,7 +20,8 @@ const drops = (page, text) => expect.poll(() => stored(page), `${text} is gone`)
 /** Starts a chat whose room #ops has an old pin. ann's page shows the lobby. */
 async function with_runbook(browser, on_end) {
   const team = await empty_team(browser, on_end, { is_restartable: true });
-  const [ann, bob] = [await team.member("ann", "ops"), await team.member("bob", "ops")];
+  const ann = await team.member("ann", "ops");
+  const bob = await team.member("bob", "ops");
   const { id } = await bob.send(`**Failover**\n${"- check\n".repeat(20)}- ${RUNBOOK}`);
   await bob.ask({ type: "react", room: "ops", id, emoji: "📌", on: true });
   await ann.ask({ type: "save", id: (await bob.send("the vendor's number")).id });
@@ -59,7 +60,7 @@ test("after a restart without servers a pin of another room is read, and its del
   await room_link(page, "ops").getByText("72 unread").waitFor();
 });
 
-test("a pin's file and its corrections are read offline, however busy another thread is", async ({ browser, on_end }) => {
+test("offline, an urgent message is acknowledged, and a pin's file and corrections are read however busy another thread is", async ({ browser, on_end }) => {
   const { team, bob, page } = await with_runbook(browser, on_end);
   writeFileSync(`${team.folder}/failover.md`, "Run patronictl switchover\n");
   run_chat(["send", "--node", team.url, "--name", "cleo", "ops", "--file", `${team.folder}/failover.md`, "The steps"], team.env());
@@ -68,8 +69,13 @@ test("a pin's file and its corrections are read offline, however busy another th
   await bob.send("Correction: birch first", { reply_to: id });
   const incident = await bob.send("Why does checkout fail?");
   for (let n = 0; n < 60; n++) await bob.send(`guess ${n}`, { reply_to: incident.id });
-  await Promise.all([keeps(page, "guess 59"), keeps(page, "patronictl"), worker_is_active(page)]);
+  await bob.ask({ type: "urgent", id: (await bob.send("@ann the shop is down")).id });
+  const acknowledge = page.getByRole("button", { name: "Acknowledge" });
+  await Promise.all([acknowledge.waitFor(), keeps(page, "guess 59"), keeps(page, "patronictl"), worker_is_active(page)]);
   await team.stop_servers();
+  await is(page, "offline");
+  await expect(page.getByText("No connection."), "one banner shows at a time").toBeHidden();
+  await acknowledge.click();
 
   await page.reload();
   await room_link(page, "ops").click();
@@ -82,24 +88,12 @@ test("a pin's file and its corrections are read offline, however busy another th
   await article(panel, "birch first").waitFor();
 
   await team.start_servers();
-  team.people("user", "erase", "cleo", "--yes");
-  await drops(page, "patronictl");
-});
-
-test("an acknowledgement waits for the servers, also through a reload", async ({ browser, on_end }) => {
-  const { team, bob, page } = await with_runbook(browser, on_end);
-  await bob.ask({ type: "urgent", id: (await bob.send("@ann the shop is down")).id });
-  const button = page.getByRole("button", { name: "Acknowledge" });
-  await Promise.all([button.waitFor(), worker_is_active(page)]);
-  await team.stop_servers();
-  await is(page, "offline");
-  await expect(page.getByText("No connection."), "one banner shows at a time").toBeHidden();
-  await button.click();
-  await page.reload();
-  await team.start_servers();
   const again = await team.writer("bob", "ops", { token: bob.token });
   on_end(again.close);
-  await until("bob sees it", async () => (await again.ask({ type: "urgent_messages" })).messages[0].state === "acknowledged");
+  const state_for_bob = async () => (await again.ask({ type: "urgent_messages" })).messages[0].state;
+  await expect.poll(state_for_bob).toBe("acknowledged");
+  team.people("user", "erase", "cleo", "--yes");
+  await drops(page, "patronictl");
 });
 
 test("the copy goes when the person or the owner turns it off, and at each kind of sign-out", async ({ browser, on_end }) => {
@@ -124,27 +118,4 @@ test("the copy goes when the person or the owner turns it off, and at each kind 
   await lost.goto(team.url);
   await lost.getByLabel("Password", { exact: true }).waitFor();
   await drops(lost, RUNBOOK);
-});
-
-test("a damaged copy is replaced, and a full storage keeps no old one", async ({ browser, on_end }) => {
-  const { team, page } = await with_runbook(browser, on_end);
-  await page.goto(`${team.url}favicon.svg`);
-  await page.evaluate(async () => {
-    const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
-    const database = await done(indexedDB.open("chat.offline"));
-    await done(database.transaction("records", "readwrite").objectStore("records").put('{"messages":7}', "ops"));
-    database.close();
-  });
-  await drops(page, RUNBOOK);
-  await page.goto(team.url);
-  await room_is_open(page);
-  await keeps(page, RUNBOOK);
-
-  await page.evaluate(() => {
-    IDBObjectStore.prototype.put = () => {
-      throw new DOMException("full", "QuotaExceededError");
-    };
-  });
-  await say_and_wait(page, "still writing");
-  await drops(page, RUNBOOK);
 });

@@ -1,4 +1,4 @@
-// Tests the page while its bridge is silent, has no node, or has a new address.
+// Tests the web app while its bridge is silent, has no node, or has a new address.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -10,9 +10,10 @@ import { article, is, shows } from "./support/page-checks.mjs";
 import { until } from "./support/programs.mjs";
 import { choose, CLIP, png } from "./support/sample-files.mjs";
 import { composer } from "./support/stack.mjs";
+import { tcp_client } from "./support/tcp-client.mjs";
 import { expect, test } from "./support/test.mjs";
 
-/** What the manual promises. */
+/** The failover time that the manual promises. */
 const GOES_ON_MS = 15_000;
 
 async function send_files(page, text, files) {
@@ -32,7 +33,7 @@ async function in_time(what, act) {
 }
 
 for (const [state, query] of [["online", ""], ["polling", "?transport=poll"]])
-  test(`a page that is ${state} goes on while two of three machines go silent in turn`, async ({ browser, on_end }) => {
+  test(`a web app that is ${state} goes on while two of three machines go silent in turn`, async ({ browser, on_end }) => {
     const chat = await machines(on_end, ["a", "b", "c"]);
     const [a, b, c] = chat.all;
     const page = await join_as(browser, chat.url + query, "ann");
@@ -74,7 +75,7 @@ for (const [state, query] of [["online", ""], ["polling", "?transport=poll"]])
     });
   });
 
-test("a page leaves a bridge that has no node, and plays a video from the other", async ({ browser, on_end }) => {
+test("a web app leaves a bridge that has no node, and plays a video from the other", async ({ browser, on_end }) => {
   const chat = await machines(on_end, ["a", "b"]);
   const [a, b] = chat.all;
   const page = await join_as(browser, chat.url, "ann");
@@ -97,25 +98,28 @@ test("a page leaves a bridge that has no node, and plays a video from the other"
     .toBe(true);
 });
 
-test("a polling page whose next request lands on another bridge opens a new session and loses nothing", async ({ browser, on_end }) => {
+test("a polling web app whose next request lands on another bridge opens a new session and loses nothing", async ({ browser, on_end }) => {
   const chat = await machines(on_end, ["a", "b"]);
   const ann = await join_as(browser, `${chat.url}?transport=poll`, "ann", { serviceWorkers: "block" });
-  const ben = await join_as(browser, chat.url, "ben");
+  const ben = await tcp_client(chat.all[0].node.ready.nodes[0].listen, { name: "ben" }, "lobby");
+  on_end(ben.close);
   await say_and_wait(ann, "one");
   await ann.route(/chat\.localhost.*\/(send|poll)/, async (route) => {
     const url = route.request().url().replace(chat.url, `http://${chat.all[1].address}/`);
     await route.fetch({ url }).then((response) => route.fulfill({ response })).catch(() => undefined);
   });
   await say_and_wait(ann, "two");
-  await shows(ben, ["one", "two"]);
-  await say(ben, "three");
+  const stored = async () => (await ben.expect({ type: "history", room: "lobby" })).messages.map(({ text }) => text);
+  await expect.poll(stored).toEqual(["one", "two"]);
+  await ben.send("three");
   await shows(ann, ["one", "two", "three"]);
 });
 
 test("files move to another bridge although the connection still works", async ({ browser, on_end }) => {
   const chat = await machines(on_end, ["a", "b"]);
   const silent_at_home = (page, pattern) => page.context().route(`${chat.url}${pattern}`, () => undefined);
-  const [ann, ben] = [await join_as(browser, chat.url, "ann"), await join_as(browser, chat.url, "ben")];
+  const ann = await join_as(browser, chat.url, "ann");
+  const ben = await join_as(browser, chat.url, "ben");
   await silent_at_home(ann, "files/**");
   await silent_at_home(ben, "files/*/**");
   await send_files(ann, "an upload", { "new.png": png(50, 30) });
@@ -145,7 +149,7 @@ test("a stranger at a bridge's name gets only nonces, although it passes them on
   assert.deepEqual([...new Set(seen)], ["GET /bridge?nonce undefined"]);
 });
 
-test("an open page and its copy learn of a machine that is added later", async ({ browser, on_end }) => {
+test("an open web app and its copy learn of a machine that is added later", async ({ browser, on_end }) => {
   const chat = await machines(on_end, ["a"]);
   const context = await browser.newContext();
   await context.clock.install();
@@ -169,7 +173,7 @@ test("a person who opens a machine's own name gets the chat, which goes on witho
   await say_and_wait(page, "from the side door");
 });
 
-test("after a change of the address, a new tab and a cached page at the former one are led to the new one", async ({ browser, on_end }) => {
+test("after a change of the address, a new tab and a cached web app at the former one are led to the new one", async ({ browser, on_end }) => {
   const chat = await machines(on_end, ["a"]);
   const [a] = chat.all;
   const cached = await join_as(browser, `${chat.url}#ops`, "ann");

@@ -19,27 +19,35 @@ const OTHER_CHAT = "server has another chat";
 
 const stored = async (page) => JSON.stringify(await page.context().storageState({ indexedDB: true }));
 
-/** Signs ann in, in the browser and in a terminal, and waits until both have stored the runbook. */
-async function two_devices(browser, on_end, query = "") {
+/** Starts a chat with the runbook, and signs ann in, in a terminal. */
+async function in_terminal(browser, on_end) {
   on_end(() => tmux.close());
   const team = await empty_team(browser, on_end, { is_restartable: true });
   const tmux = terminals(team);
   const ann = await team.member("ann", "lobby");
   await ann.send(RUNBOOK);
-  const page = await team.sign_in("ann", undefined, team.url + query);
   const open_terminal = (...options) => tmux.open([program("chat-tui"), team.url, "--name", "ann", ...options]);
   const terminal = open_terminal();
   await terminal.shows("password");
   terminal.say(PASSWORD);
+  await terminal.shows(RUNBOOK);
   const state = team.env().XDG_STATE_HOME;
-  const files = () => readdirSync(state, { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith("offline/ann"));
-  const copies = async () => [(await stored(page)).includes(RUNBOOK), files().length > 0];
+  const has_copy = () => readdirSync(state, { recursive: true, encoding: "utf8" }).some((path) => path.endsWith("offline/ann"));
+  await until("the terminal has stored the runbook", has_copy);
+  const replace_servers = (options) => team.stop_servers().then(() => team.start_servers(undefined, options));
+  return { team, ann, terminal, open_terminal, has_copy, replace_servers };
+}
+
+/** Signs ann in, in a terminal and in the browser, and waits until both have stored the runbook. */
+async function two_devices(browser, on_end, query = "") {
+  const { team, has_copy, ...rest } = await in_terminal(browser, on_end);
+  const page = await team.sign_in("ann", undefined, team.url + query);
+  const copies = async () => [(await stored(page)).includes(RUNBOOK), has_copy()];
   const have_copies = (both) => expect.poll(copies).toEqual([both, both]);
   await Promise.all([have_copies(true), worker_is_active(page)]);
   const secret = `${team.env().HOME}/other-secret`;
   writeFileSync(secret, "new".repeat(16), { mode: 0o600 });
-  const replace_servers = (options) => team.stop_servers().then(() => team.start_servers(undefined, options));
-  return { team, ann, page, terminal, open_terminal, have_copies, replace_servers, secret };
+  return { ...rest, team, page, have_copies, secret };
 }
 
 async function quit(terminal) {
@@ -81,7 +89,7 @@ test("empty and foreign servers cost no copy and no sign-in, and get no message"
 });
 
 test("a monitor whose user has gone to the chat keeps their messages from an empty server", async ({ browser, on_end }) => {
-  const { terminal, open_terminal, replace_servers, page } = await two_devices(browser, on_end);
+  const { team, terminal, open_terminal, replace_servers } = await in_terminal(browser, on_end);
   await quit(terminal);
   const monitor = open_terminal("--monitor");
   await monitor.shows("F2");
@@ -91,7 +99,9 @@ test("a monitor whose user has gone to the chat keeps their messages from an emp
   await monitor.shows(UNKNOWN_ACCOUNT);
   monitor.say("for our own chat");
   await replace_servers();
-  await article(page, "for our own chat").waitFor();
+  const reader = await team.writer("bob", "lobby");
+  on_end(reader.close);
+  await expect.poll(reader.texts).toEqual([RUNBOOK, "for our own chat"]);
 });
 
 test("another account at a foreign server sees no copy, and sends no waiting message", async ({ browser, on_end }) => {
@@ -119,11 +129,10 @@ test("another account at a foreign server sees no copy, and sends no waiting mes
   await expect(page.getByText(RUNBOOK)).toHaveCount(0);
   const reader = await team.writer("bob", "lobby");
   on_end(reader.close);
-  const { messages } = await reader.ask({ type: "history", room: "lobby" });
-  assert.deepEqual(messages.map(({ text }) => text), ["hello from zoe"]);
+  assert.deepEqual(await reader.texts(), ["hello from zoe"]);
 });
 
-test("deleting the copy under the banner keeps the sign-in, and a ban reaches a page that polls", async ({ browser, on_end }) => {
+test("deleting the copy under the banner keeps the sign-in, and a ban reaches a web app that polls", async ({ browser, on_end }) => {
   const { team, page, terminal, have_copies, replace_servers } = await two_devices(browser, on_end, "?transport=poll");
   await replace_servers({ data: "closed", team: "Acme" });
   await terminal.shows("/offline delete");
@@ -144,7 +153,8 @@ test("deleting the copy under the banner keeps the sign-in, and a ban reaches a 
 test("a proxy's page, or a bridge that refuses the host, leaves the copy under a banner with the status", async ({ browser, on_end }) => {
   const { team, page, have_copies } = await two_devices(browser, on_end);
   await team.stop_servers();
-  let [status, body] = [0, ""];
+  let status = 0;
+  let body = "";
   const proxy = createServer((_, answer) => answer.writeHead(status, { "content-type": "text/html", connection: "close" }).end(body));
   const { hostname, port } = new URL(team.url);
   await new Promise((resolve) => proxy.listen(Number(port), hostname, () => resolve(undefined)));

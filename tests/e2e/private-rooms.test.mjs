@@ -1,4 +1,4 @@
-// Tests private rooms and moderation on the page: which rooms each person sees, and what managers and administrators
+// Tests private rooms and moderation on the web app: which rooms each person sees, and what managers and administrators
 // can do.
 
 import assert from "node:assert/strict";
@@ -7,6 +7,7 @@ import { press } from "./support/administration.mjs";
 import { join_as, say } from "./support/browser.mjs";
 import { account, article, complaints, enter, is, message_action, new_private_room, room_menu, shows, WHILE_TOASTS_LAST } from "./support/page-checks.mjs";
 import { composer, stage } from "./support/stack.mjs";
+import { room_link } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
 
 const PHONE = { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true };
@@ -17,7 +18,6 @@ test.beforeAll(async ({ browser }) => {
 });
 test.afterAll(() => chat?.close());
 
-const room_link = (page, name) => page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name });
 const heading = (page, name) => page.getByRole("heading", { name, level: 1 }).waitFor();
 
 /** Sends a command, such as `/join &leads`, from the input field for messages. */
@@ -28,7 +28,7 @@ async function command(page, line) {
 
 /** Creates a private room, and adds each person by typing the start of the name and clicking the suggestion. */
 async function create_room(page, name, people) {
-  // The dialog suggests only people whom the page knew when the dialog opened. So this waits until they are in the list
+  // The dialog suggests only people whom the web app knew when the dialog opened. So this waits until they are in the list
   // of people. That list need not be visible, because a phone hides it.
   for (const person of people) await page.locator("[aria-label=People]").getByText(person).waitFor({ state: "attached" });
   await new_private_room(page);
@@ -43,7 +43,7 @@ async function create_room(page, name, people) {
   await heading(page, `&${name}`);
 }
 
-/** Opens the page as a new user, and gives that user the role `owner`. */
+/** Opens the web app as a new user, and gives that user the role `owner`. */
 async function join_as_owner(name) {
   const page = await join_as(chat.browser, chat.url, name);
   await account(page, "Set a password");
@@ -56,7 +56,7 @@ async function join_as_owner(name) {
   return page;
 }
 
-test("people in a private room talk, and nobody else sees anything of it", async () => {
+test("people talk in a private room that nobody else sees, or take a conversation into one", async () => {
   const alice = await join_as(chat.browser, chat.url, "alice");
   const bob = await join_as(chat.browser, chat.url, "bob");
   const carol = await join_as(chat.browser, chat.url, "carol");
@@ -77,18 +77,39 @@ test("people in a private room talk, and nobody else sees anything of it", async
   await carol.keyboard.press("Escape");
   await expect(carol.getByText("leads")).toHaveCount(0, WHILE_TOASTS_LAST);
 
-  // Before a member adds somebody, the page warns that new members can read all earlier messages.
+  // Before a member adds somebody, the web app warns that new members can read all earlier messages.
   await command(alice, "/add carol");
   await alice.getByRole("dialog").getByText("everything that was said here, from the beginning").waitFor();
   await alice.getByRole("dialog").getByRole("button", { name: "Add", exact: true }).click();
   await alice.getByRole("dialog").getByText("carol can read this room now.").waitFor();
   await room_link(carol, "&leads").click();
   await shows(carol, ["the plan for next year"]);
-  // The page writes the room into its URL a moment after it shows the room. The test waits for the URL, so that the
+  // The web app writes the room into its URL a moment after it shows the room. The test waits for the URL, so that the
   // reload opens the same room.
   await carol.waitForURL(/#%26leads$/);
   await carol.reload();
   await shows(carol, ["the plan for next year"]);
+
+  await test.step("a conversation goes on with its people, and with a quote that nobody sends by accident", async () => {
+    await room_link(bob, "lobby").click();
+    await room_link(carol, "lobby").click();
+    await heading(carol, "lobby");
+    await say(carol, "who brings the cake?");
+    await article(bob, "who brings the cake?").waitFor();
+    await room_menu(bob, "Continue in a private room");
+    const dialog = bob.getByRole("dialog");
+    const name = dialog.getByRole("textbox", { name: "Name" });
+    await expect(name).toHaveValue("lobby-private");
+    // The prefix `&` of private rooms stands in front of the field, so the field drops an `&` that the user types.
+    await name.fill("");
+    await name.pressSequentially("&cake");
+    await expect(name).toHaveValue("cake");
+    await dialog.getByRole("button", { name: "Create room" }).click();
+    await carol.getByText("bob added you to &cake.").waitFor();
+    await heading(bob, "&cake");
+    await expect(composer(bob)).toHaveValue("> carol in #lobby:\n> who brings the cake?\n\n");
+    await expect(bob.getByRole("article")).toHaveCount(0);
+  });
   assert.deepEqual(seen, [[], [], []]);
 });
 
@@ -105,12 +126,12 @@ test("somebody who is taken out of a private room keeps only what they had not s
   await command(dora, "/expel emil");
   await dora.getByRole("dialog").getByRole("button", { name: "Remove emil" }).click();
   await emil.getByText("You are not in &plans any more. What you had not sent there is kept.").waitFor();
-  // Emil was removed from the room while he was typing. The page must not switch to another room, because he would type
+  // Emil was removed from the room while he was typing. The web app must not switch to another room, because he would type
   // the rest of his text into the wrong room.
   await emil.getByText("No room is open.").waitFor();
   await expect(composer(emil)).toHaveCount(0);
   await expect(emil.getByText("a secret")).toHaveCount(0, WHILE_TOASTS_LAST);
-  // The page keeps emil's unsent text until he discards it, even after a reload.
+  // The web app keeps emil's unsent text until he discards it, even after a reload.
   await emil.reload();
   const unsent = emil.getByRole("list", { name: "Unsent texts" });
   await unsent.getByText("half a thought").waitFor();
@@ -132,78 +153,56 @@ test("somebody who is taken out of a private room keeps only what they had not s
   await heading(dora, "lobby");
 });
 
-test("a conversation goes on in a private room, with its people and a quote that nobody sends by accident", async () => {
-  const kim = await join_as(chat.browser, `${chat.url}#party`, "kim");
-  const lea = await join_as(chat.browser, `${chat.url}#party`, "lea");
-  await say(lea, "who brings the cake?");
-  await article(kim, "who brings the cake?").waitFor();
-  await kim.getByRole("button", { name: "More for this room" }).click();
-  await kim.getByRole("menuitem", { name: "Continue in a private room" }).click();
-  const dialog = kim.getByRole("dialog");
-  const name = dialog.getByRole("textbox", { name: "Name" });
-  await expect(name).toHaveValue("party-private");
-  // The page shows the prefix `&` of private rooms in front of the name field, and removes an `&` that the user types.
-  await name.fill("");
-  await name.pressSequentially("&cake");
-  await expect(name).toHaveValue("cake");
-  await dialog.getByRole("button", { name: "Create room" }).click();
-  await lea.getByText("kim added you to &cake.").waitFor();
-  await heading(kim, "&cake");
-  await expect(composer(kim)).toHaveValue("> lea in #party:\n> who brings the cake?\n\n");
-  await expect(kim.getByRole("article")).toHaveCount(0);
-});
-
-test("an administrator makes a room private, and those who stay go on where they were", async () => {
+test("an administrator silences somebody, and makes the room private without them", async () => {
   const owner = await join_as_owner("fanny");
   const gert = await join_as(chat.browser, `${chat.url}#ops`, "gert");
   const hugo = await join_as(chat.browser, `${chat.url}#ops`, "hugo");
-  await say(gert, "the password of the switch");
-  await composer(gert).fill("half a thought");
   await enter(owner, "ops");
-  await owner.getByRole("button", { name: "More for this room" }).click();
-  await owner.getByRole("menuitem", { name: "Make this room private" }).click();
-  const dialog = owner.getByRole("dialog");
-  await dialog.getByRole("checkbox", { name: "hugo" }).uncheck();
-  await dialog.getByRole("button", { name: "Make private" }).click();
 
-  await hugo.getByText("#ops is private now, and you are not in it.").waitFor();
-  await hugo.getByText("No room is open.").waitFor();
-  for (const page of [owner, gert]) {
-    await heading(page, "&ops");
-    await shows(page, ["the password of the switch"]);
-  }
-  await expect(composer(gert)).toHaveValue("half a thought");
-  await gert.getByRole("button", { name: "Send" }).click();
-  await shows(owner, ["the password of the switch", "half a thought"]);
+  await test.step("a message is deleted, and its author is told until when he is silenced", async () => {
+    await say(hugo, "buy my watches");
+    await article(owner, "buy my watches").hover();
+    await message_action(owner, "Delete");
+    await owner.getByRole("button", { name: "Delete hugo's message" }).click();
+    await hugo.getByText("This message was deleted.").waitFor();
 
-  await owner.getByRole("button", { name: "More for this room" }).click();
-  await owner.getByRole("menuitem", { name: "Audit log" }).click();
-  await dialog.getByText(/fanny made #?ops private/).waitFor();
-  await dialog.getByText("fanny added gert").waitFor();
-});
+    const row = owner.getByRole("list", { name: "People" }).getByRole("listitem").filter({ hasText: "hugo" });
+    await row.hover();
+    await row.getByRole("button", { name: /^More for / }).click();
+    await owner.getByRole("menuitem", { name: "Manage or ban…" }).click();
+    await press(owner, "Silence");
+    await owner.getByRole("textbox", { name: "Reason" }).fill("advertising");
+    await press(owner, "Continue", "Done", "Close");
+    await say(hugo, "even more watches");
+    await hugo.getByTestId("note").getByText(/^You are silenced until .*\d:\d\d/).waitFor();
 
-test("an administrator deletes a message and mutes its author, who is told until when", async () => {
-  const owner = await join_as_owner("ilse");
-  const jan = await join_as(chat.browser, chat.url, "jan");
-  await say(jan, "buy my watches");
-  await article(owner, "buy my watches").hover();
-  await message_action(owner, "Delete");
-  await owner.getByRole("button", { name: "Delete jan's message" }).click();
-  await jan.getByText("This message was deleted.").waitFor();
+    // The web app keeps the refused message, so hugo can resend it after the owner has unmuted him.
+    await command(owner, "/unmute hugo");
+    await owner.getByText("hugo can write again.").waitFor();
+    await article(hugo, "even more watches").getByRole("button", { name: "Retry" }).click();
+    await shows(owner, ["even more watches"]);
+  });
 
-  const row = owner.getByRole("list", { name: "People" }).getByRole("listitem").filter({ hasText: "jan" });
-  await row.hover();
-  await row.getByRole("button", { name: /^More for / }).click();
-  await owner.getByRole("menuitem", { name: "Manage or ban…" }).click();
-  await press(owner, "Silence");
-  await owner.getByRole("textbox", { name: "Reason" }).fill("advertising");
-  await press(owner, "Continue", "Done", "Close");
-  await say(jan, "even more watches");
-  await jan.getByTestId("note").getByText(/^You are silenced until .*\d:\d\d/).waitFor();
+  await test.step("the people who stay in the private room go on where they were", async () => {
+    await say(gert, "the password of the switch");
+    await composer(gert).fill("half a thought");
+    await room_menu(owner, "Make this room private");
+    const dialog = owner.getByRole("dialog");
+    await dialog.getByRole("checkbox", { name: "hugo" }).uncheck();
+    await dialog.getByRole("button", { name: "Make private" }).click();
 
-  // The page keeps the refused message, so jan can resend it after the owner has unmuted him.
-  await command(owner, "/unmute jan");
-  await owner.getByText("jan can write again.").waitFor();
-  await article(jan, "even more watches").getByRole("button", { name: "Retry" }).click();
-  await shows(owner, ["even more watches"]);
+    await hugo.getByText("#ops is private now, and you are not in it.").waitFor();
+    await hugo.getByText("No room is open.").waitFor();
+    for (const page of [owner, gert]) {
+      await heading(page, "&ops");
+      await shows(page, ["the password of the switch"]);
+    }
+    await expect(composer(gert)).toHaveValue("half a thought");
+    await gert.getByRole("button", { name: "Send" }).click();
+    await shows(owner, ["the password of the switch", "half a thought"]);
+
+    await room_menu(owner, "Audit log");
+    await dialog.getByText(/fanny made #?ops private/).waitFor();
+    await dialog.getByText("fanny added gert").waitFor();
+  });
 });

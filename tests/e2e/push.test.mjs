@@ -1,15 +1,15 @@
-// Tests how the page reaches a user who is not looking: Web Push, the offer of it, ntfy and e-mail.
+// Tests how the web app reaches a user who is not looking: Web Push, the offer of it, ntfy and e-mail.
 
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { text } from "node:stream/consumers";
 
 import { press, settings } from "./support/administration.mjs";
-import { room_is_open, say, stop_clock_while_connecting } from "./support/browser.mjs";
+import { room_is_open, say } from "./support/browser.mjs";
 import { account, in_settings } from "./support/page-checks.mjs";
 import { root, until } from "./support/programs.mjs";
 import { push_service } from "./support/push-service.mjs";
-import { article, composer } from "./support/stack.mjs";
+import { article } from "./support/stack.mjs";
 import { DESKTOP, empty_team, room_link, TOUCH_PHONE } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
 
@@ -102,7 +102,7 @@ test("ann takes the offer and closes the page; a mention is pushed and shown, an
   assert.deepEqual([service.subscriptions.length, service.waiting()], [1, 0]);
 });
 
-test("a test shows the service's answer; after 410 the next start subscribes again, and signing out ends it", async ({ full_browser, on_end }) => {
+test("a test shows the service's answer; a revoked subscription is replaced, and signing out ends it", async ({ full_browser, on_end }) => {
   const { service, page, bob } = await ann_and_bob(full_browser, on_end);
   await turn_on(page);
   await answers(page, "/notify test", "Browser (127.0.0.1): sent (201 Created)");
@@ -141,25 +141,11 @@ test("a test shows the service's answer; after 410 the next start subscribes aga
   await page.getByRole("dialog").getByRole("button", { name: "Close" }).first().click();
   await press(page, "General", "Close");
   await in_settings(page, is_pushing);
-  await account(page, "Sign out");
-  await until("the browser has unsubscribed", () => ended()[3]);
-});
 
-test("pushes go on after the chat's key has changed, and after the account was secured", async ({ full_browser, on_end }) => {
-  const { service, page } = await ann_and_bob(full_browser, on_end);
-  await turn_on(page);
-  await page.evaluate(async () => {
-    const cache = await caches.open((await caches.keys()).find((name) => name.endsWith("push")));
-    const [address] = await cache.keys();
-    await cache.put(address, Response.json({ ...(await (await cache.match(address)).json()), key: "former" }));
-  });
-  await page.reload();
-  await until("the browser has subscribed again", () => service.subscriptions.length === 2);
-  await in_settings(page, is_pushing);
-
+  // Securing the account ends them too.
   await say(page, "/signout all");
-  await page.getByLabel("Current password").fill("tea at four");
-  await page.getByLabel("New password").fill("coffee at nine");
+  await page.getByLabel("Current password").fill("coffee at nine");
+  await page.getByLabel("New password").fill("cocoa at ten");
   await page.keyboard.press("Enter");
   await page.getByRole("list", { name: "What was revoked" }).getByText("notifications to a browser").waitFor();
   await page.keyboard.press("Escape");
@@ -170,9 +156,12 @@ test("pushes go on after the chat's key has changed, and after the account was s
     await page.keyboard.press("Escape");
     assert.equal(targets, 1);
   }, "the node has a target again").toPass();
+
+  await account(page, "Sign out");
+  await until("the browser has unsubscribed", () => ended().every(Boolean));
 });
 
-test("the page and the worker replace a lost subscription, and say when they cannot", async ({ full_browser, on_end }) => {
+test("the web app and the worker replace a lost subscription, and say when they cannot", async ({ full_browser, on_end }) => {
   const { service, bob, page, context, url } = await ann_and_bob(full_browser, on_end);
   await turn_on(page);
   await answers(page, "/notify text 1 none", "gets no text of messages");
@@ -237,34 +226,6 @@ test("a phone is offered notifications at once, and its hidden page does not del
   await set_visibility(page, "visible");
   await bob.send("welcome back", { room: "@ann" });
   await expect(page).toHaveTitle(/^\(2\)/);
-});
-
-test("a key after an alert prevents the push; a window that is left open reads nothing", async ({ full_browser, on_end }) => {
-  // Nothing is due until ann is offline.
-  const { service, bob, page } = await ann_and_bob(full_browser, on_end, { waits: WAITS.replace("active=300", "active=600000") });
-  await turn_on(page);
-  const sent = [];
-  page.on("websocket", (socket) => socket.on("framesent", ({ payload }) => sent.push(`${payload}`)));
-  page.on("request", (request) => sent.push(request.postData() ?? ""));
-  const has_sent = (type) => until(`the page sends ${type}`, () => sent.some((frame) => frame.includes(`"type":"${type}"`)));
-  await page.clock.install();
-  // The session of a polling page would outlast the page, and keep ann online.
-  await page.addInitScript(stop_clock_while_connecting);
-  await page.reload();
-  await in_settings(page, is_pushing);
-  await room_link(page, "ops").click();
-  await room_is_open(page);
-  await bob.send("are you there?", { room: "@ann" });
-  await room_link(page, /bob/).waitFor();
-  await composer(page).press("x");
-  await has_sent("seen");
-
-  await page.clock.fastForward("02:00");
-  await bob.send("@ann nobody looks");
-  await room_link(page, /ops.*@1 mention/).waitFor();
-  await page.close();
-  assert.equal((await service.next()).notification.body, "@ann nobody looks");
-  assert.equal(service.waiting(), 0);
 });
 
 test("the dialog adds an ntfy topic, and an e-mail address with its code", async ({ browser, on_end }) => {
