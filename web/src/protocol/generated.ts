@@ -61,7 +61,7 @@ from?: Ts, } | { "type": "tickets", re?: Re, tickets: Array<TicketInfo>, } | { "
 undo_until?: Ts, } | { "type": "app", re?: Re, name: string, token: string, 
 /**
  * The webhook URL through which other tools, such as Alertmanager, can post messages as this app. Absent if
- * the node does not know the public URL of the chat's web page.
+ * the node does not know the public URL of the web app.
  */
 url?: string, } | { "type": "people", re?: Re, people: Array<PersonInfo>, } | { "type": "removed", re?: Re, user: string, 
 /**
@@ -146,7 +146,7 @@ level: AlarmLevel,
  */
 node: string, 
 /**
- * What the alarm is about, such as another node or a webhook; otherwise the same as `node`.
+ * The subject of the alarm, such as another node or a webhook; otherwise the same as `node`.
  */
 subject: string, since: Ts, 
 /**
@@ -154,7 +154,7 @@ subject: string, since: Ts,
  */
 text: string, 
 /**
- * What to type or change. It may have several lines.
+ * The command or change that fixes it. It may have several lines.
  */
 fix: string, };
 
@@ -275,7 +275,7 @@ by?: string, user?: string,
  */
 code?: string, node: string, why: string, void: boolean, 
 /**
- * Who decided what, and why. Clients show this, so they need not know the kind.
+ * A sentence that names the actor, the decision and the reason. Clients show this, so they need not know the kind.
  */
 text: string, };
 
@@ -761,7 +761,7 @@ setup?: FactorSetup, } | { "type": "users", people: Array<Person>, apps: Array<N
  */
 after: Ts, since: VersionVector, more: boolean, } | { "type": "app_turn", state: TurnState, } | { "type": "app_conversations", users: Array<Uid>, next?: string, } | { "type": "roles", administrators: Array<Uid>, owners: Array<Uid>, } | { "type": "bots", names: Array<string>, } | { "type": "linked_message", message: Message, } | { "type": "offline_copy" } & CopyPage | { "type": "offline_copy_changed", } | { "type": "history_changed", } | { "type": "restored" } & Restore | { "type": "serves_backup" } & BackupCoverage | { "type": "located", room: string, id: MessageId, 
 /**
- * The link to the message; absent if no bridge has told the nodes the page's address.
+ * The link to the message; absent if no bridge has told the nodes the web app's address.
  */
 url?: string, };
 
@@ -819,7 +819,7 @@ wanted: number, free_bytes: number, notifications: NotifyFigures, };
 export type FactorAction = "begin" | "on" | "off";
 
 /**
- * Who has a second factor, and whether everybody must.
+ * The chat's policy for second factors, and the members' use of them.
  */
 export type FactorPolicy = { required: boolean, 
 /**
@@ -900,7 +900,7 @@ export type FormValues = { [key in string]: FormValue };
 export type Gap = { room: string, since: VersionVector, };
 
 /**
- * A name such as `@oncall` that calls several people.
+ * A name such as `@oncall` that mentions several people.
  */
 export type Group = { 
 /**
@@ -1552,7 +1552,7 @@ export type RoomState = { room: string,
 former: Array<string>, archived: boolean, };
 
 /**
- * What a user has not read in one room.
+ * A user's unread counts in one room.
  */
 export type RoomUnread = { room: string, membership: Membership, 
 /**
@@ -1698,7 +1698,7 @@ export type TargetKind = "web" | "ntfy" | "mail";
 export type TargetText = "all" | "open" | "none";
 
 /**
- * What one user may know about the team.
+ * The team's details, as far as one user may see them.
  */
 export type TeamInfo = { name?: string, 
 /**
@@ -1714,7 +1714,7 @@ welcome?: boolean,
  */
 exposed?: boolean, 
 /**
- * The public address of the page, if a bridge has one.
+ * The public address of the web app, if a bridge has one.
  */
 url?: string, 
 /**
@@ -1727,12 +1727,12 @@ trial?: Trial, };
  */
 export type TeamInvitation = { ticket?: string, 
 /**
- * Also absent if no bridge has told the nodes the page's address.
+ * Also absent if no bridge has told the nodes the web app's address.
  */
 url?: string, expires?: Ts, };
 
 /**
- * What a target's service has answered to a test.
+ * The answer of a target's service to a test.
  */
 export type TestResult = { id: string, ok: boolean, answer: string, };
 
@@ -1758,7 +1758,7 @@ text: string, replies: number,
  */
 last: Ts, following: boolean, 
 /**
- * The replies that have called the user, and are unread.
+ * The replies that have notified the user, and are unread.
  */
 unread: number, first_unread?: MessageId, 
 /**
@@ -1802,7 +1802,7 @@ for: string,
  */
 id?: string, ticket?: string, 
 /**
- * A link that opens the chat's web page with this ticket. Absent if the nodes do not know the page's public URL.
+ * A link that opens the web app with this ticket. Absent if the nodes do not know the web app's public URL.
  */
 url?: string, 
 /**
@@ -1860,7 +1860,7 @@ user: string, uid: Uid, on: boolean, };
 export type Uid = string;
 
 /**
- * A word with `@` that has called nobody.
+ * A word with `@` that has notified nobody.
  */
 export type UncalledWord = { 
 /**
@@ -1961,11 +1961,11 @@ export type UserPreferences = {
  */
 favourites: Array<string>, 
 /**
- * In these, only calls count as unread.
+ * In these, only mentions count as unread.
  */
 muted: Array<string>, 
 /**
- * Whether the user's name without `@` calls them within a sentence too.
+ * Whether the user's name without `@` notifies them within a sentence too.
  */
 bare_names: boolean, 
 /**
