@@ -4,93 +4,82 @@
 import assert from "node:assert/strict";
 
 import { join_as, messages, room_is_open, say, say_and_wait, show_all } from "./support/browser.mjs";
-import { lasting_address, start, workspace } from "./support/programs.mjs";
 import { article, complaints, connection, enter, in_settings, is, shows, sign_out } from "./support/page-checks.mjs";
+import { stage } from "./support/stack.mjs";
+import { room_link } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
 
-let space, node, web, url;
-
-test.beforeAll(async () => {
-  space = workspace();
-  const args = [
-    "--name",
-    "n1",
-    "--listen",
-    "127.0.0.1:0",
-    "--peer",
-    "127.0.0.1:0",
-    "--rate",
-    "0",
-  ];
-  node = await start(
-    "chat-node",
-    [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret],
-    space,
-  );
-  web = await bridge(await lasting_address());
-  url = `http://${web.ready.web}/`;
-});
-
-test.afterAll(async () => {
-  await web?.kill();
-  await node?.kill();
-  space?.close();
-});
-
-const bridge = (listen) =>
-  start(
-    "chat-web",
-    [
-      "--listen",
-      listen,
-      "--node",
-      node.ready.nodes[0].listen,
-      "--secret-file",
-      space.secret,
-    ],
-    space,
-  );
+let chat;
+test.beforeAll(async ({ browser }) => (chat = await stage(browser, { is_restartable: true })));
+test.afterAll(() => chat?.close());
 
 /** Opens another tab of the same browser in the same room. */
 async function another(page, search = "") {
   const tab = await page.context().newPage();
-  await tab.goto(new URL(search, url).href + new URL(page.url()).hash);
+  await tab.goto(new URL(search, chat.url).href + new URL(page.url()).hash);
   await is(tab, search === "" ? "online" : "polling");
   await room_is_open(tab);
   return tab;
 }
 
-/** Opens the page with the room in its URL, and logs in as `name`. */
+/** Opens the web app with the room in its URL, and logs in as `name`. */
 async function in_room(browser, name, room, options) {
-  const page = await join_as(browser, `${url}#${room}`, name, options);
+  const page = await join_as(browser, `${chat.url}#${room}`, name, options);
   await page.getByRole("heading", { name: room }).waitFor();
   return page;
 }
 
 const composer = (page) => page.getByRole("textbox", { name: "Message" });
-const room_link = (page, name) =>
-  page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name });
 
-test("two tabs of one browser are one user and show the same messages", async ({ browser }) => {
-  const first = await in_room(browser, "ann", "two");
-  const second = await another(first);
-  const seen = [first, second].map(complaints);
-  const bob = await in_room(browser, "bob", "two");
+async function join(page, name) {
+  await page.getByRole("textbox", { name: "Your name" }).fill(name);
+  await page.getByRole("button", { name: "Join" }).click();
+}
+
+const is_user = (page, name) =>
+  page.getByRole("list", { name: "People" }).locator("li", { hasText: "(you)" }).getByText(name).waitFor();
+
+/** Runs in the page. Each sound consists of two tones. */
+function count_tones() {
+  globalThis.tones = 0;
+  const start = OscillatorNode.prototype.start;
+  OscillatorNode.prototype.start = function (...args) {
+    globalThis.tones++;
+    return start.apply(this, args);
+  };
+}
+
+test("the tabs of one browser sign in and out together, are one user, and show the same messages", async ({ browser }) => {
+  const context = await browser.newContext({ viewport: { width: 1200, height: 800 } });
+  const first = await context.newPage();
+  const second = await context.newPage();
+  const tabs = [first, second];
+  for (const page of tabs) await page.goto(chat.url);
+  await join(second, "lea");
+  for (const page of tabs) {
+    await is(page, "online");
+    await is_user(page, "lea");
+  }
+  await sign_out(second);
+  for (const page of tabs) await page.getByRole("textbox", { name: "Your name" }).waitFor();
+  await join(first, "ann");
+  for (const page of tabs) {
+    await room_is_open(page);
+    await is_user(page, "ann");
+  }
+
+  const seen = tabs.map(complaints);
+  const bob = await join_as(browser, chat.url, "bob");
   await say_and_wait(second, "from the second");
   await say_and_wait(first, "from the first");
   await say(bob, "from bob");
-  for (const page of [first, second, bob])
-    await shows(page, ["from the second", "from the first", "from bob"]);
+  const said = ["from the second", "from the first", "from bob"];
+  for (const page of [first, second, bob]) await shows(page, said);
   // Both tabs belong to one user: the list of people shows this user once, and closing a tab does not count as leaving.
   await expect(bob.getByRole("list", { name: "People" }).getByText("ann")).toHaveCount(1);
   await second.close();
   await say(first, "after closing");
-  await shows(bob, [
-    "from the second",
-    "from the first",
-    "from bob",
-    "after closing",
-  ]);
+  await shows(bob, [...said, "after closing"]);
   await expect(bob.getByText(/ann (joined|left)/)).toHaveCount(0);
   assert.deepEqual(seen.flat(), []);
 });
@@ -147,13 +136,17 @@ test("closing tabs while all of them send loses and repeats no message", async (
   }
 });
 
-test("theme, sound, drafts, rooms and read messages are synchronized between tabs", async ({ browser }) => {
+test("two tabs, of which one polls, share settings, messages, drafts and rooms, and only the last used one plays sounds", async ({ browser, on_end }) => {
   const first = await in_room(browser, "eli", "follow", { colorScheme: "light" });
-  const second = await another(first);
-  await in_settings(first, (dialog) => dialog.getByLabel("Theme").selectOption("dark"));
-  await expect(second.locator("html")).toHaveAttribute("data-theme", "dark");
-  await in_settings(second, (dialog) => dialog.getByRole("checkbox", { name: "Sound" }).check());
-  await in_settings(first, (dialog) => dialog.getByRole("checkbox", { name: "Sound", checked: true }).waitFor());
+  const second = await another(first, "?transport=poll");
+  const tabs = [first, second];
+  for (const page of tabs) await page.evaluate(count_tones);
+  const tones = () => Promise.all(tabs.map((page) => page.evaluate(() => globalThis.tones)));
+  await in_settings(second, (dialog) => dialog.getByLabel("Theme").selectOption("dark"));
+  await expect(first.locator("html")).toHaveAttribute("data-theme", "dark");
+  await in_settings(first, (dialog) => dialog.getByRole("checkbox", { name: "Sound" }).check());
+  await expect.poll(tones, "a sample is heard").toEqual([2, 0]);
+  await in_settings(second, (dialog) => dialog.getByRole("checkbox", { name: "Sound", checked: true }).waitFor());
 
   await composer(first).pressSequentially("a thought, half");
   await expect(composer(second)).toHaveValue("a thought, half");
@@ -169,16 +162,19 @@ test("theme, sound, drafts, rooms and read messages are synchronized between tab
   await composer(second).press("Enter");
   await expect(composer(first)).toHaveValue("");
   await shows(first, ["a thought, half and more"]);
+  await say(first, "not polled");
+  for (const page of tabs) await shows(page, ["a thought, half and more", "not polled"]);
 
   await enter(second, "follow-2");
   await room_link(first, "follow-2").waitFor();
   await expect(first.getByRole("heading", { name: "follow", exact: true })).toHaveCount(1);
-  const fae = await in_room(browser, "fae", "follow-2");
+  const fae = await chat.writer("fae", "follow-2");
+  on_end(fae.close);
   await room_link(second, "follow").first().click();
   await second.getByRole("heading", { name: "follow", exact: true }).waitFor();
-  await say(fae, "not read yet");
-  for (const page of [first, second])
-    await room_link(page, /follow-2.*1/).waitFor();
+  await fae.send("not read yet");
+  for (const page of tabs) await room_link(page, /follow-2.*1/).waitFor();
+  await expect.poll(tones, "the last used tab plays the sound").toEqual([2, 2]);
   await room_link(second, "follow-2").click();
   await expect(first).toHaveTitle(/^follow /);
   await second.getByRole("button", { name: "Set a topic" }).click();
@@ -192,47 +188,23 @@ test("theme, sound, drafts, rooms and read messages are synchronized between tab
   await expect(room_link(first, "follow-2")).toHaveCount(1);
 });
 
-test("only the tab that was last used plays the notification sound", async ({ browser }) => {
-  const first = await in_room(browser, "gil", "sounds");
-  const second = await another(first);
-  const third = await another(first);
-  const tabs = [first, second, third];
-  for (const page of tabs) {
-    await page.evaluate(() => {
-      globalThis.tones = 0;
-      const start = OscillatorNode.prototype.start;
-      OscillatorNode.prototype.start = function (...args) {
-        globalThis.tones++;
-        return start.apply(this, args);
-      };
-    });
-  }
-  const tones = () =>
-    Promise.all(tabs.map((page) => page.evaluate(() => globalThis.tones)));
-  await in_settings(first, (dialog) => dialog.getByRole("checkbox", { name: "Sound" }).check());
-  // Switching the sound on plays it once. It consists of two tones.
-  await expect.poll(async () => (await tones())[0], "a sample is heard").toBe(2);
-  await first.evaluate(() => (globalThis.tones = 0));
-  for (const page of tabs)
-    await in_settings(page, (dialog) => dialog.getByRole("checkbox", { name: "Sound", checked: true }).waitFor());
-  await second.getByRole("heading", { name: "sounds" }).click();
-  await enter(second, "elsewhere");
-  const hue = await in_room(browser, "hue", "sounds");
-  await say(hue, "listen");
-  for (const page of [first, third]) await article(page, "listen").waitFor();
-  await expect.poll(async () => (await tones())[1], "it is heard").toBe(2);
-  await expect.poll(tones).toEqual([0, 2, 0]);
-});
-
-test("unsent messages of a closed tab are shown and sent by another tab", async ({ browser }) => {
+test("all tabs reconnect after a restart, and one shows and sends the unsent messages of those that close", async ({ browser }) => {
   const first = await in_room(browser, "ian", "left-over");
   const second = await another(first);
   const third = await another(first);
-  await web.kill();
-  for (const page of [first, second, third]) await is(page, "offline");
+  const tabs = [first, second, third];
+  await chat.bridge().stop();
+  for (const page of tabs) await expect(connection(page)).not.toHaveAttribute("data-state", "online");
+  await chat.start_bridge();
+  for (const page of tabs) await is(page, "online");
+  for (const [at, page] of tabs.entries()) await say_and_wait(page, `back ${at}`);
+  for (const page of tabs) await shows(page, ["back 0", "back 1", "back 2"]);
+
+  await chat.bridge().kill();
+  for (const page of tabs) await is(page, "offline");
   await say(first, "written in the first");
   await say(second, "written in the second");
-  for (const page of [first, second, third]) {
+  for (const page of tabs) {
     for (const text of ["written in the first", "written in the second"]) {
       await article(page, text)
         .and(page.locator('[data-status="pending"]'))
@@ -241,65 +213,10 @@ test("unsent messages of a closed tab are shown and sent by another tab", async 
   }
   await first.close();
   await second.close();
-  web = await bridge(web.ready.web);
+  await chat.start_bridge();
   await is(third, "online");
   await shows(third, ["written in the first", "written in the second"]);
   await expect
     .poll(() => third.evaluate(() => Object.keys(localStorage).filter((key) => key.includes("deed")).length))
     .toBe(0);
-});
-
-test("all tabs reconnect after the bridge restarts", async ({ browser }) => {
-  const first = await in_room(browser, "jan", "restart");
-  const pages = [first, await another(first), await another(first)];
-  await web.stop();
-  for (const page of pages)
-    await expect(connection(page)).not.toHaveAttribute("data-state", "online");
-  web = await bridge(web.ready.web);
-  for (const page of pages) await is(page, "online");
-  for (const [n, page] of pages.entries()) {
-    await say(page, `back ${n}`);
-    await article(page, `back ${n}`)
-      .and(page.locator('[data-status="sent"]'))
-      .waitFor();
-  }
-  for (const page of pages) await shows(page, ["back 0", "back 1", "back 2"]);
-});
-
-test("signing in or out in one tab affects all tabs", async ({ browser }) => {
-  const context = await browser.newContext();
-  const [first, second] = [await context.newPage(), await context.newPage()];
-  for (const page of [first, second]) await page.goto(url);
-  await second.getByRole("textbox", { name: "Your name" }).fill("lea");
-  await second.getByRole("button", { name: "Join" }).click();
-  for (const page of [first, second]) {
-    await is(page, "online");
-    await page
-      .getByRole("list", { name: "People" })
-      .locator("li", { hasText: "(you)" })
-      .getByText("lea")
-      .waitFor();
-  }
-  await sign_out(second);
-  for (const page of [first, second])
-    await page.getByRole("textbox", { name: "Your name" }).waitFor();
-  // Another user logs in, and both tabs switch to that user.
-  await first.getByRole("textbox", { name: "Your name" }).fill("max");
-  await first.getByRole("button", { name: "Join" }).click();
-  await second
-    .getByRole("list", { name: "People" })
-    .locator("li", { hasText: "(you)" })
-    .getByText("max")
-    .waitFor();
-});
-
-test("a polling tab shares messages and the theme with other tabs", async ({ browser }) => {
-  const first = await in_room(browser, "nat", "mixed", { colorScheme: "light" });
-  const second = await another(first, "?transport=poll");
-  await say_and_wait(second, "polled");
-  await say(first, "not polled");
-  for (const page of [first, second])
-    await shows(page, ["polled", "not polled"]);
-  await in_settings(second, (dialog) => dialog.getByLabel("Theme").selectOption("dark"));
-  await expect(first.locator("html")).toHaveAttribute("data-theme", "dark");
 });
