@@ -1,4 +1,4 @@
-// Tests how the page shows and sets how long a room keeps its messages, how it erases a person, and how it makes
+// Tests how the web app shows and sets how long a room keeps its messages, how it erases a person, and how it makes
 // an incoming webhook.
 
 import assert from "node:assert/strict";
@@ -35,7 +35,7 @@ async function assert_readable(page) {
   await expect.poll(() => limit(page).evaluate((element) => element.scrollWidth <= element.clientWidth)).toBe(true);
 }
 
-test("everybody in a room sees its limit, which an operator sets and an owner changes", async () => {
+test("everybody in a room sees its limit, which an operator sets and an owner changes, who can also erase a person", async ({ on_end }) => {
   const room = "incidents-of-the-payment-team";
   const olga = await join_as(chat.browser, chat.url, "olga");
   const seen = complaints(olga);
@@ -74,6 +74,21 @@ test("everybody in a room sees its limit, which an operator sets and an owner ch
   await limit(phone, "kept for 90 days").waitFor();
   await administer(olga, "Audit log");
   await olga.getByRole("dialog").getByText(`olga set messages in ${room} to be kept for 7 days`).waitFor();
+  await press(olga, "Close");
+
+  await test.step("/erase first says what would go, and then takes the person's messages away", async () => {
+    const spammer = await chat.writer("spammer", room);
+    on_end(spammer.close);
+    for (const text of ["cheap watches", "cheaper watches"]) await spammer.send(text);
+    await say(olga, "please stop");
+    await article(olga, "cheaper watches").waitFor();
+    await say(olga, "/erase spammer");
+    await olga.getByRole("dialog").getByText("spammer will be banned, and their 2 messages").waitFor();
+    await expect(article(olga, "watches")).toHaveCount(2);
+    await press(olga, "Erase spammer", "Done");
+    await article(olga, "watches").first().waitFor({ state: "detached" });
+    await article(olga, "please stop").waitFor();
+  });
   assert.deepEqual(seen, []);
 });
 
@@ -94,25 +109,4 @@ test("/hook shows an address that posts to the open room", QUICK, async () => {
   assert.equal(response.status, 200);
   await page.keyboard.press("Escape");
   await article(page, "the disk is full").waitFor();
-});
-
-test("/erase first says what would go, and then takes the person's messages off every page", async () => {
-  const owner = await join_as(chat.browser, chat.url, "oskar");
-  const seen = complaints(owner);
-  await choose_password(owner);
-  chat.people("owner", "oskar");
-  await enter(owner, "market");
-  const spammer = await chat.writer("spammer", "market");
-  for (const text of ["cheap watches", "cheaper watches"]) await spammer.send(text);
-  await say(owner, "please stop");
-  await article(owner, "cheaper watches").waitFor();
-
-  await say(owner, "/erase spammer");
-  await owner.getByRole("dialog").getByText("spammer will be banned, and their 2 messages").waitFor();
-  await expect(article(owner, "watches")).toHaveCount(2);
-  await press(owner, "Erase spammer", "Done");
-  await article(owner, "watches").first().waitFor({ state: "detached" });
-  await article(owner, "please stop").waitFor();
-  spammer.close();
-  assert.deepEqual(seen, []);
 });

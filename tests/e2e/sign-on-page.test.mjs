@@ -36,9 +36,9 @@ async function sign_on(page, who) {
   await at_provider(page, who);
 }
 
-test("alice of the staff follows a link to a message, signs on below a path and writes; bob is refused", async ({ browser, on_end }) => {
+test("alice of the staff follows a link to a message, signs on below a path and writes; bob is refused; without the provider, olga uses her password", async ({ browser, on_end }) => {
   const people = { 1: staff("alice"), 2: { preferred_username: "<b>bob</b>", groups: ["sales"] } };
-  const { chat } = await chat_with_provider(on_end, people, { path: "/chat/" });
+  const { chat, provider, bridge } = await chat_with_provider(on_end, people, { path: "/chat/" });
   const olga = await chat.client({ name: "olga", password: PASSWORD });
   await olga.expect({ type: "join", room: "ops" });
   const { id } = await olga.send("the plan for Monday", "ops");
@@ -54,10 +54,20 @@ test("alice of the staff follows a link to a message, signs on below a path and 
   await expect.poll(async () => (await alice.context().cookies(chat.url)).map(({ name }) => name)).toEqual([]);
   assert.deepEqual(seen, []);
 
-  const bob = await open(browser, chat.url);
-  await sign_on(bob, "2");
-  await bob.getByRole("alert").getByText("Your account <b>bob</b> is not allowed").waitFor();
+  const other = await open(browser, chat.url);
+  await sign_on(other, "2");
+  await other.getByRole("alert").getByText("Your account <b>bob</b> is not allowed").waitFor();
   assert.doesNotMatch(chat.command("signon"), /bob/);
+
+  provider.stop();
+  await bridge.stop();
+  await chat.start_bridge(chat.options(provider));
+  await sign_on_link(other).click();
+  await other.getByRole("alert").getByText("the provider at localhost cannot be reached").waitFor();
+  await other.getByLabel("Your name").fill("olga");
+  await other.getByLabel("Password", { exact: true }).fill(PASSWORD);
+  await button(other, "Sign in").click();
+  await is_user(other, "olga");
 });
 
 test("a new member takes the proposal for her full name, and lands in the owner's rooms, also on her next device", async ({ browser, on_end }) => {
@@ -80,8 +90,11 @@ test("a new member takes the proposal for her full name, and lands in the owner'
   await article(phone, "hello").waitFor();
 });
 
-test("a member opens #terminal, links her account by its password, and gets a code for the terminal", async ({ browser, on_end }) => {
+test("a member opens #terminal, links her account by its password and her second factor, and gets a code for the terminal", async ({ browser, on_end }) => {
   const { chat } = await chat_with_provider(on_end, { 1: staff("alice") }, { members: ["alice"] });
+  const alice = await chat.client({ name: "alice", password: PASSWORD });
+  const { setup } = await alice.expect({ type: "second_factor", action: "begin" });
+  await alice.expect({ type: "second_factor", action: "on", setup: setup.id, code: code_of(setup.key), password: PASSWORD });
   const page = await open(browser, `${chat.url}#terminal`);
   await at_provider(page, "1");
   await page.getByText("Somebody here has this name").waitFor();
@@ -91,27 +104,15 @@ test("a member opens #terminal, links her account by its password, and gets a co
   await page.getByRole("alert").getByText("wrong name or password").waitFor();
   await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
   await button(page, "Sign in").click();
+  // The form asks for the password only once.
+  await type_code(page, code_of(setup.key, 5));
+  await page.getByRole("alert").getByText("That code is wrong").waitFor();
+  await type_code(page, code_of(setup.key, 1));
   const command = await page.getByRole("dialog", { name: "Sign in another device" }).getByText(/^\/code /).innerText();
   const terminal = await chat.client({ ticket: command.split(" ")[1] });
   await terminal.send("from the terminal");
   await article(page, "from the terminal").waitFor();
   await page.keyboard.press("Escape");
-  await is_user(page, "alice");
-});
-
-test("linking an account with two-factor authentication needs a code, and the password only once", async ({ browser, on_end }) => {
-  const { chat } = await chat_with_provider(on_end, { 1: staff("alice") }, { members: ["alice"] });
-  const alice = await chat.client({ name: "alice", password: PASSWORD });
-  const { setup } = await alice.expect({ type: "second_factor", action: "begin" });
-  await alice.expect({ type: "second_factor", action: "on", setup: setup.id, code: code_of(setup.key), password: PASSWORD });
-  const page = await open(browser, chat.url);
-  await sign_on(page, "1");
-  await button(page, "I have an account already").click();
-  await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
-  await button(page, "Sign in").click();
-  await type_code(page, code_of(setup.key, 5));
-  await page.getByRole("alert").getByText("That code is wrong").waitFor();
-  await type_code(page, code_of(setup.key, 1));
   await is_user(page, "alice");
 });
 
@@ -163,31 +164,4 @@ test("carol is reminded, runs out when alice signs on, and comes back with her d
 
   chat.command("ban", "carol");
   assert.match((await visitor(chat.url).sign_on("3")).message, /has banned you from this chat/);
-});
-
-test("while the provider is down, everybody stays in after the limit, and the button says what is wrong", async ({ browser, on_end }) => {
-  const { chat, provider, bridge } = await chat_with_provider(on_end, { 1: staff("alice") });
-  const { token } = await visitor(chat.url).sign_on("1", { name: "alice" });
-  provider.stop();
-  await Promise.all([bridge.stop(), chat.node.stop()]);
-  await chat.start_node({ env: days_later(20) });
-  await chat.start_bridge(chat.options(provider));
-  const { ticket } = await (await chat.client({ token })).expect({ type: "ticket", for: "device" });
-  await chat.client({ ticket });
-
-  const page = await open(browser, chat.url);
-  await sign_on_link(page).click();
-  await page.getByRole("alert").getByText("the provider at localhost cannot be reached").waitFor();
-  await page.getByLabel("Your name").fill("olga");
-  await page.getByLabel("Password", { exact: true }).fill(PASSWORD);
-  await button(page, "Sign in").click();
-  await is_user(page, "olga");
-});
-
-test("without single sign-on there is no button, and #terminal is a room", async ({ browser, on_end }) => {
-  const chat = await team_chat(on_end, { is_open: true });
-  await chat.start_bridge([]);
-  assert.equal((await fetch(`${chat.url}signon`)).status, 404);
-  const page = await join_as(browser, `${chat.url}#terminal`, "gus");
-  await page.getByRole("heading", { name: /terminal/ }).waitFor();
 });

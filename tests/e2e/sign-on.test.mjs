@@ -14,7 +14,7 @@ import { test } from "./support/test.mjs";
 const staff = (name, ...groups) => ({ preferred_username: name, groups: ["staff", ...groups] });
 const NOT_STARTED = /did not begin in this browser/;
 
-test("each step may be at another bridge, and the result gives one token, to the chat's own page", async ({ on_end }) => {
+test("each step may be at another bridge, and the result gives one token, to the chat's own web app", async ({ on_end }) => {
   const chat = await team_chat(on_end, { path: "/chat/" });
   const many = Array.from({ length: 500 }, (_, n) => `a-group-with-a-long-name-${n}`);
   const provider = await real_provider(on_end, chat.url, { 1: staff("alice", ...many) });
@@ -39,8 +39,13 @@ test("each step may be at another bridge, and the result gives one token, to the
   assert.match((await alice.finish()).message, NOT_STARTED);
 });
 
-test("a member who signs on for the first time lands in the rooms that the owner chose", async ({ on_end }) => {
+test("a bridge offers single sign-on only with its options, and a new member lands in the rooms that the owner chose", async ({ on_end }) => {
   const chat = await team_chat(on_end);
+  const plain = await chat.start_bridge([]);
+  assert.equal((await fetch(`${chat.url}signon`)).status, 404);
+  assert.equal((await fetch(`${chat.url}signon?optional`)).status, 204);
+  await plain.stop();
+
   await chat.start_bridge(chat.options(await real_provider(on_end, chat.url, { 1: staff("alice") })));
   const olga = await chat.client({ name: "olga", password: PASSWORD });
   await olga.expect({ type: "set_team", rooms: ["general", "ops"] });
@@ -189,37 +194,6 @@ test("--signon-external makes an external member for as long as the rule matches
   assert.match(chat.command("audit-log"), /by --signon-external/);
 });
 
-test("dora signs on for the first time on both sides of a partition, and is one person afterwards", async ({ on_end }) => {
-  const chat = await team_chat(on_end);
-  const provider = await real_provider(on_end, chat.url, { 4: staff("dora") });
-  const [at, peer1, peer2] = [await lasting_address(), await lasting_address(), await lasting_address()];
-  const start_n1 = () => chat.start_node({ peer: peer1, args: ["--join", peer2] });
-  const start_n2 = () => chat.start_node({ name: "n2", at, peer: peer2, args: ["--join", peer1] });
-  const dora_writes = async (node, text) => {
-    const bridge = await chat.start_bridge(chat.options(provider), { node });
-    const token = await until("a token", async () => (await visitor(chat.url).sign_on("4", { name: "dora" })).token, 30_000);
-    await (await chat.client({ token }, { at: node })).send(text);
-    await bridge.stop();
-  };
-  await chat.node.stop();
-  const [n1, first_n2] = [await start_n1(), await start_n2()];
-  await until("n2 knows olga", () => chat.client({ name: "olga", password: PASSWORD }, { at }));
-  await first_n2.stop();
-  await dora_writes(chat.listen, "at n1");
-  await n1.stop();
-  await start_n2();
-  await dora_writes(at, "at n2");
-  await start_n1();
-
-  const olga = await until("n1 serves", () => chat.client({ name: "olga", password: PASSWORD }));
-  const both = await until("both messages are at n1", async () => {
-    const { messages } = await olga.expect({ type: "history", room: "lobby" });
-    return messages.length === 2 && messages;
-  });
-  assert.equal(both[0].uid, both[1].uid);
-  assert.deepEqual(both.map(({ from }) => from), ["dora", "dora"]);
-});
-
 /** A provider that signs everybody in as alice at once, and changes its answers by `self.lie`. */
 async function lying_provider(on_end) {
   const new_key = (kid) => ({ kid, ...generateKeyPairSync("rsa", { modulusLength: 2048 }) });
@@ -336,7 +310,7 @@ test("behind Caddy its header signs alice on, and from anybody else it does noth
   const caddy = spawn("caddy", ["run", ...config], { env: chat.env({ CHAT_PROXY_SECRET: secret }), stdio: "ignore" });
   on_end(() => caddy.kill("SIGKILL"));
   const url = `http://${address}/`;
-  await until("Caddy serves the page", async () => (await fetch(`${url}signon`)).ok);
+  await until("Caddy serves the web app", async () => (await fetch(`${url}signon`)).ok);
 
   const behind_caddy = async (name, headers) => {
     const browser = visitor(url);

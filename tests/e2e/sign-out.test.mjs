@@ -53,8 +53,16 @@ test("without a server, /logout deletes the token and all texts, in the terminal
   await expect.poll(in_browser).not.toMatch(/eyJ|promote db2|a complaint/);
 });
 
-test("chat logout in a script ends the running client, and keeps unsent messages and other accounts' files", async ({ browser, on_end }) => {
-  const { team, terminal, open, has_stored, env } = await with_terminal(browser, on_end);
+test("chat logout in a script ends the running client of a guest or a member, and keeps unsent messages and other accounts' files", async ({ browser, on_end }) => {
+  const { team, tmux, terminal, open, has_stored, env } = await with_terminal(browser, on_end);
+  const guest = tmux.open([program("chat-tui"), team.url, "--name", "gus"]);
+  await guest.shows("promote db2");
+  guest.press("guests-draft");
+  await expect.poll(() => has_stored("guests-draft")).toBe(true);
+  run_chat(["logout", "--yes"], team.env({ CHAT_NODE: team.url, CHAT_NAME: "gus" }));
+  await guest.shows("has signed you out");
+  expect(has_stored("guests-draft")).toBe(false);
+
   await team.member("bob", "lobby");
   const bob = await open("bob");
   bob.press("bobs-draft");
@@ -96,17 +104,6 @@ test("a script waits for its chat, and sends nothing to a server that no longer 
   await sending;
   expect((await chat("tail", "lobby")).stdout).toMatch(/ann.*backup failed/);
   await chat("login", team.url, "--reset-trust");
-});
-
-test("chat logout ends a guest's running client too, which saves no draft", async ({ browser, on_end }) => {
-  const { team, has_stored, tmux } = await with_terminal(browser, on_end);
-  const guest = tmux.open([program("chat-tui"), team.url, "--name", "gus"]);
-  await guest.shows("promote db2");
-  guest.press("guests-draft");
-  await expect.poll(() => has_stored("guests-draft")).toBe(true);
-  run_chat(["logout", "--yes"], team.env({ CHAT_NODE: team.url, CHAT_NAME: "gus" }));
-  await guest.shows("has signed you out");
-  expect(has_stored("guests-draft")).toBe(false);
 });
 
 test("commands use the account of the terminal client's --name only with --chat", async ({ browser, on_end }) => {

@@ -1,4 +1,4 @@
-// Tests a team's day in the page: unread messages, calls, threads, pins, links, conversations and members.
+// Tests a team's day in the web app: unread messages, mentions, threads, pins, links, conversations and members.
 
 import assert from "node:assert/strict";
 
@@ -49,7 +49,7 @@ test("a room opens at its first unread message, and all devices agree on what is
   assert.deepEqual(complained, []);
 });
 
-test("calls arrive from all rooms, and one view lists them", async ({ browser, on_end }) => {
+test("mentions arrive from all rooms, and one view lists those that the user may still read", async ({ browser, on_end }) => {
   const team = await team_at_work(browser, on_end);
   const maya = await team.sign_in("maya");
   for (const name of ["incident @", "dev 2 unread", "ops @1", "ivo, lena 1 unread", "noor 1 unread"]) await room_link(maya, name).waitFor();
@@ -75,6 +75,25 @@ test("calls arrive from all rooms, and one view lists them", async ({ browser, o
   team.lena.close();
   await people.getByRole("button", { name: /^Lena.*offline/ }).waitFor();
   await expect(maya.getByRole("log").getByText(/offline|left/)).toHaveCount(0);
+
+  await test.step("the open list drops a private room's text after an expulsion, and after a ban", async () => {
+    const { ivo } = team;
+    for (const room of ["&leads", "&pay"]) {
+      await ivo.ask({ type: "create", room });
+      await ivo.ask({ type: "member", room, user: "maya", on: true });
+      await ivo.ask({ type: "join", room });
+      await ivo.send(`@maya a secret of ${room.slice(1)}`, { room });
+    }
+    for (const room of ["&leads", "&pay"]) await room_link(maya, room).waitFor();
+    await maya.getByRole("button", { name: /^Mentions and replies/ }).click();
+    const secret = (room) => mentions.getByText(`secret of ${room}`);
+    await secret("leads").waitFor();
+    await ivo.ask({ type: "member", room: "&leads", user: "maya", on: false });
+    await secret("leads").waitFor({ state: "detached" });
+    await secret("pay").waitFor();
+    team.people("ban", "maya");
+    await secret("pay").waitFor({ state: "detached" });
+  });
 });
 
 test("a thread has its own composer, and its replies stay out of the room", async ({ browser, on_end }) => {
@@ -174,25 +193,4 @@ test("the settings follow the user, and an app's messages are marked", async ({ 
   const address = await credential(laptop, "Webhook URL");
   await fetch(new URL(new URL(address).pathname, team.url), { method: "POST", body: JSON.stringify({ text: "Disk is full" }) });
   await in_room(other, "Disk is full").getByText("app", { exact: true }).waitFor();
-});
-
-test("an open list of mentions drops a private room's text after an expulsion, and after a ban", async ({ browser, on_end }) => {
-  const team = await empty_team(browser, on_end);
-  const ivo = await team.member("ivo");
-  (await team.member("maya")).close();
-  for (const room of ["&leads", "&pay"]) {
-    await ivo.ask({ type: "create", room });
-    await ivo.ask({ type: "member", room, user: "maya", on: true });
-    await ivo.ask({ type: "join", room });
-    await ivo.send(`@maya a secret of ${room.slice(1)}`, { room });
-  }
-  const maya = await team.sign_in("maya");
-  await maya.getByRole("button", { name: /^Mentions and replies/ }).click();
-  const secret = (room) => maya.getByRole("complementary", { name: "Mentions and replies" }).getByText(`secret of ${room}`);
-  await secret("leads").waitFor();
-  await ivo.ask({ type: "member", room: "&leads", user: "maya", on: false });
-  await secret("leads").waitFor({ state: "detached" });
-  await secret("pay").waitFor();
-  team.people("ban", "maya");
-  await secret("pay").waitFor({ state: "detached" });
 });
