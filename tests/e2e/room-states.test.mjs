@@ -1,4 +1,4 @@
-// An owner renames a room, invites an outsider to it and archives it, all in the page.
+// An owner renames a room, invites an outsider to it and archives it, all in the web app.
 
 import { administer, credential, press } from "./support/administration.mjs";
 import { say, say_and_wait } from "./support/browser.mjs";
@@ -51,7 +51,7 @@ test("a room is renamed, shared with an external member, and archived", async ({
   await article(cleo, "my phone number").tap();
   await message_action(cleo, "Delete", "tap");
   await cleo.getByRole("button", { name: "Delete permanently" }).tap();
-  await until("the page sends the deletion", () => sent.includes('"type":"delete"'));
+  await until("the web app sends the deletion", () => sent.includes('"type":"delete"'));
   await olga.getByRole("button", { name: "Unarchive" }).click();
   await composer(cleo).waitFor();
   await article(olga, "my phone number").waitFor({ state: "detached" });

@@ -1,4 +1,4 @@
-// Tests two-factor authentication and "Secure my account" in the page.
+// Tests two-factor authentication and "Secure my account" in the web app.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

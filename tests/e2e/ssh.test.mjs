@@ -1,4 +1,4 @@
-// Tests OpenSSH's client in tmux beside a browser: both write, and the page signs the SSH key out.
+// Tests OpenSSH's client in tmux beside a browser: both write, and the web app signs the SSH key out.
 
 import assert from "node:assert/strict";
 
@@ -13,7 +13,7 @@ import { terminals } from "./support/tmux.mjs";
 const PASSWORD = "tea at four";
 const PROMPT = "belongs to somebody with a password";
 
-test("a member's key signs in over SSH until the page signs that device out", QUICK, async ({ browser, on_end }) => {
+test("a member's key signs in over SSH until the web app signs that device out", QUICK, async ({ browser, on_end }) => {
   const space = workspace();
   const [chat, tmux] = [await ssh_chat(space), terminals(space)];
   on_end(async () => {

@@ -1,5 +1,5 @@
-// Tests the page at servers that answer, but are cut off, give no session, or are behind a slow line. The tests mostly
-// wait, so they run side by side.
+// Tests the web app at servers that answer, but are cut off, give no session, or are behind a slow line. The tests
+// mostly wait, so they run side by side.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -19,7 +19,7 @@ const visit = (browser, url, name) => join_as(browser, url, name, { serviceWorke
 const status = (page) => page.getByRole("status", { name: "Connection" });
 
 test.describe("unfit servers", () => {
-  test("pages at a lone survivor say so, and take their messages along to a fitter machine", async ({ browser, on_end }) => {
+  test("the web app at a lone survivor says so, and takes its messages along to a fitter machine", async ({ browser, on_end }) => {
     const chat = await machines(on_end, ["a", "b", "c"]);
     const [a, ...others] = chat.all;
     const pages = await Promise.all(TRANSPORTS.map(([, query], at) => visit(browser, `${chat.url}${query}#room${at}`, `ann${at}`)));
@@ -49,13 +49,13 @@ test.describe("unfit servers", () => {
     });
   });
 
-  test("a page passes a machine that answers the race under two names, but gives no session", async ({ browser, on_end }) => {
+  test("the web app passes a machine that answers the race under two names, but gives no session", async ({ browser, on_end }) => {
     const chat = await machines(on_end, ["a", "b"]);
     const refusal = { type: "error", code: "unavailable", message: "not now" };
     const faults = [
       ["", () => {}],
       ["", (socket, re) => socket.send(JSON.stringify({ ...refusal, re }))],
-      ["?transport=poll", () => assert.fail("a page that polls has opened a WebSocket")],
+      ["?transport=poll", () => assert.fail("a web app that polls has opened a WebSocket")],
     ];
     const passes = async ([query, on_sign_in], at) => {
       const page = await visit(browser, chat.url + query, `ann${at}`);
@@ -63,7 +63,7 @@ test.describe("unfit servers", () => {
         const server = socket.connectToServer();
         socket.onMessage((text) => (text.includes("user_join") ? on_sign_in(socket, JSON.parse(text).re) : server.send(text)));
       });
-      // Any page polls if its first WebSocket is slow to open.
+      // The web app also polls if its first WebSocket is slow to open.
       await page.route(/\/\/(chat|a)\.localhost.*\/send/, (route) => route.fulfill({ status: 503, json: refusal }));
       await page.reload();
       // An unanswered sign-in takes 25 seconds under each name.

@@ -146,7 +146,7 @@ for (const seed of (process.env.CHAT_COUNT_SEEDS ?? "7").split(",").map(Number))
       await expect(async () => {
         const wanted = await node_counts(people.ann);
         const after = story.slice(-8).join(", ");
-        expect(await page_counts(page), `the page after ${after}`).toEqual(wanted);
+        expect(await page_counts(page), `the web app after ${after}`).toEqual(wanted);
         const shown = terminal_counts(terminal);
         expect({ ...wanted, ...shown }, `the terminal after ${after}:\n${terminal.screen()}`).toEqual(wanted);
       }).toPass({ timeout: 30_000, intervals: [100] });

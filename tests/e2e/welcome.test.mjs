@@ -195,7 +195,7 @@ test("without a public address, the welcome says that its link works only on thi
   await olga.getByText("This link works only on this machine.").waitFor();
 });
 
-test("at a node that knows no team, the page goes on without one", async ({ browser, on_end }) => {
+test("at a node that knows no team, the web app goes on without one", async ({ browser, on_end }) => {
   const too_old = { type: "error", code: "unknown_type", message: "unknown type" };
   const server = await scripted({ respond: ({ type }) => (/team|admin/.test(type) ? too_old : undefined) });
   on_end(server.close);
