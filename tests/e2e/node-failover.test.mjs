@@ -1,4 +1,4 @@
-// Tests the page while the chat node that serves it is killed or hangs. The user may notice a short delay, but nothing
+// Tests the web app while the chat node that serves it is killed or hangs. The user may notice a short delay, but nothing
 // else.
 
 import assert from "node:assert/strict";
@@ -7,6 +7,7 @@ import { join_as, message_rows, messages, say } from "./support/browser.mjs";
 import { connection } from "./support/page-checks.mjs";
 import { lasting_address, start, workspace } from "./support/programs.mjs";
 import { silentProxy } from "./support/silent-proxy.mjs";
+import { tcp_client } from "./support/tcp-client.mjs";
 import { ALONE, expect, test } from "./support/test.mjs";
 
 let space;
@@ -48,7 +49,7 @@ async function each_once(page, expected) {
   assert.equal(new Set(shown.map((m) => m.id)).size, shown.length);
 }
 
-test("an open page stays connected when its node is killed", async ({ browser }) => {
+test("an open web app stays connected when its node is killed", async ({ browser }) => {
   const n1 = await node("a1");
   const n2 = await node("a2", [n1.peer]);
   const web = await bridge([n1, n2]);
@@ -57,7 +58,7 @@ test("an open page stays connected when its node is killed", async ({ browser })
   await say(page, "before the kill");
   await shows(other, "before the kill");
 
-  // Records every connection state of the page from here on.
+  // Records every connection state of the web app from here on.
   await page.evaluate(() => {
     globalThis.states = [];
     const status = document.querySelector("[role=status][data-state]");
@@ -75,7 +76,7 @@ test("an open page stays connected when its node is killed", async ({ browser })
   await each_once(other, ["before the kill", "into the outage", "an answer"]);
 });
 
-test("the page shows when its only node is lost and when it returns", ALONE, async ({ browser }) => {
+test("the web app shows when its only node is lost and when it returns", ALONE, async ({ browser }) => {
   const only = await node("l1", [], await lasting_address());
   const web = await bridge([only]);
   const page = await join_as(browser, `http://${web.ready.web}/`, "ann");
@@ -94,7 +95,7 @@ const AFTER_A_KILL_MS = 4000;
 const AFTER_SILENCE_MS = 15_000;
 
 /**
- * The time limit for a polling page to recover when its connection to the web bridge hangs. This limit is longer than
+ * The time limit for a polling web app to recover when its connection to the web bridge hangs. This limit is longer than
  * the two above, because the browser may first try its other keep-alive connections, which hang too.
  */
 const POLLING_ANOTHER_WAY_MS = 30_000;
@@ -115,72 +116,78 @@ async function shows_once(page, expected) {
   assert.deepEqual(shown.sort(), [...expected].sort());
 }
 
+/** Connects ben to a node over TCP. `received` lists the texts of the messages that have reached him from others. */
+async function ben_at({ listen }, on_end) {
+  const received = [];
+  const ben = await tcp_client(listen, { name: "ben" }, "lobby", (frame) => {
+    if (frame.type === "new_message" && frame.from !== "ben") received.push(frame.text);
+  });
+  on_end(ben.close);
+  return { ...ben, received };
+}
+
 /**
- * Starts two nodes and calls `lose`, which kills or suspends the first. Returns the time until the page shows a message
+ * Starts two nodes and calls `lose`, which kills or suspends the first. Returns the time until the web app shows a message
  * from the second node, in ms.
  */
-async function lose_a_node(browser, search, lose) {
+async function lose_a_node(browser, on_end, search, lose) {
   const n1 = await node("n1");
   const n2 = await node("n2", [n1.peer]);
-  const [web, other_web] = [await bridge([n1, n2]), await bridge([n2])];
+  const web = await bridge([n1, n2]);
   const page = await join_as(browser, `http://${web.ready.web}/${search}`, "ann");
-  const other = await join_as(browser, `http://${other_web.ready.web}/`, "ben");
-  await say(other, "before");
+  const ben = await ben_at(n2, on_end);
+  await ben.send("before");
   await shows(page, "before");
 
   await note(page, "meanwhile");
-  await other.getByRole("textbox", { name: "Message" }).fill("meanwhile");
   const lost_at = Date.now();
   lose(n1);
-  await other.getByRole("button", { name: "Send" }).click();
-  await say(page, "into the outage");
+  await Promise.all([ben.send("meanwhile"), say(page, "into the outage")]);
   await shows(page, "meanwhile");
   const took_ms = (await shown_at(page)) - lost_at;
   await sent(page, "into the outage");
-  await shows(other, "into the outage");
-  await say(other, "later");
+  await ben.send("later");
   await shows(page, "later");
-  for (const one of [page, other]) await shows_once(one, ["before", "meanwhile", "into the outage", "later"]);
-  await Promise.all([page.context().close(), other.context().close(), n1.kill(), n2.kill(), web.kill(), other_web.kill()]);
+  await shows_once(page, ["before", "meanwhile", "into the outage", "later"]);
+  await expect.poll(() => ben.received).toEqual(["into the outage"]);
   return took_ms;
 }
 
 /**
- * Makes the page's open connections to the web bridge drop all data without closing; new connections still work.
- * Returns the time until the page shows a new message, in ms.
+ * Makes the web app's open connections to the web bridge drop all data without closing; new connections still work.
+ * Returns the time until the web app shows a new message, in ms.
  */
-async function lose_the_way(browser, search) {
+async function lose_the_way(browser, on_end, search) {
   const n1 = await node("n1");
   const web = await bridge([n1]);
   const to_web = await silentProxy(web.ready.web);
+  on_end(to_web.close);
   const page = await join_as(browser, `http://${to_web.address}/${search}`, "ann");
-  const other = await join_as(browser, `http://${web.ready.web}/`, "ben");
-  await say(other, "before");
+  const ben = await ben_at(n1, on_end);
+  await ben.send("before");
   await shows(page, "before");
   await note(page, "meanwhile");
   to_web.silence();
   const lost_at = Date.now();
-  await say(other, "meanwhile");
+  await ben.send("meanwhile");
   await say(page, "into the outage");
   const took_ms = (await shown_at(page)) - lost_at;
-  // The page sent this message over the dead connection. It receives no response, so it sends the message again.
-  await expect(row(other, "into the outage")).toBeVisible({ timeout: 60_000 });
-  for (const one of [page, other]) await shows_once(one, ["before", "meanwhile", "into the outage"]);
-  await Promise.all([page.context().close(), other.context().close(), n1.kill(), web.kill()]);
-  to_web.close();
+  // The web app sent this message over the dead connection. It receives no response, so it sends the message again.
+  await expect.poll(() => ben.received, { timeout: 60_000 }).toEqual(["into the outage"]);
+  await shows_once(page, ["before", "meanwhile", "into the outage"]);
   return took_ms;
 }
 
 for (const [transport, search] of [["WebSocket", ""], ["polling", "?transport=poll"]]) {
-  test(`over ${transport}, a page whose node is killed waits for no timeout`, ALONE, async ({ browser }) => {
-    expect(await lose_a_node(browser, search, (lost) => void lost.kill())).toBeLessThan(AFTER_A_KILL_MS);
+  test(`over ${transport}, a web app whose node is killed waits for no timeout`, ALONE, async ({ browser, on_end }) => {
+    expect(await lose_a_node(browser, on_end, search, (lost) => void lost.kill())).toBeLessThan(AFTER_A_KILL_MS);
   });
 
-  test(`over ${transport}, a page whose node hangs recovers`, async ({ browser }) => {
-    expect(await lose_a_node(browser, search, (lost) => lost.pause())).toBeLessThan(AFTER_SILENCE_MS);
+  test(`over ${transport}, a web app whose node hangs recovers`, async ({ browser, on_end }) => {
+    expect(await lose_a_node(browser, on_end, search, (lost) => lost.pause())).toBeLessThan(AFTER_SILENCE_MS);
   });
 
-  test(`over ${transport}, a page whose connection to the bridge hangs recovers`, async ({ browser }) => {
-    expect(await lose_the_way(browser, search)).toBeLessThan(search === "" ? AFTER_SILENCE_MS : POLLING_ANOTHER_WAY_MS);
+  test(`over ${transport}, a web app whose connection to the bridge hangs recovers`, async ({ browser, on_end }) => {
+    expect(await lose_the_way(browser, on_end, search)).toBeLessThan(search === "" ? AFTER_SILENCE_MS : POLLING_ANOTHER_WAY_MS);
   });
 }

@@ -1,4 +1,4 @@
-// Tests the page on another machine of the network over plain http, where browsers disable the features that need a
+// Tests the web app on another machine of the network over plain http, where browsers disable the features that need a
 // secure context.
 
 import assert from "node:assert/strict";
@@ -7,6 +7,8 @@ import { spawnSync } from "node:child_process";
 import { join_as, launch, open_or_create_room, say, say_and_wait } from "./support/browser.mjs";
 import { can_make_lan, lan } from "./support/lan.mjs";
 import { COMMAND_TIMEOUT, program, start, until, workspace } from "./support/programs.mjs";
+import { composer, stage } from "./support/stack.mjs";
+import { room_link } from "./support/team.mjs";
 import { ALONE, expect, test } from "./support/test.mjs";
 import { accept, PASSWORD } from "./support/welcome.mjs";
 import { article, complaints, enter, figure, in_settings, is, shows, sign_out } from "./support/page-checks.mjs";
@@ -16,32 +18,26 @@ test.skip(!can_make_lan(), "network namespaces need root");
 // Every running Chromium drops its requests when a network interface appears.
 test.describe.configure(ALONE);
 
-let space, office, browser, node, web, url;
+let space;
+let office;
+let browser;
+let on;
+let url;
 
 test.beforeAll(async () => {
   space = workspace();
   office = lan(space.folder);
   browser = await launch(office.chromium);
-  const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
-  node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
-  web = await start(
-    "chat-web",
-    ["--listen", `${office.server}:0`, "--node", node.ready.nodes[0].listen, "--secret-file", space.secret],
-    space,
-  );
-  url = `http://${web.ready.web}/`;
+  on = await stage(browser, { web_listen: `${office.server}:0` });
+  url = on.url;
 });
 
 test.afterAll(async () => {
   await browser?.close();
-  await web?.kill();
-  await node?.kill();
+  await on?.close();
   office?.close();
   space?.close();
 });
-
-const room_link = (page, name) => page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name });
-const composer = (page) => page.getByRole("textbox", { name: "Message" });
 
 async function open(page, room) {
   await page.goto(`${url}#${room}`);
@@ -65,7 +61,7 @@ test("over plain http, two tabs use separate connections and stay in sync", asyn
     ]);
     assert.deepEqual(has, [false, false, false, false, false]);
   }
-  await until("each tab has one connection", async () => (await figure(web, "chat_web_websockets")) === 2);
+  await until("each tab has one connection", async () => (await figure(on.bridge(), "chat_web_websockets")) === 2);
 
   const bob = await join_as(browser, `${url}#plain`, "bob");
   seen.push(complaints(bob));
@@ -102,7 +98,8 @@ test("over plain http, two tabs use separate connections and stay in sync", asyn
 
 test("over plain http, the next tab sends a closed tab's unsent message", async () => {
   const first = await join_as(browser, `${url}#kept`, "cid");
-  const other = await join_as(browser, `${url}#kept`, "dot");
+  const other = await on.writer("dot", "kept");
+  const web = on.bridge();
   process.kill(web.pid, "SIGSTOP");
   try {
     await say(first, "kept over a reload");
@@ -113,12 +110,12 @@ test("over plain http, the next tab sends a closed tab's unsent message", async 
     process.kill(web.pid, "SIGCONT");
     await open(await second, "kept");
     await shows(await second, ["kept over a reload"]);
-    await shows(other, ["kept over a reload"]);
+    assert.deepEqual(await other.texts(), ["kept over a reload"]);
     await context.close();
   } finally {
     process.kill(web.pid, "SIGCONT");
   }
-  await other.context().close();
+  other.close();
 });
 
 test("in an encrypted network, a command sends a password only if its user names the network too", async ({ on_end }) => {
