@@ -1,4 +1,4 @@
-// Tests accounts on the page: passwords, sign-in codes, invitations and devices, and how an owner moderates other
+// Tests accounts in the web app: passwords, sign-in codes, invitations and devices, and how an owner moderates other
 // users.
 
 import assert from "node:assert/strict";
@@ -7,16 +7,16 @@ import { administer, credential, press, settings, table_row } from "./support/ad
 import { join_as, join_in, say } from "./support/browser.mjs";
 import { account, article, complaints, is, shows, sign_out } from "./support/page-checks.mjs";
 import { proxy } from "./support/proxy.mjs";
-import { composer, stage } from "./support/stack.mjs";
+import { composer } from "./support/stack.mjs";
+import { empty_team } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
 
 const PHONE = { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true };
 
 let chat;
-test.beforeAll(async ({ browser }) => {
-  chat = await stage(browser);
+test.beforeEach(async ({ browser, on_end }) => {
+  chat = await empty_team(browser, on_end);
 });
-test.afterAll(() => chat?.close());
 
 const name_field = (page) => page.getByRole("textbox", { name: "Your name" });
 const password_field = (page) => page.getByLabel("Password", { exact: true });
@@ -31,17 +31,6 @@ async function at_members_name(name, options = {}, url = chat.url) {
   return page;
 }
 
-/** Waits until the bridge knows that the chat is open again, which it learns within two seconds. */
-async function visitors_need_only_a_name() {
-  await expect(async () => {
-    const page = await (await chat.browser.newContext()).newPage();
-    const greeting = page.waitForEvent("websocket").then((socket) => socket.waitForEvent("framereceived"));
-    const [{ payload }] = await Promise.all([greeting, page.goto(chat.url)]);
-    await page.context().close();
-    assert.notEqual(JSON.parse(payload).access, "closed");
-  }, "the bridge greets visitors of an open chat").toPass();
-}
-
 async function choose_password(page, password) {
   await account(page, "Set a password");
   await page.getByLabel("New password").fill(password);
@@ -51,7 +40,7 @@ async function choose_password(page, password) {
   await page.getByRole("dialog").waitFor({ state: "detached" });
 }
 
-test("a guest chooses a password, and is the same user in another browser", async () => {
+test("a guest chooses a password, is the same user on a phone, and signs the lost phone out", async () => {
   const laptop = await join_as(chat.browser, chat.url, "alice");
   const second_tab = await laptop.context().newPage();
   await second_tab.goto(chat.url);
@@ -101,10 +90,27 @@ test("a guest chooses a password, and is the same user in another browser", asyn
     const kept = await page.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }, location.href]));
     assert.doesNotMatch(kept, /(tea|coffee) at|(tea|coffee)%20at/);
   }
-  bob.close();
+
+  await phone.keyboard.press("Escape");
+  await press(phone, "Close");
+  await composer(phone).fill("another thought");
+  await settings(laptop, "Devices");
+  const dialog = laptop.getByRole("dialog");
+  await dialog.getByText("this device").waitFor();
+  const devices = dialog.getByRole("list", { name: "Devices" }).getByRole("listitem");
+  await expect(devices).toHaveCount(2);
+  await dialog.getByRole("button", { name: "Sign out Chrome on Linux" }).click();
+  await dialog.getByText("Chrome on Linux is signed out.").waitFor();
+  await expect(devices).toHaveCount(1);
+  await phone.getByText("you were signed out on this device").waitFor();
+  await is(laptop, "online");
+  await password_field(phone).fill("coffee at nine");
+  await phone.keyboard.press("Enter");
+  await is(phone, "online");
+  await expect(composer(phone)).toHaveValue("another thought");
 });
 
-test("signing out costs a guest the name, and a member nothing", async () => {
+test("signing out costs a guest the name; a member keeps it, also after taking another one", async () => {
   const page = await join_as(chat.browser, chat.url, "carol");
   const seen = complaints(page);
   await account(page, "Sign out");
@@ -115,13 +121,31 @@ test("signing out costs a guest the name, and a member nothing", async () => {
   await page.keyboard.press("Enter");
   await dialog.getByText("carol is yours").waitFor();
   await page.keyboard.press("Escape");
+
+  const noah = await chat.writer("noah", "lobby");
+  await settings(page, "Account", "Change your name");
+  const field = page.getByRole("textbox", { name: "New name" });
+  await expect(field).toBeFocused();
+  await field.fill("noah");
+  await page.keyboard.press("Enter");
+  await page.getByRole("alert").getByText("the name noah is taken").waitFor();
+  await expect(field).toBeFocused();
+  await field.fill("carola");
+  await page.keyboard.press("Enter");
+  await page.getByText("You are carola now.").waitFor();
+  await press(page, "Close");
+  await noah.ask({ type: "nick", name: "norbert" });
+  await page.getByRole("list", { name: "People" }).getByText("norbert").waitFor();
+  await say(page, "/nick caro");
+  await page.getByRole("button", { name: "caro: your account" }).waitFor();
+
   // The server must end the member's token too.
   const ending = page.waitForResponse((response) => response.request().postData()?.includes('"sign_out"') ?? false);
   await account(page, "Sign out");
   assert.equal((await ending).status(), 200);
   await password_field(page).waitFor();
   await page.reload();
-  await expect(name_field(page)).toHaveValue("carol");
+  await expect(name_field(page)).toHaveValue("caro");
   await password_field(page).fill("tea at four");
   await page.getByRole("button", { name: "Show what is typed" }).click();
   await expect(password_field(page)).toHaveAttribute("type", "text");
@@ -150,8 +174,8 @@ test("a member signs in over polling too", async () => {
   await shows(first, ["polled"]);
 });
 
-test("on a connection that others can read, the page has no field for a password and says why", async () => {
-  await choose_password(await join_as(chat.browser, chat.url, "fred"), "tea at four");
+test("on a connection that others can read, the web app has no field for a password and says why", async () => {
+  await chat.member("fred");
   const plain = await proxy(new URL(chat.url).host, { "x-forwarded-proto": "http" });
   try {
     const page = await at_members_name("fred", {}, `http://${plain.address}/`);
@@ -197,7 +221,7 @@ test("the code of one device signs in another, once and after a click", async ()
   await say(phone, "from the phone");
   await shows(laptop, ["from the phone"]);
 
-  // A code is valid only once, so the page refuses it when somebody else types it.
+  // A code is valid only once, so the web app refuses it when somebody else types it.
   const other = await at_link(chat.url);
   await other.getByRole("button", { name: "I have a code" }).click();
   const field = other.getByRole("textbox", { name: "Code" });
@@ -211,13 +235,14 @@ test("the code of one device signs in another, once and after a click", async ()
 });
 
 test("a browser that is signed in as somebody else changes the user only after a click", async () => {
-  const laptop = await join_as(chat.browser, chat.url, "hans");
+  const hans = await chat.writer("hans", "lobby");
+  const link_of_hans = async () => `${chat.url}#code=${(await hans.ask({ type: "ticket", for: "device" })).ticket}`;
   const ida = await join_as(chat.browser, chat.url, "ida");
   const second_tab = await ida.context().newPage();
   await second_tab.goto(chat.url);
   await is(second_tab, "online");
   await composer(ida).fill("a secret of ida's");
-  const link = await device_link(laptop);
+  const link = await link_of_hans();
   // Ida opens hans's sign-in link in a tab in which she is already signed in.
   await ida.goto(link);
   const dialog = ida.getByRole("dialog");
@@ -233,7 +258,7 @@ test("a browser that is signed in as somebody else changes the user only after a
     await expect(composer(page)).toHaveValue("");
   }
   // Ida's browser is now signed in as Hans. So another link for Hans changes nothing.
-  await ida.goto(await device_link(laptop));
+  await ida.goto(await link_of_hans());
   await dialog.getByText("You are hans in this browser already.").waitFor();
 });
 
@@ -251,8 +276,8 @@ test("a guest who is somebody else on another device takes the conversations alo
   const conversation = (page) => page.getByRole("link", { name: "bert" });
   await conversation(phone).waitFor();
 
-  // A link may come from a stranger. So the page does not assume that xenia and xenia-2 are the same person, and the
-  // user has to confirm it with the checkbox "Both are me".
+  // A link may come from a stranger. So the web app does not assume that xenia and xenia-2 are the same person, and
+  // the user has to confirm it with the checkbox "Both are me".
   await phone.goto(await device_link(laptop));
   const dialog = phone.getByRole("dialog");
   await dialog.getByRole("checkbox", { name: "Both are me" }).check();
@@ -272,26 +297,33 @@ test("a guest who is somebody else on another device takes the conversations alo
   await article(phone, "have you found it?").waitFor();
   await phone.getByRole("button", { name: "xenia-2: your account" }).click();
   await expect(phone.getByRole("menuitem", { name: "again" })).toHaveCount(0);
-  bob.close();
 });
 
-/** Opens the page as a new user who is an owner. */
+/** Opens the web app as a new user who is an owner. */
 async function join_as_owner(name) {
-  const page = await join_as(chat.browser, chat.url, name);
-  await choose_password(page, "tea at four");
+  await chat.member(name);
   chat.people("owner", name);
-  await page.reload();
-  await is(page, "online");
-  return page;
+  return chat.sign_in(name);
 }
 
-test("an invitation asks for a name and a password, and a new password needs no old one", async () => {
+test("an invitation asks for a name and a password unless it is revoked, and a reset needs no old password", async () => {
   const owner = await join_as_owner("olga");
   await administer(owner, "Invitations", "Invite a member", "Continue", "Create invitation");
+  const revoked_link = await credential(owner, "Link");
+  await press(owner, "Done");
+  const invitation = table_row(owner, "olga");
+  await invitation.click();
+  await press(owner, "Revoke", "Revoke invitation", "Done");
+  await invitation.waitFor({ state: "detached" });
+  const guest = await at_link(revoked_link, PHONE);
+  await guest.getByRole("alert").getByText("code").waitFor();
+  await guest.getByRole("button", { name: "Cancel" }).click();
+
+  await press(owner, "Invite a member", "Continue", "Create invitation");
   const link = await credential(owner, "Link");
   await owner.getByRole("button", { name: "Copy" }).click();
   await owner.getByRole("dialog").getByText("Copied.").waitFor();
-  const guest = await at_link(link, PHONE);
+  await guest.goto(link);
   await guest.getByText("olga invites you to this chat.").waitFor();
   // The link is not in the address bar any more, but reloading the page keeps the invitation.
   await guest.reload();
@@ -319,126 +351,41 @@ test("an invitation asks for a name and a password, and a new password needs no 
 
 test("a closed chat says so, and how to get in", async () => {
   const guest = await join_as(chat.browser, chat.url, "karl");
-  const member = await join_as(chat.browser, chat.url, "mona");
-  await choose_password(member, "tea at four");
+  await chat.member("mona");
   chat.people("close");
-  try {
-    await guest.getByText("this chat is invite-only").waitFor();
-    await password_field(guest).waitFor();
-    await is(member, "online");
-    const stranger = await at_link(chat.url);
-    // The web bridge learns within two seconds that the chat is closed.
-    await expect(async () => {
-      await stranger.reload();
-      await stranger.getByText("This chat is invite-only").waitFor({ timeout: 5000 });
-    }, "the sign-in page says so before a name is typed").toPass({ timeout: 45_000 });
-    await name_field(stranger).fill("mona");
-    await stranger.keyboard.press("Enter");
-    await password_field(stranger).waitFor();
-    await stranger.getByRole("button", { name: "I have a code or an invitation" }).waitFor();
-    await password_field(stranger).fill("tea at four");
-    await stranger.keyboard.press("Enter");
-    await is(stranger, "online");
+  await guest.getByText("this chat is invite-only").waitFor();
+  await password_field(guest).waitFor();
+  const stranger = await at_link(chat.url);
+  // The web bridge learns within two seconds that the chat is closed.
+  await expect(async () => {
+    await stranger.reload();
+    await stranger.getByText("This chat is invite-only").waitFor({ timeout: 5000 });
+  }, "the sign-in page says so before a name is typed").toPass({ timeout: 45_000 });
+  await name_field(stranger).fill("mona");
+  await stranger.keyboard.press("Enter");
+  await password_field(stranger).waitFor();
+  await stranger.getByRole("button", { name: "I have a code or an invitation" }).waitFor();
+  await password_field(stranger).fill("tea at four");
+  await stranger.keyboard.press("Enter");
+  await is(stranger, "online");
 
-    const { ticket } = chat.people("invite");
-    await guest.getByRole("button", { name: "I have a code or an invitation" }).click();
-    await guest.getByRole("textbox", { name: "Code" }).fill(ticket);
-    await guest.keyboard.press("Enter");
-    await guest.getByLabel("New password").fill("coffee at nine");
-    await guest.keyboard.press("Enter");
-    // The server still reserves the name karl for the guest who was signed out.
-    await guest.getByRole("alert").getByText("the name karl is taken").waitFor();
-    await expect(name_field(guest)).toBeFocused();
-    await name_field(guest).fill("karla");
-    await guest.keyboard.press("Enter");
-    await is(guest, "online");
-  } finally {
-    chat.people("open");
-    await visitors_need_only_a_name();
-  }
-});
-
-test("a person who was removed is told so, and stays out", async () => {
-  const page = await join_as(chat.browser, chat.url, "rolf");
-  await say(page, "something unkind");
-  await shows(page, ["something unkind"]);
-  chat.people("remove", "rolf");
-  const reason = page.getByText("an administrator has banned you from this chat");
-  await reason.waitFor();
-  await page.reload();
-  await reason.waitFor();
-  await page.getByText("ask an administrator to let you in again").waitFor();
-  await expect(page.getByRole("button", { name: "Try now" })).toHaveCount(0);
-  await expect(composer(page)).not.toBeEditable();
-});
-
-test("a member takes another name, and signs in with it", async () => {
-  const page = await join_as(chat.browser, chat.url, "nina");
-  const other = await join_as(chat.browser, chat.url, "noah");
-  await choose_password(page, "tea at four");
-  await settings(page, "Account", "Change your name");
-  const field = page.getByRole("textbox", { name: "New name" });
-  await expect(field).toBeFocused();
-  await field.fill("noah");
-  await page.keyboard.press("Enter");
-  await page.getByRole("alert").getByText("the name noah is taken").waitFor();
-  await expect(field).toBeFocused();
-  await field.fill("ninette");
-  await page.keyboard.press("Enter");
-  await page.getByText("You are ninette now.").waitFor();
-  await press(page, "Close");
-  await other.getByRole("list", { name: "People" }).getByText("ninette").waitFor();
-  await composer(page).fill("/nick ninon");
-  await page.keyboard.press("Enter");
-  await page.getByRole("button", { name: "ninon: your account" }).waitFor();
-  await account(page, "Sign out");
-  await page.reload();
-  await expect(name_field(page)).toHaveValue("ninon");
-  await password_field(page).fill("tea at four");
-  await page.keyboard.press("Enter");
-  await is(page, "online");
-});
-
-test("a member sees where they are signed in, and signs out a lost phone", async () => {
-  const laptop = await join_as(chat.browser, chat.url, "wanda");
-  await choose_password(laptop, "tea at four");
-  const phone = await at_members_name("wanda", PHONE);
-  await password_field(phone).fill("tea at four");
-  await phone.keyboard.press("Enter");
-  await is(phone, "online");
-  await composer(phone).fill("half a thought");
-  await settings(laptop, "Devices");
-  const dialog = laptop.getByRole("dialog");
-  await dialog.getByText("this device").waitFor();
-  const devices = dialog.getByRole("list", { name: "Devices" }).getByRole("listitem");
-  await expect(devices).toHaveCount(2);
-  await dialog.getByRole("button", { name: "Sign out Chrome on Linux" }).click();
-  await dialog.getByText("Chrome on Linux is signed out.").waitFor();
-  await expect(devices).toHaveCount(1);
-  await phone.getByText("you were signed out on this device").waitFor();
-  await is(laptop, "online");
-  await password_field(phone).fill("tea at four");
-  await phone.keyboard.press("Enter");
-  await is(phone, "online");
-  await expect(composer(phone)).toHaveValue("half a thought");
-});
-
-test("an invitation that was ended lets nobody in", async () => {
-  const owner = await join_as_owner("ines");
-  await administer(owner, "Invitations", "Invite a member", "Continue", "Create invitation");
-  const link = await credential(owner, "Link");
-  await press(owner, "Done");
-  const invitation = table_row(owner, "ines");
-  await invitation.click();
-  await press(owner, "Revoke", "Revoke invitation", "Done");
-  await invitation.waitFor({ state: "detached" });
-  const guest = await at_link(link);
-  await guest.getByRole("alert").getByText("code").waitFor();
+  const { ticket } = chat.people("invite");
+  await guest.getByRole("button", { name: "I have a code or an invitation" }).click();
+  await guest.getByRole("textbox", { name: "Code" }).fill(ticket);
+  await guest.keyboard.press("Enter");
+  await guest.getByLabel("New password").fill("coffee at nine");
+  await guest.keyboard.press("Enter");
+  // The server still reserves the name karl for the guest who was signed out.
+  await guest.getByRole("alert").getByText("the name karl is taken").waitFor();
+  await expect(name_field(guest)).toBeFocused();
+  await name_field(guest).fill("karla");
+  await guest.keyboard.press("Enter");
+  await is(guest, "online");
 });
 
 test("a member lets a script write to a room, until its token is ended", async () => {
-  const maker = await join_as(chat.browser, chat.url, "sandra");
-  await choose_password(maker, "tea at four");
+  await chat.member("sandra");
+  const maker = await chat.sign_in("sandra");
   await settings(maker, "Your apps", "Create webhook");
   await maker.getByLabel("Name", { exact: true }).fill("backup");
   await press(maker, "+ lobby", "Continue");
@@ -456,9 +403,12 @@ test("a member lets a script write to a room, until its token is ended", async (
   assert.equal((await send("once more")).status, 401);
 });
 
-test("the menu on a person names them by their id, because somebody else may take the name meanwhile", async () => {
-  const owner = await join_as_owner("petra");
-  await join_as(chat.browser, chat.url, "ralf");
+test("an owner bans and unbans somebody, and appoints an administrator; a banned person stays out", async () => {
+  const owner = await join_as_owner("paula");
+  const seen = complaints(owner);
+  const guest = await join_as(chat.browser, chat.url, "rudi");
+  await chat.member("quentin");
+  const dialog = owner.getByRole("dialog");
   await owner.evaluate(() => {
     const { send } = WebSocket.prototype;
     window.sent = [];
@@ -467,18 +417,6 @@ test("the menu on a person names them by their id, because somebody else may tak
       send.call(this, text);
     };
   });
-  await administer(owner, "ralf", "Ban (deactivate)", "Continue", "Ban ralf", "Done");
-  const sent = await owner.evaluate(() => window.sent);
-  assert.match(sent.find((text) => text.includes('"ban"')), /"user":"=\w+"/);
-});
-
-test("an owner removes somebody, lets them in again, and appoints an administrator", async () => {
-  const owner = await join_as_owner("paula");
-  const seen = complaints(owner);
-  const guest = await join_as(chat.browser, chat.url, "rudi");
-  const member = await join_as(chat.browser, chat.url, "quentin");
-  await choose_password(member, "tea at four");
-  const dialog = owner.getByRole("dialog");
 
   await administer(owner);
   await table_row(owner, "quentin").waitFor();
@@ -488,15 +426,18 @@ test("an owner removes somebody, lets them in again, and appoints an administrat
   await dialog.getByRole("textbox", { name: "Reason" }).fill("<b>advertising</b>");
   await press(owner, "Continue", "Ban rudi");
   await dialog.getByText("The chat is open, so they can come back").waitFor();
-  await guest.getByText("an administrator has banned you from this chat").waitFor();
+  const sent = await owner.evaluate(() => window.sent);
+  const ban = sent.find((text) => text.includes('"ban"'));
+  assert.match(ban, /"user":"=\w+"/, "the request has the id, because somebody else may take the name meanwhile");
+  const reason = guest.getByText("an administrator has banned you from this chat");
+  await reason.waitFor();
   await press(owner, "Done", "rudi", "Unban", "Unban rudi", "Done");
   await guest.reload();
   await is(guest, "online");
 
   await dialog.getByLabel("Search People").fill("quentin");
   await press(owner, "quentin", "Make administrator", "Make quentin an administrator", "Done", "Close");
-  await member.reload();
-  await is(member, "online");
+  const member = await chat.sign_in("quentin");
   await administer(member, "Audit log");
   await table_row(member, "paula made quentin an administrator").waitFor();
   await table_row(member, ": <b>advertising</b>").waitFor();
@@ -514,34 +455,71 @@ test("an owner removes somebody, lets them in again, and appoints an administrat
   await member.getByRole("dialog").getByRole("heading", { name: "paula" }).waitFor();
   await expect(member.getByRole("button", { name: /^Ban|^Reset/ })).toHaveCount(0);
   assert.deepEqual(seen, []);
+
+  chat.people("remove", "rudi");
+  await reason.waitFor();
+  await guest.reload();
+  await reason.waitFor();
+  await guest.getByText("ask an administrator to let you in again").waitFor();
+  await expect(guest.getByRole("button", { name: "Try now" })).toHaveCount(0);
+  await expect(composer(guest)).not.toBeEditable();
 });
 
-test("an owner closes the chat on the page, keeps one guest, and opens it again", async () => {
-  const owner = await join_as_owner("sarah");
-  const kept = await join_as(chat.browser, chat.url, "tom");
+/** Returns the page of a visitor whom the bridge greets to an open chat. It learns of the change within two seconds. */
+async function visitor_of_open_chat() {
+  const page = await (await chat.browser.newContext()).newPage();
+  await expect(async () => {
+    const greeting = page.waitForEvent("websocket").then((socket) => socket.waitForEvent("framereceived"));
+    const [{ payload }] = await Promise.all([greeting, page.goto(chat.url)]);
+    assert.notEqual(JSON.parse(payload).access, "closed");
+  }, "the bridge greets visitors of an open chat").toPass();
+  return page;
+}
+
+test("a new owner bans by a command, closes the chat but keeps one guest, and opens it again", async () => {
+  await chat.member("sarah");
+  await chat.writer("bob", "lobby");
+  const kept = await chat.writer("tom", "lobby");
+  const owner = await chat.sign_in("sarah");
   const other = await join_as(chat.browser, chat.url, "ulla");
   const dialog = owner.getByRole("dialog");
-  await administer(owner, "Team settings", "Access", "Make invite-only");
-  try {
-    await dialog.getByRole("checkbox", { name: "tom" }).check();
-    await press(owner, "Continue");
-    await dialog.getByText("These guests may stay: tom").waitFor();
-    await press(owner, "Make invite-only", "Done");
-    await other.getByText("this chat is invite-only").waitFor();
-    await other.reload();
-    await other.getByText("this chat is invite-only").waitFor();
-    await say(kept, "still here");
-    await shows(owner, ["still here"]);
-    await press(owner, "Access", "Open to everybody", "Open the chat", "Done");
-    // Closing the chat signed this guest out. Now that the chat is open again, a reload signs the guest in as the same
-    // user.
-    await other.reload();
-    await is(other, "online");
-    await other.getByRole("button", { name: "ulla: your account" }).waitFor();
-    await visitors_need_only_a_name();
-    await join_as(chat.browser, chat.url, "vera");
-  } finally {
-    chat.people("open");
-    await visitors_need_only_a_name();
-  }
+  await say(owner, "/ban bob");
+  await owner.getByTestId("note").getByText("Only administrators can do this.").waitFor();
+  chat.people("owner", "sarah");
+  // The menu has this item as soon as the web app knows the new rank.
+  await administer(owner, "Close");
+  await say(owner, "/ban bob advertising");
+  await press(owner, "Ban bob", "Done");
+  await say(owner, "/access closed tom");
+  await dialog.getByText("These guests may stay: tom").waitFor();
+  await dialog.getByText("1 guest will be signed out: ulla").waitFor();
+  await press(owner, "Cancel");
+
+  await say(owner, "/audit");
+  await dialog.getByText("advertising").waitFor();
+  await press(owner, "Team settings", "Access", "Make invite-only");
+  await dialog.getByRole("checkbox", { name: "tom" }).check();
+  await press(owner, "Continue");
+  await dialog.getByText("These guests may stay: tom").waitFor();
+  await press(owner, "Make invite-only");
+  await dialog.getByText("To let a guest back in with their conversations, reset their password.").waitFor();
+  await press(owner, "Done");
+  await other.getByText("this chat is invite-only").waitFor();
+  await other.reload();
+  await other.getByText("this chat is invite-only").waitFor();
+  await kept.send("still here");
+  await shows(owner, ["still here"]);
+  await press(owner, "People", "ulla", "Reset password", "Create reset link");
+  assert.match(await credential(owner, "Link"), /#code=/);
+
+  await press(owner, "Team settings", "Access", "Open to everybody", "Open the chat", "Done");
+  // Closing the chat signed this guest out. Now that the chat is open again, a reload signs the guest in as the same
+  // user.
+  await other.reload();
+  await is(other, "online");
+  await other.getByRole("button", { name: "ulla: your account" }).waitFor();
+  const vera = await visitor_of_open_chat();
+  await name_field(vera).fill("vera");
+  await vera.keyboard.press("Enter");
+  await is(vera, "online");
 });

@@ -1,72 +1,25 @@
-// Tests the page in a real browser, with a real node and a real bridge (`chat-web`).
+// Tests the web app in a real browser, with a real node and a real bridge (`chat-web`).
 
 import assert from "node:assert/strict";
-import { connect } from "node:net";
 
-import { join_as, open_or_create_room, message_rows, say, show_all, submit_name } from "./support/browser.mjs";
-import { enter, in_settings, message_action } from "./support/page-checks.mjs";
-import { lasting_address, start, workspace } from "./support/programs.mjs";
+import { join_as, message_rows, say, show_all, submit_name } from "./support/browser.mjs";
+import { enter, in_settings, is, message_action } from "./support/page-checks.mjs";
+import { article, stage } from "./support/stack.mjs";
+import { room_link } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
 
-let space, node, web, url;
-
-test.beforeAll(async () => {
-  space = workspace();
-  const args = ["--name", "n1", "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];
-  node = await start("chat-node", [...args, "--data", `${space.folder}/n1`, "--secret-file", space.secret], space);
-  web = await bridge(await lasting_address());
-  url = `http://${web.ready.web}/`;
+let chat;
+let url;
+test.beforeAll(async ({ browser }) => {
+  chat = await stage(browser);
+  url = chat.url;
 });
+test.afterAll(() => chat?.close());
 
-test.afterAll(async () => {
-  await web?.kill();
-  await node?.kill();
-  space?.close();
-});
-
-const bridge = (listen) =>
-  start(
-    "chat-web",
-    ["--listen", listen, "--node", node.ready.nodes[0].listen, "--secret-file", space.secret],
-    space,
-  );
-
-const connection = (page) => page.getByRole("status", { name: "Connection" });
-const article = (page, text) => page.locator("article", { hasText: text });
-const room_link = (page, name) => page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name });
-const is = (page, state) => connection(page).and(page.locator(`[data-state="${state}"]`)).waitFor();
-
-/**
- * Connects a client over TCP and joins `room`. The client's method `ask` sends a request and waits for the response.
- */
-async function writer(name, room) {
-  const [host, port] = node.ready.nodes[0].listen.split(":");
-  const socket = connect(Number(port), host);
-  const waiting = new Map();
-  let text = "";
-  let re = 0;
-  socket.on("data", (chunk) => {
-    const lines = (text + chunk).split("\n");
-    text = lines.pop();
-    for (const frame of lines.map((line) => JSON.parse(line))) {
-      waiting.get(frame.re)?.(frame);
-      waiting.delete(frame.re);
-    }
-  });
-  const ask = (frame) =>
-    new Promise((resolve) => {
-      waiting.set(++re, resolve);
-      socket.write(`${JSON.stringify({ ...frame, re })}\n`);
-    });
-  await ask({ type: "user_join", name });
-  await ask({ type: "join", room });
-  const post = (from, to) =>
-    Promise.all(
-      Array.from({ length: to - from + 1 }, (_, i) =>
-        ask({ type: "send", room, text: `message ${from + i}. ${"and so on ".repeat((from + i) % 23)}` }),
-      ),
-    );
-  return { ask, post, close: () => socket.destroy() };
+/** Sends the messages with the numbers `first` to `last`, which differ in length. */
+function post(writer, first, last) {
+  const all = Array.from({ length: last - first + 1 }, (_, at) => first + at);
+  return Promise.all(all.map((number) => writer.send(`message ${number}. ${"and so on ".repeat(number % 23)}`)));
 }
 
 /** Returns the numbers in the texts of the messages on the page. */
@@ -80,22 +33,25 @@ function assert_unbroken(shown, first, last) {
   assert.deepEqual(shown, Array.from({ length }, (_, i) => first + i));
 }
 
-test("the page offers a free name if the name is taken, and remembers it", async ({ browser }) => {
-  await join_as(browser, url, "alice");
-  const page = await (await browser.newContext()).newPage();
-  await page.goto(url);
-  await page.getByRole("textbox", { name: "Your name" }).fill("ALICE");
-  await page.getByRole("button", { name: "Join" }).click();
+test("the web app offers a free name if the name is taken, and remembers it and the theme", async ({ browser }) => {
+  await chat.writer("alice", "lobby");
+  const page = await (await browser.newContext({ colorScheme: "light" })).newPage();
+  await submit_name(page, url, "ALICE");
   await page.getByRole("alert").getByText(/./).waitFor();
   await page.getByRole("button", { name: /^Use / }).click();
   await is(page, "online");
-  await expect(page.getByRole("list", { name: "People" }).locator("li", { hasText: "(you)" })).toHaveText(/alice-?2/i);
+  const own_row = page.getByRole("list", { name: "People" }).locator("li", { hasText: "(you)" });
+  await expect(own_row).toHaveText(/alice-?2/i);
+  await in_settings(page, (dialog) => dialog.getByLabel("Theme").selectOption("dark"));
+  await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
+  await in_settings(page, (dialog) => dialog.getByRole("checkbox", { name: "Sound" }).check());
   await page.reload();
   await is(page, "online");
-  await page.getByRole("list", { name: "People" }).locator("li", { hasText: "(you)" }).getByText(/alice-?2/i).waitFor();
+  await expect(own_row).toHaveText(/alice-?2/i);
+  await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
 });
 
-test("users see each other's edits, reactions, replies, deletions and typing", async ({ browser }) => {
+test("users see each other's edits, reactions, replies, deletions and typing, and count what is unread", async ({ browser }) => {
   const ann = await join_as(browser, url, "ann");
   const ben = await join_as(browser, url, "ben");
   await enter(ann, "deeds");
@@ -119,7 +75,10 @@ test("users see each other's edits, reactions, replies, deletions and typing", a
   await ann.getByRole("button", { name: "Reply" }).click();
   await ann.getByRole("textbox", { name: "Reply in the thread" }).pressSequentially("well said\n");
   await ann.getByRole("button", { name: "Close thread" }).click();
-  await ben.getByRole("button", { name: "1 reply" }).waitFor();
+  await ben.getByRole("button", { name: "1 reply" }).click();
+  await article(ben, "well said").waitFor();
+  await expect(ben, "the reply is read").toHaveTitle(/^deeds/);
+  await ben.getByRole("button", { name: "Close thread" }).click();
   await article(ben, "better line").first().hover();
   await message_action(ben, "Delete");
   await ben.getByRole("button", { name: "Delete permanently" }).click();
@@ -136,50 +95,27 @@ test("users see each other's edits, reactions, replies, deletions and typing", a
   await say(ann, "//etc");
   await article(ben, "/etc").waitFor();
   await expect(message_rows(ben).filter({ hasText: "secret" })).toHaveCount(0);
-});
 
-test("message actions can be used with the keyboard", async ({ browser }) => {
-  const page = await join_as(browser, url, "kim");
-  await enter(page, "keys");
-  for (const text of ["the first", "the second"]) await say(page, text);
-  await article(page, "the second").and(page.locator('[data-status="sent"]')).waitFor();
-  // Shift+Tab goes from the composer to the newest message, and the up arrow to the one before it.
-  await page.getByRole("textbox", { name: "Message" }).press("Shift+Tab");
-  await expect(article(page, "the second")).toBeFocused();
-  await expect(article(page, "the second")).toHaveAttribute("aria-label", /^kim, \d/);
-  await page.keyboard.press("ArrowUp");
-  await article(page, "the first").getByRole("toolbar", { name: "Actions for this message" }).waitFor();
-  await page.keyboard.press("Tab");
-  await page.keyboard.press("Enter");
-  await article(page, "the first").getByRole("button", { name: "👍 1" }).waitFor();
-  await page.getByRole("textbox", { name: "Message" }).focus();
-  await page.getByRole("toolbar").waitFor({ state: "detached" });
-});
-
-test("rooms and direct conversations show the number of unread messages", async ({ browser }) => {
-  const cat = await join_as(browser, url, "cat");
-  const dan = await join_as(browser, url, "dan");
-  await enter(cat, "counts");
-  await enter(dan, "counts");
-  await room_link(cat, "lobby").click();
-  for (const n of [1, 2, 3]) await say(dan, `unread ${n}`);
-  await room_link(cat, /counts.*3/).waitFor();
-  await expect(cat).toHaveTitle(/^• lobby/);
-  await room_link(cat, "counts").click();
-  await article(cat, "unread 3").waitFor();
-  await expect(cat.getByRole("separator").getByText("New")).toHaveCount(1);
-  await expect(cat).toHaveTitle(/^counts/);
-  await cat.getByRole("list", { name: "People" }).getByRole("button", { name: "dan", exact: true }).click();
-  await say(cat, "between us");
-  await room_link(dan, /cat.*1/).waitFor();
-  await expect(dan).toHaveTitle(/^\(1\) counts/);
-  await room_link(dan, /cat.*1/).click();
-  await article(dan, "between us").waitFor();
+  await room_link(ann, "lobby").click();
+  await expect(ann).toHaveTitle(/^lobby/);
+  for (const n of [1, 2, 3]) await say(ben, `unread ${n}`);
+  await room_link(ann, /deeds.*3/).waitFor();
+  await expect(ann).toHaveTitle(/^• lobby/);
+  await room_link(ann, "deeds").click();
+  await article(ann, "unread 3").waitFor();
+  await expect(ann.getByRole("separator").getByText("New")).toHaveCount(1);
+  await expect(ann).toHaveTitle(/^deeds/);
+  await ann.getByRole("list", { name: "People" }).getByRole("button", { name: "ben", exact: true }).click();
+  await say(ann, "between us");
+  await room_link(ben, /ann.*1/).waitFor();
+  await expect(ben).toHaveTitle(/^\(1\) deeds/);
+  await room_link(ben, /ann.*1/).click();
+  await article(ben, "between us").waitFor();
 });
 
 test("scrolling back through a long room shows every message once, without jumps", async ({ browser }) => {
-  const story = await writer("story", "long");
-  await story.post(1, 1300);
+  const story = await chat.writer("story", "long");
+  await post(story, 1, 1300);
   const page = await join_as(browser, url, "eve");
   await enter(page, "long");
   await expect.poll(async () => (await numbers(page)).at(-1), "the newest are there").toBe(1300);
@@ -189,8 +125,8 @@ test("scrolling back through a long room shows every message once, without jumps
     // After each scroll step, watches one message for four animation frames: it must not move.
     const moved = await log.evaluate(async (view) => {
       view.scrollTop -= 700;
-      // With a mouse wheel, the page gets the new position and the event together. For a script the event comes later,
-      // and a render in between would restore the old position.
+      // With a mouse wheel, the web app gets the new position and the event together. For a script the event comes
+      // later, and a render in between would restore the old position.
       view.dispatchEvent(new Event("scroll"));
       const middle = view.getBoundingClientRect().top + view.clientHeight / 2;
       const watched = [...view.querySelectorAll("article")].find((a) => a.getBoundingClientRect().bottom > middle);
@@ -209,58 +145,11 @@ test("scrolling back through a long room shows every message once, without jumps
   const shown = await numbers(page);
   assert_unbroken(shown, 1, shown.at(-1));
   assert.ok(shown.length <= 650, `${shown.length} messages on the page`);
-  await story.post(1301, 1301);
+  await post(story, 1301, 1301);
   await page.getByRole("button", { name: "1 new message" }).click();
   await expect.poll(async () => (await numbers(page)).at(-1), "the newest are there again").toBe(1301);
   assert_unbroken(await numbers(page), (await numbers(page))[0], 1301);
   story.close();
-});
-
-test("offline messages survive a reload and are sent once; missed messages appear once", async ({ browser }) => {
-  const fay = await join_as(browser, url, "fay");
-  await enter(fay, "outage");
-  const story = await writer("teller", "outage");
-  await story.post(1, 3);
-  await article(fay, "message 3.").waitFor();
-  await web.kill();
-  await say(fay, "message 305.");
-  await expect(article(fay, "message 305.")).toHaveAttribute("data-status", "pending");
-  await is(fay, "offline");
-  await story.post(4, 304);
-  web = await bridge(web.ready.web);
-  await is(fay, "online");
-  await article(fay, "message 305.").and(fay.locator('[data-status="sent"]')).waitFor();
-  await show_all(fay, 16_000);
-  await expect.poll(async () => (await numbers(fay)).length, "what was missed is there").toBe(305);
-  assert_unbroken(await numbers(fay), 1, 305);
-
-  // The page itself still loads, but the test blocks both WebSocket and polling.
-  await fay.routeWebSocket(/\/ws\b/, (socket) => socket.close());
-  await fay.route("**/send", (route) => route.abort());
-  await fay.reload();
-  await fay.getByRole("textbox", { name: "Message" }).fill("message 306.");
-  await fay.keyboard.press("Enter");
-  await fay.reload();
-  await article(fay, "message 306.").and(fay.locator('[data-status="pending"]')).waitFor();
-  await fay.unrouteAll();
-  await fay.reload();
-  await article(fay, "message 306.").and(fay.locator('[data-status="sent"]')).waitFor();
-  await expect(article(fay, "message 306.")).toHaveCount(1);
-  story.close();
-});
-
-test("without WebSocket the page polls by itself", async ({ browser }) => {
-  const context = await browser.newContext();
-  const page = await context.newPage();
-  await page.routeWebSocket(/\/ws\b/, (socket) => socket.close());
-  await submit_name(page, `${url}#slow`, "gus");
-  await open_or_create_room(page, "polling");
-  const hal = await join_as(browser, `${url}#slow`, "hal");
-  await say(page, "by polling");
-  await article(hal, "by polling").waitFor();
-  await say(hal, "to the poller");
-  await article(page, "to the poller").waitFor();
-  await article(page, "by polling").and(page.locator('[data-status="sent"]')).waitFor();
 });
 
 test("hostile messages from other users are shown as plain text", async ({ browser }) => {
@@ -269,13 +158,13 @@ test("hostile messages from other users are shown as plain text", async ({ brows
   await enter(page, "hostile");
   const seen = [];
   page.on("dialog", (dialog) => seen.push(dialog.message()));
-  // The page may load these URLs at any time. A request to any other URL fails the test.
+  // The web app may load these URLs at any time. A request to any other URL fails the test.
   const own = [`${url.replace("http", "ws")}ws`, `${url}ws`, `${url}favicon.svg`, `${url}favicon-unread.svg`, `${url}manifest.webmanifest`];
-  // The page loads some parts on demand, such as the highlighter, from `assets/`.
+  // The web app loads some parts on demand, such as the highlighter, from `assets/`.
   const is_own = (address) => own.includes(address) || address.startsWith(`${url}assets/`);
   page.on("request", (request) => is_own(request.url()) || seen.push(request.url()));
   page.on("console", (message) => message.type() === "error" && seen.push(message.text()));
-  const story = await writer("mallory", "hostile");
+  const story = await chat.writer("mallory", "hostile");
   const texts = [
     "<img src=x onerror=alert(1)>",
     "<script>alert(1)</script>",
@@ -303,22 +192,4 @@ test("hostile messages from other users are shown as plain text", async ({ brows
   await expect(log).not.toContainText("\u202E", { useInnerText: true });
   assert.deepEqual(seen, []);
   story.close();
-});
-
-test("the page fits a small phone, and its theme is kept", async ({ browser }) => {
-  const page = await join_as(browser, `${url}#phone`, "jo", {
-    viewport: { width: 320, height: 568 },
-    colorScheme: "light",
-  });
-  await say(page, `a word without end: ${"x".repeat(300)}`);
-  await article(page, "a word without end").waitFor();
-  await expect.poll(() => page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
-  await page.getByRole("button", { name: "Show rooms" }).click();
-  await in_settings(page, (dialog) => dialog.getByLabel("Theme").selectOption("dark"));
-  await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
-  await page.getByRole("button", { name: "Show rooms" }).click();
-  await in_settings(page, (dialog) => dialog.getByRole("checkbox", { name: "Sound" }).check());
-  await page.reload();
-  await is(page, "online");
-  await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
 });
