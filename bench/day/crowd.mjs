@@ -17,7 +17,7 @@ const STARTING_AT_ONCE = 4;
 /** 10,000 clients need a quarter of an hour on a slow machine. */
 const ARRIVAL_MAX_S = 2400;
 
-export const CLIENT_CLASSES = { page: WebApp, terminal: Terminal };
+export const CLIENT_CLASSES = { web: WebApp, terminal: Terminal };
 
 export class Crowd {
   tally = new Tally();
@@ -34,7 +34,7 @@ export class Crowd {
     machines,
     { count = team.people.length, terminal_share = 0, is_released = false } = {},
   ) {
-    const { page, terminal } = CLIENT_CLASSES;
+    const { web, terminal } = CLIENT_CLASSES;
     /** @type {Client[]} */
     this.clients = range(count).map((at) => {
       const { name, rooms } = team.people[at % team.people.length];
@@ -49,7 +49,7 @@ export class Crowd {
       const is_terminal = Math.floor((at + 1) * terminal_share) > Math.floor(at * terminal_share);
       return is_terminal
         ? new terminal({ ...options, address: node.address })
-        : new page({ ...options, address: bridge.address });
+        : new web({ ...options, address: bridge.address });
     });
   }
 

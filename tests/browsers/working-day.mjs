@@ -124,7 +124,7 @@ export const WORKING_DAY = {
 
   async "notice a direct message, and answer it"({ tab, team }) {
     await team.ben.send("Lunch at one?", `@${NOOR}`);
-    await tab.click(`${ROOM_LINK}[data-called]`, "Ben Okafor");
+    await tab.click(`${ROOM_LINK}[data-notified]`, "Ben Okafor");
     await tab.shows(MESSAGE, "Lunch at one?");
     await tab.submit(COMPOSER, "Gladly");
     await stored(team, "Gladly", `@${NOOR}`);

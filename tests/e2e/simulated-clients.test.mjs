@@ -82,13 +82,13 @@ const STORY = {
 
 test.describe("the benchmark's clients", () => {
   test("the simulated page asks what the real one asks", ({ browser, on_end }) =>
-    compare(on_end, "page", (options) => real_page(browser, options)));
+    compare(on_end, "web", (options) => real_page(browser, options)));
   test("the simulated terminal client asks what the real one asks", ({ on_end }) => compare(on_end, "terminal", real_terminal));
 });
 
 async function compare(on_end, kind, open_real) {
   const open_simulated = ({ node, bridge, ...options }) => {
-    const { address } = kind === "page" ? bridge : node;
+    const { address } = kind === "web" ? bridge : node;
     return new CLIENT_CLASSES[kind]({ ...options, address, random: new Random(1), tally: new Tally() });
   };
   const [real, simulated] = [await stage(on_end, open_real), await stage(on_end, open_simulated)];

@@ -1,27 +1,29 @@
-// The service worker. It keeps a copy of the page for starts without a network, shows pushed notifications, opens
+// The service worker. It keeps a copy of the web app for starts without a network, shows pushed notifications, opens
 // their rooms, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"2c74f1af4c830b77","script":"assets/index-DAKeoynv.js","assets":["assets/ClosedLinks-Bq3E4yDH.js","assets/CodeForm-CNS9mRSy.js","assets/Dialogs-jnX6xcZZ.js","assets/EmojiPicker-DzotKoR0.js","assets/ListPanels-CYHbIDEr.js","assets/NewPersonForm-DdyXzwIv.js","assets/SearchPanel-0KvmUmuT.js","assets/SetupSteps-RGFrjjJI.js","assets/ShortcutsHelp-DlxAzHMa.js","assets/Switcher-rE-N1cRQ.js","assets/TrialGuide-1x9dRUgN.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DP__-Snf.js","assets/emoji-CaC-suOW.js","assets/index-DAKeoynv.js","assets/index-DGbs1zxG.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"1e2dcfeb882fb0e0","script":"assets/index-D0nhc8R4.js","assets":["assets/ClosedLinks-mVxsBdHu.js","assets/CodeForm-Dtutayuu.js","assets/Dialogs-f6g4-pJw.js","assets/EmojiPicker-DOZPoobO.js","assets/ListPanels-DoP-IlT7.js","assets/NewPersonForm-Y5CLs9gm.js","assets/SearchPanel-DmuEVBso.js","assets/SetupSteps-CVgM-fe7.js","assets/ShortcutsHelp-vwxrHsjQ.js","assets/Switcher-MMJYMMrn.js","assets/TrialGuide-CD0Ce3OW.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DP__-Snf.js","assets/emoji-B19q6RIJ.js","assets/index-D0nhc8R4.js","assets/index-DGbs1zxG.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
-/** The page's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches. */
-const PAGE = new URL("./", location.href);
-const CACHE_PREFIX = `chat ${PAGE.pathname} `;
+/**
+ * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
+ */
+const WEB_URL = new URL("./", location.href);
+const CACHE_PREFIX = `chat ${WEB_URL.pathname} `;
 const CACHE = CACHE_PREFIX + BUILD.hash;
-const ASSETS = new Set(BUILD.assets.map((path) => new URL(path, PAGE).href));
+const ASSETS = new Set(BUILD.assets.map((path) => new URL(path, WEB_URL).href));
 
 /** A start waits this long for the bridge, and then uses the copy. */
 const NETWORK_WAIT_MS = 1000;
 
-/** A bridge without a node marks its page with this header: it may not know the other bridges. */
+/** A bridge without a node marks its HTML with this header: it may not know the other bridges. */
 const NO_NODE = "chat-no-node";
 
-/** The page has the same names: see `NAMESPACE` and `src/browser/pushCopy.ts`. */
-const NAMESPACE = PAGE.pathname === "/" ? "chat." : `chat${PAGE.pathname}.`;
+/** The web app has the same names: see `NAMESPACE` and `src/browser/pushCopy.ts`. */
+const NAMESPACE = WEB_URL.pathname === "/" ? "chat." : `chat${WEB_URL.pathname}.`;
 const PUSH_CACHE = `${NAMESPACE}push`;
-const PUSH_COPY = new URL("push", PAGE).href;
+const PUSH_COPY = new URL("push", WEB_URL).href;
 
-/** A frozen page may hold a lock for ever, so the worker goes on without it after this time. */
+/** A frozen tab may hold a lock for ever, so the worker goes on without it after this time. */
 const LOCK_WAIT_MS = 3000;
 
 /** The pauses before each try to replace a subscription. Firefox ends a worker 30 s after its event. */
@@ -30,17 +32,17 @@ const RENEW_TIMEOUT_MS = 6000;
 
 addEventListener("install", (event) => event.waitUntil(saveCopy().then(() => skipWaiting())));
 
-// The page of a first visit gets its further parts from the copy too.
+// The tab of a first visit gets its further parts from the copy too.
 addEventListener("activate", (event) => event.waitUntil(Promise.all([deleteOlderCopies(), clients.claim()])));
 
 addEventListener("fetch", (event) => {
   const { request } = event;
   if (request.method !== "GET") return;
   if (ASSETS.has(request.url)) return event.respondWith(loadAsset(request));
-  if (!isPage(request.url)) return;
+  if (!isWebApp(request.url)) return;
   const fetched = fetch(request);
   event.waitUntil(fetched.then((answer) => renewCopy(answer.clone())).catch(() => undefined));
-  event.respondWith(request.mode === "navigate" ? loadPage(request, fetched) : fetched);
+  event.respondWith(request.mode === "navigate" ? loadWebApp(request, fetched) : fetched);
 });
 
 // Safari ends a subscription after three pushes that show nothing, so the worker shows every push.
@@ -56,29 +58,32 @@ addEventListener("notificationclick", (event) => {
   event.waitUntil(openRoom(event.notification.data?.room));
 });
 
-/** Saves the whole page or fails, in which case the browser keeps the previous worker and tries again later. */
+/** Saves the whole web app or fails, in which case the browser keeps the previous worker and tries again later. */
 async function saveCopy() {
-  const page = await fetch(PAGE, { cache: "no-cache", redirect: "error" });
+  const response = await fetch(WEB_URL, { cache: "no-cache", redirect: "error" });
   // During an upgrade, a bridge of another version may answer. A proxy may answer with its own page.
-  if (!(await isThisBuild(page))) throw new Error("the server has answered with another page");
+  if (!(await isThisBuild(response))) throw new Error("the server has answered with another page");
   try {
     const cache = await caches.open(CACHE);
     await cache.addAll([...ASSETS]);
-    await cache.put(PAGE, page);
+    await cache.put(WEB_URL, response);
   } catch (error) {
     // Notifications work without a copy, so a full disk must not keep the worker from starting.
     if (error.name !== "QuotaExceededError") throw error;
   }
 }
 
-/** The page and its security policy name the chat's other bridges, so the copy follows each answer that knows them. */
-async function renewCopy(page) {
-  if (!page.headers.has(NO_NODE) && (await isThisBuild(page)) && (await findCopy(PAGE)))
-    await (await caches.open(CACHE)).put(PAGE, page);
+/**
+ * The HTML document and its security policy name the chat's other bridges, so the copy follows each answer that knows
+ * them.
+ */
+async function renewCopy(response) {
+  if (!response.headers.has(NO_NODE) && (await isThisBuild(response)) && (await findCopy(WEB_URL)))
+    await (await caches.open(CACHE)).put(WEB_URL, response);
 }
 
-async function isThisBuild(page) {
-  return page.ok && (await page.clone().text()).includes(BUILD.script);
+async function isThisBuild(response) {
+  return response.ok && (await response.clone().text()).includes(BUILD.script);
 }
 
 async function deleteOlderCopies() {
@@ -86,23 +91,23 @@ async function deleteOlderCopies() {
     if (name.startsWith(CACHE_PREFIX) && name !== CACHE) await caches.delete(name);
 }
 
-function isPage(address) {
+function isWebApp(address) {
   const { origin, pathname } = new URL(address);
-  return [PAGE.href, `${PAGE.href}index.html`].includes(origin + pathname);
+  return [WEB_URL.href, `${WEB_URL.href}index.html`].includes(origin + pathname);
 }
 
 /**
- * Asks the network first, so that one reload shows the new page after an upgrade. The page's banner links to `?server`,
- * because a proxy's page may be its sign-in form.
+ * Asks the network first, so that one reload shows the new version after an upgrade. The web app's banner links to
+ * `?server`, because a proxy's page may be its sign-in form.
  */
-async function loadPage(request, fetched) {
+async function loadWebApp(request, fetched) {
   if (new URL(request.url).search === "?server") return fetched;
   const tooLate = new Promise((resolve) => setTimeout(resolve, NETWORK_WAIT_MS));
   const isBetter = await Promise.race([fetched.then(isBetterThanCopy), tooLate]).catch(() => false);
-  return isBetter ? fetched : ((await findCopy(PAGE)) ?? fetched);
+  return isBetter ? fetched : ((await findCopy(WEB_URL)) ?? fetched);
 }
 
-/** Accepts a chat page of any version, a redirect, and a proxy's question for a password. */
+/** Accepts the web app in any version, a redirect, and a proxy's question for a password. */
 async function isBetterThanCopy(answer) {
   if (answer.type === "opaqueredirect") return true;
   if (!answer.ok) return answer.status === 401 && answer.headers.has("www-authenticate");
@@ -155,11 +160,11 @@ async function replaceNotification({
   requireInteraction,
   silent = false,
 }) {
-  // An open page may have alerted for the same message already. Its notification is then replaced without a sound.
+  // An open tab may have alerted for the same message already. Its notification is then replaced without a sound.
   const shown = await registration.getNotifications({ tag }).catch(() => []);
   const renotify =
     isRepeated || room === "" || !shown.some((other) => other.body === body && !other.data?.isPushed);
-  const icon = new URL("icons/icon-192.png", PAGE).href;
+  const icon = new URL("icons/icon-192.png", WEB_URL).href;
   // Safari on macOS plays a sound only if `silent` is given.
   await registration.showNotification(title, {
     body,
@@ -178,7 +183,7 @@ async function showBadge({ count, room }) {
   await navigator.setAppBadge?.(...(count === undefined ? [] : [count])).catch(() => undefined);
 }
 
-/** Gives the node a new subscription. If that fails, a last notification asks the user to open the page. */
+/** Gives the node a new subscription. If that fails, a last notification asks the user to open the web app. */
 async function keepSubscription() {
   for (const pause of RENEW_PAUSES_MS) {
     await new Promise((resolve) => setTimeout(resolve, pause));
@@ -205,18 +210,18 @@ async function renewSubscription() {
   const [, , added] = await send([
     { type: "user_join", token, brief: true },
     { type: "notify_target", id: copy.id, on: false },
-    { type: "notify_target", kind: "web", url: endpoint, ...keys, key, page: PAGE.href, text },
+    { type: "notify_target", kind: "web", url: endpoint, ...keys, key, page: WEB_URL.href, text },
     { type: "quit" },
   ]);
   if (typeof added?.target !== "string") throw new Error("the node has not taken the subscription");
   const renewed = JSON.stringify({ ...copy, id: added.target, endpoint });
   await (await caches.open(PUSH_CACHE)).put(PUSH_COPY, new Response(renewed));
-  for (const page of await openPages()) page.postMessage({ isPushRenewed: true });
+  for (const tab of await openTabs()) tab.postMessage({ isPushRenewed: true });
 }
 
 /** Sends frames to the bridge, and returns their answers. */
 async function send(frames) {
-  const answer = await fetch(new URL("send", PAGE), {
+  const answer = await fetch(new URL("send", WEB_URL), {
     method: "POST",
     headers: { "Content-Type": "application/json" },
     body: JSON.stringify(frames),
@@ -225,7 +230,7 @@ async function send(frames) {
   return (await answer.json()).frames;
 }
 
-/** Runs `act` under a lock that the pages take too. */
+/** Runs `act` under a lock that the tabs take too. */
 async function inTurn(lock, act) {
   let result;
   try {
@@ -237,15 +242,15 @@ async function inTurn(lock, act) {
   return result ?? act();
 }
 
-async function openPages() {
+async function openTabs() {
   const windows = await clients.matchAll({ type: "window", includeUncontrolled: true });
-  return windows.filter(({ url }) => isPage(url));
+  return windows.filter(({ url }) => isWebApp(url));
 }
 
-/** Brings an open page to the front and sends it the notification's room, or opens a new page if there is none. */
+/** Brings an open tab to the front and sends it the notification's room, or opens a new tab if there is none. */
 async function openRoom(room) {
-  const [page] = await openPages();
-  if (!page) return clients.openWindow(room ? `./#${encodeURIComponent(room)}` : "./");
-  if (room) page.postMessage({ room });
-  return page.focus();
+  const [tab] = await openTabs();
+  if (!tab) return clients.openWindow(room ? `./#${encodeURIComponent(room)}` : "./");
+  if (room) tab.postMessage({ room });
+  return tab.focus();
 }

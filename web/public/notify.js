@@ -7,10 +7,10 @@ const BUILD = { hash: "", script: "", assets: [] };
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
  */
-const PAGE = new URL("./", location.href);
-const CACHE_PREFIX = `chat ${PAGE.pathname} `;
+const WEB_URL = new URL("./", location.href);
+const CACHE_PREFIX = `chat ${WEB_URL.pathname} `;
 const CACHE = CACHE_PREFIX + BUILD.hash;
-const ASSETS = new Set(BUILD.assets.map((path) => new URL(path, PAGE).href));
+const ASSETS = new Set(BUILD.assets.map((path) => new URL(path, WEB_URL).href));
 
 /** A start waits this long for the bridge, and then uses the copy. */
 const NETWORK_WAIT_MS = 1000;
@@ -19,9 +19,9 @@ const NETWORK_WAIT_MS = 1000;
 const NO_NODE = "chat-no-node";
 
 /** The web app has the same names: see `NAMESPACE` and `src/browser/pushCopy.ts`. */
-const NAMESPACE = PAGE.pathname === "/" ? "chat." : `chat${PAGE.pathname}.`;
+const NAMESPACE = WEB_URL.pathname === "/" ? "chat." : `chat${WEB_URL.pathname}.`;
 const PUSH_CACHE = `${NAMESPACE}push`;
-const PUSH_COPY = new URL("push", PAGE).href;
+const PUSH_COPY = new URL("push", WEB_URL).href;
 
 /** A frozen tab may hold a lock for ever, so the worker goes on without it after this time. */
 const LOCK_WAIT_MS = 3000;
@@ -39,10 +39,10 @@ addEventListener("fetch", (event) => {
   const { request } = event;
   if (request.method !== "GET") return;
   if (ASSETS.has(request.url)) return event.respondWith(loadAsset(request));
-  if (!isPage(request.url)) return;
+  if (!isWebApp(request.url)) return;
   const fetched = fetch(request);
   event.waitUntil(fetched.then((answer) => renewCopy(answer.clone())).catch(() => undefined));
-  event.respondWith(request.mode === "navigate" ? loadPage(request, fetched) : fetched);
+  event.respondWith(request.mode === "navigate" ? loadWebApp(request, fetched) : fetched);
 });
 
 // Safari ends a subscription after three pushes that show nothing, so the worker shows every push.
@@ -60,13 +60,13 @@ addEventListener("notificationclick", (event) => {
 
 /** Saves the whole web app or fails, in which case the browser keeps the previous worker and tries again later. */
 async function saveCopy() {
-  const page = await fetch(PAGE, { cache: "no-cache", redirect: "error" });
+  const response = await fetch(WEB_URL, { cache: "no-cache", redirect: "error" });
   // During an upgrade, a bridge of another version may answer. A proxy may answer with its own page.
-  if (!(await isThisBuild(page))) throw new Error("the server has answered with another page");
+  if (!(await isThisBuild(response))) throw new Error("the server has answered with another page");
   try {
     const cache = await caches.open(CACHE);
     await cache.addAll([...ASSETS]);
-    await cache.put(PAGE, page);
+    await cache.put(WEB_URL, response);
   } catch (error) {
     // Notifications work without a copy, so a full disk must not keep the worker from starting.
     if (error.name !== "QuotaExceededError") throw error;
@@ -77,13 +77,13 @@ async function saveCopy() {
  * The HTML document and its security policy name the chat's other bridges, so the copy follows each answer that knows
  * them.
  */
-async function renewCopy(page) {
-  if (!page.headers.has(NO_NODE) && (await isThisBuild(page)) && (await findCopy(PAGE)))
-    await (await caches.open(CACHE)).put(PAGE, page);
+async function renewCopy(response) {
+  if (!response.headers.has(NO_NODE) && (await isThisBuild(response)) && (await findCopy(WEB_URL)))
+    await (await caches.open(CACHE)).put(WEB_URL, response);
 }
 
-async function isThisBuild(page) {
-  return page.ok && (await page.clone().text()).includes(BUILD.script);
+async function isThisBuild(response) {
+  return response.ok && (await response.clone().text()).includes(BUILD.script);
 }
 
 async function deleteOlderCopies() {
@@ -91,20 +91,20 @@ async function deleteOlderCopies() {
     if (name.startsWith(CACHE_PREFIX) && name !== CACHE) await caches.delete(name);
 }
 
-function isPage(address) {
+function isWebApp(address) {
   const { origin, pathname } = new URL(address);
-  return [PAGE.href, `${PAGE.href}index.html`].includes(origin + pathname);
+  return [WEB_URL.href, `${WEB_URL.href}index.html`].includes(origin + pathname);
 }
 
 /**
  * Asks the network first, so that one reload shows the new version after an upgrade. The web app's banner links to
  * `?server`, because a proxy's page may be its sign-in form.
  */
-async function loadPage(request, fetched) {
+async function loadWebApp(request, fetched) {
   if (new URL(request.url).search === "?server") return fetched;
   const tooLate = new Promise((resolve) => setTimeout(resolve, NETWORK_WAIT_MS));
   const isBetter = await Promise.race([fetched.then(isBetterThanCopy), tooLate]).catch(() => false);
-  return isBetter ? fetched : ((await findCopy(PAGE)) ?? fetched);
+  return isBetter ? fetched : ((await findCopy(WEB_URL)) ?? fetched);
 }
 
 /** Accepts the web app in any version, a redirect, and a proxy's question for a password. */
@@ -164,7 +164,7 @@ async function replaceNotification({
   const shown = await registration.getNotifications({ tag }).catch(() => []);
   const renotify =
     isRepeated || room === "" || !shown.some((other) => other.body === body && !other.data?.isPushed);
-  const icon = new URL("icons/icon-192.png", PAGE).href;
+  const icon = new URL("icons/icon-192.png", WEB_URL).href;
   // Safari on macOS plays a sound only if `silent` is given.
   await registration.showNotification(title, {
     body,
@@ -210,18 +210,18 @@ async function renewSubscription() {
   const [, , added] = await send([
     { type: "user_join", token, brief: true },
     { type: "notify_target", id: copy.id, on: false },
-    { type: "notify_target", kind: "web", url: endpoint, ...keys, key, page: PAGE.href, text },
+    { type: "notify_target", kind: "web", url: endpoint, ...keys, key, page: WEB_URL.href, text },
     { type: "quit" },
   ]);
   if (typeof added?.target !== "string") throw new Error("the node has not taken the subscription");
   const renewed = JSON.stringify({ ...copy, id: added.target, endpoint });
   await (await caches.open(PUSH_CACHE)).put(PUSH_COPY, new Response(renewed));
-  for (const page of await openPages()) page.postMessage({ isPushRenewed: true });
+  for (const tab of await openTabs()) tab.postMessage({ isPushRenewed: true });
 }
 
 /** Sends frames to the bridge, and returns their answers. */
 async function send(frames) {
-  const answer = await fetch(new URL("send", PAGE), {
+  const answer = await fetch(new URL("send", WEB_URL), {
     method: "POST",
     headers: { "Content-Type": "application/json" },
     body: JSON.stringify(frames),
@@ -242,15 +242,15 @@ async function inTurn(lock, act) {
   return result ?? act();
 }
 
-async function openPages() {
+async function openTabs() {
   const windows = await clients.matchAll({ type: "window", includeUncontrolled: true });
-  return windows.filter(({ url }) => isPage(url));
+  return windows.filter(({ url }) => isWebApp(url));
 }
 
 /** Brings an open tab to the front and sends it the notification's room, or opens a new tab if there is none. */
 async function openRoom(room) {
-  const [page] = await openPages();
-  if (!page) return clients.openWindow(room ? `./#${encodeURIComponent(room)}` : "./");
-  if (room) page.postMessage({ room });
-  return page.focus();
+  const [tab] = await openTabs();
+  if (!tab) return clients.openWindow(room ? `./#${encodeURIComponent(room)}` : "./");
+  if (room) tab.postMessage({ room });
+  return tab.focus();
 }

@@ -10,7 +10,7 @@ import { initialAlerts } from "../machine/model/alertState";
 import { currentRoom, unreadCount } from "../machine/model/state";
 import { markAsRead } from "../machine/rooms/catchingUp";
 import { openRoom } from "../machine/rooms/rooms";
-import { AWAY_AFTER_MS } from "../machine/session/hiddenPage";
+import { AWAY_AFTER_MS } from "../machine/session/hiddenTab";
 import { BOB, MY_UID, only, ORIGIN, PHONE, sessionFrame } from "../machine/testFrames";
 import { HOME } from "../transport/bridges";
 import { watchAlerts } from "./alerts";
@@ -68,11 +68,11 @@ async function submit(line: string): Promise<string | undefined> {
 
 const targets = () => browser.node.notify.targets.map(({ id, text }) => `${id} ${text}`);
 
-test("the page knows its address and its device, and registers the worker after a second", async () => {
+test("the web app knows its address and its device, and registers the worker after a second", async () => {
   browser.media = ["(pointer: coarse)"];
   fake.serviceWorker.getRegistration.mockResolvedValue(undefined);
   await open();
-  expect(chat.state).toMatchObject({ pageUrl: `${HOME}/`, isPhone: true, notify: "off" });
+  expect(chat.state).toMatchObject({ webUrl: `${HOME}/`, isPhone: true, notify: "off" });
   expect(fake.serviceWorker.register).not.toHaveBeenCalled();
   await browser.pass(1000);
   expect(fake.serviceWorker.register).toHaveBeenCalledWith(`${HOME}/notify.js`);
@@ -255,7 +255,7 @@ describe("Web Push", () => {
     expect(targets()).toEqual(["2 none"]);
   });
 
-  test("is not restored by a hidden page after the user has removed it elsewhere", async () => {
+  test("is not restored by a hidden tab after the user has removed it elsewhere", async () => {
     browser.show(false);
     browser.node.notify.targets = [];
     await browser.reconnect();
@@ -344,7 +344,7 @@ describe("Web Push", () => {
     ]);
   });
 
-  test("makes a hidden page away until it closes", async () => {
+  test("makes a hidden tab away until it closes", async () => {
     browser.show(false);
     await browser.pass(AWAY_AFTER_MS);
     browser.fire("pagehide");

@@ -3,7 +3,7 @@
  */
 import { createEffect, createMemo, on, onCleanup } from "solid-js";
 import { restoreAlertSettings, type SavedAlerts } from "../machine/attention/alertSettings";
-import { endOwnAway } from "../machine/session/hiddenPage";
+import { endOwnAway } from "../machine/session/hiddenTab";
 import { onNotifyPermission } from "../machine/attention/notifications";
 import { isReadingNewest } from "../machine/attention/unread";
 import type { AlertEffect } from "../machine/model/actionTypes";
@@ -31,7 +31,7 @@ const isSettings = check.objectOf({
 const isSaved = check.objectOf({ uid: check.text, stored: isSettings, local: isSettings });
 
 export function watchAlerts(chat: Chat): void {
-  chat.run(({ state }) => (state.pageUrl = serverUrl("./")));
+  chat.run(({ state }) => (state.webUrl = serverUrl("./")));
   chat.run(({ state }) => (state.isPhone = matchMedia("(pointer: coarse)").matches));
   followStorage(chat);
   useWorker(chat);

@@ -59,7 +59,7 @@ test("a long silence counts against the bridge", async () => {
 test.each([
   [false, 1],
   [true, 0],
-])("after a slow search with a sign-out: %s, the page opens %i WebSockets", async (signsOut, count) => {
+])("after a slow search with a sign-out: %s, the web app opens %i WebSockets", async (signsOut, count) => {
   delete browser.routes[`${OTHER_BRIDGE}/bridge`];
   browser.routes["/bridge"] = () => new Promise((resolve) => setTimeout(resolve, 2000, Response.json({})));
   const { run } = await browser.open();
@@ -68,14 +68,14 @@ test.each([
   expect(hosts()).toHaveLength(count);
 });
 
-test("if no bridge answers, the page waits", async () => {
+test("if no bridge answers, the web app waits", async () => {
   for (const bridge of ["", OTHER_BRIDGE]) delete browser.routes[`${bridge}/bridge`];
   const { state } = await browser.open();
   await browser.pass(300);
   expect([state.connection.phase, hosts()]).toEqual(["waiting", []]);
 });
 
-test("the page moves from a stalled bridge to a fit one", async () => {
+test("the web app moves from a stalled bridge to a fit one", async () => {
   await browser.open();
   browser.socket.receive({ type: "fitness", state: "stalled" });
   await browser.pass(3000);
@@ -85,7 +85,7 @@ test("the page moves from a stalled bridge to a fit one", async () => {
 test.each([
   ["stalled", HOME],
   ["no_node", undefined],
-] as const)("a stalled page that has to beat %s finds %s behind its own address", async (than, bridge) => {
+] as const)("a stalled tab that has to beat %s finds %s behind its own address", async (than, bridge) => {
   const chat = await browser.open();
   browser.socket.receive({ type: "fitness", state: "stalled" });
   const found = await lookForBridge(chat, {

@@ -105,7 +105,7 @@ test("a database that cannot be opened is reported, and replaced", async () => {
   expect([await store(copyOf(["a"])), await store(copyOf(["a"]))]).toEqual([false, true]);
 });
 
-test("the page stores its copy, and shows it at a start without a connection", async () => {
+test("the web app stores its copy, and shows it at a start without a connection", async () => {
   browser.node.messages = wireMessages(1, 2);
   await browser.open();
   await browser.pass(2000);
@@ -115,7 +115,7 @@ test("the page stores its copy, and shows it at a start without a connection", a
   expect([currentRoom(state)?.isCopy, currentRoom(state)?.timeline.length]).toEqual([true, 2]);
 });
 
-test("the page learns that the browser has no IndexedDB", async () => {
+test("the web app learns that the browser has no IndexedDB", async () => {
   vi.stubGlobal("indexedDB", undefined);
   const { state } = await browser.open();
   await browser.pass(2000);

@@ -8,8 +8,8 @@ const locks = "locks" in navigator ? navigator.locks : null;
 
 /** Holds a lock with this tab's unique id until the tab closes. The lock tells other tabs that this tab is open. */
 export function lockTab(id: string): void {
-  const untilPageCloses = new Promise<never>(() => undefined);
-  locks?.request(TAB_LOCK_PREFIX + id, () => untilPageCloses).catch(() => undefined);
+  const untilTabCloses = new Promise<never>(() => undefined);
+  locks?.request(TAB_LOCK_PREFIX + id, () => untilTabCloses).catch(() => undefined);
 }
 
 /** Returns the ids of the open tabs, or null if the browser cannot tell. */

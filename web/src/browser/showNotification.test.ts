@@ -57,7 +57,7 @@ test("a room's notifications are closed, also the pushed ones", async () => {
   expect(pushed.close).toHaveBeenCalled();
 });
 
-test("where the page may not show a notification, the worker does, if there is one", async () => {
+test("where the web app may not show a notification, the worker does, if there is one", async () => {
   fake.Notification.needsWorker = true;
   notify();
   await browser.pass();

@@ -45,7 +45,7 @@ function finishWith(body: object): void {
   browser.routes["/signon/finish"] = () => Response.json(body);
 }
 
-/** Opens the page as the provider does at the end of a sign-on that began at `place`. */
+/** Opens the web app as the provider does at the end of a sign-on that began at `place`. */
 function returnWith(body: object, saved = {}, place: Partial<State> = { current: "ops" }): Promise<Chat> {
   signOn.rememberPlace({ ...initialState(), ...place });
   finishWith(body);

@@ -22,7 +22,7 @@ import { endToken } from "./signOut";
 import { loadSavedState } from "./storage";
 import { whenConnected } from "./whenConnected";
 
-interface Page {
+interface Chat {
   state: State;
   run: Run;
 }
@@ -52,12 +52,12 @@ export async function loadProvider(): Promise<Provider | null | undefined> {
 }
 
 /** Follows `#signon` or `#terminal`. In a chat without single sign-on, they name rooms. */
-export async function followLink(page: Page, name: string): Promise<void> {
+export async function followLink(chat: Chat, name: string): Promise<void> {
   const found = await loadProvider();
-  const isRoom = findRoom(page.state, name) !== undefined;
-  if (found === null || (isRoom && name === "terminal")) return page.run(openRoom, name);
-  if (name === "signon") return finish(page, isRoom);
-  if (found === undefined) return fail(page, "The server did not answer. Open the link again.");
+  const isRoom = findRoom(chat.state, name) !== undefined;
+  if (found === null || (isRoom && name === "terminal")) return chat.run(openRoom, name);
+  if (name === "signon") return finish(chat, isRoom);
+  if (found === undefined) return fail(chat, "The server did not answer. Open the link again.");
   savePlace(DEVICE_DIALOG);
   location.assign(found.start);
 }
@@ -77,21 +77,21 @@ export function savedGuest(): { name: string; token: string } | null {
 }
 
 /** Tells the bridge who the unknown person is. Returns the refusal, if the person can choose again. */
-export async function choose(page: Page, choice: Choice, fullName: string | null): Promise<Refusal | null> {
+export async function choose(chat: Chat, choice: Choice, fullName: string | null): Promise<Refusal | null> {
   const answer = await finishSignOn(choice);
   if (answer.type === "token") {
     const hasPlace = pendingPlace !== "" && pendingPlace !== DEFAULT_ROOM;
-    await signIn(page, answer.token, true);
-    if (step().kind === "none" && !("password" in choice)) welcomeMember(page, hasPlace, fullName);
+    await signIn(chat, answer.token, true);
+    if (step().kind === "none" && !("password" in choice)) welcomeMember(chat, hasPlace, fullName);
   }
   if (answer.type !== "error") return null;
-  if (answer.code === "not_joined") fail(page, answer.message);
+  if (answer.code === "not_joined") fail(chat, answer.message);
   return { ...answer, message: asSentence(answer.message) };
 }
 
 /** Continues as the user of `session`, and opens the place from which the sign-on began. */
-export function enter(page: Page, session: Frame<"session">): void {
-  const { state, run } = page;
+export function enter(chat: Chat, session: Frame<"session">): void {
+  const { state, run } = chat;
   const formerUid = state.me?.uid ?? state.formerUid;
   const isRenewal = state.me?.uid === session.uid;
   const changesUser = formerUid !== null && formerUid !== session.uid;
@@ -99,7 +99,7 @@ export function enter(page: Page, session: Frame<"session">): void {
   pendingPlace = "";
   setStep({ kind: "none" });
   if (changesUser && state.isMember && state.token !== null) endToken(state.token);
-  continueWithSession(page, session);
+  continueWithSession(chat, session);
   // The connection has ended if the previous sign-on had run out.
   if (isRenewal) run(reconnect);
   const message = linkedMessage(place);
@@ -117,49 +117,49 @@ export function cancel(): void {
   setStep({ kind: "none" });
 }
 
-async function finish(page: Page, isRoom: boolean): Promise<void> {
+async function finish(chat: Chat, isRoom: boolean): Promise<void> {
   pendingPlace = takePlace();
   setStep({ kind: "finishing" });
   const answer = await finishSignOn();
-  if (answer.type === "token") return signIn(page, answer.token, false);
-  if (answer.type === "new") return show(page, { kind: "new", name: answer.name, isTaken: answer.isTaken });
-  if (!isRoom || answer.code !== "not_joined") return fail(page, answer.message);
+  if (answer.type === "token") return signIn(chat, answer.token, false);
+  if (answer.type === "new") return show(chat, { kind: "new", name: answer.name, isTaken: answer.isTaken });
+  if (!isRoom || answer.code !== "not_joined") return fail(chat, answer.message);
   cancel();
-  page.run(openRoom, "signon");
+  chat.run(openRoom, "signon");
 }
 
-async function signIn(page: Page, token: string, isConfirmed: boolean): Promise<void> {
-  const { state } = page;
+async function signIn(chat: Chat, token: string, isConfirmed: boolean): Promise<void> {
+  const { state } = chat;
   const session = await signInAgain(token);
-  if (session.type === "error") return fail(page, session.message);
+  if (session.type === "error") return fail(chat, session.message);
   const { me, token: ownToken, isMember } = state;
   if (me !== null && me.uid !== session.uid && !isConfirmed)
-    return show(page, { kind: "other_user", session });
+    return show(chat, { kind: "other_user", session });
   // A member who signs on again stays the same device, with its notifications.
   const own = me?.uid === session.uid && isMember && ownToken !== null ? await signInAgain(ownToken) : null;
-  if (own?.type !== "session") return enter(page, session);
+  if (own?.type !== "session") return enter(chat, session);
   endToken(session.token);
-  enter(page, own);
+  enter(chat, own);
 }
 
 /** A new member who has followed a link to a room or a message stays there. */
-function welcomeMember({ state, run }: Page, hasPlace: boolean, fullName: string | null): void {
+function welcomeMember({ state, run }: Chat, hasPlace: boolean, fullName: string | null): void {
   whenConnected(state, () => {
     if (!hasPlace) run(showFirstRoom);
     if (fullName !== null) run(saveFullName, fullName);
   });
 }
 
-function fail(page: Page, message: string): void {
+function fail(chat: Chat, message: string): void {
   setStep({ kind: "failed", message: asSentence(message) });
   // The sign-in page shows the failure beside its button, and keeps the form for passwords.
-  const isSignedIn = page.state.me !== null || page.state.token !== null;
-  page.run(setOverlay, { kind: isSignedIn ? "sign_on" : "none" });
+  const isSignedIn = chat.state.me !== null || chat.state.token !== null;
+  chat.run(setOverlay, { kind: isSignedIn ? "sign_on" : "none" });
 }
 
-function show(page: Page, next: Step): void {
+function show(chat: Chat, next: Step): void {
   setStep(next);
-  if (page.state.overlay.kind !== "sign_on") page.run(setOverlay, { kind: "sign_on" });
+  if (chat.state.overlay.kind !== "sign_on") chat.run(setOverlay, { kind: "sign_on" });
 }
 
 function savePlace(place: string): void {

@@ -6,7 +6,7 @@ import { losesBySigningOut, signOutHere } from "./signOut";
 import { TestBrowser } from "./testBrowser";
 
 test.each([true, false])(
-  "signing out leaves no way in, and revokes a member's token: %s",
+  "signing out leaves no credential, and revokes a member's token: %s",
   async (isMember) => {
     const browser = new TestBrowser();
     browser.node.isMember = isMember;

@@ -16,7 +16,7 @@ test("sounds keep a distance, except the louder ones of urgent messages", async 
     "AudioContext",
     class {
       currentTime = 0;
-      resume = () => Promise.reject(new Error("the user has not touched the page"));
+      resume = () => Promise.reject(new Error("the user has not touched the document"));
       createGain = () => ({ gain, connect: vi.fn() });
       createOscillator = () => ({ frequency: {}, connect: (next: object) => next, start, stop });
     },

@@ -89,7 +89,7 @@ test.each([
   expect(loadSavedState()).toEqual(EMPTY);
 });
 
-test("the page works without storage", () => {
+test("the web app works without storage", () => {
   for (const name of ["localStorage", "sessionStorage"]) vi.stubGlobal(name, undefined);
   saveDraft("ops", "half");
   saveCode("K7QF2M4Z");

@@ -41,15 +41,15 @@ export class TestBrowser {
   /** The requests that have reached the node. */
   readonly sent: ClientFrame[] = [];
   readonly sockets: FakeSocket[] = [];
-  /** What becomes of new WebSockets. */
+  /** The outcome of new WebSockets. */
   network: "up" | "refusing" | "silent" = "up";
-  /** The answers to `fetch`, by the address without its query and the page's origin. All other requests fail. */
+  /** The answers to `fetch`, by the address without its query and the web app's origin. All other requests fail. */
   readonly routes: Record<string, (request: HttpRequest) => Response | Promise<Response>> = {};
   readonly fetched: HttpRequest[] = [];
   readonly uploads: FakeUpload[] = [];
   /** The media queries that match. */
   media = ["(hover: hover)"];
-  /** The elements of the page, by the selectors that find them. */
+  /** The elements of the document, by the selectors that find them. */
   readonly elements: Record<string, object> = {};
   readonly navigator: Record<string, unknown> = { locks };
   readonly location = Object.assign(new URL(HOME), { reload: vi.fn(), replace: vi.fn(), assign: vi.fn() });
@@ -80,7 +80,7 @@ export class TestBrowser {
     });
   }
 
-  /** Starts the page with these saved values. By default, mia is signed in. */
+  /** Starts the web app with these saved values. By default, mia is signed in. */
   async open(saved: Record<string, string | null> = {}): Promise<Chat> {
     for (const [key, value] of Object.entries({ ...SIGNED_IN, ...saved })) saveValue(key, value);
     // The runtime reads `navigator` when it is loaded.
@@ -117,7 +117,7 @@ export class TestBrowser {
     this.fire("storage", { key: `chat.${key}`, oldValue, newValue, storageArea: localStorage });
   }
 
-  /** Tells the page of other bridges. Their proofs pass; `transport/bridges.test.ts` checks real ones. */
+  /** Tells the web app of other bridges. Their proofs pass; `transport/bridges.test.ts` checks real ones. */
   listBridges(...bridges: string[]): void {
     vi.spyOn(crypto.subtle, "importKey").mockResolvedValue({} as CryptoKey);
     vi.spyOn(crypto.subtle, "verify").mockResolvedValue(true);
@@ -153,7 +153,7 @@ export class TestBrowser {
     await this.pass(6000);
   }
 
-  /** Returns the tokens that the page has revoked. */
+  /** Returns the tokens that the web app has revoked. */
   revokedTokens(): unknown[] {
     return this.fetched.flatMap(({ body }) =>
       Array.isArray(body) && body[1]?.type === "sign_out" ? body[0].token : [],
@@ -307,6 +307,6 @@ function fakeStorage(): object {
 
 function last<T>(items: T[]): T {
   const item = items.at(-1);
-  if (item === undefined) throw new Error("the page has made no such request");
+  if (item === undefined) throw new Error("the web app has made no such request");
   return item;
 }

@@ -40,7 +40,7 @@ test("a new version is loaded after a reconnect, but only once", async () => {
   expect([reloads(), chat.state.toasts[0]?.tone]).toEqual([1, "warn"]);
 });
 
-test("a page that the worker has served checks at once", async () => {
+test("a copy that the worker has served checks at once", async () => {
   browser.navigator["serviceWorker"] = { controller: {} };
   reloadAfterUpgrades(chat);
   await browser.pass();
@@ -69,14 +69,14 @@ test.each<[string, () => unknown]>([
     },
   ],
   ["it could reload without end", () => vi.stubGlobal("sessionStorage", undefined)],
-])("even a broken page is not reloaded if %s", async (_, arrange) => {
+])("even a broken tab is not reloaded if %s", async (_, arrange) => {
   arrange();
   browser.fire("vite:preloadError");
   await browser.pass(1000);
   expect(reloads()).toBe(0);
 });
 
-test("a broken page is reloaded under the user's hands if their texts are saved", async () => {
+test("a broken tab is reloaded under the user's hands if their texts are saved", async () => {
   browser.node.refuse("send", "rate_limited");
   chat.run(changeDraft, "hi");
   chat.run(submitDraft, "n1");
@@ -120,7 +120,7 @@ test("a reload waits for five seconds without input", async () => {
   expect(reloads()).toBe(1);
 });
 
-test("a reader who has scrolled up is left alone until the page is hidden", async () => {
+test("a reader who has scrolled up is left alone until the tab is hidden", async () => {
   chat.run(onScrolled, "lobby", false);
   await browser.reconnect();
   await browser.reconnect();
@@ -133,14 +133,14 @@ test("a reader who has scrolled up is left alone until the page is hidden", asyn
 test.each([
   [{}, 1],
   [{ "chat-no-node": "1" }, 0],
-])("a new bridge in a page with the headers %j causes %i reloads", async (headers, count) => {
+])("a new bridge in a document with the headers %j causes %i reloads", async (headers, count) => {
   serve('<div id="app"> old.js', { headers });
   browser.elements["meta[name=bridges]"] = { getAttribute: () => `key ${OTHER_BRIDGE}` };
   await browser.reconnect();
   expect(reloads()).toBe(count);
 });
 
-test("files return to the page's own address after five minutes", async () => {
+test("files return to the web app's own address after five minutes", async () => {
   serve('<div id="app"> old.js');
   browser.listBridges();
   setCurrentBridge(OTHER_BRIDGE);
@@ -150,7 +150,7 @@ test("files return to the page's own address after five minutes", async () => {
   expect(currentBridge()).toBe(HOME);
 });
 
-test("the page follows the chat to a new address when nothing is unsent, and leaves no token behind", async () => {
+test("the web app follows the chat to a new address when nothing is unsent, and leaves no token behind", async () => {
   browser.routes["/"] = () => ({ type: "opaqueredirect" }) as Response;
   browser.routes["/bridge"] = () => Response.json({ moved_to: "https://new.example/" });
   browser.location.hash = "#lobby";

@@ -51,9 +51,9 @@ export function reloadAfterUpgrades({ state, run }: Chat): void {
     const served = await fetchServed().catch(() => null);
     if (served === null) return;
     if ("movedTo" in served) return whenSafe(hasNothingUnsent, () => moveTo(served.movedTo), isBroken);
-    if (served.hasNode) learnBridges(new DOMParser().parseFromString(served.page, "text/html"));
+    if (served.hasNode) learnBridges(new DOMParser().parseFromString(served.html, "text/html"));
     const hasNewName = otherBridges().some((bridge) => !admitted.includes(bridge));
-    if (hasNewName || !served.page.includes(version)) whenSafe(() => true, reload, isBroken);
+    if (hasNewName || !served.html.includes(version)) whenSafe(() => true, reload, isBroken);
     return served.hasNode;
   };
 
@@ -69,7 +69,7 @@ export function reloadAfterUpgrades({ state, run }: Chat): void {
 }
 
 /** Returns what the web app's own address serves now, or null if that is something else. */
-async function fetchServed(): Promise<{ page: string; hasNode: boolean } | { movedTo: string } | null> {
+async function fetchServed(): Promise<{ html: string; hasNode: boolean } | { movedTo: string } | null> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const response = await fetch(location.pathname, { cache: "no-cache", redirect: "manual", signal });
   if (response.type === "opaqueredirect") {
@@ -78,10 +78,10 @@ async function fetchServed(): Promise<{ page: string; hasNode: boolean } | { mov
     const { moved_to: movedTo } = (await bridge.json()) as { moved_to?: string };
     return movedTo?.startsWith("http") ? { movedTo } : null;
   }
-  const page = await response.text();
+  const html = await response.text();
   // A proxy may answer with a page of its own.
-  const isChat = response.ok && page.includes('<div id="app">');
-  return isChat ? { page, hasNode: !response.headers.has("chat-no-node") } : null;
+  const isChat = response.ok && html.includes('<div id="app">');
+  return isChat ? { html, hasNode: !response.headers.has("chat-no-node") } : null;
 }
 
 /** Returns whether the browser's storage has all that the user has written, and no dialog is open. */

@@ -42,7 +42,7 @@ test("a push puts its count on the app's icon, or a badge without a number; a te
   expect(setAppBadge.mock.calls).toEqual([[3], [0], [], [], []]);
 });
 
-test("a push is shown although a frozen page holds the lock", async () => {
+test("a push is shown although a frozen tab holds the lock", async () => {
   const { push, titles } = startWorker({ locks: { request: () => Promise.reject(new Error("timeout")) } });
   await push({ notification: { title: "bob" } });
   expect(titles).toEqual(["bob"]);
@@ -63,7 +63,7 @@ test("the worker does not subscribe for a user who has signed out", async () => 
 test.each([
   ["activated", "fulfilled"],
   ["redundant", "rejected"],
-])("beside another chat's worker, the page registers its own, which ends as %s", async (state, status) => {
+])("beside another chat's worker, the web app registers its own, which ends as %s", async (state, status) => {
   const browser = new TestBrowser();
   const { worker, serviceWorker } = addNotifications(browser);
   const installing = Object.assign(new EventTarget(), { state: "installing" });

@@ -57,8 +57,8 @@ test.each<[ServerFrame, object]>([
   ],
   [{ type: "stats", node: "n2", server: "", uptime_s: 1, nodes: [] }, { connection: { node: "n2" } }],
   [{ type: "fitness", state: "no_node" }, { connection: { hasNoNode: true } }],
-  [{ type: "saved_changed" }, { calls: { savedChanges: 1 } }],
-  [{ type: "threads_changed" }, { calls: { threadChanges: 1, isAskingThreads: true } }],
+  [{ type: "saved_changed" }, { attention: { savedChanges: 1 } }],
+  [{ type: "threads_changed" }, { attention: { threadChanges: 1, isAskingThreads: true } }],
   [
     { type: "topic", room: "lobby", topic: "tea", user: "bob", ts: 1, origin: ORIGIN, seq: 1 },
     { rooms: [{ topic: "tea" }] },

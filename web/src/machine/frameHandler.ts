@@ -36,7 +36,7 @@ import type { UpdateContext } from "./model/updateContext";
 import { onDirectoryChanged } from "./session/directory";
 import { onRareFrame } from "./rareFrames";
 import { onUrgentMessages } from "./attention/urgent";
-import { forgetCallsIn } from "./model/calls";
+import { forgetTextsIn } from "./model/attention";
 import { onThreadCalled, onThreadsChanged, onThreadState } from "./threads/following";
 
 export function onFrame(context: UpdateContext, frame: ServerFrame): void {
@@ -266,7 +266,7 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
     for (const { name } of [...state.rooms]) if (isPrivate(name)) loseRoom(context, name, frame.message);
     // Search results and mentions also come from private rooms that are not open here.
     state.search.results = state.search.results.filter(({ room }) => !isPrivate(room));
-    forgetCallsIn(state.calls, isPrivate);
+    forgetTextsIn(state.attention, isPrivate);
     state.lossCount++;
     state.linked = {};
   }

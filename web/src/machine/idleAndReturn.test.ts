@@ -1,4 +1,4 @@
-/** Tests that the page asks only when something has changed, and how it comes back after a restart. */
+/** Tests that the web app asks only when something has changed, and how it comes back after a restart. */
 import { describe, expect, test } from "vitest";
 import type { ClientFrame, ServerFrame } from "../protocol/frames";
 import { changeDraft } from "./messages/composer";
@@ -9,7 +9,7 @@ import { TestClient } from "./testClient";
 const types = (frames: ClientFrame[]) => frames.map(({ type }) => type);
 const otherRooms = (client: TestClient) => client.state.otherRooms.map(({ name }) => name);
 
-/** Returns a page that shows the lobby. In `ops`, the messages 5 and 6 are unread, and only 6 is loaded. */
+/** Returns a tab that shows the lobby. In `ops`, the messages 5 and 6 are unread, and only 6 is loaded. */
 function started(): TestClient {
   const client = new TestClient();
   client.node.counts = [entry("lobby"), entry("ops", { count: 2, first: wireMessage(5) })];
@@ -36,7 +36,7 @@ function lose(client: TestClient): number | undefined {
   return effects.find((effect) => effect.type === "retry_after")?.ms;
 }
 
-describe("an idle page", () => {
+describe("an idle tab", () => {
   test("asks nothing", () => {
     expect(wait(started(), 300)).toEqual([]);
   });
@@ -72,7 +72,7 @@ describe("an idle page", () => {
     expect(client.answer()).toMatchObject([{ type: "unread", room: "ops" }]);
   });
 
-  test("lists a new room after the node's notice, and a hidden page does when it is shown", () => {
+  test("lists a new room after the node's notice, and a hidden tab does when it is shown", () => {
     const client = started();
     client.node.room("tea");
     client.random = 0.5;
@@ -171,7 +171,7 @@ describe("after a restart", () => {
     expect(client.room("lobby")).toMatchObject({ following: true, jumpTarget: null });
   });
 
-  test("a page whose count is slow neither drops its connection nor asks again", () => {
+  test("a tab whose count is slow neither drops its connection nor asks again", () => {
     const client = started();
     lose(client);
     client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
@@ -185,7 +185,7 @@ describe("after a restart", () => {
     expect([types(wait(client, 5)), client.state.connection.phase]).toEqual([["offline_copy"], "up"]);
   });
 
-  test("pages spread their return, unless only their own connection broke or they have something to send", () => {
+  test("tabs spread their return, unless only their own connection broke or they have something to send", () => {
     const client = started();
     client.random = 1;
     expect([lose(client), lose(client)]).toEqual([100, 3000]);
@@ -200,7 +200,7 @@ describe("after a restart", () => {
     expect(lose(told)).toBe(1500);
   });
 
-  test("a page that finds the server by polling tries a WebSocket before it loads its rooms, once", () => {
+  test("a tab that finds the server by polling tries a WebSocket before it loads its rooms, once", () => {
     const client = started();
     const { connection } = client.state;
     const hear = () => client.dispatch({ type: "connection_data", serial: connection.serial });
@@ -213,7 +213,7 @@ describe("after a restart", () => {
     expect(connection.transport).toBe("poll");
   });
 
-  test("pages spread their counts when the bridge changes nodes, and an older node gets the released request", () => {
+  test("tabs spread their counts when the bridge changes nodes, and an older node gets the released request", () => {
     const client = started();
     client.random = 0.5;
     client.node.knowsExtensions = false;

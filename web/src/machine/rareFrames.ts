@@ -27,14 +27,14 @@ export function onRareFrame(context: UpdateContext, frame: ServerFrame): void {
     case "room_state":
       return onRoomState(context, frame);
     case "groups":
-      context.state.calls.groups = frame.groups;
+      context.state.attention.groups = frame.groups;
       return;
     case "uncalled":
       return onUncalled(context, frame);
     case "reply_broadcast":
       return onReplyBroadcast(context, frame);
     case "saved_changed":
-      context.state.calls.savedChanges++;
+      context.state.attention.savedChanges++;
       return;
     case "team":
       return onTeam(context, frame);

@@ -99,7 +99,7 @@ export class TestClient {
       this.dispatch({ type: "connection_data", serial: this.state.connection.serial });
   }
 
-  /** Lets the node answer until the page has no more requests, except those of the `held` types. Returns all of them. */
+  /** Lets the node answer until the web app has no more requests, except those of the `held` types. Returns all of them. */
   answer(sent = this.takeSent(), held: RequestType[] = []): ClientFrame[] {
     if (sent.length === 0) return [];
     for (const request of sent) if (!held.includes(request.type)) this.receiveAll(this.node.handle(request));
@@ -149,7 +149,7 @@ export class TestClient {
     return this.answer(this.signIn(), held);
   }
 
-  /** Starts a member's page, and returns all requests of the start. */
+  /** Starts a member's tab, and returns all requests of the start. */
   startAsMember(saved: Partial<SavedState> = {}): ClientFrame[] {
     this.node.isMember = true;
     this.start({ name: "mia", token: "token", ...saved });
@@ -196,7 +196,7 @@ export class TestClient {
 
   room(name = this.state.current): Room {
     const room = findRoom(this.state, name);
-    if (!room) throw new Error(`the page has no room ${name}`);
+    if (!room) throw new Error(`the web app has no room ${name}`);
     return room;
   }
 

@@ -78,7 +78,7 @@ export class TestNode {
   /** Returns the answer to a request, followed by the notices that it causes. Throws for an unknown request. */
   handle(request: ClientFrame): ServerFrame[] {
     const [answer, ...notices] = this.framesFor(request);
-    // The page must not share objects with the node.
+    // The web app must not share objects with the node.
     return answer ? JSON.parse(JSON.stringify([{ ...answer, re: request.re }, ...notices])) : [];
   }
 
@@ -409,15 +409,15 @@ export class TestNode {
     const uncovered = all
       .filter(({ id, seq, deleted }) => seq > readSeq && !deleted && !this.readAlone.has(id))
       .filter(({ uid }) => uid !== MY_UID && !ignore.includes(`=${uid}`));
-    const calls = uncovered.filter(
+    const mentions = uncovered.filter(
       ({ text }) => isDirect(room) || [ME.name, ...words].some((word) => text?.includes(word)),
     );
-    const unread = uncovered.filter((message) => !folded || !message.reply_to || calls.includes(message));
+    const unread = uncovered.filter((message) => !folded || !message.reply_to || mentions.includes(message));
     return {
       room,
       membership,
       count: unread.length,
-      mentions: calls.length,
+      mentions: mentions.length,
       ...(unread.length < uncovered.length && { has_folded: true }),
       last: all.at(-1)?.ts ?? 0,
       ...(unread[0] && { first: { id: unread[0].id, ts: unread[0].ts } }),

@@ -34,8 +34,8 @@ import { onPressed, tickSeen } from "./attention/alerts";
 import { tickRooms } from "./rooms/rooms";
 import { nodeTime, type State } from "./model/state";
 import { UpdateContext } from "./model/updateContext";
-import { followVisibility } from "./session/hiddenPage";
-import { startPage } from "./session/startPage";
+import { followVisibility } from "./session/hiddenTab";
+import { startWebApp } from "./session/startWebApp";
 import { sendDueChange } from "./attention/preferences";
 import { saveHeldRoom } from "./attention/reading";
 import { closeArchivedRooms } from "./rooms/roomStates";
@@ -63,7 +63,7 @@ function handleAction(context: UpdateContext, action: Action): void {
   const { state } = context;
   switch (action.type) {
     case "started":
-      return startPage(context, action);
+      return startWebApp(context, action);
     case "tick":
       return tick(context);
     case "visible":

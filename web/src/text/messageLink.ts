@@ -2,7 +2,7 @@
 
 const FRAGMENT = "#message=";
 
-export function messageLink(page: string, id: string): string {
+export function messageLink(webUrl: string, id: string): string {
   // Punctuation in the nonce would end a link in a text.
   const escape = (part: string) =>
     encodeURIComponent(part).replace(
@@ -10,7 +10,7 @@ export function messageLink(page: string, id: string): string {
       (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`,
     );
   const dot = id.indexOf(".") + 1;
-  return `${page}${FRAGMENT}${id.slice(0, dot)}${escape(id.slice(dot))}`;
+  return `${webUrl}${FRAGMENT}${id.slice(0, dot)}${escape(id.slice(dot))}`;
 }
 
 /** Returns the id of the message to which a link leads, or null if it is another link. */

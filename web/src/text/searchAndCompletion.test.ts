@@ -11,7 +11,7 @@ import { highlightCode } from "./codeHighlight";
 import { highlightMatches, searchTerms } from "./searchHighlight";
 import { findTrigger } from "./trigger";
 
-/** Returns the state of a page whose user is mia, in two rooms. */
+/** Returns the state of a tab whose user is mia, in two rooms. */
 function twoRooms() {
   const state = initialState();
   state.me = { name: "mia", uid: "m" };

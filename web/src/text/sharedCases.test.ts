@@ -7,7 +7,7 @@ import { parseMarkdown, type Block } from "./markdown";
 import { mentionsName } from "./plainText";
 import { asPrefixes } from "./searchPrefixes";
 import { findTrigger } from "./trigger";
-import { callsUser } from "../machine/attention/mentions";
+import { notifiesUser } from "../machine/attention/mentions";
 import { initialState } from "../machine/model/state";
 
 function loadCases<T>(name: string): T {
@@ -86,8 +86,8 @@ describe("mentions", () => {
     loadCases<Record<"groups" | "calls" | "not" | "names", [string, string][]>>("mentions");
   test.each(calls)("%s is mentioned in %j", (name, text) => expect(mentionsName(text, name)).toBe(true));
   test.each(not)("%s is not mentioned in %j", (name, text) => expect(mentionsName(text, name)).toBe(false));
-  test.each(groups)("%j calls %s", (text, called) =>
-    expect(callsUser(initialState(), text)).toBe(called !== "nobody"),
+  test.each(groups)("%j mentions %s", (text, mentioned) =>
+    expect(notifiesUser(initialState(), text)).toBe(mentioned !== "nobody"),
   );
   test.each(names)("%j mentions %s", (run, name) => expect(mentionedName(run)).toBe(name));
 });

@@ -37,7 +37,7 @@ afterEach(() => {
   learn();
 });
 
-test("the page's own address wins unless it has no node, or has just failed", async () => {
+test("the web app's own address wins unless it has no node, or has just failed", async () => {
   expect(await findBridge()).toBe(B);
   answers[HOME] = () => Response.json({});
   expect(await findBridge()).toBe(HOME);

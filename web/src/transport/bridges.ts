@@ -44,8 +44,8 @@ export const [currentBridge, setCurrentBridge] = createSignal(HOME);
 export const otherBridges = (): Bridge[] => others;
 
 /** Takes the chat's public key and the bridges' names from a document that has come from the web app's own address. */
-export function learnBridges(page: Document): void {
-  const listed = page.querySelector("meta[name=bridges]")?.getAttribute("content") ?? "";
+export function learnBridges(served: Document): void {
+  const listed = served.querySelector("meta[name=bridges]")?.getAttribute("content") ?? "";
   const [newKey = "", ...origins] = listed.split(" ");
   key = newKey;
   // Browsers check signatures only over https and on `localhost`.

@@ -84,7 +84,7 @@ describe("a session", () => {
   });
 
   test.each(["during", "after"])(
-    "is ended at the bridge if the page closes it %s the sign-in",
+    "is ended at the bridge if the web app closes it %s the sign-in",
     async (when) => {
       const { browser, connection, requests } = signIn();
       if (when === "after") await browser.pass();
@@ -99,7 +99,7 @@ describe("a session", () => {
     },
   );
 
-  test("that the page has ended itself is not ended twice", async () => {
+  test("that the web app has ended itself is not ended twice", async () => {
     const { browser, connection, requests } = signIn();
     await browser.pass();
     browser.routes["/send"] = () =>

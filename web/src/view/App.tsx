@@ -30,7 +30,7 @@ export function App(props: { chat: Chat }): JSX.Element {
       .forEach((meta) => meta.setAttribute("content", dark ? THEME_COLOURS.dark : THEME_COLOURS.light));
   });
   createEffect(() => {
-    document.title = pageTitle(props.chat);
+    document.title = documentTitle(props.chat);
   });
   createEffect(() =>
     showUnreadBadge(
@@ -72,7 +72,7 @@ export function App(props: { chat: Chat }): JSX.Element {
  */
 const isSignedIn = (state: State) => state.me !== null || state.token !== null;
 
-function pageTitle(chat: Chat): string {
+function documentTitle(chat: Chat): string {
   const { state } = chat;
   const team = state.teamName ?? "chat";
   if (!isSignedIn(state)) return team;

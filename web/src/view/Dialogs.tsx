@@ -24,7 +24,7 @@ import { AddPeopleDialog, ConversationDialog } from "./people/pickPeopleDialogs"
 import { JoinRoomDialog } from "./rooms/JoinRoomDialog";
 import { TeamDialog } from "./team/TeamDialog";
 import { PictureDialog } from "./account/PictureDialog";
-import { GroupsDialog } from "./calls/GroupsDialog";
+import { GroupsDialog } from "./attention/GroupsDialog";
 import { PersonCard } from "./people/PersonCard";
 import { LostMessagesDialog } from "./status/LostMessagesDialog";
 import { RemindDialog } from "./saved/RemindDialog";

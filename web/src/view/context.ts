@@ -10,6 +10,6 @@ export const ChatContext = createContext<ViewContext>();
 
 export function useChat(): ViewContext {
   const chat = useContext(ChatContext);
-  if (!chat) throw new Error("a view outside of the page");
+  if (!chat) throw new Error("a view outside of the web app");
   return chat;
 }

@@ -1,4 +1,4 @@
-/** Tests how the page reads files: with a cookie at its own address, and with the token elsewhere. */
+/** Tests how the web app reads files: with a cookie at its own address, and with the token elsewhere. */
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { initialState } from "../../machine/model/state";
 import { BOB, MY_UID } from "../../machine/testFrames";
@@ -90,7 +90,7 @@ test.each([
   ]);
 });
 
-test("a click on a file saves a copy while the page uses another bridge", async () => {
+test("a click on a file saves a copy while the web app uses another bridge", async () => {
   class Link extends URL {
     closest = () => this;
   }

@@ -51,7 +51,7 @@ const first = () => uploads.of(lobby)[0] as Upload;
 const statuses = () => uploads.of(lobby).map(({ status }) => status.is);
 const posted = () => browser.node.messages.map(({ text }) => text);
 
-test("a message waits for all its files, and keeps the page open meanwhile", async () => {
+test("a message waits for all its files, and keeps the tab open meanwhile", async () => {
   expect(uploadsOf(chat)).toBe(uploads);
   expect(uploads.canSend(lobby)).toBe(false);
   await attach("a.txt");

@@ -38,7 +38,7 @@ export function quietHours({ alerts }: State): AlertSettings["quiet"] {
 const ALARM_ID_PREFIX = "alarms.alarm-";
 
 export function silences(state: State, message: { id: string; ts: number }): boolean {
-  const passes = state.calls.alarmsWhenQuiet && message.id.startsWith(ALARM_ID_PREFIX);
+  const passes = state.attention.alarmsWhenQuiet && message.id.startsWith(ALARM_ID_PREFIX);
   return !passes && isSilenced(state, message.ts);
 }
 

@@ -18,8 +18,8 @@ const cases: {
   pauses: { typed: string; minutes: number | null }[];
 } = JSON.parse(readFileSync(new URL("../../../../tests/cases/alerts.json", import.meta.url), "utf8"));
 
-/** Returns a member's hidden page with sounds and notifications, at a node that has these settings. */
-function hiddenPage(settings: Partial<Frame<"notify">> = {}): TestClient {
+/** Returns a member's hidden tab with sounds and notifications, at a node that has these settings. */
+function hiddenTab(settings: Partial<Frame<"notify">> = {}): TestClient {
   const client = new TestClient();
   for (const type of ["notify", "notify_target"] as const)
     client.node.override(type, () => notifyFrame(settings));
@@ -55,7 +55,7 @@ describe("the cases that the terminal client shares", () => {
 
 describe("the settings of the node", () => {
   test("a room's level decides what notifies", () => {
-    const client = hiddenPage({ levels: { lobby: "all", "@bob": "mentions" } });
+    const client = hiddenTab({ levels: { lobby: "all", "@bob": "mentions" } });
     expect(alertsFor(client, 1)).toEqual(["play_sound", "notify"]);
     expect(alertsFor(client, 2, { room: "@bob" })).toEqual([]);
     expect(alertsFor(client, 3, { room: "@bob", text: "@mia" })).toEqual(["play_sound", "notify"]);
@@ -65,20 +65,20 @@ describe("the settings of the node", () => {
   });
 
   test("a pause silences the messages that were written before its end", () => {
-    const client = hiddenPage({ paused_until: 2000 });
+    const client = hiddenTab({ paused_until: 2000 });
     expect(alertsFor(client, 1, { text: "@mia" })).toEqual([]);
     expect(alertsFor(client, 2, { text: "@mia" })).toEqual(["play_sound", "notify"]);
   });
 
   test("quiet hours count in their own time zone", () => {
-    const client = hiddenPage({ quiet: "22:00-07:00", zone: "Asia/Tokyo" });
+    const client = hiddenTab({ quiet: "22:00-07:00", zone: "Asia/Tokyo" });
     const at = (time: string) => ({ text: "@mia", ts: Date.parse(`2026-01-10T${time}Z`) * 1000 });
     expect(alertsFor(client, 1, at("12:59"))).toEqual(["play_sound", "notify"]);
     expect(alertsFor(client, 2, at("13:00"))).toEqual([]);
   });
 
   test("another person's pause shows until its time has passed", () => {
-    const client = hiddenPage();
+    const client = hiddenTab();
     const bob = { ...BOB, dnd_until: (client.now + 1000) * 1000 };
     expect(presenceText(client.state, bob)).toBe("do not disturb");
     client.advance(1000);
@@ -88,7 +88,7 @@ describe("the settings of the node", () => {
 
 describe("a user who is active", () => {
   test("tells the node about the alerts before a key, and about no later ones", () => {
-    const client = hiddenPage({ targets: [PHONE] });
+    const client = hiddenTab({ targets: [PHONE] });
     client.receive(newMessageFrame(1, { text: "@mia" }));
     client.advance(1000);
     expect(only("seen", client.takeSent())).toEqual([]);
@@ -99,7 +99,7 @@ describe("a user who is active", () => {
   });
 
   test("an unattended window notifies, and reads nothing until the next input", () => {
-    const client = hiddenPage();
+    const client = hiddenTab();
     client.dispatch({ type: "visible", on: true });
     client.dispatch({ type: "attended", on: false });
     expect(alertsFor(client, 1, { text: "@mia" })).toEqual(["play_sound", "notify"]);
@@ -128,7 +128,7 @@ describe("the commands", () => {
     ["/notify off 2", { id: "b2", on: false }],
     ["/notify test", { type: "notify_target", test: true }],
   ])("%s", (line, request) => {
-    const client = hiddenPage({ targets: [PHONE, { ...PHONE, id: "b2", kind: "mail", unconfirmed: true }] });
+    const client = hiddenTab({ targets: [PHONE, { ...PHONE, id: "b2", kind: "mail", unconfirmed: true }] });
     client.submitText(line, "n1");
     expect(client.answer()).toMatchObject([request]);
     expect(client.lobby.note?.tone).toBe("info");
@@ -137,7 +137,7 @@ describe("the commands", () => {
   test.each(["/notify some", "/notify all ops", "/notify off 2", "/notify code 1", "/dnd 31d", "/quiet 7"])(
     "%s stays in the composer",
     (line) => {
-      const client = hiddenPage({ targets: [PHONE] });
+      const client = hiddenTab({ targets: [PHONE] });
       client.submitText(line, "n1");
       expect([client.takeSent(), client.lobby.note?.tone, client.lobby.draft.text]).toEqual([
         [],
@@ -148,7 +148,7 @@ describe("the commands", () => {
   );
 
   test("a command that the node refuses returns to the composer", () => {
-    const client = hiddenPage();
+    const client = hiddenTab();
     client.node.refuse("notify_target", "forbidden", { message: "That needs https." });
     client.submitText("/notify ntfy http://ntfy.example/a", "n1");
     client.answer();
@@ -157,7 +157,7 @@ describe("the commands", () => {
   });
 
   test("without a connection a change is refused", () => {
-    const client = hiddenPage();
+    const client = hiddenTab();
     client.loseConnection();
     client.submitText("/dnd 1h", "n1");
     expect(client.lobby.note).toEqual({ text: "There is no connection at the moment.", tone: "warn" });
@@ -200,7 +200,7 @@ describe("a node that is too old", () => {
 });
 
 test("several alerts of a room are reported as seen in one request", () => {
-  const client = hiddenPage({ targets: [PHONE] });
+  const client = hiddenTab({ targets: [PHONE] });
   for (const n of [1, 2]) client.post(n, { text: "@mia" });
   client.dispatch({ type: "pressed" });
   expect(only("seen", client.settle())).toMatchObject([{ since: { [ORIGIN]: 2 } }]);

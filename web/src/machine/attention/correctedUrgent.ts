@@ -8,15 +8,18 @@ import { findRoom, type State } from "../model/state";
 
 /** The web app calls this before it edits a message. */
 export function offerToPageAgain(state: State, room: string, id: string, text: string): void {
-  const { calls } = state;
-  if (calls.notUrgent !== id && !calls.urgent.some((one) => one.id === id && one.state !== "resolved"))
+  const { attention } = state;
+  if (
+    attention.notUrgent !== id &&
+    !attention.urgent.some((one) => one.id === id && one.state !== "resolved")
+  )
     return;
   const before = [findRoom(state, room), state.thread]
     .map((place) => place && findMessage(place, id))
     .find(Boolean);
-  const offered = calls.corrected?.id === id ? calls.corrected.added : [];
+  const offered = attention.corrected?.id === id ? attention.corrected.added : [];
   const added = [...new Set(text.match(/@[\p{L}\p{N}\p{M}_.-]*[\p{L}\p{N}\p{M}]/gu))].filter(
     (name) => mentionsName(text, name) && (offered.includes(name) || !mentionsName(before?.text ?? "", name)),
   );
-  calls.corrected = added.length > 0 ? { id, text, added } : null;
+  attention.corrected = added.length > 0 ? { id, text, added } : null;
 }

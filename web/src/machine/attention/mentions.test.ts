@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { findMentionsOf } from "../../text/findMentions";
-import { callsUser, unseenCount } from "./mentions";
+import { notifiesUser, unseenCount } from "./mentions";
 import { toggleIgnore, toggleMute } from "../rooms/muting";
 import { onNotifyPermission } from "./notifications";
 import { openRoom } from "../rooms/rooms";
@@ -38,7 +38,7 @@ test.each([
 ])("%j mentions a user with a Thai name: %s", (text, isMention) => {
   const client = TestClient.inLobby();
   client.receive({ ...sessionFrame(undefined), user: "กิ่ง" });
-  expect(callsUser(client.state, text)).toBe(isMention);
+  expect(notifiesUser(client.state, text)).toBe(isMention);
 });
 
 test("at an older node, which follows no threads, a reply to the user is a mention", () => {

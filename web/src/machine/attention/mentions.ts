@@ -22,8 +22,8 @@ export const GROUP_MENTIONS = ["@here", "@room", "@channel", "@all", "@everyone"
 /** Returns the number of unread mentions, direct messages and replies in followed threads. None counts twice. */
 export function unseenCount(state: State, isCounted: (room: Room) => boolean = () => true): number {
   const inThreads = (room: Room) =>
-    state.calls.countsAllReplies
-      ? state.calls.unreadThreads.reduce(
+    state.attention.countsAllReplies
+      ? state.attention.unreadThreads.reduce(
           (sum, thread) => sum + (thread.room === room.name ? thread.unread : 0),
           0,
         )
@@ -35,14 +35,14 @@ export function unseenCount(state: State, isCounted: (room: Room) => boolean = (
 }
 
 export function unreadReplies(state: State, isCounted: (room: Room) => boolean = () => true): number {
-  return state.calls.unreadThreads.reduce((sum, thread) => {
+  return state.attention.unreadThreads.reduce((sum, thread) => {
     const room = findRoom(state, thread.room);
     return room && !isCounted(room) ? sum : sum + thread.unread;
   }, 0);
 }
 
 export function countsRepliesApart(state: State, room: Room): boolean {
-  return foldsRepliesIn(state, room) && !state.calls.countsAllReplies;
+  return foldsRepliesIn(state, room) && !state.attention.countsAllReplies;
 }
 
 /** Returns whether a message is a reply that does not count for its room. */
@@ -51,13 +51,13 @@ export function isLeftToThread(state: State, room: Room, { id, text, reply_to }:
     reply_to !== undefined &&
     countsRepliesApart(state, room) &&
     !room.threads.broadcasts[id] &&
-    !callsUser(state, text)
+    !notifiesUser(state, text)
   );
 }
 
 /** Returns the user's groups, each with its `@`. */
-export function ownGroups({ calls, me }: State): string[] {
-  return calls.groups
+export function ownGroups({ attention, me }: State): string[] {
+  return attention.groups
     .filter(({ members }) => members.some(({ uid }) => uid === me?.uid))
     .map(({ name }) => `@${name}`);
 }
@@ -66,21 +66,21 @@ export function ownGroups({ calls, me }: State): string[] {
  * Returns whether a message replies to the user, or has one of the user's names, groups or keywords, or mentions the
  * whole room.
  */
-export function callsUser(state: State, text = "", replyTo?: string | null): boolean {
+export function notifiesUser(state: State, text = "", replyTo?: string | null): boolean {
   if (state.me && replyTo?.startsWith(`${state.me.uid}.`)) return true;
   const names = ownNames(state);
   const signed = text.includes("@")
     ? [...names.map((name) => `@${name}`), ...ownGroups(state), ...GROUP_MENTIONS]
     : [];
   return (
-    names.some((name) => (state.calls.bareNames ? mentionsName : addressesName)(text, name)) ||
+    names.some((name) => (state.attention.bareNames ? mentionsName : addressesName)(text, name)) ||
     [...signed, ...state.lists.keywords].some((word) => mentionsName(text, word))
   );
 }
 
-/** Like `callsUser`, for a message that arrives live. A node that knows followed threads tells which replies notify. */
-export function callsUserLive(state: State, { text, reply_to }: WireMessage): boolean {
-  return callsUser(state, text, state.calls.isSupported ? null : reply_to);
+/** Like `notifiesUser`, for a message that arrives live. A node that knows followed threads tells which replies notify. */
+export function notifiesUserLive(state: State, { text, reply_to }: WireMessage): boolean {
+  return notifiesUser(state, text, state.attention.isSupported ? null : reply_to);
 }
 
 /** Returns whether an edit may begin or end a mention of the user. `former` is absent if the message is not loaded. */
@@ -91,19 +91,21 @@ export function mayChangeMention(
   text: string,
 ): boolean {
   if (isConversation(room)) return false;
-  if (former === undefined) return room.mentions > 0 || callsUser(state, text);
+  if (former === undefined) return room.mentions > 0 || notifiesUser(state, text);
   // In a message from before the user's membership, a name counts only with its `@`.
   const names = ownNames(state).flatMap((name) => [name, `@${name}`]);
   const words = [...names, ...state.lists.keywords, ...ownGroups(state), ...GROUP_MENTIONS];
   return (
-    callsUser(state, former) !== callsUser(state, text) ||
+    notifiesUser(state, former) !== notifiesUser(state, text) ||
     words.some((word) => mentionsName(former, word) !== mentionsName(text, word))
   );
 }
 
 export function isMention(state: State, room: Room, message: WireMessage): boolean {
-  if (countsRepliesApart(state, room)) return callsUser(state, message.text);
-  return isConversation(room) || callsUserLive(state, message) || state.calls.replies.includes(message.id);
+  if (countsRepliesApart(state, room)) return notifiesUser(state, message.text);
+  return (
+    isConversation(room) || notifiesUserLive(state, message) || state.attention.replies.includes(message.id)
+  );
 }
 
 /** Matches a uid or a name that the node can read. It refuses a whole request for one that it cannot. */

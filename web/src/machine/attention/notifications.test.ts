@@ -17,7 +17,7 @@ import { initialAlerts } from "../model/alertState";
 
 const notifyEffects = (effects: Effect[]) => effects.filter((effect) => effect.type === "notify");
 
-/** Returns a client in the lobby that may show notifications and whose page is hidden. */
+/** Returns a client in the lobby that may show notifications and whose tab is hidden. */
 function hiddenClient(): TestClient {
   const client = TestClient.inLobby();
   client.run(onNotifyPermission, "on");
@@ -60,7 +60,7 @@ describe("notifications", () => {
     expect(notifyEffects(client.receive(directMessage(4)))).toEqual([]);
   });
 
-  test("a visible page without the focus notifies, and its messages count as read when the focus returns", () => {
+  test("a visible tab without the focus notifies, and its messages count as read when the focus returns", () => {
     const client = hiddenClient();
     client.run(openRoom, "@bob");
     client.receive({ type: "history", ...answerTo(client), room: "@bob", messages: [], more: false });
@@ -143,7 +143,7 @@ describe("notifications", () => {
   });
 });
 
-test("screen readers hear of the shown room, and of calls elsewhere", () => {
+test("screen readers hear of the shown room, and of mentions elsewhere", () => {
   const client = TestClient.member([], { rooms: ["lobby", "ops"] });
   const messages = [
     {},
@@ -162,7 +162,7 @@ test("screen readers hear of the shown room, and of calls elsewhere", () => {
       "bob in a direct message: m5",
     ]
   `);
-  expect([client.state.alerts.wasCalled, client.saved["rooms"]]).toEqual([true, '["lobby","ops","@bob"]']);
+  expect([client.state.alerts.wasNotified, client.saved["rooms"]]).toEqual([true, '["lobby","ops","@bob"]']);
 });
 
 test.each([

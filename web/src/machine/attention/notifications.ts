@@ -4,7 +4,7 @@ import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { withFileNames } from "../../text/linkLabels";
 import { toOneLine } from "../../text/oneLine";
 import { alertsAt, silences, levelOf } from "./alertRules";
-import { callsUser, callsUserLive } from "./mentions";
+import { notifiesUser, notifiesUserLive } from "./mentions";
 import { canBeUnread, isReadingNewest } from "./unread";
 import { advance } from "../model/versionVector";
 import {
@@ -54,12 +54,14 @@ export function alertFor(context: UpdateContext, room: Room, message: WireMessag
   const { state } = context;
   const level = levelOf(state, room.name);
   if (level === "none" || !canBeUnread(state, message)) return;
-  const isCall = isLive ? callsUserLive(state, message) : callsUser(state, message.text, message.reply_to);
-  const alerts = alertsAt(level, isCall);
+  const isMention = isLive
+    ? notifiesUserLive(state, message)
+    : notifiesUser(state, message.text, message.reply_to);
+  const alerts = alertsAt(level, isMention);
   // The sound is also for the other messages of rooms, unless the user has muted them.
   const sounds = state.sound && (alerts || !(isConversation(room) || state.lists.muted.includes(room.name)));
   if (!(alerts || sounds) || silences(state, message)) return;
-  if (alerts) noteAlert(context, room, message, isCall);
+  if (alerts) noteAlert(context, room, message, isMention);
   if (!isActiveTab(state)) return;
   const isInView =
     isWatched(state) && room.name === state.current && !(alerts && isInClosedThread(state, room, message));
@@ -70,7 +72,7 @@ export function alertFor(context: UpdateContext, room: Room, message: WireMessag
 /** Alerts for a reply that the node says notifies the user, unless `alertFor` does that for its text or its room. */
 export function alertForReply(context: UpdateContext, room: Room, message: WireMessage): void {
   const { state } = context;
-  if (levelOf(state, room.name) !== "mentions" || callsUserLive(state, message)) return;
+  if (levelOf(state, room.name) !== "mentions" || notifiesUserLive(state, message)) return;
   if (!canBeUnread(state, message) || silences(state, message)) return;
   noteAlert(context, room, message, true);
   if (
@@ -88,10 +90,10 @@ function isInClosedThread(state: State, room: Room, { id, reply_to }: WireMessag
 }
 
 /** The room's badge is an alert too, so the web app notes the message even if it makes no sound and no notification. */
-function noteAlert(context: UpdateContext, room: Room, message: WireMessage, isCall: boolean): void {
+function noteAlert(context: UpdateContext, room: Room, message: WireMessage, isMention: boolean): void {
   const { alerts } = context.state;
   announce(context.state, room, message);
-  if (isCall || isConversation(room)) alerts.wasCalled = true;
+  if (isMention || isConversation(room)) alerts.wasNotified = true;
   if (alerts.targets.length === 0 || isReadingNewest(context, room)) return;
   const earlier = alerts.shown.find((alert) => alert.room === room.name && !alert.isSeen);
   if (earlier) advance(earlier.since, message.origin, message.seq);

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { emptyLists } from "../model/state";
-import { callsSomebody } from "../people/calledNames";
+import { mentionsSomebody } from "../people/mentionedNames";
 import { toggleMute } from "../rooms/muting";
 import { TestClient } from "../testClient";
-import { callsUser } from "./mentions";
+import { notifiesUser } from "./mentions";
 import { MY_UID, only } from "../testFrames";
 import { toggleInList } from "./preferences";
 
@@ -33,7 +33,7 @@ test("a change that the node cannot take yet holds in the browser, and is sent a
   expect(client.node.preferences.muted).toEqual(["lobby"]);
 });
 
-test("at an older node, muting stays in the browser, and the page does not ask again", () => {
+test("at an older node, muting stays in the browser, and the web app does not ask again", () => {
   const client = TestClient.atOlderNode();
   client.run(toggleMute, client.lobby);
   client.advance(5000);
@@ -51,7 +51,7 @@ test.each([
   ["@oncall the shop is down", true],
   ["the oncall rota", false],
   ["@design have a look", false],
-])("without bare names, %j calls the user: %s", (text, expected) => {
+])("without bare names, %j mentions the user: %s", (text, expected) => {
   const client = new TestClient();
   client.node.preferences.bare_names = false;
   client.startAsMember();
@@ -60,10 +60,10 @@ test.each([
     { name: "design", members: [{ name: "bob", uid: "bob" }] },
   ];
   client.receive({ type: "groups", groups });
-  expect(callsUser(client.state, text)).toBe(expected);
+  expect(notifiesUser(client.state, text)).toBe(expected);
 });
 
-test("a word with @ calls somebody only if they exist and can read the room", () => {
+test("a word with @ mentions somebody only if they exist and can read the room", () => {
   const client = new TestClient();
   client.startAsMember();
   const { state, lobby } = client;
@@ -72,12 +72,12 @@ test("a word with @ calls somebody only if they exist and can read the room", ()
     groups: [{ name: "oncall", members: [{ name: "bob", uid: "bob" }] }],
   });
   const leads = { ...lobby, name: "&leads", members: [{ name: "lena", uid: "lena" }] };
-  const called = (room: typeof lobby) =>
+  const mentioning = (room: typeof lobby) =>
     ["@Bob", "@lena", "@oncall", "@here", "@bobb", "@deploy"].filter((word) =>
-      callsSomebody(state, room, word),
+      mentionsSomebody(state, room, word),
     );
-  expect(called(lobby)).toEqual(["@Bob", "@lena", "@oncall", "@here"]);
-  expect(called(leads)).toEqual(["@lena", "@here"]);
+  expect(mentioning(lobby)).toEqual(["@Bob", "@lena", "@oncall", "@here"]);
+  expect(mentioning(leads)).toEqual(["@lena", "@here"]);
 });
 
 test.each([

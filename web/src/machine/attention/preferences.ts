@@ -30,15 +30,15 @@ function withChanges(list: RoomList, rooms: string[], changes: string[]): string
 }
 
 export function requestPreferences(context: UpdateContext): void {
-  context.state.calls.changeDueAt = null;
+  context.state.attention.changeDueAt = null;
   context.ask({ type: "preferences" }, (answer, { state }) => {
-    if (answer?.type !== "error" || answer.code !== "unknown_type") state.calls.changeDueAt = 0;
+    if (answer?.type !== "error" || answer.code !== "unknown_type") state.attention.changeDueAt = 0;
   });
 }
 
 export function onPreferences(context: UpdateContext, frame: Frame<"preferences">): void {
   const { state } = context;
-  const { lists, calls } = state;
+  const { lists, attention } = state;
   const uid = state.me?.uid ?? "";
   // Earlier versions kept the muted rooms only in the browser. Each browser adds its own once.
   if (!lists.moved.includes(uid)) {
@@ -51,29 +51,29 @@ export function onPreferences(context: UpdateContext, frame: Frame<"preferences"
   for (const list of ["muted", "favourites"] as const)
     saveList(context, list, withChanges(list, frame[list], lists.changes));
   // The answer at the start of a session changes nothing that the node has counted.
-  if (frame.re === undefined && calls.bareNames !== frame.bare_names) recount(state, ALL_ROOMS);
-  calls.hasPreferences = true;
-  calls.bareNames = frame.bare_names;
-  calls.urgentWhenQuiet = frame.urgent_when_quiet;
-  calls.alarmsWhenQuiet = frame.alarms_when_quiet === true;
+  if (frame.re === undefined && attention.bareNames !== frame.bare_names) recount(state, ALL_ROOMS);
+  attention.hasPreferences = true;
+  attention.bareNames = frame.bare_names;
+  attention.urgentWhenQuiet = frame.urgent_when_quiet;
+  attention.alarmsWhenQuiet = frame.alarms_when_quiet === true;
 }
 
 /** Sends the oldest change that no node has stored. */
 export function sendDueChange(context: UpdateContext): void {
-  const { calls, lists, connection } = context.state;
+  const { attention, lists, connection } = context.state;
   const [change] = lists.changes;
-  if (change === undefined || connection.phase !== "up" || context.now < (calls.changeDueAt ?? Infinity))
+  if (change === undefined || connection.phase !== "up" || context.now < (attention.changeDueAt ?? Infinity))
     return;
   const [list, on, room = ""] = change.split(" ");
-  calls.changeDueAt = null;
+  attention.changeDueAt = null;
   context.ask(
     { type: "preferences", room, [list === "muted" ? "muted" : "favourite"]: on === "on" },
     (answer, context) => {
-      const { calls, lists } = context.state;
+      const { attention, lists } = context.state;
       const code = answer?.type === "error" ? answer.code : "";
       if (code === "unknown_type") return;
       const mayPass = answer === null || ["rate_limited", "unavailable", "internal"].includes(code);
-      calls.changeDueAt = mayPass ? context.now + RETRY_MS : 0;
+      attention.changeDueAt = mayPass ? context.now + RETRY_MS : 0;
       if (!mayPass)
         saveList(
           context,

@@ -11,7 +11,7 @@ import { goToNewest } from "../messages/history";
 import type { Room } from "../model/room";
 import { setPanel } from "../panels/ui";
 
-/** Returns a page in the lobby, at the first of its 20 messages, which are all unread. */
+/** Returns a tab in the lobby, at the first of its 20 messages, which are all unread. */
 function inBacklog(): TestClient {
   const client = new TestClient();
   client.node.messages = wireMessages(1, 20);
@@ -81,7 +81,7 @@ test("a room that is marked as unread stays so after a reload, until the user le
   expect(client.state.lists.held).toEqual([]);
 });
 
-test("a page that folds replies says so, and sends `read` only to an older node", () => {
+test("a tab that folds replies says so, and sends `read` only to an older node", () => {
   const client = new TestClient();
   client.startAsMember();
   client.post(1, { reply_to: "bob.0" });
@@ -134,7 +134,7 @@ test("leaving a room sends how far it was read, and ends all that belongs to the
 test.each([
   ["rate_limited", ["read_up_to bob.5"]],
   ["no_such_message", []],
-] as const)("after %s, the page repeats %j", (code, repeated) => {
+] as const)("after %s, the web app repeats %j", (code, repeated) => {
   const client = inBacklog();
   client.node.refuse("read_up_to", code);
   client.run(onMessagesSeen, "bob.1", "bob.5");
@@ -180,7 +180,7 @@ test("a busy room sends one read marker a second", () => {
   ]);
 });
 
-test("at an older node, the page counts the loaded messages after the read marker", () => {
+test("at an older node, the web app counts the loaded messages after the read marker", () => {
   const client = TestClient.atOlderNode(
     [1, 2, 3].map((n) => wireMessage(n, { room: "ops", text: n < 3 ? "@mia" : "hi" })),
   );
@@ -272,7 +272,7 @@ test("a mention that the user sees arrive updates the open list of mentions, and
   client.run(setPanel, "mentions");
   client.post(3, { ts });
   client.post(4, { ts, text: "@mia", reply_to: "bob.1" });
-  expect([client.state.callCount, lines()]).toMatchObject([1, [{ mention: "bob.4", unread: 0 }]]);
+  expect([client.state.notificationCount, lines()]).toMatchObject([1, [{ mention: "bob.4", unread: 0 }]]);
   client.run(openRoom, "ops");
   expect(lines()).toEqual([]);
 });

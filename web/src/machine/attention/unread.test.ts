@@ -22,7 +22,7 @@ function sentMarkers(client: TestClient): (number | undefined)[] {
 describe("a read marker that waits to be sent", () => {
   test.each<[string, (client: TestClient) => void]>([
     ["opened another room", (client) => client.run(openRoom, "ops")],
-    ["hidden the page", (client) => client.dispatch({ type: "visible", on: false })],
+    ["hidden the tab", (client) => client.dispatch({ type: "visible", on: false })],
     ["scrolled up", (client) => client.run(onScrolled, "lobby", false)],
   ])("does not cover a message that arrives after the user has %s", (_, lookAway) => {
     const client = clientWithWaitingMarker();
@@ -32,7 +32,7 @@ describe("a read marker that waits to be sent", () => {
     expect(client.lobby.unread).toBe(1);
   });
 
-  test("does not cover a message that the hidden page fetches after a reconnect", () => {
+  test("does not cover a message that the hidden tab fetches after a reconnect", () => {
     const client = clientWithWaitingMarker();
     client.dispatch({ type: "visible", on: false });
     client.loseConnection();

@@ -23,7 +23,7 @@ import {
 } from "../model/state";
 import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
 import { coversAll, coversMessage, merge } from "../model/versionVector";
-import { recountThreads } from "../model/calls";
+import { recountThreads } from "../model/attention";
 import { isSentMessage } from "../model/timeline";
 
 /** So many of the newest messages are on nearly every screen. */
@@ -63,7 +63,7 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
     if (message.reply_to) room.liveRepliesFrom ??= ts;
     recordSeen(context, room);
     if (context.state.panel === "mentions" && isMention(context.state, room, message))
-      context.state.callCount++;
+      context.state.notificationCount++;
     if (wasMissed(context.state, ts)) {
       const line = findMessage(room, room.firstUnread ?? "");
       if (!line || !wasMissed(context.state, line.ts)) room.firstUnread = id;
@@ -81,7 +81,7 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
   if (room.arrivals.length < UNREAD_MAX) room.arrivals.push(arrival);
   room.unread = Math.min(UNREAD_MAX, room.unread + 1);
   if (arrival.isMention) room.mentions = Math.min(UNREAD_MAX, room.mentions + 1);
-  if (context.state.calls.replies.includes(id)) countFollowedReply(context.state, room, id);
+  if (context.state.attention.replies.includes(id)) countFollowedReply(context.state, room, id);
 }
 
 /** Corrects the counts, if the web app has added a message to them before it knew that the user follows its thread. */
@@ -109,7 +109,7 @@ export function setCounts(state: State, room: Room, entry: RoomUnread, since: Ve
   room.arrivals = arrivals;
   room.unread = Math.min(UNREAD_MAX, entry.count + arrivals.length);
   room.mentions = Math.min(UNREAD_MAX, entry.mentions + arrivals.filter((one) => one.isMention).length);
-  state.calls.countsAllReplies = entry.in_threads === undefined;
+  state.attention.countsAllReplies = entry.in_threads === undefined;
   room.mentionsInThreads = (entry.in_threads ?? 0) + arrivals.filter((one) => one.isInThread).length;
   const first = entry.first?.id ?? arrivals[0]?.id ?? null;
   room.oldestUnread = first;
@@ -203,7 +203,7 @@ export function sendReadMarker(context: UpdateContext, room: Room): void {
 }
 
 function sendSeenEvents(context: UpdateContext, room: Room): void {
-  const { calls } = context.state;
+  const { attention } = context.state;
   room.isReadPending = false;
   // Messages that arrived after the user looked away must stay unread. If nothing is unread, the marker also covers
   // later edits and reactions, because other clients count a room as read only if the marker covers everything.
@@ -218,7 +218,7 @@ function sendSeenEvents(context: UpdateContext, room: Room): void {
   if (hasSeenAll) room.mayHaveUnreadReplies = false;
   if (passesReplies && room.seenId !== null) return sendReadUpTo(context, room, room.seenId);
   context.request({ type: "read", room: room.name, since: read }, { kind: "other" });
-  recountThreads(calls, room.name);
+  recountThreads(attention, room.name);
 }
 
 function sendReadUpTo(context: UpdateContext, room: Room, id: string): void {
@@ -232,7 +232,7 @@ function sendReadUpTo(context: UpdateContext, room: Room, id: string): void {
     if (answer?.code === "unknown_type") assumeOlderNode(state);
     else if (answer && !TRANSIENT_ERRORS.has(answer.code)) return;
     room.readMarker = {};
-    if (room.readUpTo?.id === id && state.calls.isSupported) room.readUpTo.isPending = true;
+    if (room.readUpTo?.id === id && state.attention.isSupported) room.readUpTo.isPending = true;
     else room.isReadPending ||= room.unread === 0 || (room.seenId === id && !room.isHeldUnread);
   });
 }
@@ -241,7 +241,7 @@ function sendReadUpTo(context: UpdateContext, room: Room, id: string): void {
 export function onRead(context: UpdateContext, frame: Frame<"read">): void {
   const room = findRoom(context.state, frame.room);
   if (!room) return;
-  recountThreads(context.state.calls, room.name);
+  recountThreads(context.state.attention, room.name);
   if (!coversAll(room.readMarker, frame.since)) context.state.alerts.usedElsewhereAt = context.now;
   merge(room.readMarker, frame.since);
   const { source, isAsking } = context.state.counts;

@@ -75,12 +75,12 @@ test.each([true, false])("during a pause it alerts only if the user allows that:
   expect(alertsOf(client, {})).toBe(Number(allows));
 });
 
-test("the page forgets the urgent messages of a room that the user has lost", () => {
+test("the web app forgets the urgent messages of a room that the user has lost", () => {
   const client = new TestClient();
   client.node.urgent = [{ ...URGENT, room: "&leads" }];
   client.startAsMember();
   client.receive({ type: "expelled", room: "&leads" });
-  expect(client.state.calls.urgent).toEqual([]);
+  expect(client.state.attention.urgent).toEqual([]);
 });
 
 test.each([
@@ -110,7 +110,7 @@ test.each<[string, (client: TestClient) => unknown, number]>([
     (client) => client.run(acknowledgeUrgent, { ...URGENT, id: "bob.2" }, "n1"),
     1,
   ],
-  ["no pause is running", (client) => (client.state.calls.urgentWhenQuiet = false), 1],
+  ["no pause is running", (client) => (client.state.attention.urgentWhenQuiet = false), 1],
 ])("whether it sounds if %s", (_, arrange, count) => {
   const client = TestClient.member();
   arrange(client);

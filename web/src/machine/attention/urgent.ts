@@ -19,7 +19,7 @@ export function awaitsUser(state: State, message: UrgentMessage): boolean {
 
 /** Returns the urgent messages that wait for the user. The first is on the screen, and those that still page come first. */
 export function waitingUrgent(state: State): UrgentMessage[] {
-  return state.calls.urgent
+  return state.attention.urgent
     .filter((message) => awaitsUser(state, message))
     .sort((a, b) => Number(b.state === "open") - Number(a.state === "open") || a.since - b.since);
 }
@@ -39,10 +39,12 @@ export function authorOf({ id }: UrgentMessage): string {
 }
 
 export function requestUrgentMessages(context: UpdateContext): void {
-  context.ask({ type: "urgent_messages" }, (answer, { state: { calls } }) => {
+  context.ask({ type: "urgent_messages" }, (answer, { state: { attention } }) => {
     // A message may have been deleted, or the user taken out of its room, while the web app had no connection.
     if (answer?.type === "urgent_messages")
-      calls.urgent = calls.urgent.filter(({ id }) => answer.messages.some((listed) => listed.id === id));
+      attention.urgent = attention.urgent.filter(({ id }) =>
+        answer.messages.some((listed) => listed.id === id),
+      );
   });
 }
 
@@ -50,14 +52,14 @@ export function onUrgentMessages(context: UpdateContext, { messages }: Frame<"ur
   const { state } = context;
   let due: UrgentMessage | undefined;
   for (const message of messages) {
-    const known = state.calls.urgent.find(({ id }) => id === message.id);
+    const known = state.attention.urgent.find(({ id }) => id === message.id);
     // The rounds of the shown page stand for those of all others.
     const isNews =
       known?.state !== "open" ||
       known.alert === "none" ||
       (message.round > known.round && waitingUrgent(state)[0] === known);
     if (isNews && awaitsUser(state, message) && message.alert !== "show") due = message;
-    const all = [...state.calls.urgent.filter((other) => other !== known), message];
+    const all = [...state.attention.urgent.filter((other) => other !== known), message];
     if (all.length > URGENT_KEPT)
       all.splice(
         Math.max(
@@ -66,7 +68,7 @@ export function onUrgentMessages(context: UpdateContext, { messages }: Frame<"ur
         ),
         1,
       );
-    state.calls.urgent = all;
+    state.attention.urgent = all;
   }
   if (due) alert(context, due);
 }
@@ -74,7 +76,7 @@ export function onUrgentMessages(context: UpdateContext, { messages }: Frame<"ur
 function alert(context: UpdateContext, message: UrgentMessage): void {
   const { state } = context;
   // A pause may be set on this device only.
-  const isPaused = !state.calls.urgentWhenQuiet && isSilenced(state, nodeTime(state));
+  const isPaused = !state.attention.urgentWhenQuiet && isSilenced(state, nodeTime(state));
   if (!isActiveTab(state) || isPaused) return;
   context.addEffect({ type: "play_sound", isUrgent: true });
   if (state.notify !== "on") return;

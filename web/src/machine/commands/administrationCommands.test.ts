@@ -62,7 +62,7 @@ test.each([
   expect(client.takeSent()).toEqual([]);
 });
 
-test("/ban means the person whom the page shows, even if another one has taken the name", () => {
+test("/ban means the person whom the web app shows, even if another one has taken the name", () => {
   const client = withRank("owner", TestClient.inLobby([wireMessage(1, { uid: "oldbob" })]));
   submitAndList(client, "/ban bob");
   expect(client.state.overlay).toMatchObject({ change: { user: "=oldbob" } });

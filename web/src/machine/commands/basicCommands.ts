@@ -25,7 +25,7 @@ export function join(context: UpdateContext, _room: Room, argument: string): Com
   if (
     isOwnName(context, argument.replace(/^@/, "")) &&
     isDirect(argument) &&
-    !context.state.calls.isSupported
+    !context.state.attention.isSupported
   )
     return warningNote("That is you.");
   goToRoom(context, argument);

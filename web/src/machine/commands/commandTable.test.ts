@@ -9,7 +9,7 @@ import { TestClient } from "../testClient";
 interface Case {
   names: string[];
   arguments: string;
-  page_arguments?: string;
+  web_arguments?: string;
   in: string[];
   lacking?: Record<string, string>;
 }
@@ -17,22 +17,22 @@ interface Case {
 const file = new URL("../../../../tests/cases/commands.json", import.meta.url);
 const cases = JSON.parse(readFileSync(file, "utf8")) as { commands: Case[] };
 
-test("the page has the commands that the cases say, with their names and arguments", () => {
+test("the web app has the commands that the cases say, with their names and arguments", () => {
   const byName = (a: { names: string[] }, b: { names: string[] }) =>
     a.names.join().localeCompare(b.names.join());
-  const expected = cases.commands.filter((command) => command.in.includes("page")).sort(byName);
+  const expected = cases.commands.filter((command) => command.in.includes("web")).sort(byName);
   const actual = [...COMMANDS, ...UNLISTED_COMMANDS].sort(byName);
   expect(actual.map(({ names }) => names)).toEqual(expected.map(({ names }) => names));
   expect(COMMAND_HELP.map(([name]) => name)).toEqual(COMMANDS.map(({ names }) => names[0]));
   for (const [name, args] of COMMAND_HELP) {
     const found = expected.find(({ names }) => names[0] === name);
-    expect(args, name).toBe(found?.page_arguments ?? found?.arguments);
+    expect(args, name).toBe(found?.web_arguments ?? found?.arguments);
   }
 });
 
-test("a command that the page or the terminal lacks has a reason", () => {
+test("a command that the web app or the terminal lacks has a reason", () => {
   for (const command of cases.commands) {
-    const lacking = ["page", "terminal"].filter((client) => !command.in.includes(client));
+    const lacking = ["terminal", "web"].filter((client) => !command.in.includes(client));
     expect(Object.keys(command.lacking ?? {}).sort(), command.names[0]).toEqual(lacking);
   }
 });

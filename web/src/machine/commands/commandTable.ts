@@ -40,7 +40,7 @@ import {
   topic,
   whoami,
 } from "./basicCommands";
-import { acknowledge, group, onCall, resolve, urgent } from "./callCommands";
+import { acknowledge, group, onCall, resolve, urgent } from "./urgentCommands";
 import type { RunCommand } from "./commandParts";
 import { lost } from "./lostCommand";
 import {

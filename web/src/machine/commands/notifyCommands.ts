@@ -5,7 +5,7 @@ import { changeNotifySetting } from "../attention/notifySettings";
 import { findRoom, type ComposerNote, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import * as changes from "../panels/notifyChanges";
-import { keywordsProblem, setAlarmsWhenQuiet, setCallPreference } from "../panels/settings";
+import { keywordsProblem, setAlarmsWhenQuiet, setNotifyPreference } from "../panels/settings";
 import { setOverlay } from "../panels/ui";
 import { infoNote, warningNote, wordsOf } from "./commandParts";
 
@@ -22,7 +22,7 @@ export function notify(context: UpdateContext, room: Room, argument: string): Co
   }
   if (setting === "words") return setKeywords(context, wordsOf(words.join(" ")));
   if (setting === "alarms") return setAlarms(context, words.join(" "));
-  if (setting === "names" || setting === "urgent") return setCalling(context, setting, words.join(" "));
+  if (setting === "names" || setting === "urgent") return setNotifySwitch(context, setting, words.join(" "));
   if ((setting === "all" || setting === "mentions" || setting === "none") && words.length === 0)
     return noteOf(room, "", (report) => changes.setLevel(context, room.name, setting, report));
   return changeTargets(context, room, setting, words);
@@ -71,8 +71,12 @@ function changeTargets(
   }
 }
 
-function setCalling(context: UpdateContext, setting: "names" | "urgent", word: string): ComposerNote | null {
-  const { bareNames, urgentWhenQuiet } = context.state.calls;
+function setNotifySwitch(
+  context: UpdateContext,
+  setting: "names" | "urgent",
+  word: string,
+): ComposerNote | null {
+  const { bareNames, urgentWhenQuiet } = context.state.attention;
   const isNames = setting === "names";
   const on = word === "" ? (isNames ? bareNames : urgentWhenQuiet) : word === "on";
   const text = isNames
@@ -80,7 +84,7 @@ function setCalling(context: UpdateContext, setting: "names" | "urgent", word: s
     : `Urgent messages ${on ? "notify" : "do not notify"} you in quiet hours and pauses.`;
   if (word === "") return infoNote(text);
   if (word !== "on" && word !== "off") return warningNote(`/notify ${setting} on, or off`);
-  setCallPreference(context, isNames ? "bare_names" : "urgent_when_quiet", on, text);
+  setNotifyPreference(context, isNames ? "bare_names" : "urgent_when_quiet", on, text);
   return null;
 }
 

@@ -35,7 +35,7 @@ test("a room has the limit with which it was joined, until a notice changes it",
   ]);
 });
 
-test("a limit that ended while the page was offline disappears", () => {
+test("a limit that ended while the web app was offline disappears", () => {
   const client = TestClient.inLobby([], { retention: 30 });
   client.loseConnection();
   const join = client.connect("join").find((frame) => frame.type === "join");

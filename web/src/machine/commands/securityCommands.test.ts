@@ -47,7 +47,7 @@ test("an owner who requires a second factor is asked first", () => {
   expect(client.takeSent()).toEqual([]);
 });
 
-test("the pages of the ways in arrive as one list", () => {
+test("the pages of the credentials arrive as one list", () => {
   const client = member();
   const ways = Array.from({ length: 300 }, (_, n) => ({
     id: `app:${n}`,

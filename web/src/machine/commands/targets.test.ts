@@ -158,7 +158,7 @@ test.each(names.cases)("full names in $typed", ({ typed, partial = false, sent, 
     ([name, full_name]) => ({ uid: name, name, full_name, presence: "online" }) as const,
   );
   state.directory = state.directory.updated(people);
-  state.calls.groups = names.groups.map((name) => ({ name, members: [] }));
+  state.attention.groups = names.groups.map((name) => ({ name, members: [] }));
   state.onDemand.lacksPeople = partial;
   enter(client, typed);
   expect(only("send", client.takeSent())[0]?.text).toBe(sent);
@@ -186,7 +186,7 @@ test("after an edit that names somebody else, /urgent pages them and resolves th
   };
   client.receive({ type: "urgent_messages", messages: [first] });
   enter(client, "/edit @lena the shop is down");
-  expect(client.state.calls.corrected?.added).toEqual(["@lena"]);
+  expect(client.state.attention.corrected?.added).toEqual(["@lena"]);
   client.node.override("urgent", () => ({ type: "urgent_messages", messages: [] }));
   enter(client, "/urgent");
   expect(client.outbox().at(-1)?.body).toMatchObject({ text: "@lena the shop is down", isUrgent: true });

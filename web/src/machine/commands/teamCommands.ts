@@ -45,7 +45,7 @@ export function message(
   // `/msg ivo, lena is late` may be meant for ivo alone.
   if (/,\s/.test(list) && (text !== "" || names.some((name) => !state.directory.byName(name))))
     return warningNote("Write the names without spaces between them: /msg NAME,NAME [TEXT]");
-  const [name = state.calls.isSupported ? state.me?.name : undefined] = names;
+  const [name = state.attention.isSupported ? state.me?.name : undefined] = names;
   if (name === undefined) return warningNote("That is you.");
   const existing = state.rooms.find((one) => one.name.toLowerCase() === `@${name}`.toLowerCase())?.name;
   const known = state.directory.byName(name)?.name;

@@ -55,8 +55,8 @@ describe("catching up with missed events", () => {
     client.receive(roomFrame(join?.re, wireMessages(4, 5), { more: true, since: { [ORIGIN]: 5 } }));
     const [first] = client.takeSent();
     expect(first).toMatchObject({ type: "history", since: { [ORIGIN]: 5 } });
-    // A new message arrives while the page still lacks earlier ones. The page shows it, but must not advance `since`.
-    // The page requests only the events after `since`, so it would never get the earlier messages.
+    // A new message arrives while the web app still lacks earlier ones. The web app shows it, but must not advance `since`.
+    // The web app requests only the events after `since`, so it would never get the earlier messages.
     client.receive(newMessageFrame(9));
     expect(client.lobby.since).toEqual({ [ORIGIN]: 5 });
     expect(client.texts()).toEqual(["m1", "m2", "m3", "m4", "m5", "m9"]);
@@ -188,7 +188,7 @@ describe("catching up with missed events", () => {
   });
 });
 
-describe("after the machine has slept with the page open", () => {
+describe("after the machine has slept with the tab open", () => {
   /**
    * Returns a client whose computer has just woken from five minutes of sleep, and the time at which the sleep began.
    * The user was looking at the lobby.

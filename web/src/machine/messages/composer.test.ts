@@ -121,7 +121,7 @@ test("a misspelt mention is noted, and can be corrected", () => {
   const client = start();
   const words = [{ word: "lean", likely: "lena", text: "" }];
   for (const id of [MINE, "other", MINE]) client.receive({ type: "uncalled", room: "lobby", id, words });
-  expect(client.state.calls.uncalled).toEqual([
+  expect(client.state.attention.uncalled).toEqual([
     { id: "other", words },
     { id: MINE, words },
   ]);

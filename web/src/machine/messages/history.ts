@@ -235,7 +235,7 @@ export function applyMissed(
     // The user may have read the message on another device meanwhile.
     if (coversMessage(room.readMarker, message)) continue;
     countUnread(context, room, message);
-    if (!context.state.calls.mentioned.includes(message.id)) alertFor(context, room, message, false);
+    if (!context.state.attention.mentioned.includes(message.id)) alertFor(context, room, message, false);
   }
   for (const update of updates ?? []) changeMessage(context, room, update.id, changeOf(update));
   const before = JSON.stringify(room.since);

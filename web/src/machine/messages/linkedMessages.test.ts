@@ -62,7 +62,7 @@ test.each([
   expect([show("bob.2"), show("bob.2")]).toEqual([1, count]);
 });
 
-test("the page keeps 200 previews", () => {
+test("the web app keeps 200 previews", () => {
   const { client, show, text } = withPreview();
   for (let n = 2; n <= 201; n++) show(`bob.${n}`);
   expect([Object.keys(client.state.linked).length, text()]).toEqual([200, undefined]);

@@ -38,7 +38,7 @@ describe("the timeline", () => {
     expect(client.texts()).toEqual(["upper", "lower"]);
   });
 
-  test("a page that has seen 512 logs asks for a shorter version vector", () => {
+  test("a tab that has seen 512 logs asks for a shorter version vector", () => {
     const client = TestClient.inLobby([wireMessage(1)]);
     const askedAfter = (log: number) => {
       client.receive(newMessageFrame(log, { origin: `n${log}-a` }));

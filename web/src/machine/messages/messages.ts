@@ -36,7 +36,7 @@ import { isLoadingHistory, type UpdateContext } from "../model/updateContext";
 import { advance } from "../model/versionVector";
 import { fromWire, changeOf } from "../model/wireMessages";
 import { saveJoined } from "../model/savedRooms";
-import { CALLS_KEPT, recountThreads } from "../model/calls";
+import { RECENT_NOTIFICATIONS_MAX, recountThreads } from "../model/attention";
 
 export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">): void {
   const ignored = isIgnored(context.state, frame.from, frame.uid);
@@ -59,7 +59,7 @@ export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">
     if (room.phase === "loading") deferWhileLoading(context, room, { type: "message", message });
     if (isOwn || ignored) return;
     countUnread(context, room, frame);
-    if (!context.state.calls.mentioned.includes(frame.id)) alertFor(context, room, frame, true);
+    if (!context.state.attention.mentioned.includes(frame.id)) alertFor(context, room, frame, true);
     return;
   }
   const result = addLiveMessage(context, room, message);
@@ -71,12 +71,14 @@ export function onNewMessage(context: UpdateContext, frame: Frame<"new_message">
   if (isOwn || ignored || result === "known" || result === "moved") return;
   countUnread(context, room, frame);
   if (room.name === context.state.current) announce(context.state, room, frame);
-  if (!context.state.calls.mentioned.includes(frame.id)) alertFor(context, room, frame, true);
+  if (!context.state.attention.mentioned.includes(frame.id)) alertFor(context, room, frame, true);
 }
 
 /** Notes the words of the user's message that have notified nobody. The message shows them below its text. */
-export function onUncalled({ state: { calls } }: UpdateContext, { id, words }: Frame<"uncalled">): void {
-  calls.uncalled = [...calls.uncalled.filter((other) => other.id !== id), { id, words }].slice(-CALLS_KEPT);
+export function onUncalled({ state: { attention } }: UpdateContext, { id, words }: Frame<"uncalled">): void {
+  attention.uncalled = [...attention.uncalled.filter((other) => other.id !== id), { id, words }].slice(
+    -RECENT_NOTIFICATIONS_MAX,
+  );
 }
 
 /** Lists a room in which somebody has notified the user, and whose messages this tab does not get. */
@@ -91,8 +93,8 @@ export function onMentioned(context: UpdateContext, { type, message }: Frame<"me
   const staysUnlisted = !known && !isPrivate(message.room) && isLeftToThread(state, unlisted, message);
   const room = staysUnlisted ? unlisted : findOrAddRoom(state, message.room);
   // An edit that names the user makes them follow its thread.
-  if (message.edited !== undefined) state.calls.threadsAre = "stale";
-  state.calls.mentioned = [...state.calls.mentioned, message.id].slice(-CALLS_KEPT);
+  if (message.edited !== undefined) state.attention.threadsAre = "stale";
+  state.attention.mentioned = [...state.attention.mentioned, message.id].slice(-RECENT_NOTIFICATIONS_MAX);
   countUnread(context, room, message);
   recount(state, room.name);
   alertFor(context, room, message, true);
@@ -175,10 +177,10 @@ export function onMessageUpdate(context: UpdateContext, frame: Frame<"message_up
   const { state } = context;
   const changesMention = (text: string) =>
     mayChangeMention(state, room, findMessage(room, frame.id)?.text, text);
-  const mayCall = change.text !== undefined && changesMention(change.text);
-  if (room.unread > 0 ? change.deleted || mayCall : mayCall && room.mayHaveUnreadReplies)
+  const mayMention = change.text !== undefined && changesMention(change.text);
+  if (room.unread > 0 ? change.deleted || mayMention : mayMention && room.mayHaveUnreadReplies)
     recount(state, room.name);
-  if (change.deleted || mayCall) recountThreads(state.calls, room.name);
+  if (change.deleted || mayMention) recountThreads(state.attention, room.name);
   changeMessage(context, room, frame.id, change);
   changeUnreplicated(context, frame.id, change);
   deferWhileLoading(context, room, { type: "change", id: frame.id, change });

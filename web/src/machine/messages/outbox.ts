@@ -158,7 +158,7 @@ export function confirmEntry(context: UpdateContext, nonce: string, id?: string)
   const next = `${nonce}u`;
   const body = entry && id ? followUp(entry, id) : null;
   if (entry && body && !findOutboxEntry(context.state, next)) addToOutbox(context, entry.room, next, body);
-  const { replacing } = context.state.calls;
+  const { replacing } = context.state.attention;
   if (entry && replacing && nonce === `${replacing.nonce}u`)
     context.request({ type: "urgent", id: replacing.id, on: false }, { kind: "other" });
   // Clears the composer's warning, which may still say that the user is muted. The server has just accepted an entry,
@@ -199,7 +199,7 @@ export function onEntryRefused(context: UpdateContext, nonce: string, error: Fra
     context.showToast(`The reply is only in its thread. ${reason}`, "warn");
   else if (body.kind === "remind") context.showToast(`Your note has no reminder. ${reason}`, "warn");
   else if (body.kind === "urgent") {
-    context.state.calls.notUrgent = body.id;
+    context.state.attention.notUrgent = body.id;
     const text = `The message was sent, but is not urgent. ${reason}`;
     if (room?.name === context.state.current && !context.state.isRoomCovered)
       room.note = { text, tone: "warn" };

@@ -64,7 +64,7 @@ describe("after a move to another node", () => {
     client.run(onScrolled, "lobby", false);
     moveToOtherNode(client);
     const [request] = historyRequests(client);
-    // A refresh only updates messages that are already loaded, so it skips m4. The page gets m4 when it requests missed
+    // A refresh only updates messages that are already loaded, so it skips m4. The web app gets m4 when it requests missed
     // events, and only then counts m4 as unread.
     client.receive(historyResponse(request, [...wireMessages(1, 3), wireMessage(4)]));
     expect(client.texts()).toEqual(["m1", "m2", "m3"]);

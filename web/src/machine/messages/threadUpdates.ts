@@ -64,7 +64,7 @@ export function changeMessage(context: UpdateContext, room: Room, id: string, ch
   if (change.deleted) markChanged(room, id);
   room.pinChanges++;
   if (context.state.panel === "threads" && (change.deleted || change.text !== undefined))
-    context.state.calls.threadChanges++;
+    context.state.attention.threadChanges++;
 }
 
 function markChanged(room: Room, id: string): void {

@@ -39,7 +39,7 @@ export interface Alerts {
   kinds: Frame<"notify">["kinds"];
   push?: Push | undefined;
   /** Whether a mention or a direct message has arrived since the web app was loaded. */
-  wasCalled?: boolean;
+  wasNotified?: boolean;
   /** When this tab was hidden, and when the user last showed up in another client, in milliseconds. */
   hiddenAt?: number | undefined;
   usedElsewhereAt?: number;

@@ -8,7 +8,7 @@ import { DEFAULT_LIMITS } from "../../protocol/limits";
 import type { Attachment } from "../../text/fileLinks";
 import type { Person, TeamInfo } from "../../protocol/generated";
 import { initialAlerts, type Alerts, type NotifySetting } from "./alertState";
-import { initialCalls, type Calls } from "./calls";
+import { initialAttention, type AttentionState } from "./attention";
 import type { CodeQuestion } from "./codeQuestion";
 import { initialConnection, type Connection, type PendingRequest } from "./connection";
 import { Directory } from "./directory";
@@ -282,7 +282,7 @@ export interface State {
   /** Whether the current room is only the default, because neither the address nor an earlier visit has named one. */
   isRoomUnchosen: boolean;
   counts: Counts;
-  calls: Calls;
+  attention: AttentionState;
   directory: Directory;
   /** When the web app last asked for the directory, in milliseconds. */
   directoryRequestedAt: number;
@@ -290,7 +290,7 @@ export interface State {
   /** The number of `session` frames so far. After each, the views load again what they have asked the node. */
   sessionCount: number;
   /** The number of mentions that the user saw arrive. They change no count, but the list of mentions. */
-  callCount: number;
+  notificationCount: number;
   /** How often the user has lost access to rooms. A view with texts of several rooms then drops what it has. */
   lossCount: number;
   /** The message of a link that the web app opens as soon as the user is signed in. */
@@ -332,7 +332,7 @@ export interface State {
   notify: NotifySetting;
   alerts: Alerts;
   /** The web app's address, to which notifications lead. */
-  pageUrl: string;
+  webUrl: string;
   lists: Lists;
   /** Whether this tab is visible, as opposed to being in the background. */
   visible: boolean;
@@ -409,7 +409,7 @@ export function initialState(): State {
     roomStates: initialRoomStates(),
     current: "",
     isRoomUnchosen: false,
-    calls: initialCalls(),
+    attention: initialAttention(),
     counts: {
       source: "unknown",
       stale: [],
@@ -423,7 +423,7 @@ export function initialState(): State {
     directoryRequestedAt: 0,
     onDemand: noneOnDemand(),
     sessionCount: 0,
-    callCount: 0,
+    notificationCount: 0,
     lossCount: 0,
     linkedMessage: null,
     panel: "none",
@@ -459,7 +459,7 @@ export function initialState(): State {
     sound: false,
     notify: "unavailable",
     alerts: initialAlerts(),
-    pageUrl: "",
+    webUrl: "",
     lists: emptyLists(),
     visible: true,
     isPhone: false,
@@ -506,12 +506,12 @@ export function hasNode({ connection }: State): boolean {
 
 /** Conversations show replies inline, and so do rooms at a node that knows no followed threads. */
 export function foldsRepliesIn(state: State, room: Room): boolean {
-  return state.foldsReplies && room.threadId === null && !isConversation(room) && state.calls.isSupported;
+  return state.foldsReplies && room.threadId === null && !isConversation(room) && state.attention.isSupported;
 }
 
 /** Records that the node lacks the requests of version 0.4.0. It reads only whole rooms, so a jump holds nothing unread. */
 export function assumeOlderNode(state: State): void {
-  state.calls.isSupported = false;
+  state.attention.isSupported = false;
   for (const room of state.rooms) room.hasJumped = false;
 }
 

@@ -35,7 +35,7 @@ test("the messages after the backup count as lost, and outlast a reload", () => 
   expect(lostTexts(reloaded)).toEqual(lostTexts(client));
 });
 
-test("a page that was closed finds them in its copy, even if their room is lost too", () => {
+test("a tab that was closed finds them in its copy, even if their room is lost too", () => {
   const client = TestClient.member([KEPT, FROZEN]);
   client.settle();
   client.run(onNoSuchRoom, "lobby");

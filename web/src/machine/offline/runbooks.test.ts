@@ -20,7 +20,7 @@ const pathOf = (n: number, size = 10, name = "a.md"): string =>
 const pinWith = (n: number, path = pathOf(n)): WireMessage =>
   wireMessage(n, { ...PINNED, text: `[a](/${path})` });
 
-/** Answers the page's downloads, and returns the paths of the files that it then has. */
+/** Answers the web app's downloads, and returns the paths of the files that it then has. */
 function download(client: TestClient): string[] {
   const { copy } = client.state.offline;
   for (client.settle(500); copy.fetching !== null; client.settle(500))

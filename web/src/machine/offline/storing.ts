@@ -78,7 +78,7 @@ export function tickStoring(context: UpdateContext): void {
   // With a connection, the node says when messages have expired.
   for (const notice of hasNode(state) ? [] : expired) {
     onExpired(context, notice);
-    state.calls.savedChanges++;
+    state.attention.savedChanges++;
   }
   tickPinnedFiles(context, isCurrent);
   if (offline.hasFailed && now - copy.storedAt < STORE_CONTACT_EVERY_MS) return;

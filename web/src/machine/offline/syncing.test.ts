@@ -47,7 +47,7 @@ test.each<[ServerFrame, number]>([
   [updateFrame(2, "bob.0", { text: "new" }), 0],
   [newMessageFrame(2), 0],
   [updateFrame(2, "bob.0", { ...PINNED, room: "gone" }), 0],
-])("the page asks only for what a live frame does not tell (%#)", (frame, count) => {
+])("the web app asks only for what a live frame does not tell (%#)", (frame, count) => {
   const client = TestClient.member([wireMessage(1)]);
   client.receive(frame);
   expect(syncs(client)).toMatchObject(Array(count).fill({ have: ["lobby"], since: { [ORIGIN]: 1 } }));

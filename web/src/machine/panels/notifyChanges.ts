@@ -62,7 +62,7 @@ export function quietText({ hours, zone }: { hours: string; zone: string }): str
 }
 
 export function addNtfy(context: UpdateContext, url: string, token: string, report: Report): void {
-  const fields = { url, page: context.state.pageUrl, ...(token === "" ? {} : { token }) };
+  const fields = { url, page: context.state.webUrl, ...(token === "" ? {} : { token }) };
   const text = (answer: Frame<"notify">) => `Added ${answeredTarget(answer)}.`;
   request(context, { type: "notify_target", kind: "ntfy", ...fields }, text, report);
 }
@@ -72,7 +72,7 @@ export function addMail(context: UpdateContext, to: string, report: Report): voi
     targets.find(({ id }) => id === target)?.unconfirmed
       ? `A code is on its way to ${to}.`
       : `${to} is confirmed already.`;
-  request(context, { type: "notify_target", kind: "mail", to, page: context.state.pageUrl }, text, report);
+  request(context, { type: "notify_target", kind: "mail", to, page: context.state.webUrl }, text, report);
 }
 
 export function confirmMail(context: UpdateContext, id: string, code: string, report: Report): void {

@@ -46,7 +46,7 @@ export function returnToPlace(
     Object.assign(room, {
       opensAtUnread: false,
       jumpOffset: top.offset,
-      hasJumped: state.calls.isSupported,
+      hasJumped: state.attention.isSupported,
     });
     jumpInRoom(context, room, top.id, true);
   } else if (name === state.current && room.unread === 0) goToNewest(context, room);

@@ -52,7 +52,7 @@ describe("somebody who is added to a private room", () => {
     expect(findRoom(client.state, LEADS)).toMatchObject({ joined: true, phase: "open", unread: 2 });
   });
 
-  test("a hidden page shows a notification", () => {
+  test("a hidden tab shows a notification", () => {
     const client = TestClient.inLobby();
     client.run(onNotifyPermission, "on");
     client.dispatch({ type: "visible", on: false });
@@ -155,7 +155,7 @@ describe("an open room that was made private, with the user in it", () => {
     return client;
   };
 
-  test("the page goes on under the new name, with the draft, the reader's position and the unsent message", () => {
+  test("the web app goes on under the new name, with the draft, the reader's position and the unsent message", () => {
     const client = opsClient();
     client.run(onScrolled, "ops", false);
     client.receive(newMessageFrame(4, { room: "ops", text: "@mia" }));
@@ -192,7 +192,7 @@ describe("an open room that was made private, with the user in it", () => {
     }
   });
 
-  test("the page learns of the new name even if it was away meanwhile", () => {
+  test("the web app learns of the new name even if it was away meanwhile", () => {
     const client = opsClient();
     client.loseConnection();
     const join = client.connect("join").find((frame) => frame.type === "join" && frame.room === "ops");
@@ -236,7 +236,7 @@ describe("the members of a private room", () => {
     expect(typists()).toEqual([]);
   });
 
-  test("the page knows whether the user is the only manager, and others stay", () => {
+  test("the web app knows whether the user is the only manager, and others stay", () => {
     const client = addedClient();
     const isOnly = (...members: MemberInfo[]) => {
       client.receive(membersFrame(...members));

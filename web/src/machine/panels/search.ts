@@ -46,7 +46,7 @@ export function loadMoreResults(context: UpdateContext): void {
 }
 
 function sendSearch(context: UpdateContext, before: number | null): void {
-  const { search, connection, calls } = context.state;
+  const { search, connection, attention } = context.state;
   if (connection.phase !== "up") {
     search.phase = "done";
     search.problem = "There is no connection at the moment. Search again when it is back.";
@@ -55,7 +55,7 @@ function sendSearch(context: UpdateContext, before: number | null): void {
   search.phase = "loading";
   search.problem = null;
   const { serial } = search;
-  const usesFind = calls.isSupported;
+  const usesFind = attention.isSupported;
   context.request(
     {
       ...(usesFind ? { type: "find", exclude: true } : { type: "search" }),

@@ -39,7 +39,7 @@ export function keywordsProblem(words: string[]): string | null {
 }
 
 /** Changes which messages notify the user, on all devices. */
-export function setCallPreference(
+export function setNotifyPreference(
   context: UpdateContext,
   name: "bare_names" | "urgent_when_quiet",
   on: boolean,

@@ -15,7 +15,7 @@ export function requestAnswer<R extends ClientFrame>(
 ): void {
   const onAnswer = handle as OnAnswer<ServerFrame>;
   if (frame.type === "devices") requestDevicePages(context, [], undefined, onAnswer);
-  else if (frame.type === "ways_in") requestWayPages(context, [], undefined, onAnswer);
+  else if (frame.type === "ways_in") requestCredentialPages(context, [], undefined, onAnswer);
   else requestOnce(context, frame, onAnswer);
 }
 
@@ -88,7 +88,7 @@ function requestDevicePages(
 }
 
 /** Reads the pages of `ways_in` after `after`, and calls `onAnswer` with all of them as one. */
-function requestWayPages(
+function requestCredentialPages(
   context: UpdateContext,
   soFar: WayIn[],
   after: string | undefined,
@@ -98,7 +98,7 @@ function requestWayPages(
     if (page.type !== "ways_in") return onAnswer(page, context);
     const ways = [...soFar, ...page.ways];
     if (page.next === undefined) onAnswer({ type: "ways_in", ways }, context);
-    else requestWayPages(context, ways, page.next, onAnswer);
+    else requestCredentialPages(context, ways, page.next, onAnswer);
   });
 }
 

@@ -27,11 +27,11 @@ export function fullNameQuestion(state: State, typed: string): ComposerNote | nu
   return { text: `Not sent. Whom do you mean by ${text.slice(name.from, name.to)}?`, tone: "warn", choices };
 }
 
-function resolve({ directory, calls, onDemand }: State, text: string): string | AmbiguousName {
+function resolve({ directory, attention, onDemand }: State, text: string): string | AmbiguousName {
   // In a large chat, any word may be the name of somebody who is not loaded.
   const isTaken = (word: string): boolean =>
     onDemand.lacksPeople ||
     GROUP_MENTIONS.includes(`@${word}`) ||
-    [...directory, ...calls.groups].some((other) => hasName(other, word));
+    [...directory, ...attention.groups].some((other) => hasName(other, word));
   return withUserNames(text, directory, isTaken);
 }

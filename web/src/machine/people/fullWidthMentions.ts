@@ -4,9 +4,9 @@ import { GROUP_MENTIONS } from "../attention/mentions";
 import type { State } from "../model/state";
 
 /** Replaces `＠` by `@` where it begins a known name outside of code. Elsewhere it often means "at a place". */
-export function withAsciiMentions({ directory, calls, onDemand }: State, text: string): string {
+export function withAsciiMentions({ directory, attention, onDemand }: State, text: string): string {
   if (!text.includes("＠")) return text;
-  const names = [...directory, ...calls.groups].map(({ name }) => `@${name}`).concat(GROUP_MENTIONS);
+  const names = [...directory, ...attention.groups].map(({ name }) => `@${name}`).concat(GROUP_MENTIONS);
   return text.replace(/(`+)[^`]*\1|(?<![\w./=-])＠([^\s＠`]+)/g, (found, _ticks, run?: string) => {
     if (run === undefined) return found;
     const mayBeUnloaded = onDemand.lacksPeople && /^[a-z]/i.test(run);

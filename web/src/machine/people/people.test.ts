@@ -73,7 +73,7 @@ test.each([
   }
 });
 
-test("the page knows people from rooms, the directory, messages and conversations, but no apps", () => {
+test("the web app knows people from rooms, the directory, messages and conversations, but no apps", () => {
   const client = TestClient.member(
     ["ada", "deploy"].map((name, at) => wireMessage(at + 1, { from: name, uid: name })),
   );

@@ -35,7 +35,7 @@ export function unreadFrom(state: State, room: Room, topId: string | null): numb
   const { timeline, unread } = room;
   const first = timeline.indexOf(room.firstUnread ?? "");
   const top = timeline.indexOf(topId ?? "");
-  if (room.isHeldUnread || state.calls.isSupported || unread >= UNREAD_MAX || first < 0 || top <= first)
+  if (room.isHeldUnread || state.attention.isSupported || unread >= UNREAD_MAX || first < 0 || top <= first)
     return unread;
   const passed = timeline
     .slice(first, top)

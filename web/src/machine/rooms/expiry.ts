@@ -1,7 +1,7 @@
 /** Drops the messages that the server has deleted because of their age. */
 import type { Frame } from "../../protocol/frames";
 import { forgetThreads, threadOf } from "../messages/threadUpdates";
-import { recountThreads } from "../model/calls";
+import { recountThreads } from "../model/attention";
 import { dropLost } from "../model/offlineCopy";
 import { recount, type Room } from "../model/state";
 import { isSentMessage } from "../model/timeline";
@@ -16,7 +16,7 @@ export function onExpired(context: UpdateContext, { room: name, before }: Frame<
     // The node repeats the notice every minute, mostly without anything new.
     if ((room.countedFromTs ?? Infinity) < before || room.arrivals.some(({ ts }) => ts < before))
       recount(context.state, room.name);
-    recountThreads(context.state.calls, room.name);
+    recountThreads(context.state.attention, room.name);
     dropBefore(context, room, before);
     room.expiredBefore = Math.max(room.expiredBefore, before);
   }

@@ -21,7 +21,7 @@ export function jumpToMessage(context: UpdateContext, name: string, id: string):
   room.opensAtUnread = false;
   room.jumpOffset = null;
   context.state.jumpCount++;
-  room.hasJumped = context.state.calls.isSupported;
+  room.hasJumped = context.state.attention.isSupported;
   jumpInRoom(context, room, id);
 }
 

@@ -21,7 +21,7 @@ import {
 import { dropLost } from "../model/offlineCopy";
 import { dropRequests, type UpdateContext } from "../model/updateContext";
 import { saveRooms } from "../model/savedRooms";
-import { forgetCallsIn } from "../model/calls";
+import { forgetTextsIn } from "../model/attention";
 
 /**
  * Adds a room to the list and loads it, after the user has joined it on another device. The user stays in the current
@@ -126,7 +126,7 @@ export function loseRoom(context: UpdateContext, name: string, why: string, isQu
   state.outbox = state.outbox.filter((entry) => entry.room !== name);
   for (const { nonce } of unsent) context.addEffect({ type: "delete_outbox_entry", nonce });
   state.search.results = state.search.results.filter((message) => message.room !== name);
-  forgetCallsIn(state.calls, (room) => room === name);
+  forgetTextsIn(state.attention, (room) => room === name);
   state.announcement = "";
   state.lossCount++;
   state.linked = {};

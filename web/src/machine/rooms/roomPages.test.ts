@@ -1,4 +1,4 @@
-/** Tests that the page reads long lists of rooms, people and devices to their end. */
+/** Tests that the web app reads long lists of rooms, people and devices to their end. */
 import { expect, test } from "vitest";
 import type { ServerFrame } from "../../protocol/frames";
 import { requestAnswer, ask } from "../people/accountRequests";
@@ -17,7 +17,7 @@ const listed = (room: string) => ({
 });
 const otherRooms = (client: TestClient) => client.state.otherRooms.map(({ name }) => name);
 
-/** Returns the id of the request that the page has just sent, which must have these fields. */
+/** Returns the id of the request that the web app has just sent, which must have these fields. */
 function sent(client: TestClient, fields: object): number {
   const frame = client.takeSent().at(-1);
   expect(frame).toMatchObject(fields);

@@ -290,7 +290,7 @@ test("an external member is not offered to create a room, and hears nothing of p
 });
 
 test.each<Partial<State>>([{ hasRoomList: false }, { needsConversations: true }])(
-  "a hidden page with %j asks for the list of rooms at once",
+  "a hidden tab with %j asks for the list of rooms at once",
   (fields) => {
     const client = TestClient.member();
     Object.assign(client.state, fields, { visible: false });

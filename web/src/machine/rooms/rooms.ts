@@ -119,7 +119,10 @@ export function openRoom(context: UpdateContext, name: string): void {
   const state = context.state;
   const trimmed = name.trim().replace(/^#/, "");
   const normalizedName = isDirect(trimmed) ? trimmed : presentName(state, trimmed.toLowerCase());
-  if (/^[@&]?$/.test(normalizedName) || (normalizedName === `@${state.me?.name}` && !state.calls.isSupported))
+  if (
+    /^[@&]?$/.test(normalizedName) ||
+    (normalizedName === `@${state.me?.name}` && !state.attention.isSupported)
+  )
     return;
   state.drawer = "none";
   const isKnown =

@@ -44,7 +44,7 @@ test("at an older node, a number and a private room lead to no request", () => {
   expect(countRequests(client, 1000)).toBe(0);
 });
 
-test("the page looks up 100 names at most, and none without a connection", () => {
+test("the web app looks up 100 names at most, and none without a connection", () => {
   const client = TestClient.member();
   client.loseConnection();
   expect(mention(client, "ops")).toEqual([]);

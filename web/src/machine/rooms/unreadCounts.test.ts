@@ -1,4 +1,4 @@
-/** Tests that the page shows the node's counts and rooms, and adds only what arrives afterwards. */
+/** Tests that the web app shows the node's counts and rooms, and adds only what arrives afterwards. */
 import { describe, expect, test } from "vitest";
 import { onScrolled } from "../attention/unread";
 import { openNextUnread } from "../threads/nextUnread";
@@ -54,7 +54,7 @@ describe("counts", () => {
     client.run(openRoom, "ops");
     client.advance(1500);
     client.answer();
-    client.state.calls.isSupported = false;
+    client.state.attention.isSupported = false;
     const from = (id: string) => unreadFrom(client.state, client.room("ops"), id);
     expect(["bob.2", "bob.6", "bob.16", "bob.50"].map(from)).toEqual([45, 45, 35, 1]);
   });
@@ -205,7 +205,7 @@ describe("the user's rooms", () => {
     expect(client.state.otherRooms.map(({ name }) => name)).toEqual(["&leads"]);
   });
 
-  test("a conversation follows a rename that the page has missed, with its draft", () => {
+  test("a conversation follows a rename that the web app has missed, with its draft", () => {
     const client = new TestClient();
     const renamed = entry("@robert", { people: [{ name: "robert", uid: BOB.uid }] });
     client.node.counts = [renamed];
@@ -274,7 +274,7 @@ test.each<[string, (client: TestClient) => unknown]>([
   expect(client.roomNames()).toEqual(["lobby"]);
 });
 
-test("after the upgrade of an older node, the page stops polling the list of rooms", () => {
+test("after the upgrade of an older node, the web app stops polling the list of rooms", () => {
   const client = TestClient.atOlderNode();
   client.node.knowsExtensions = true;
   client.node.override("rooms", ({ type }) => ({ type, rooms: [] }));

@@ -11,7 +11,7 @@ import { showUnreadOrRead } from "../messages/jumpInRoom";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
 import { refreshIfOtherLog } from "../messages/reloadMessages";
 import { getsLiveEvents, isSessionFull } from "../model/subscriptions";
-import { recountThreads } from "../model/calls";
+import { recountThreads } from "../model/attention";
 import { findMessage } from "../model/mergeMessages";
 import { relistRooms } from "../model/roomListAge";
 import { saveJoined } from "../model/savedRooms";
@@ -41,7 +41,7 @@ export function onUnreadChanged(
   const room = findRoom(state, name ?? "");
   if (reply !== undefined && getsLiveEvents(room)) return;
   if (only_read && !room?.unread && !state.counts.isAsking) return;
-  if (reply === undefined && !only_read) recountThreads(state.calls, name);
+  if (reply === undefined && !only_read) recountThreads(state.attention, name);
   recount(state, name ?? ALL_ROOMS);
 }
 

@@ -70,7 +70,7 @@ test("a missed message that the short read marker covers is not unread", () => {
   expect([client.room("ops").timeline.length, client.room("ops").unread]).toEqual([1, 0]);
 });
 
-test("with 2,000 conversations, the page joins all rooms and then the most recent conversations", () => {
+test("with 2,000 conversations, the web app joins all rooms and then the most recent conversations", () => {
   const [client, joined] = withConversations(15, 2000);
   expect(joined).toEqual(["lobby", ...names("room", 15), ...names("&group", 2000).slice(-184).reverse()]);
   client.run(openRoom, "&group0");

@@ -291,7 +291,7 @@ describe("rooms and people", () => {
     expect(client.lobby).toMatchObject({ unread: 88, jumpTarget: "bob.2" });
   });
 
-  test("new messages count as unread while the page is hidden, and as read when the user returns", () => {
+  test("new messages count as unread while the tab is hidden, and as read when the user returns", () => {
     const client = TestClient.inLobby(Array.from({ length: 3 }, (_, i) => wireMessage(i + 1)));
     client.dispatch({ type: "visible", on: false });
     client.receive(newMessageFrame(4));
@@ -380,7 +380,7 @@ describe("checking whether a node is reachable", () => {
     expect(connectionState(client.state.connection)).toBe("online");
   });
 
-  test("a hidden page does not check for a node", () => {
+  test("a hidden tab does not check for a node", () => {
     const client = TestClient.inLobby();
     client.dispatch({ type: "visible", on: false });
     client.receive({ type: "no_node" });
@@ -421,7 +421,7 @@ test("a new connection inherits nothing of the old one's trouble", () => {
   expect([connection.tries, client.run(retryNow)]).toEqual([0, []]);
 });
 
-test("after a sleep, the page asks every five seconds until a node answers", () => {
+test("after a sleep, the web app asks every five seconds until a node answers", () => {
   const client = TestClient.member();
   client.node.refuse("stats", "unavailable");
   client.now += 12_000;

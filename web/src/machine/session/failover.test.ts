@@ -14,7 +14,7 @@ function clientAt(state: Fitness): TestClient {
   return client;
 }
 
-/** Lets time pass on a live connection, while bridge B has this fitness. Returns what the page has done, by the second. */
+/** Lets time pass on a live connection, while bridge B has this fitness. Returns what the web app has done, by the second. */
 function pass(client: TestClient, seconds: number, fitness: Fitness) {
   const done = { looks: [] as number[], moves: [] as number[] };
   for (let second = 0; second < seconds; second++, client.advance(1000)) {
@@ -41,17 +41,17 @@ describe("the search for a fitter bridge", () => {
     ["stalled", "isolated"],
     ["cannot_store", "stalled"],
     ["no_node", "cannot_store"],
-  ])("a page moves from %s to %s after two looks, and never the other way", (worse, better) => {
+  ])("a tab moves from %s to %s after two looks, and never the other way", (worse, better) => {
     expect(pass(clientAt(worse), 3, better)).toEqual({ looks: [0, 2], moves: [2] });
     expect(pass(clientAt(better), 60, worse).moves).toEqual([]);
   });
 
-  test("a page does not look while its bridge is fit, or too old to say", () => {
+  test("a tab does not look while its bridge is fit, or too old to say", () => {
     for (const client of [clientAt("fit"), TestClient.inLobby()])
       expect(pass(client, 60, "fit").looks).toEqual([]);
   });
 
-  test("a page stays if the other machine stalls a moment later, and looks less and less often", () => {
+  test("a tab stays if the other machine stalls a moment later, and looks less and less often", () => {
     const client = clientAt("stalled");
     pass(client, 1, "fit");
     client.receive({ type: "error", code: "unavailable", message: "no answer" });
@@ -59,7 +59,7 @@ describe("the search for a fitter bridge", () => {
     expect(connectionState(client.state.connection)).toBe("not_saving");
   });
 
-  test("a page stays if its server recovers during the second look", () => {
+  test("a tab stays if its server recovers during the second look", () => {
     const client = clientAt("stalled");
     pass(client, 2, "fit");
     client.receive({ type: "fitness", state: "fit" });
@@ -78,7 +78,7 @@ describe("the search for a fitter bridge", () => {
     }
   });
 
-  test("a page leaves a bridge that calls itself fit, but does not answer the sign-in", () => {
+  test("a tab leaves a bridge that reports itself as fit, but does not answer the sign-in", () => {
     const client = clientAt("fit");
     client.loseConnection();
     client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
@@ -86,7 +86,7 @@ describe("the search for a fitter bridge", () => {
     expect(pass(client, 6, "fit").moves).toEqual([5]);
   });
 
-  test("a page waits for its sign-in while all machines are stalled", () => {
+  test("a tab waits for its sign-in while all machines are stalled", () => {
     const client = clientAt("fit");
     client.loseConnection();
     client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
@@ -98,7 +98,7 @@ describe("the search for a fitter bridge", () => {
 describe("messages that only one server has", () => {
   const marks = (client: TestClient) => client.state.lists.unreplicated;
 
-  /** Acknowledges the messages that the page has sent, and returns their texts. */
+  /** Acknowledges the messages that the web app has sent, and returns their texts. */
   function acknowledge(client: TestClient, copies: number): string[] {
     const sends = client.takeSent().filter((frame) => frame.type === "send");
     for (const { re = 0, nonce = "" } of sends)
@@ -147,7 +147,7 @@ describe("messages that only one server has", () => {
     expect(resentAtFitNode(client)).toEqual(["alone"]);
   });
 
-  test("after a reload, those that the page shows are sent again", () => {
+  test("after a reload, those that the web app shows are sent again", () => {
     const client = TestClient.inLobby([wireMessage(1, { uid: MY_UID })]);
     client.state.lists.unreplicated = [`${MY_UID}.1`, "not loaded"];
     expect([resentAtFitNode(client), marks(client)]).toEqual([["m1"], []]);
@@ -169,7 +169,7 @@ describe("messages that only one server has", () => {
     expect(resentAtFitNode(client)).toEqual(["typo"]);
   });
 
-  test("the page keeps only the newest", () => {
+  test("the web app keeps only the newest", () => {
     const client = clientAt("isolated");
     for (let n = 0; n <= UNREPLICATED_MAX; n++) write(client, `m${n}`, 1);
     expect([marks(client)[0], client.state.unreplicated.length]).toEqual(["m1", UNREPLICATED_MAX]);

@@ -4,7 +4,7 @@ import { submitComposer } from "../commands/slashCommands";
 import { changeDraft } from "../messages/composer";
 import { isSearching } from "../model/onDemand";
 import { isPrivate } from "../model/room";
-import { callsSomebody } from "../people/calledNames";
+import { mentionsSomebody } from "../people/mentionedNames";
 import { withAsciiMentions } from "../people/fullWidthMentions";
 import { TestClient } from "../testClient";
 import { MY_UID, only } from "../testFrames";
@@ -75,7 +75,7 @@ test.each([
 test.each([
   ["rate_limited", ["directory", "find_users"]],
   ["forbidden", []],
-] as const)("after %s, the page repeats %j", (code, repeated) => {
+] as const)("after %s, the web app repeats %j", (code, repeated) => {
   const client = inLargeChat();
   for (const type of ["directory", "find_users"] as const) client.node.refuse(type, code);
   client.run(showPerson, GUS.uid);
@@ -123,7 +123,7 @@ test.each<[string, (client: TestClient) => unknown, unknown[]]>([
 
 test("a name that is not loaded may be somebody's", () => {
   const { state, lobby } = inLargeChat();
-  expect([callsSomebody(state, lobby, "@gus"), withAsciiMentions(state, "＠gus ＠東京")]).toEqual([
+  expect([mentionsSomebody(state, lobby, "@gus"), withAsciiMentions(state, "＠gus ＠東京")]).toEqual([
     true,
     "@gus ＠東京",
   ]);

@@ -1,4 +1,4 @@
-/** Tests a member's page while another server answers in place of the chat. */
+/** Tests a member's tab while another server answers in place of the chat. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { ServerFrame } from "../../protocol/frames";

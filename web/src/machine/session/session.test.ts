@@ -269,7 +269,7 @@ describe("a new name", () => {
     expect(client.state.toasts.at(-1)?.text).toBe("You are maria now.");
   });
 
-  test("the page gives the reason if the server has chosen it", () => {
+  test("the web app gives the reason if the server has chosen it", () => {
     const client = TestClient.inLobby();
     rename(client, "mia-2");
     expect(client.state.toasts.at(-1)?.text).toContain("somebody else had the name mia first");
@@ -379,7 +379,7 @@ describe("a closed chat", () => {
     expect(client.effects).not.toContainEqual(expect.objectContaining({ type: "forget_token" }));
   });
 
-  test("a removed user who reloads the page is told why, and does not join again", () => {
+  test("a removed user who reloads the web app is told why, and does not join again", () => {
     const client = new TestClient();
     client.start({ name: "mia", uid: MY_UID, token: "old" });
     open(client);
@@ -448,16 +448,19 @@ test.each([" ", "K7QF2M4Z"])("%j is not taken as a name", (name) => {
   ]);
 });
 
-test.each(["unavailable", "rate_limited"] as const)("after %s, the page signs in again by itself", (code) => {
-  const client = new TestClient();
-  client.node.refuse("user_join", code);
-  client.run(chooseName, "mia");
-  client.connect();
-  expect(client.state).toMatchObject({
-    connection: { phase: "waiting" },
-    signInForm: { name: "mia", busy: true, problem: code },
-  });
-});
+test.each(["unavailable", "rate_limited"] as const)(
+  "after %s, the web app signs in again by itself",
+  (code) => {
+    const client = new TestClient();
+    client.node.refuse("user_join", code);
+    client.run(chooseName, "mia");
+    client.connect();
+    expect(client.state).toMatchObject({
+      connection: { phase: "waiting" },
+      signInForm: { name: "mia", busy: true, problem: code },
+    });
+  },
+);
 
 test.each<[string, (client: TestClient) => unknown]>([
   ["a refusal", (client) => refuse(client, "bad_password")],
@@ -513,14 +516,14 @@ test("a name that has changed since the last visit is announced", () => {
   `);
 });
 
-test("signing out ends the session, and returns the page to its first state", () => {
+test("signing out ends the session, and returns the web app to its first state", () => {
   const client = TestClient.member([wireMessage(1)]);
   client.run(signOut);
-  const { counts, calls, roomStates, directory } = initialState();
+  const { counts, attention, roomStates, directory } = initialState();
   expect(client.takeSent()).toEqual([{ type: "quit" }]);
   expect(client.state).toMatchObject({
     counts,
-    calls,
+    attention,
     roomStates,
     directory,
     isMember: false,

@@ -290,7 +290,7 @@ export function resetUser(state: State): void {
     current: "",
     roomStates: initial.roomStates,
     counts: initial.counts,
-    calls: initial.calls,
+    attention: initial.attention,
     isRoomUnchosen: true,
     directory: initial.directory,
     team: initial.team,

@@ -26,7 +26,7 @@ test("each session asks for the team, and the browser keeps its name for the nex
   });
 });
 
-test("the page goes on without a word at a node that knows no team", () => {
+test("the web app goes on without a word at a node that knows no team", () => {
   const client = TestClient.inLobby();
   client.run(showFirstRoom);
   client.receive({ type: "error", re: lastRequest(client), code: "unknown_type", message: "unknown type" });

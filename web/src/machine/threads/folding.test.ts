@@ -34,7 +34,7 @@ function rows(
   client.startAsMember();
   const { state, lobby } = client;
   lobby.firstUnread = firstUnread === null ? null : `bob.${firstUnread}`;
-  state.calls.unreadThreads = threads;
+  state.attention.unreadThreads = threads;
   const { pointers } = foldThreads(state, lobby);
   return client
     .messages()

@@ -3,7 +3,7 @@
  * reader would otherwise miss.
  */
 import { isIgnored } from "../attention/ignoring";
-import { callsUser } from "../attention/mentions";
+import { notifiesUser } from "../attention/mentions";
 import { ALWAYS_IN_VIEW } from "../attention/unread";
 import { findMessage } from "../model/mergeMessages";
 import { URGENT_SIGN } from "../model/reactionSigns";
@@ -33,7 +33,7 @@ export function isFolded(state: State, room: Room, message: Message): boolean {
   if (replyTo === null || status === "failed" || !foldsRepliesIn(state, room)) return false;
   const beginsThread = !findMessage(room, replyTo) && room.threads.roots[id] === id;
   const isUrgent =
-    (reactions[URGENT_SIGN]?.length ?? 0) > 0 || state.calls.urgent.some((one) => one.id === id);
+    (reactions[URGENT_SIGN]?.length ?? 0) > 0 || state.attention.urgent.some((one) => one.id === id);
   return !beginsThread && !isUrgent && !room.threads.broadcasts[id] && uid !== "alarms";
 }
 
@@ -54,7 +54,7 @@ export function foldThreads(state: State, room: Room): Folding {
   if (!foldsRepliesIn(state, room)) return folding;
   const newFrom = findMessage(room, room.firstUnread ?? "")?.ts ?? (room.unread > 0 ? 0 : Infinity);
   const mentionsFrom = Math.min(newFrom, room.liveRepliesFrom ?? Infinity);
-  const unread = new Map(state.calls.unreadThreads.map((thread) => [thread.id, thread.unread]));
+  const unread = new Map(state.attention.unreadThreads.map((thread) => [thread.id, thread.unread]));
   for (const [id, root] of threadRoots(room)) {
     const reply = findMessage(room, id) as Message;
     if (id === root || reply.deleted || isIgnored(state, reply.from, reply.uid)) continue;
@@ -71,7 +71,7 @@ export function foldThreads(state: State, room: Room): Folding {
     thread.lastFolded = id;
     if (reply.ts < mentionsFrom || reply.uid === state.me?.uid || reply.ts <= (room.threads.seen[root] ?? 0))
       continue;
-    thread.mention ??= callsUser(state, reply.text) ? id : null;
+    thread.mention ??= notifiesUser(state, reply.text) ? id : null;
   }
   let below = 0;
   const lastInView = room.timeline.findLast(

@@ -35,28 +35,28 @@ function start(): TestClient {
 }
 
 test.each([
-  ["a reply that the node says has called", "found it", true, 1],
+  ["a reply that the node says notifies the user", "found it", true, 1],
   ["a reply in a thread that the user has stopped following", "found it", false, 0],
   ["a reply that also names the user", "@mia found it", true, 1],
-])("%s alerts as it should", (_, text, isCall, alerts) => {
+])("%s alerts as it should", (_, text, notifies, alerts) => {
   const client = start();
   const fields = { room: "ops", reply_to: ROOT, text };
   client.receive(newMessageFrame(2, fields));
-  if (isCall) client.receive({ type: "thread_called", thread: ROOT, message: wireMessage(2, fields) });
+  if (notifies) client.receive({ type: "thread_called", thread: ROOT, message: wireMessage(2, fields) });
   expect(client.effects.filter(({ type }) => type === "notify")).toHaveLength(alerts);
 });
 
-test("the page asks for unread threads after a call, and after reading only in a room that has some", () => {
+test("the web app asks for unread threads after a notification, and after reading only in a room that has some", () => {
   const client = start();
   const asks = () => only("followed_threads", client.answer()).length;
   client.node.threads = [THREAD];
   client.receive({ type: "thread_called", thread: ROOT, message: wireMessage(2, { room: "ops" }) });
-  expect([asks(), client.state.calls.unreadThreads]).toEqual([1, [THREAD]]);
+  expect([asks(), client.state.attention.unreadThreads]).toEqual([1, [THREAD]]);
   client.receive({ type: "unread_changed", room: "lobby" });
   expect(asks()).toBe(0);
   client.node.threads = [];
   client.receive({ type: "read", room: "ops", since: {} });
-  expect([asks(), client.state.calls.unreadThreads]).toEqual([1, []]);
+  expect([asks(), client.state.attention.unreadThreads]).toEqual([1, []]);
 });
 
 test.each(["before", "after"])(
@@ -68,12 +68,12 @@ test.each(["before", "after"])(
     client.receive({ type: "thread_called", thread: ROOT, message, state: THREAD });
     client.receive({ type: "unread_changed", room: "ops", reply: message.id });
     if (order === "before") client.receive({ type: "new_message", ...message });
-    expect([client.takeSent(), client.state.calls.unreadThreads]).toEqual([[], [THREAD]]);
+    expect([client.takeSent(), client.state.attention.unreadThreads]).toEqual([[], [THREAD]]);
     expect([client.room("ops").unread, unseenCount(client.state)]).toEqual([0, 1]);
   },
 );
 
-test("after reading, the page asks only for counts that can have fallen", () => {
+test("after reading, the web app asks only for counts that can have fallen", () => {
   const client = start();
   client.receive({ type: "threads_changed", state: THREAD });
   client.receive({ type: "unread_changed", room: "ops", only_read: true });
@@ -83,7 +83,7 @@ test("after reading, the page asks only for counts that can have fallen", () => 
   expect(client.takeSent()).toMatchObject([{ type: "unread", room: "ops" }]);
 });
 
-test("a thread's state that crosses the list of threads makes the page ask again", () => {
+test("a thread's state that crosses the list of threads makes the web app ask again", () => {
   const client = start();
   client.receive({ type: "threads_changed" });
   client.receive({ type: "threads_changed", state: THREAD });
@@ -95,7 +95,7 @@ test("an open thread keeps its New line after it is read", () => {
   client.run(openThreadIn, "ops", ROOT);
   client.receive({ type: "thread_state", ...THREAD });
   client.receive({ type: "thread_state", ...THREAD, unread: 0, following: false, first_unread: "bob.9" });
-  expect(client.state.calls).toMatchObject({
+  expect(client.state.attention).toMatchObject({
     openThread: { first_unread: "bob.2", following: false },
     unreadThreads: [],
   });
@@ -176,10 +176,12 @@ test.each<[string, (client: TestClient) => unknown, string[]]>([
   const client = TestClient.member([], { notify: "on", sound: true });
   arrange(client);
   client.post(2, { reply_to: ROOT });
-  const call = () =>
+  const notify = () =>
     client.receive({ type: "thread_called", thread: ROOT, message: wireMessage(2, { reply_to: ROOT }) });
-  expect([...call(), ...call()].map(({ type }) => type).filter((type) => type !== "send")).toEqual(alerts);
-  expect(client.state.callCount).toBe(1);
+  expect([...notify(), ...notify()].map(({ type }) => type).filter((type) => type !== "send")).toEqual(
+    alerts,
+  );
+  expect(client.state.notificationCount).toBe(1);
 });
 
 test("a panel shows the state of its own thread only", () => {
@@ -188,7 +190,7 @@ test("a panel shows the state of its own thread only", () => {
   client.receive({ type: "thread_state", ...THREAD });
   client.run(openThread, "bob.9");
   client.receive({ type: "thread_state", ...THREAD, following: false });
-  expect(client.state.calls).toMatchObject({ openThread: null, unreadThreads: [] });
+  expect(client.state.attention).toMatchObject({ openThread: null, unreadThreads: [] });
 });
 
 test("an older node gets no requests about threads", () => {

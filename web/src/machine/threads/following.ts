@@ -4,7 +4,7 @@ import type { ThreadState } from "../../protocol/generated";
 import { alertForReply } from "../attention/notifications";
 import { countFollowedReply } from "../attention/unread";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
-import { CALLS_KEPT } from "../model/calls";
+import { RECENT_NOTIFICATIONS_MAX } from "../model/attention";
 import { assumeOlderNode, currentRoom, findRoom, foldsRepliesIn, recount } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestWithToast } from "../people/accountRequests";
@@ -14,8 +14,13 @@ import { coversAll, coversMessage } from "../model/versionVector";
 
 /** Asks for the unread threads if they are out of date. A read marker that is about to go out would change the answer. */
 export function requestStaleThreads(context: UpdateContext): void {
-  const { calls, connection } = context.state;
-  if (calls.threadsAre !== "stale" || calls.isAskingThreads || context.now < calls.threadsNotBefore) return;
+  const { attention, connection } = context.state;
+  if (
+    attention.threadsAre !== "stale" ||
+    attention.isAskingThreads ||
+    context.now < attention.threadsNotBefore
+  )
+    return;
   const room = currentRoom(context.state);
   const isMarkerDue = room?.isReadPending && !coversAll(room.readMarker, room.seenEvents);
   if (connection.phase === "up" && !isMarkerDue) requestUnreadThreads(context);
@@ -26,38 +31,39 @@ export function requestUnreadThreads(
   soFar: ThreadState[] = [],
   before?: number,
 ): void {
-  const { calls } = context.state;
-  if (before === undefined) calls.threadsAre = "current";
-  calls.isAskingThreads = true;
+  const { attention } = context.state;
+  if (before === undefined) attention.threadsAre = "current";
+  attention.isAskingThreads = true;
   const page = before === undefined ? {} : { before };
   context.ask({ type: "followed_threads", unread: true, ...page }, (answer, context) => {
-    const { calls } = context.state;
-    calls.isAskingThreads = false;
+    const { attention } = context.state;
+    attention.isAskingThreads = false;
     if (answer?.type === "followed_threads") {
       const threads = [...soFar, ...answer.threads];
-      calls.isSupported = true;
-      if (calls.threadsAre === "doubtful") calls.threadsAre = threads.length > 0 ? "stale" : "current";
+      attention.isSupported = true;
+      if (attention.threadsAre === "doubtful")
+        attention.threadsAre = threads.length > 0 ? "stale" : "current";
       if (answer.next !== undefined && answer.next < (before ?? Infinity))
         requestUnreadThreads(context, threads, answer.next);
-      else calls.unreadThreads = threads;
+      else attention.unreadThreads = threads;
     } else if (answer?.type === "error" && !TRANSIENT_ERRORS.has(answer.code)) {
       assumeOlderNode(context.state);
-      calls.threadsAre = "current";
-      calls.unreadThreads = [];
+      attention.threadsAre = "current";
+      attention.unreadThreads = [];
     } else {
-      calls.threadsAre = "stale";
-      calls.threadsNotBefore = context.now + RETRY_WAIT_MS;
+      attention.threadsAre = "stale";
+      attention.threadsNotBefore = context.now + RETRY_WAIT_MS;
     }
   });
 }
 
 /** Without `thread`, any of the user's threads may have changed. */
 export function onThreadsChanged(context: UpdateContext, thread?: ThreadState): void {
-  const { calls, panel } = context.state;
+  const { attention, panel } = context.state;
   if (thread) onThreadState(context, thread);
   // The awaited list may be older or newer than the notice.
-  if (!thread || calls.isAskingThreads) calls.threadsAre = "stale";
-  if (!thread || panel === "threads") calls.threadChanges++;
+  if (!thread || attention.isAskingThreads) attention.threadsAre = "stale";
+  if (!thread || panel === "threads") attention.threadChanges++;
 }
 
 export function onThreadCalled(
@@ -69,27 +75,30 @@ export function onThreadCalled(
   // The node may have counted before this tab's marker arrived. With folded replies, that marker changes no thread.
   const isPassed = room && !foldsRepliesIn(state, room) && coversMessage(room.readMarker, message);
   onThreadsChanged(context, isPassed ? undefined : thread);
-  if (state.calls.replies.includes(message.id)) return;
-  state.calls.replies = [...state.calls.replies, message.id].slice(-CALLS_KEPT);
-  state.callCount++;
+  if (state.attention.replies.includes(message.id)) return;
+  state.attention.replies = [...state.attention.replies, message.id].slice(-RECENT_NOTIFICATIONS_MAX);
+  state.notificationCount++;
   if (!room) return;
   countFollowedReply(state, room, message.id);
   alertForReply(context, room, message);
 }
 
-export function onThreadState({ state: { calls, thread: shown } }: UpdateContext, thread: ThreadState): void {
-  const others = calls.unreadThreads.filter(({ id }) => id !== thread.id);
-  calls.unreadThreads =
+export function onThreadState(
+  { state: { attention, thread: shown } }: UpdateContext,
+  thread: ThreadState,
+): void {
+  const others = attention.unreadThreads.filter(({ id }) => id !== thread.id);
+  attention.unreadThreads =
     thread.unread > 0 && thread.following ? [...others, thread].sort((a, b) => b.last - a.last) : others;
   if (!shown || (shown.threadId !== thread.id && !shown.timeline.byId(thread.id))) return;
-  if (calls.openThread?.id === thread.id) calls.openThread.following = thread.following;
-  else calls.openThread = { ...thread };
+  if (attention.openThread?.id === thread.id) attention.openThread.following = thread.following;
+  else attention.openThread = { ...thread };
 }
 
 /** Asks whether the user follows the open thread, and where its unread replies begin. */
 export function requestThreadState(context: UpdateContext): void {
-  const { thread, calls, connection } = context.state;
-  if (thread?.threadId && calls.isSupported && connection.phase === "up")
+  const { thread, attention, connection } = context.state;
+  if (thread?.threadId && attention.isSupported && connection.phase === "up")
     context.request({ type: "thread_state", id: thread.threadId }, { kind: "other" });
 }
 
@@ -101,7 +110,7 @@ export function readThread(context: UpdateContext, id: string): void {
     !room ||
     state.thread?.isCopy ||
     room.isHeldUnread ||
-    !state.calls.isSupported ||
+    !state.attention.isSupported ||
     state.connection.phase !== "up"
   )
     return;

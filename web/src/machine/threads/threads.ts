@@ -83,7 +83,7 @@ export function openThread(context: UpdateContext, id: string): void {
   const thread = { ...newRoom(room.name), threadId: rootId, timeline: Timeline.of(root ? [root] : []) };
   thread.draft.text = state.drafts.get(draftKey(thread)) ?? "";
   state.thread = thread;
-  state.calls.openThread = null;
+  state.attention.openThread = null;
 }
 
 /** Shows a message in its thread, and highlights it. */

@@ -109,29 +109,29 @@ export function Devices(): JSX.Element {
       <LoadProblem text={problem()} retry={load} />
       {/* A sign-out also revokes other credentials, so their list is loaded anew with each list of devices. */}
       <Show when={devices().length > 0 && devices()} keyed>
-        <OtherWays />
+        <OtherCredentials />
       </Show>
     </>
   );
 }
 
-function OtherWays(): JSX.Element {
+function OtherCredentials(): JSX.Element {
   const chat = useChat();
   const { request, problem, isBusy } = useRequests();
-  const [ways, setWays] = createSignal<WayIn[]>([]);
+  const [credentials, setCredentials] = createSignal<WayIn[]>([]);
   const [done, setDone] = createSignal("");
   let list!: HTMLUListElement;
   const load = async () => {
     const answer = await request("ways_in", { type: "ways_in" });
-    if (answer) setWays(answer.ways);
+    if (answer) setCredentials(answer.ways);
   };
   onMount(load);
-  const end = async (way: WayIn) => {
-    if (!(await request("access_ended", { type: "end_access", id: way.id }))) return;
+  const end = async (credential: WayIn) => {
+    if (!(await request("access_ended", { type: "end_access", id: credential.id }))) return;
     // The web app would otherwise restore this browser's target.
-    if (way.id === `target:${chat.state.alerts.push?.id}`) void stopPush(chat);
-    setWays(ways().filter(({ id }) => id !== way.id));
-    setDone(`Ended: ${sanitizeLine(way.text)}.`);
+    if (credential.id === `target:${chat.state.alerts.push?.id}`) void stopPush(chat);
+    setCredentials(credentials().filter(({ id }) => id !== credential.id));
+    setDone(`Ended: ${sanitizeLine(credential.text)}.`);
     // The clicked button has disappeared, so the list gets the focus.
     list.focus();
   };
@@ -143,21 +143,21 @@ function OtherWays(): JSX.Element {
         aria-label="Your apps, keys and links"
         class="max-h-[min(20rem,40vh)] overflow-y-auto outline-none"
       >
-        <For each={ways()}>
-          {(way) => (
+        <For each={credentials()}>
+          {(credential) => (
             <li class="flex items-center gap-3 border-b border-line py-2 last:border-none">
               <span class="min-w-0 flex-1">
-                <span class="remote block first-letter:uppercase">{sanitizeLine(way.text)}</span>
-                <Show when={way.until}>
+                <span class="remote block first-letter:uppercase">{sanitizeLine(credential.text)}</span>
+                <Show when={credential.until}>
                   {(until) => <span class={`block ${HINT}`}>valid until {formatEnd(until())}</span>}
                 </Show>
               </span>
-              <Show when={way.can_end}>
+              <Show when={credential.can_end}>
                 <button
                   class={QUIET_BUTTON}
-                  aria-label={`Revoke: ${sanitizeLine(way.text)}`}
+                  aria-label={`Revoke: ${sanitizeLine(credential.text)}`}
                   disabled={isBusy()}
-                  onClick={() => end(way)}
+                  onClick={() => end(credential)}
                 >
                   Revoke
                 </button>

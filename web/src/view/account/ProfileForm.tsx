@@ -55,7 +55,7 @@ export function ProfileForm(): JSX.Element {
   return (
     <form class="border-b border-line pb-4" onSubmit={save} onInput={() => setSaved(false)}>
       <h3 class={HEADING}>{nodeKeepsSettings(state) ? "Your account, on all devices" : "You"}</h3>
-      <Show when={hasProfile() && state.calls.isSupported}>
+      <Show when={hasProfile() && state.attention.isSupported}>
         <div class="mt-2 flex items-center gap-3 text-sm">
           <Avatar uid={state.me?.uid ?? ""} name={state.me?.name ?? ""} class="size-9 leading-9" />
           <button

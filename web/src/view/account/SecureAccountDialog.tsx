@@ -22,15 +22,15 @@ export function SecureAccountDialog(): JSX.Element {
   const chat = useChat();
   const { request, refusal, problem, isBusy } = useRequests();
   const [status, setStatus] = createSignal<FactorStatus | null>(null);
-  const [ways, setWays] = createSignal<WayIn[]>([]);
+  const [credentials, setCredentials] = createSignal<WayIn[]>([]);
   const [hasNewPassword, setHasNewPassword] = createSignal(false);
   const [ended, setEnded] = createSignal<string[]>();
   const [nodes, setNodes] = createSignal<UnconfirmedNode[]>([]);
-  const texts = () => ways().map(({ text }) => text);
+  const texts = () => credentials().map(({ text }) => text);
   const load = async () => {
     const listed = await request("ways_in", { type: "ways_in" });
     if (!listed) return;
-    setWays(listed.ways.filter((way) => way.can_end));
+    setCredentials(listed.ways.filter((credential) => credential.can_end));
     setStatus(await request("second_factor", { type: "second_factor" }));
   };
   onMount(load);
@@ -54,7 +54,7 @@ export function SecureAccountDialog(): JSX.Element {
             <Result
               ended={all()}
               nodes={nodes()}
-              hasApps={ways().some(({ kind }) => kind === "app")}
+              hasApps={credentials().some(({ kind }) => kind === "app")}
               hasFactor={status()?.on === true}
             />
           )}

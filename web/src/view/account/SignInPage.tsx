@@ -30,7 +30,7 @@ export function SignInPage(): JSX.Element {
       <div class="m-auto w-full max-w-sm px-5 pb-24">
         <Logo class="mb-5 size-12" />
         <h1 class="remote text-2xl font-semibold tracking-tight">Welcome to {state.teamName ?? "chat"}</h1>
-        <Show when={state.overlay.kind === "code"} fallback={<WaysIn />}>
+        <Show when={state.overlay.kind === "code"} fallback={<SignInMethods />}>
           <CodeForm />
         </Show>
         <Show when={state.keptSignIn}>
@@ -47,7 +47,7 @@ export function SignInPage(): JSX.Element {
   );
 }
 
-function WaysIn(): JSX.Element {
+function SignInMethods(): JSX.Element {
   const { state } = useChat();
   return (
     <>

@@ -24,10 +24,10 @@ export function MentionsPanel(): JSX.Element {
   };
   const hasMentions = (name: string) =>
     state.rooms.some((room) => room.name === name && room.mentions > 0) ||
-    state.calls.unreadThreads.some(({ room }) => room === name);
+    state.attention.unreadThreads.some(({ room }) => room === name);
   const version = createMemo(
     () =>
-      `${state.sessionCount} ${state.callCount} ${unreadReplies(state)} ${state.rooms.map((room) => room.mentions).join()}`,
+      `${state.sessionCount} ${state.notificationCount} ${unreadReplies(state)} ${state.rooms.map((room) => room.mentions).join()}`,
   );
   return (
     <SidePanel title="Mentions and replies">

@@ -11,7 +11,7 @@ export function takePastesAndDrops(inThread: boolean, add: (files: File[]) => vo
   const [isOver, setOver] = createSignal(false);
   let timer: ReturnType<typeof setTimeout> | undefined;
   /** Whether the drag began in this document, for example on a preview. */
-  let isFromPage = false;
+  let isFromDocument = false;
   const isHere = ({ target }: Event) => {
     const panel = target instanceof Element ? target.closest("aside") : null;
     const isInThread = Boolean(panel?.querySelector("[data-thread-composer]"));
@@ -30,12 +30,12 @@ export function takePastesAndDrops(inThread: boolean, add: (files: File[]) => vo
     event.preventDefault();
     add(files);
   });
-  listen("dragstart", () => (isFromPage = true));
+  listen("dragstart", () => (isFromDocument = true));
   // A row that the list removes during the drag gets no `dragend`. No pointer events come until a drag has ended.
-  listen("pointermove", ({ buttons }) => buttons === 0 && (isFromPage = false));
-  listen("dragend", () => (isFromPage = false));
+  listen("pointermove", ({ buttons }) => buttons === 0 && (isFromDocument = false));
+  listen("dragend", () => (isFromDocument = false));
   listen("dragover", (event) => {
-    if (isFromPage || !event.dataTransfer?.types.includes("Files")) return;
+    if (isFromDocument || !event.dataTransfer?.types.includes("Files")) return;
     // Also under a dialog, because the browser would replace the web app by the dropped file.
     event.preventDefault();
     setOver(isHere(event));
@@ -45,7 +45,7 @@ export function takePastesAndDrops(inThread: boolean, add: (files: File[]) => vo
   listen("drop", (event) => {
     const files = [...(event.dataTransfer?.files ?? [])];
     setOver(false);
-    if (isFromPage || files.length === 0) return;
+    if (isFromDocument || files.length === 0) return;
     event.preventDefault();
     if (isHere(event)) add(files);
   });

@@ -15,7 +15,7 @@ import { FoldedBlock } from "./FoldedBlock";
 import { CodeBlock } from "./CodeBlock";
 import { useChat } from "../context";
 import { ownGroups } from "../../machine/attention/mentions";
-import { callsSomebody } from "../../machine/people/calledNames";
+import { mentionsSomebody } from "../../machine/people/mentionedNames";
 import { explainedName } from "../../machine/model/roomStates";
 
 /** A block with more lines than this is folded. */
@@ -243,10 +243,10 @@ function TextWithMentions(props: { text: string }): JSX.Element {
   let at = 0;
   for (const range of findMentionsOf(ownNames(state), props.text)) {
     const name = props.text.slice(range.from, range.to);
-    const alwaysCalls = name.startsWith("@") || isAddress(props.text, range);
+    const isAlwaysMention = name.startsWith("@") || isAddress(props.text, range);
     pieces.push(
       props.text.slice(at, range.from),
-      <>{alwaysCalls || state.calls.bareNames ? <OwnName text={name} /> : name}</>,
+      <>{isAlwaysMention || state.attention.bareNames ? <OwnName text={name} /> : name}</>,
     );
     at = range.to;
   }
@@ -283,7 +283,7 @@ function Mention(props: { run: string }): JSX.Element {
   const look = () => {
     const room = currentRoom(state);
     if (ownGroups(state).includes(name.toLowerCase())) return "own-mention";
-    return !room || callsSomebody(state, room, name)
+    return !room || mentionsSomebody(state, room, name)
       ? "rounded bg-accent-soft px-0.5 font-medium text-accent"
       : "";
   };

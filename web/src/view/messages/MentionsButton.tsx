@@ -4,7 +4,7 @@
  */
 import { createEffect, createSignal, on, onCleanup, Show, type JSX } from "solid-js";
 import { isIgnored } from "../../machine/attention/ignoring";
-import { callsUser } from "../../machine/attention/mentions";
+import { notifiesUser } from "../../machine/attention/mentions";
 import { isConversation, isWatched, type Room, type State } from "../../machine/model/state";
 import { isSentMessage } from "../../machine/model/timeline";
 import { setPanel } from "../../machine/panels/ui";
@@ -78,7 +78,9 @@ function newMentions(state: State, room: Room): string[] {
     .filter(isSentMessage)
     .filter((message) => !isFolded(state, room, message))
     .filter(({ uid, from, deleted }) => uid !== state.me?.uid && !deleted && !isIgnored(state, from, uid))
-    .filter(({ id, text, replyTo }) => callsUser(state, text, replyTo) || state.calls.replies.includes(id))
+    .filter(
+      ({ id, text, replyTo }) => notifiesUser(state, text, replyTo) || state.attention.replies.includes(id),
+    )
     .map(({ id }) => id);
 }
 

@@ -128,12 +128,12 @@ function menuItems(state: State, message: Message): MenuItem[] {
     dialogItem("Forward…", { kind: "forward", id: message.id, to: "" }),
     ...(isArchived(state, state.current) ? [] : [pinItem]),
     { label: "Mark as unread", startsGroup: true, run: (context) => markAsUnread(context, message.id) },
-    ...(state.calls.isSupported ? laterItems(state, message) : []),
+    ...(state.attention.isSupported ? laterItems(state, message) : []),
   ];
 }
 
 function laterItems(state: State, message: Message): MenuItem[] {
-  const { calls, me, current } = state;
+  const { attention, me, current } = state;
   const { id } = message;
   const broadcastItem: MenuItem = {
     label: "Also send to the room",
@@ -149,7 +149,7 @@ function laterItems(state: State, message: Message): MenuItem[] {
   return [
     { label: "Save for later", run: (context) => saveMessage(context, id) },
     dialogItem("Remind me…", { kind: "remind", id }),
-    ...(isSentBy(message, me) && !isArchived(state, current) && !calls.urgent.some((one) => one.id === id)
+    ...(isSentBy(message, me) && !isArchived(state, current) && !attention.urgent.some((one) => one.id === id)
       ? [urgentItem, ...(isOnlyInThread ? [broadcastItem] : [])]
       : []),
   ];

@@ -3,14 +3,14 @@ import { createMemo, Show, type JSX } from "solid-js";
 import { URGENT_SIGN } from "../../machine/model/reactionSigns";
 import { jumpToMessage } from "../../machine/rooms/jump";
 import { isIgnored } from "../../machine/attention/ignoring";
-import { callsUser } from "../../machine/attention/mentions";
+import { notifiesUser } from "../../machine/attention/mentions";
 import { currentRoom, type Message, type Room, type TimelineItem } from "../../machine/model/state";
 import { findMessage, keyOf } from "../../machine/model/mergeMessages";
 import { showInThread } from "../../machine/threads/threads";
 import { MESSAGE_GROUP_US } from "../../protocol/limits";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { fullTime, isoTime } from "../../text/time";
-import { PageAgain } from "../calls/PageAgain";
+import { PageAgain } from "../attention/PageAgain";
 import { Avatar } from "../parts/Avatar";
 import { formatClock, formatMoment } from "../parts/displayTime";
 import { useChat } from "../context";
@@ -26,8 +26,8 @@ import { Reactions } from "./Reactions";
 import { SendFailure } from "./SendFailure";
 import { setOverlay } from "../../machine/panels/ui";
 import type { UrgentMessage } from "../../protocol/generated";
-import { UncalledWords } from "../calls/UncalledWords";
-import { OfflineUrgentLine, UrgentLine } from "../calls/urgent";
+import { UncalledWords } from "../attention/UncalledWords";
+import { OfflineUrgentLine, UrgentLine } from "../attention/urgent";
 
 const UNREPLICATED = "Saved on a server that is cut off. Some people may not see it yet.";
 
@@ -57,7 +57,7 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
   const quoted = () => (replyTo() === props.previous?.id && !props.isBelowLine ? null : replyTo());
   const isBroadcast = () =>
     message().replyTo !== null && !message().deleted && currentRoom(state)?.threads.broadcasts[message().id];
-  const urgent = () => state.calls.urgent.find(({ id }) => id === message().id);
+  const urgent = () => state.attention.urgent.find(({ id }) => id === message().id);
   const isUrgentInCopy = () =>
     props.room.isCopy && !urgent() && message().reactions[URGENT_SIGN]?.includes(message().from) === true;
   const replies = () =>
@@ -65,8 +65,8 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
   const mentionsMe = () =>
     !own() &&
     !message().deleted &&
-    (callsUser(state, message().text, replyTo()) ||
-      (replyTo() !== null && state.calls.replies.includes(message().id)));
+    (notifiesUser(state, message().text, replyTo()) ||
+      (replyTo() !== null && state.attention.replies.includes(message().id)));
   const isJumpedTo = () => props.room.jumpedTo === message().id && props.room.jumpTarget === null;
   const hasFiles = () => !message().deleted && message().text.includes("files/");
   const grouped = createMemo(
@@ -106,8 +106,8 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
         )}
       </div>
       {message().status === "failed" && <SendFailure message={message()} />}
-      {own() && state.calls.uncalled.length > 0 && <UncalledWords message={message()} />}
-      {own() && state.calls.corrected && <PageAgain message={message()} />}
+      {own() && state.attention.uncalled.length > 0 && <UncalledWords message={message()} />}
+      {own() && state.attention.corrected && <PageAgain message={message()} />}
       {urgent() && !message().deleted && <UrgentLine urgent={urgent() as UrgentMessage} />}
       {isUrgentInCopy() && <OfflineUrgentLine room={props.room} message={message()} />}
       {isBroadcast() && <BroadcastLine id={message().id} inThread={inThread()} />}

@@ -35,7 +35,7 @@ export function useReading(room: () => Room, list: () => VirtualList, view: () =
         room().unread,
         isWatched(state),
         state.isRoomCovered,
-        state.calls.isSupported,
+        state.attention.isSupported,
       ],
       () => (timer ??= setTimeout(look, LOOK_AFTER_MS)),
     ),

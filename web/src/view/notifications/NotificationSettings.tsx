@@ -12,7 +12,7 @@ import { useChat } from "../context";
 import { FIELD, HINT, LINK, Section, SMALL_BUTTON, submitting, useOutcome } from "./parts";
 import { Targets } from "./Targets";
 import { ThisDevice } from "./ThisDevice";
-import { setAlarmsWhenQuiet, setCallPreference } from "../../machine/panels/settings";
+import { setAlarmsWhenQuiet, setNotifyPreference } from "../../machine/panels/settings";
 import { Option } from "../parts/Option";
 
 const PAUSES = [
@@ -25,7 +25,7 @@ const PAUSES = [
 export function NotificationSettings(): JSX.Element {
   const { state, run } = useChat();
   // The request at the start of the session may have failed.
-  onMount(() => hasNode(state) && !state.calls.hasPreferences && run(requestPreferences));
+  onMount(() => hasNode(state) && !state.attention.hasPreferences && run(requestPreferences));
   return (
     <>
       <Section title="On this device">
@@ -78,28 +78,28 @@ function Levels(): JSX.Element {
         </button>
         {state.lists.keywords.length > 0 ? ` (${sanitizeLine(state.lists.keywords.join(", "))}).` : "."}
       </p>
-      <Show when={state.isMember && state.calls.isSupported && state.calls.hasPreferences}>
+      <Show when={state.isMember && state.attention.isSupported && state.attention.hasPreferences}>
         <Option
           id="bare-names"
           label="Your name without @"
           hint="Also notifies you in the middle of a sentence"
-          isOn={state.calls.bareNames}
-          toggle={() => run(setCallPreference, "bare_names", !state.calls.bareNames)}
+          isOn={state.attention.bareNames}
+          toggle={() => run(setNotifyPreference, "bare_names", !state.attention.bareNames)}
         />
         <Option
           id="urgent-when-quiet"
           label="Urgent messages at any time"
           hint="They notify you even while notifications are paused"
-          isOn={state.calls.urgentWhenQuiet}
-          toggle={() => run(setCallPreference, "urgent_when_quiet", !state.calls.urgentWhenQuiet)}
+          isOn={state.attention.urgentWhenQuiet}
+          toggle={() => run(setNotifyPreference, "urgent_when_quiet", !state.attention.urgentWhenQuiet)}
         />
         <Show when={state.rank === "owner"}>
           <Option
             id="alarms-when-quiet"
             label="Alarms at any time"
             hint="A failed machine notifies you even in quiet hours"
-            isOn={state.calls.alarmsWhenQuiet}
-            toggle={() => run(setAlarmsWhenQuiet, !state.calls.alarmsWhenQuiet)}
+            isOn={state.attention.alarmsWhenQuiet}
+            toggle={() => run(setAlarmsWhenQuiet, !state.attention.alarmsWhenQuiet)}
           />
         </Show>
       </Show>

@@ -77,7 +77,7 @@ export function canPush({ isMember, connection, alerts }: State): boolean {
 
 function isTimeToOffer(state: State): boolean {
   if (state.isMember && (state.isPhone || isInstalled())) return true;
-  return isWatched(state) && (state.alerts.wasCalled === true || unseenCount(state) > 0);
+  return isWatched(state) && (state.alerts.wasNotified === true || unseenCount(state) > 0);
 }
 
 function isWorthOffering(state: State): boolean {

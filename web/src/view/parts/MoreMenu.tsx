@@ -77,7 +77,7 @@ export function UserMenu(): JSX.Element {
     ...(state.isMember ? [] : [dialogItem("Set a password", { kind: "password" })]),
     dialogItem("Sign in another device", { kind: "device" }),
     ...(isExternal(state) ? [dialogItem("Archived rooms", { kind: "archived_rooms" })] : []),
-    ...(state.isMember && !isExternal(state) && state.calls.groups.length > 0
+    ...(state.isMember && !isExternal(state) && state.attention.groups.length > 0
       ? [dialogItem("On call", { kind: "shifts" })]
       : []),
     ...(isAdministrator(state.rank) ? [dialogItem("Administration", { kind: "admin", list: "people" })] : []),

@@ -22,7 +22,7 @@ export function PersonCard(props: { name: string; uid: string }): JSX.Element {
   // The name of somebody who has gone may be another person's now.
   const canWrite = () => !isApp() && (state.directory.byName(name())?.uid ?? props.uid) === props.uid;
   const groups = () =>
-    state.calls.groups
+    state.attention.groups
       .filter(({ members }) => members.some(({ uid }) => uid === props.uid))
       .map((group) => `@${group.name}`);
   const write = () => {

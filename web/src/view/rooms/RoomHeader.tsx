@@ -44,7 +44,7 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
   const unread = () =>
     state.rooms.some((room) => unreadCount(state, room) > 0 && room.name !== state.current);
   /** All that the title counts, except the mentions in this room. */
-  const calls = () => unseenCount(state) - mentionCount(props.room) + props.room.mentionsInThreads;
+  const unseenElsewhere = () => unseenCount(state) - mentionCount(props.room) + props.room.mentionsInThreads;
   return (
     <header class="flex min-h-14 flex-none items-center gap-1 border-b border-line px-2 py-0.5 sm:px-4">
       <button
@@ -54,15 +54,15 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
         onClick={() => run(toggleDrawer, "rooms")}
       >
         <Menu />
-        <Show when={unread() || calls() > 0}>
+        <Show when={unread() || unseenElsewhere() > 0}>
           <span
             class={
-              calls() > 0
+              unseenElsewhere() > 0
                 ? "count absolute top-0 right-0.5"
                 : "absolute top-1.5 right-1.5 size-2 rounded-full bg-accent"
             }
             aria-hidden="true"
-            data-count={calls() > 0 ? countText(calls()) : ""}
+            data-count={unseenElsewhere() > 0 ? countText(unseenElsewhere()) : ""}
           />
         </Show>
       </button>

@@ -75,7 +75,7 @@ export function RoomList(): JSX.Element {
   const totals = createMemo(() => new Map(state.otherRooms.map(({ name, total }) => [name, total])));
   let nav!: HTMLElement;
   let scroller!: HTMLDivElement;
-  const edges = useCallsOutOfSight(
+  const edges = useNotificationsOutOfSight(
     () => scroller,
     () => [listed().map(mentionCount), state.lists.sidebar.length, state.current],
   );
@@ -162,12 +162,12 @@ export function RoomList(): JSX.Element {
 }
 
 /** Finds the rows with notifications above and below the visible part of the list, the nearest first. */
-function useCallsOutOfSight(nav: () => HTMLElement, changes: () => unknown) {
+function useNotificationsOutOfSight(nav: () => HTMLElement, changes: () => unknown) {
   const [above, setAbove] = createSignal<HTMLElement[]>([]);
   const [below, setBelow] = createSignal<HTMLElement[]>([]);
   const update = () => {
     const { top, bottom } = nav().getBoundingClientRect();
-    const rows = [...nav().querySelectorAll<HTMLElement>("[data-called]")];
+    const rows = [...nav().querySelectorAll<HTMLElement>("[data-notified]")];
     const middle = (row: HTMLElement) => row.getBoundingClientRect().top + row.offsetHeight / 2;
     setAbove(
       rows.filter((row) => middle(row) < top + (nav().firstElementChild?.clientHeight ?? 0)).reverse(),
@@ -201,7 +201,7 @@ function EdgeButton(props: { rows: HTMLElement[]; isAbove?: boolean }): JSX.Elem
           <span class="flex-none font-normal" aria-hidden="true">
             Mention in
           </span>
-          <span class="remote truncate">{row().dataset["called"]}</span>
+          <span class="remote truncate">{row().dataset["notified"]}</span>
           {props.rows.length > 1 && <span class="flex-none">and {props.rows.length - 1} more</span>}
         </button>
       )}
@@ -255,7 +255,7 @@ function RoomLink(props: { room: Room }): JSX.Element {
       <a
         href={`#${encodeURIComponent(props.room.name)}`}
         aria-current={open() ? "page" : undefined}
-        data-called={
+        data-notified={
           mentionCount(props.room) > 0 && !open()
             ? sanitizeLine(placeName(state, props.room.name))
             : undefined

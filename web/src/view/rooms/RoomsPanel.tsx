@@ -87,11 +87,11 @@ function Shortcuts(): JSX.Element {
           </span>{" "}
           <MentionsBadge />
         </PanelButton>
-        <Show when={state.calls.isSupported}>
+        <Show when={state.attention.isSupported}>
           <PanelButton panel="threads">
             <Bubble class={ICON} />
             Threads
-            <Show when={state.calls.unreadThreads.length > 0}>
+            <Show when={state.attention.unreadThreads.length > 0}>
               <span class="count md:ml-auto">
                 {countText(unreadReplies(state))}
                 <span class="sr-only"> unread</span>

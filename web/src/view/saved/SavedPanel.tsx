@@ -38,7 +38,7 @@ export function SavedPanel(): JSX.Element {
     >
       <MessageCards
         load={load}
-        version={`${state.sessionCount} ${state.calls.savedChanges} ${state.offline.isShown}`}
+        version={`${state.sessionCount} ${state.attention.savedChanges} ${state.offline.isShown}`}
         losses={state.lossCount}
         problem={state.offline.isShown ? null : problem()}
         empty="Choose “Save for later” or “Remind me…” in the menu of a message. Only you see this list."

@@ -14,7 +14,7 @@ import { formatMoment } from "../parts/displayTime";
 import { useChat } from "../context";
 import { Close, Magnifier } from "../parts/icons";
 import { toOneLine } from "../../text/oneLine";
-import { UrgentBar } from "../calls/urgent";
+import { UrgentBar } from "../attention/urgent";
 import { PersonName } from "../people/PersonName";
 
 export function SearchPanel(): JSX.Element {

@@ -129,7 +129,7 @@ function allSwitcherItems(state: State): SwitcherItem[] {
   const people: SwitcherItem[] = [...uids]
     .filter(
       ([name, uid]) =>
-        (uid !== state.me?.uid || state.calls.isSupported) &&
+        (uid !== state.me?.uid || state.attention.isSupported) &&
         !known.has(`@${name}`) &&
         `@${name}` !== state.current,
     )

@@ -1,6 +1,6 @@
 /** The one banner below a header. Of those that apply, the first in this list is shown. */
 import type { JSX } from "solid-js";
-import { UrgentBar } from "../calls/urgent";
+import { UrgentBar } from "../attention/urgent";
 import { NotifyOffer } from "../notifications/NotifyOffer";
 import { SignOnBar } from "../signOn/SignOnBar";
 import { OpenChatBar } from "../team/OpenChatBar";

@@ -37,7 +37,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
   createEffect(on([() => state.sessionCount, isConnected], () => run(loadThread)));
   createEffect(
     on(
-      () => [state.sessionCount, state.calls.isSupported, state.calls.threadChanges],
+      () => [state.sessionCount, state.attention.isSupported, state.attention.threadChanges],
       () => run(requestThreadState),
     ),
   );
@@ -69,9 +69,9 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
   let lastRead = "";
   let restored: Room["returnsTo"] = null;
   const [isAtEnd, setAtEnd] = createSignal(true);
-  const firstUnread = () => state.calls.openThread?.first_unread;
+  const firstUnread = () => state.attention.openThread?.first_unread;
   const jumpedTo = createMemo(() => props.thread.timeline.byId(props.thread.jumpedTo ?? "")?.id);
-  const isLoaded = createMemo(() => props.thread.phase === "open" && state.calls.openThread !== null);
+  const isLoaded = createMemo(() => props.thread.phase === "open" && state.attention.openThread !== null);
   const returnsTo = createMemo(() => {
     const top = props.thread.returnsTo;
     return top && props.thread.timeline.byId(top.id) ? top : null;
@@ -101,7 +101,9 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
         .filter(isSentMessage)
         .findLast(({ replyTo, deleted }) => replyTo !== null && !deleted)?.id,
   );
-  const isUnread = createMemo(() => state.calls.unreadThreads.some(({ id }) => id === props.thread.threadId));
+  const isUnread = createMemo(() =>
+    state.attention.unreadThreads.some(({ id }) => id === props.thread.threadId),
+  );
   createEffect(() => {
     const id = newestReply();
     if (
@@ -186,7 +188,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
 function FollowButton(): JSX.Element {
   const { state, run } = useChat();
   return (
-    <Show when={state.calls.openThread}>
+    <Show when={state.attention.openThread}>
       {(thread) => (
         <button
           class="flex-none rounded-lg px-2.5 py-1 text-sm text-muted hover:bg-hover pointer-coarse:min-h-11"

@@ -1,4 +1,4 @@
-// Tests the list on a simulated page: rows have fixed heights, the view scrolls by whole pixels, and nothing is
+// Tests the list in a simulated document: rows have fixed heights, the view scrolls by whole pixels, and nothing is
 // rendered.
 
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
@@ -18,7 +18,7 @@ class FakeRow {
   parent: FakeContent | null = null;
   constructor(
     readonly id: string,
-    readonly page: FakePage,
+    readonly page: FakeDocument,
   ) {}
   get isConnected(): boolean {
     return this.parent !== null;
@@ -44,7 +44,7 @@ class FakeRow {
 class FakeContent {
   children: FakeRow[] = [];
   style = { paddingTop: "", paddingBottom: "" };
-  constructor(readonly page: FakePage) {}
+  constructor(readonly page: FakeDocument) {}
   get firstElementChild(): FakeRow | null {
     return this.children[0] ?? null;
   }
@@ -67,8 +67,8 @@ class FakeContent {
 
 const px = (text: string): number => Number.parseFloat(text || "0");
 
-/** A simulated page with a room, its list and the positions of all rows. */
-class FakePage {
+/** A simulated document with a room, its list and the positions of all rows. */
+class FakeDocument {
   readonly content = new FakeContent(this);
   readonly heights = new Map<string, number>();
   readonly rows = new Map<string, FakeRow>();
@@ -127,7 +127,7 @@ class FakePage {
       if (other === row) return top;
       top += this.heightOf(other.id);
     }
-    throw new Error(`${row.id} is not in the page`);
+    throw new Error(`${row.id} is not in the document`);
   }
 
   height(): number {
@@ -188,7 +188,7 @@ afterEach(() => {
 
 describe("the reader's position", () => {
   test("a reader at the end stays there while messages come and go", () => {
-    const page = new FakePage(range(1000, 1400));
+    const page = new FakeDocument(range(1000, 1400));
     for (let n = 1401; n < 1500; n++) {
       page.timeline = page.timeline.inserted([fromWire(wireMessage(n))]);
       if (n % 25 === 0) page.timeline = page.timeline.removed(0, 20);
@@ -202,7 +202,7 @@ describe("the reader's position", () => {
   test("for a reader further up, the first visible message does not move while others change", () => {
     for (let seed = 1; seed <= 8; seed++) {
       const random = seededRandom(seed);
-      const page = new FakePage(range(20_000, 20_400).map((n) => n * 2));
+      const page = new FakeDocument(range(20_000, 20_400).map((n) => n * 2));
       let oldest = 40_000;
       let newest = 40_800;
       page.scroll(-3000);
@@ -250,7 +250,7 @@ describe("the reader's position", () => {
   });
 
   test("the first visible message does not move when the list corrects the scroll position after a pause", () => {
-    const page = new FakePage(range(1, 2000));
+    const page = new FakeDocument(range(1, 2000));
     for (let i = 0; i < 40; i++) {
       page.scroll(-700);
       const watchedId = page.firstInView();
@@ -262,7 +262,7 @@ describe("the reader's position", () => {
   });
 
   test("a reader who keeps scrolling up reaches the messages that load meanwhile", () => {
-    const page = new FakePage(range(10_000, 10_200));
+    const page = new FakeDocument(range(10_000, 10_200));
     for (let oldest = 10_000; oldest > 8000; oldest -= 100) {
       page.scroll(-1e6);
       vi.advanceTimersByTime(16);
@@ -276,7 +276,7 @@ describe("the reader's position", () => {
   });
 
   test("after a long jump, rows fill the view", () => {
-    const page = new FakePage(range(1, 5000));
+    const page = new FakeDocument(range(1, 5000));
     for (const by of [-1e9, 40_000, -10_000, 1e9, -77_777]) {
       page.scroll(by);
       vi.advanceTimersByTime(400);
@@ -290,7 +290,7 @@ describe("the reader's position", () => {
   });
 
   test("`scrollToIndex` brings any message into view", () => {
-    const page = new FakePage(range(1, 5000));
+    const page = new FakeDocument(range(1, 5000));
     for (const index of [10, 4000, 4003, 2500, 4999, 0]) {
       page.list.scrollToIndex(index, "nearest");
       vi.advanceTimersByTime(20);
@@ -301,7 +301,7 @@ describe("the reader's position", () => {
   });
 
   test("`scrollToIndex` finds its message when older ones have arrived since the last render", () => {
-    const page = new FakePage(range(1000, 1400));
+    const page = new FakeDocument(range(1000, 1400));
     page.timeline = page.timeline.inserted(range(900, 999).map((n) => fromWire(wireMessage(n))));
     page.list.scrollToIndex(page.timeline.indexOf("bob.1100"), "nearest");
     const place = page.topOfMessage("bob.1100");
@@ -310,7 +310,7 @@ describe("the reader's position", () => {
   });
 
   test("`indexAtOffset` counts the older messages that have arrived since the last render", () => {
-    const page = new FakePage(range(1000, 1400));
+    const page = new FakeDocument(range(1000, 1400));
     const onePageUp = () => page.timeline.at(page.list.indexAtOffset(page.timeline.length - 1, -VIEW_PX))?.id;
     const before = onePageUp();
     page.timeline = page.timeline.inserted(range(900, 999).map((n) => fromWire(wireMessage(n))));
@@ -318,8 +318,8 @@ describe("the reader's position", () => {
   });
 });
 
-test("a reader stays at the end if the layout changes before a busy page hears of its own scrolling", () => {
-  const page = new FakePage(range(1, 100));
+test("a reader stays at the end if the layout changes before a busy tab hears of its own scrolling", () => {
+  const page = new FakeDocument(range(1, 100));
   vi.advanceTimersByTime(1000);
   page.heights.set("bob.100", 300);
   page.list.onScroll();

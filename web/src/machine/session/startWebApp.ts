@@ -9,7 +9,7 @@ import type { UpdateContext } from "../model/updateContext";
 
 type StartAction = Extract<Action, { type: "started" }>;
 
-export function startPage(context: UpdateContext, action: StartAction): void {
+export function startWebApp(context: UpdateContext, action: StartAction): void {
   const { state } = context;
   const { savedState } = action;
   state.tab = action.tab;

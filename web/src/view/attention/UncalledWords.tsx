@@ -10,7 +10,7 @@ import { useChat } from "../context";
 export function UncalledWords(props: { message: Message }): JSX.Element {
   const { state, run } = useChat();
   const words = () =>
-    state.calls.uncalled
+    state.attention.uncalled
       .find(({ id }) => id === props.message.id)
       ?.words.filter(({ word }) => mentionsName(props.message.text, `@${word}`));
   return (

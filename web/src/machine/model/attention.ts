@@ -1,7 +1,7 @@
 /** The state that decides which messages need the user's attention: threads, groups and urgent messages. */
 import type { Group, ThreadState, UncalledWord, UrgentMessage } from "../../protocol/generated";
 
-export interface Calls {
+export interface AttentionState {
   /**
    * Whether the node knows followed threads, and with them the other requests of version 0.4.0. The web app assumes
    * so until the node refuses, because the user can act before that request has had its turn.
@@ -48,9 +48,9 @@ export interface Calls {
 }
 
 /** The web app keeps this many entries of `replies`, `mentioned` and `uncalled`, which is more than a screen shows. */
-export const CALLS_KEPT = 100;
+export const RECENT_NOTIFICATIONS_MAX = 100;
 
-export function initialCalls(): Calls {
+export function initialAttention(): AttentionState {
   return {
     isSupported: true,
     unreadThreads: [],
@@ -78,13 +78,14 @@ export function initialCalls(): Calls {
 }
 
 /** Notes that messages were read in a room, or in all, which may end the unread marks of threads there. */
-export function recountThreads(calls: Calls, room?: string): void {
-  if (calls.unreadThreads.some((thread) => thread.room === (room ?? thread.room))) calls.threadsAre = "stale";
-  else if (calls.isAskingThreads && calls.threadsAre === "current") calls.threadsAre = "doubtful";
+export function recountThreads(attention: AttentionState, room?: string): void {
+  if (attention.unreadThreads.some((thread) => thread.room === (room ?? thread.room)))
+    attention.threadsAre = "stale";
+  else if (attention.isAskingThreads && attention.threadsAre === "current") attention.threadsAre = "doubtful";
 }
 
 /** Drops the texts from rooms that the user may not read any more. */
-export function forgetCallsIn(calls: Calls, isLost: (room: string) => boolean): void {
-  calls.unreadThreads = calls.unreadThreads.filter(({ room }) => !isLost(room));
-  calls.urgent = calls.urgent.filter(({ room }) => !isLost(room));
+export function forgetTextsIn(attention: AttentionState, isLost: (room: string) => boolean): void {
+  attention.unreadThreads = attention.unreadThreads.filter(({ room }) => !isLost(room));
+  attention.urgent = attention.urgent.filter(({ room }) => !isLost(room));
 }

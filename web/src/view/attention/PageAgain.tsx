@@ -1,7 +1,7 @@
 /** Offers the author of a corrected urgent message to page the people whom it names now. */
 import { Show, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
-import { pageAgain } from "../../machine/commands/callCommands";
+import { pageAgain } from "../../machine/commands/urgentCommands";
 import type { Message } from "../../machine/model/state";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
@@ -10,7 +10,11 @@ export function PageAgain(props: { message: Message }): JSX.Element {
   const { state, run } = useChat();
   return (
     <Show
-      when={state.calls.corrected?.id === props.message.id && !props.message.deleted && state.calls.corrected}
+      when={
+        state.attention.corrected?.id === props.message.id &&
+        !props.message.deleted &&
+        state.attention.corrected
+      }
     >
       {(corrected) => (
         <p

@@ -5,7 +5,7 @@ import { MY_UID, only, wireMessage } from "../testFrames";
 import { connectionState } from "./connection";
 import { chooseName } from "./session";
 
-test("the page starts with the saved settings", () => {
+test("the web app starts with the saved settings", () => {
   const client = new TestClient();
   const settings = { theme: "dark", sound: true, foldsReplies: false, activeTab: "B" } as const;
   client.start({ ...settings, name: "mia", member: "mia", uid: MY_UID, storesCopy: false });
@@ -17,7 +17,7 @@ test("the page starts with the saved settings", () => {
   });
 });
 
-test("a page that has to poll never tries a WebSocket", () => {
+test("a tab that has to poll never tries a WebSocket", () => {
   const client = new TestClient();
   expect(
     client.dispatch({

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { TestClient } from "../testClient";
 import { only, ORIGIN, PHONE, MY_UID } from "../testFrames";
-import { AWAY_AFTER_MS, DISCONNECT_AFTER_MS, USED_ELSEWHERE_MS } from "./hiddenPage";
+import { AWAY_AFTER_MS, DISCONNECT_AFTER_MS, USED_ELSEWHERE_MS } from "./hiddenTab";
 import { setTopic } from "../rooms/topic";
 
 function started({ isPhone = false, hasTarget = true } = {}) {
@@ -15,13 +15,13 @@ function started({ isPhone = false, hasTarget = true } = {}) {
   const tellAway = (on: boolean) =>
     client.receive({ type: "away", room: "lobby", user: me.name, uid: me.uid, on });
 
-  /** Lets time pass, and returns the away states that the page has asked for. */
+  /** Lets time pass, and returns the away states that the web app has asked for. */
   const wait = (ms: number) => only("away", client.settle(ms)).map(({ on }) => on);
   const show = (on: boolean) => client.dispatch({ type: "visible", on });
   return { client, state, me, tellAway, wait, show };
 }
 
-describe("a hidden page on a computer", () => {
+describe("a hidden tab on a computer", () => {
   test("is away until it is shown, but not during a short look at another tab", () => {
     const { wait, show } = started();
     show(false);
@@ -72,7 +72,7 @@ describe("a hidden page on a computer", () => {
   });
 });
 
-describe("a hidden page on a phone", () => {
+describe("a hidden tab on a phone", () => {
   test("has no connection until it is shown, and never sets the away state", () => {
     const { state, wait, show } = started({ isPhone: true });
     show(false);

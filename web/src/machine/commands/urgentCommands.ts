@@ -28,13 +28,13 @@ export function urgent(context: UpdateContext, room: Room, text: string, nonce: 
 
 /** Sends the corrected text of an urgent message as a new one, and resolves the first. Returns false if there is none. */
 export function pageAgain(context: UpdateContext, nonce: string): boolean {
-  const { calls, current } = context.state;
-  const { id = "", text = "" } = calls.corrected ?? {};
+  const { attention, current } = context.state;
+  const { id = "", text = "" } = attention.corrected ?? {};
   const first = findShownMessage(context.state, id);
   if (!first || first.deleted) return false;
-  calls.corrected = null;
+  attention.corrected = null;
   addToOutbox(context, current, nonce, { kind: "send", text, replyTo: first.replyTo, isUrgent: true });
-  calls.replacing = { nonce, id };
+  attention.replacing = { nonce, id };
   context.addEffect({ type: "focus_composer", evenOnPhones: false, inThread: context.state.thread !== null });
   return true;
 }
@@ -49,7 +49,7 @@ export function acknowledge(
   const waiting = waitingUrgent(context.state);
   if (waiting.length === 0) {
     // Anybody in the rotation may take a page in the shown room before it escalates to them.
-    const offered = context.state.calls.urgent.find(
+    const offered = context.state.attention.urgent.find(
       (page) => page.may_acknowledge && page.room === room.name,
     );
     if (offered) acknowledgeAll(context, [offered], nonce);
@@ -68,8 +68,8 @@ export function onCall(context: UpdateContext): null {
 }
 
 export function resolve(context: UpdateContext): ComposerNote | null {
-  const { calls, me } = context.state;
-  const own = calls.urgent.filter((message) => isWaiting(message) && authorOf(message) === me?.uid);
+  const { attention, me } = context.state;
+  const own = attention.urgent.filter((message) => isWaiting(message) && authorOf(message) === me?.uid);
   const [newest] = own.sort((a, b) => b.since - a.since);
   if (!newest) return warningNote("You have no open urgent message.");
   requestWithToast(context, { type: "urgent", id: newest.id, on: false }, "Resolved.");
@@ -78,7 +78,7 @@ export function resolve(context: UpdateContext): ComposerNote | null {
 
 export function group(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   const [name, ...people] = wordsOf(argument).map((word) => word.replace(/^@/, ""));
-  const known = context.state.calls.groups.find((one) => hasName(one, name ?? ""));
+  const known = context.state.attention.groups.find((one) => hasName(one, name ?? ""));
   const isOff = people.join() === "off";
   if (name === undefined)
     setOverlay(

@@ -65,7 +65,7 @@ function disconnectWhileHidden(context: UpdateContext, hiddenMs: number): void {
     if (connection.phase === "waiting" && connection.retryAt === Infinity) openConnection(context);
     return;
   }
-  if (connection.phase !== "up" || !isReachedWithoutPage(state) || isBusy(state)) return;
+  if (connection.phase !== "up" || !isReachedWithoutTab(state) || isBusy(state)) return;
   context.send({ type: "quit" });
   endConnection(context, "");
   // `checkConnection` ends the wait when the tab is shown.
@@ -74,7 +74,7 @@ function disconnectWhileHidden(context: UpdateContext, hiddenMs: number): void {
 }
 
 /** A tab that shows notifications without Web Push needs its connection for them. */
-function isReachedWithoutPage({ alerts, notify }: State): boolean {
+function isReachedWithoutTab({ alerts, notify }: State): boolean {
   return alerts.targets.some(({ id }) => notify !== "on" || id === alerts.push?.id);
 }
 

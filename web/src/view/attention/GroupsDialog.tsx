@@ -10,11 +10,11 @@ export function GroupsDialog(): JSX.Element {
     <AccountDialog title="Groups">
       <p class="text-sm text-muted">
         A group's name with @ notifies everybody in it.{" "}
-        {state.calls.groups.length === 0 && "There is no group yet. "}
+        {state.attention.groups.length === 0 && "There is no group yet. "}
         Administrators set the groups.
       </p>
       <ul class="mt-2">
-        <For each={state.calls.groups}>
+        <For each={state.attention.groups}>
           {(group) => (
             <li class="remote py-1.5 text-sm">
               <span class="block font-semibold">@{sanitizeLine(group.name)}</span>

@@ -5,17 +5,17 @@ import { isDirect, isPrivate, type Room, type State } from "../model/state";
 import { hasName } from "./knownPeople";
 
 /** `signed` is the `@` and the name. In scripts without spaces, further words may follow the name. */
-export function callsSomebody(state: State, room: Room, signed: string): boolean {
+export function mentionsSomebody(state: State, room: Room, signed: string): boolean {
   // An older node has no directory, so any name may be somebody's.
   if (state.directory.size === 0 || GROUP_MENTIONS.includes(signed.toLowerCase())) return true;
   const isAscii = /^[ -~]*$/.test(signed);
   const isMeant = (named: { name: string }) =>
     isAscii ? hasName(named, signed) : findMentions(signed, named.name).some(({ from }) => from === 0);
-  const called =
-    state.calls.groups.find(isMeant)?.members ?? [...state.directory, ...room.users].filter(isMeant);
-  if (called.length === 0 && state.onDemand.lacksPeople)
+  const mentioned =
+    state.attention.groups.find(isMeant)?.members ?? [...state.directory, ...room.users].filter(isMeant);
+  if (mentioned.length === 0 && state.onDemand.lacksPeople)
     return canRead(room, room.members.find(isMeant) ?? { name: signed.slice(1), uid: "" });
-  return called.some((person) => canRead(room, person));
+  return mentioned.some((person) => canRead(room, person));
 }
 
 function canRead({ name, members }: Room, person: { name: string; uid: string }): boolean {

@@ -1,7 +1,7 @@
 /** Urgent messages: their state below the text, and a bar for the people whom they wait for. */
 import { createMemo, Show, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
-import { callsUser } from "../../machine/attention/mentions";
+import { notifiesUser } from "../../machine/attention/mentions";
 import { authorOf, isAcknowledging, isWaiting, waitingUrgent } from "../../machine/attention/urgent";
 import { acknowledgeAll, acknowledgeUrgent } from "../../machine/messages/outbox";
 import { ACKNOWLEDGED } from "../../machine/model/reactionSigns";
@@ -57,7 +57,7 @@ export function OfflineUrgentLine(props: { room: Room; message: Message }): JSX.
   const isOpen = () =>
     !props.message.reactions[ACKNOWLEDGED]?.length &&
     props.message.uid !== state.me?.uid &&
-    callsUser(state, props.message.text);
+    notifiesUser(state, props.message.text);
   return (
     <p class={`text-xs ${isOpen() ? "text-bad" : "text-muted"}`}>
       <Warning class="inline size-3.5 align-[-0.15em]" /> <strong class="font-semibold">Urgent</strong>
