@@ -61,7 +61,12 @@ export function tour(browser, start_browser, steps) {
     const team = await start_team(on_end);
     const { folder, env, close } = workspace();
     on_end(close);
-    const driver = await start_browser({ folder, env: env(), log_file: join(output, "browser.log"), on_end });
+    const driver = await start_browser({
+      folder,
+      env: env(without_services(folder)),
+      log_file: join(output, "browser.log"),
+      on_end,
+    });
     const scene = { driver, tab: new Tab(driver), team, folder };
 
     for (const [name, step] of Object.entries({ ...steps, ...LAST_STEP })) {
@@ -76,6 +81,16 @@ export function tour(browser, start_browser, steps) {
       }
     }
   });
+}
+
+/** Returns the variables that keep a browser away from this machine's D-Bus and sound servers. */
+function without_services(folder) {
+  return {
+    DBUS_SESSION_BUS_ADDRESS: "disabled:",
+    DBUS_SYSTEM_BUS_ADDRESS: "disabled:",
+    PULSE_SERVER: `unix:${folder}/no-sound`,
+    GST_PLUGIN_FEATURE_RANK: "jackaudiosink:NONE",
+  };
 }
 
 /** Returns a remark for the failure's message. */

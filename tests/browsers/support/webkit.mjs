@@ -23,8 +23,6 @@ const KEY_CODES = {
 /** These settings let WebKit run without a graphics card or a desktop session. */
 const WITHOUT_DESKTOP = {
   WEBKIT_DISABLE_COMPOSITING_MODE: "1",
-  DBUS_SESSION_BUS_ADDRESS: "disabled:",
-  DBUS_SYSTEM_BUS_ADDRESS: "disabled:",
   NO_AT_BRIDGE: "1",
 };
 
