@@ -6,6 +6,7 @@ use rusqlite::StatementStatus;
 use super::*;
 use crate::store::disk::data_folder::LOG_FILE;
 use crate::store::reading::pages;
+use crate::store::tables::event_rows::kind;
 use crate::store::tables::schema;
 
 const LONG_ROOM_MESSAGES: usize = 20_000;
@@ -171,6 +172,7 @@ fn statements(source: &str) -> Vec<String> {
                 "{MESSAGE_JOINS}",
                 crate::store::reading::current_message::MESSAGE_JOINS,
             )
+            .replace("{MESSAGE}", &kind::MESSAGE.to_string())
             .replace("{}", crate::store::tables::event_rows::EVENT_COLUMNS)
         })
         .collect()
