@@ -64,8 +64,16 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
     }
     // If the user was signed out from another device, the prompt may interrupt the typing of a message. In that case
     // the prompt ignores characters until Enter.
-    let is_ready = error.code != ErrorCode::BadToken || state.me.is_none();
+    let is_ready = !state.me.as_ref().is_some_and(|me| match error.code {
+        ErrorCode::BadToken => true,
+        // The client was disconnected at that moment. It has dropped its rejected token, and tried the name alone.
+        ErrorCode::NameTaken => me.member && me.name == name.as_str(),
+        _ => false,
+    });
     let why = match error.code {
+        ErrorCode::NameTaken if !is_ready => {
+            "you were signed out on this device. Press Enter, and type your password.".to_owned()
+        }
         _ if !is_ready => format!("{}. Press Enter, and type your password.", error.message),
         ErrorCode::NameTaken => {
             format!("{name} belongs to somebody with a password. If that is you, sign in.")

@@ -393,6 +393,25 @@ fn the_user_learns_once_that_a_lost_password_was_replaced_and_can_undo_it() {
 }
 
 #[test]
+fn a_sign_out_during_a_lost_connection_does_not_take_the_rest_of_a_message_for_the_password() {
+    let mut alice = secure_client();
+    alice.state.me.as_mut().unwrap().member = true;
+    alice.type_text("half a ");
+    name_refused(&mut alice, member_refusal(ErrorCode::NameTaken, "taken"));
+    alice.type_text("thought");
+    alice.press(KeyCode::Enter);
+    alice.type_text(PASSWORD);
+    alice.press(KeyCode::Enter);
+    let mut effects = alice.take_effects();
+    effects.retain(|effect| matches!(effect, Effect::Net(Command::SignIn { .. })));
+    let sign_in = Effect::Net(Command::SignIn {
+        name: UserName::parse("alice").unwrap(),
+        password: password(PASSWORD),
+    });
+    assert_eq!(effects, [sign_in]);
+}
+
+#[test]
 fn a_person_signs_in_with_nick_if_the_name_belongs_to_a_member() {
     let mut alice = secure_client().holding(&["nick"]);
     // A code that was looked up and not used makes no difference.
