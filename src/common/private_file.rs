@@ -20,6 +20,12 @@ pub fn replace(path: &Path, content: &str) -> io::Result<()> {
     replace_with_sync(path, content, OnDisk::Now)
 }
 
+/// Like [`replace`], for a file that nobody else writes. Also removes what a crash during an earlier write has left.
+pub fn replace_as_only_writer(path: &Path, content: &str) -> io::Result<()> {
+    remove_temp_files(path);
+    replace(path, content)
+}
+
 pub fn replace_with_sync(path: &Path, content: &str, on_disk: OnDisk) -> io::Result<()> {
     let draft = write_temp_file(path, content, on_disk)?;
     let moved = fs::rename(&draft, path);
@@ -131,6 +137,16 @@ mod tests {
         assert_eq!(mode & 0o777, 0o600);
         let left: Vec<_> = fs::read_dir(path.parent().unwrap()).unwrap().collect();
         assert_eq!(left.len(), 1, "no drafts are left");
+    }
+
+    #[test]
+    fn the_only_writer_removes_what_a_crash_has_left() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("peers.json");
+        let left_over = write_temp_file(&path, "half", OnDisk::Later).unwrap();
+        replace_as_only_writer(&path, "whole").unwrap();
+        assert!(!left_over.exists());
+        assert_eq!(fs::read_to_string(&path).unwrap(), "whole");
     }
 
     #[test]

@@ -70,7 +70,7 @@ impl AdminToken {
         let mut bytes = [0u8; TOKEN_BYTES];
         getrandom::fill(&mut bytes).map_err(io::Error::other)?;
         let token: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
-        private_file::replace(&folder.join(FILE_NAME), &format!("{token}\n"))?;
+        private_file::replace_as_only_writer(&folder.join(FILE_NAME), &format!("{token}\n"))?;
         Ok(AdminToken(token))
     }
 }

@@ -22,5 +22,5 @@ pub fn read_file<T: DeserializeOwned>(path: &Path) -> io::Result<T> {
 
 /// Replaces a JSON file, so that a crash leaves either the old content or the new.
 pub fn write_file(folder: &Path, name: &str, content: &impl Serialize) -> io::Result<()> {
-    private_file::replace(&folder.join(name), &serde_json::to_string(content)?)
+    private_file::replace_as_only_writer(&folder.join(name), &serde_json::to_string(content)?)
 }

@@ -167,7 +167,10 @@ impl FolderRecord {
 
     /// Replaces the record, so that a crash leaves either the old one or the new.
     pub(crate) fn save(&self, folder: &Path) -> io::Result<()> {
-        private_file::replace(&folder.join(PROVENANCE_FILE), &serde_json::to_string(self)?)
+        private_file::replace_as_only_writer(
+            &folder.join(PROVENANCE_FILE),
+            &serde_json::to_string(self)?,
+        )
     }
 }
 
