@@ -134,7 +134,7 @@ impl NatsDriver {
                     tracing::warn!(%error, "cannot store soft rows of a peer; they come again around the ring");
                 }
             } else if let Some(frame) =
-                store_soft_page(&parts.node, &progress, started, &origin, page).await
+                store_soft_page(&parts.node, &progress, started.into_std(), &origin, page).await
             {
                 parts.outbox.send(id, &[frame]);
             }
