@@ -88,8 +88,6 @@ mod reserved_names;
 mod resume;
 mod retention;
 mod retired_logs;
-/// The seeded random numbers of the fault tests.
-#[allow(dead_code)]
 mod room_access;
 mod rooms;
 mod seam;
