@@ -109,7 +109,7 @@ pub(crate) struct FileLimits {
     /// The largest file that people may upload; 0 turns uploads off [default: 50MiB]
     #[arg(long, value_name = "SIZE")]
     file_max: Option<ByteSize>,
-    /// What a user may upload to this node in a day; in an open chat, all people at an address together; 0 for no limit [default: 1GiB]
+    /// The size that a user may upload to this node in a day; in an open chat, all people at an address together; 0 for no limit [default: 1GiB]
     #[arg(long, value_name = "SIZE")]
     files_per_day: Option<ByteSize>,
     /// Reject uploads that would leave less free space on the disk [default: 1GiB]

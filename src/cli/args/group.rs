@@ -9,7 +9,7 @@ use crate::cli::settings::value_parsers::user;
 /// List the groups such as @oncall, or set who is in one: `chat group set oncall ann bo`
 #[derive(Debug, Args)]
 pub(crate) struct GroupArgs {
-    /// What to do
+    /// The action to take
     #[arg(value_enum, default_value = "list")]
     pub action: GroupAction,
     /// The group's name

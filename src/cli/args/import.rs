@@ -51,7 +51,7 @@ pub enum ImportFormat {
     Mattermost,
     /// Logs of irssi, WeeChat, ZNC, soju, The Lounge, HexChat or Limnoria: files, folders or archives
     Irc,
-    /// What `chat export` writes
+    /// The output of `chat export`
     Json,
 }
 

@@ -58,7 +58,7 @@ pub(crate) struct SignOnArgs {
     /// File with the secret that the proxy sends as Chat-Proxy-Secret
     #[arg(long, value_name = "FILE", help_heading = HEADING)]
     signon_proxy_secret_file: Option<PathBuf>,
-    /// Who gets in, such as groups=staff, or "any"; repeatable, one match is enough
+    /// The claim that lets a person in, such as groups=staff, or "any"; repeatable, one match is enough
     #[arg(long, value_name = "CLAIM=VALUE", help_heading = HEADING)]
     signon_allow: Vec<Rule>,
     /// A rule that appoints administrators, such as groups=admins; repeatable [default: sign-on changes no role]
