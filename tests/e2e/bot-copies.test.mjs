@@ -29,7 +29,8 @@ SocketModeHandler(app, ping_interval=3).start()
 async function runs_through_restarts(on_end, end) {
   const { nodes, bridges, ann, client, run } = await bot_chat(on_end);
   ann.close();
-  const [started, bots] = [[], []];
+  const started = [];
+  const bots = [];
   const start_bot = async (at) => {
     started.push((bots[at] = run([`${target}/python/bin/python`, "-u", "-c", BOT], { SLACK_API_URL: `http://${bridges[at].listen}/api/` })));
     await until("the bot connects", () => bots[at].output.includes("Bolt app is running"), BOT_MS);

@@ -17,7 +17,9 @@ const ADD = { type: "notify_target", kind: "mail", to: "ann@example.org", page: 
 
 /** Starts a mail server that wants a login. `refusals` are its next answers to a mail. */
 async function mail_server(on_end, options = {}) {
-  const [mails, refusals, refused_heads] = [[], [], []];
+  const mails = [];
+  const refusals = [];
+  const refused_heads = [];
   const server = new SMTPServer({
     allowInsecureAuth: true,
     disableReverseLookup: true,
@@ -45,7 +47,8 @@ async function mail_server(on_end, options = {}) {
 
 /** Returns a function that starts the node, or starts it again, and signs ann and bob in. */
 function chat_with(on_end, smtp, env = {}, space = workspace()) {
-  let [node, clients] = [null, []];
+  let node = null;
+  let clients = [];
   const stop = async () => {
     for (const client of clients) client.close();
     await node?.stop();
@@ -147,7 +150,8 @@ test("an address gets nothing but its code until that has come back, and three c
 });
 
 test("chat test-mail shows what the server says, and codes that it refused do not count", async ({ on_end }) => {
-  const [server, space] = [await mail_server(on_end), workspace()];
+  const server = await mail_server(on_end);
+  const space = workspace();
   const [ann] = await chat_with(on_end, url_of(server), {}, space)("mail=0");
   const words = ["test-mail", "ops@example.org", "--data", `${space.folder}/n1`];
   const test_mail = () => promisify(execFile)(program("chat"), words, { env: space.env() });
@@ -162,7 +166,8 @@ test("chat test-mail shows what the server says, and codes that it refused do no
 test("mail goes over TLS only to a server with a valid certificate, and a wrong login is named", async ({ on_end }) => {
   const space = workspace();
   on_end(space.close);
-  const [key, cert] = [`${space.folder}/key.pem`, `${space.folder}/cert.pem`];
+  const key = `${space.folder}/key.pem`;
+  const cert = `${space.folder}/cert.pem`;
   const subject = "-subj /CN=localhost -addext subjectAltName=DNS:localhost -addext basicConstraints=CA:FALSE";
   const request = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes ${subject}`.split(" ");
   execFileSync("openssl", [...request, "-keyout", key, "-out", cert], { stdio: "ignore" });

@@ -7,7 +7,8 @@ import { start, until, workspace } from "./support/programs.mjs";
 import { test } from "./support/test.mjs";
 
 test("promtool finds nothing wrong with the metrics of a bridge and of a node", async ({ on_end }) => {
-  const [space, running] = [workspace(), []];
+  const space = workspace();
+  const running = [];
   on_end(async () => {
     for (const program of running) await program.kill();
     space.close();

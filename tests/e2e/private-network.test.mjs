@@ -7,10 +7,14 @@ import { COMMAND_TIMEOUT, lasting_address, program, start, until, workspace } fr
 import { test } from "./support/test.mjs";
 import { accept } from "./support/welcome.mjs";
 
-const [VPN, LAPTOP, PROXY, OUTSIDER] = ["127.0.0.0/24", "127.0.0.2", "127.0.0.3", "127.0.1.1"];
+const VPN = "127.0.0.0/24";
+const LAPTOP = "127.0.0.2";
+const PROXY = "127.0.0.3";
+const OUTSIDER = "127.0.1.1";
 
 async function owner_opens_link(launch_browser, on_end, args) {
-  const [space, address] = [workspace(), await lasting_address()];
+  const space = workspace();
+  const address = await lasting_address();
   const url = `http://${address.replace("127.0.0.1", "chat.lan")}/`;
   const up = await start("chat", ["up", "--team", "Acme", "--ports", "0", "--web", address, "--public-url", url, ...args], space);
   const browser = await launch_browser("--host-resolver-rules=MAP chat.lan 127.0.0.1");

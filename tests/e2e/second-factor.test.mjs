@@ -84,7 +84,8 @@ test("a member ends one webhook, and then secures her account", async ({ browser
   for (const name of ["backup", "spy"]) hooks.push(await thief.ask({ type: "app", name, rooms: ["lobby"] }));
   const working = () =>
     Promise.all(hooks.map(async ({ token }) => (await fetch(`${team.url}hook/${token}`, { method: "POST", body: '{"text":"hi"}' })).ok));
-  const [page, phone] = [await team.sign_in("maya"), await team.sign_in("maya")];
+  const page = await team.sign_in("maya");
+  const phone = await team.sign_in("maya");
   await say(page, "/devices");
   await page.getByRole("button", { name: "Revoke: the webhook backup" }).click();
   await page.getByText("Ended: the webhook backup").waitFor();

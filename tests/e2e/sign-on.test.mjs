@@ -275,7 +275,8 @@ test("no lie of a provider gives a token, and its new key works without a restar
     assert.match((await sign_on(lie)).message ?? "a token", words);
 
   provider.lie = {};
-  const [attacker, victim] = [visitor(chat.url), visitor(chat.url)];
+  const attacker = visitor(chat.url);
+  const victim = visitor(chat.url);
   await victim.at_provider("1");
   await victim.request(await attacker.at_provider("1"));
   assert.match((await victim.finish()).message, NOT_STARTED);

@@ -91,7 +91,8 @@ async function compare(on_end, kind, open_real) {
     const { address } = kind === "web" ? bridge : node;
     return new CLIENT_CLASSES[kind]({ ...options, address, random: new Random(1), tally: new Tally() });
   };
-  const [real, simulated] = [await stage(on_end, open_real), await stage(on_end, open_simulated)];
+  const real = await stage(on_end, open_real);
+  const simulated = await stage(on_end, open_simulated);
   const copies = [0, 0];
   const marking_steps = [0, 0];
   for (const [step, act] of Object.entries(STORY)) {

@@ -15,7 +15,8 @@ const PROMPT = "belongs to somebody with a password";
 
 test("a member's key signs in over SSH until the web app signs that device out", QUICK, async ({ browser, on_end }) => {
   const space = workspace();
-  const [chat, tmux] = [await ssh_chat(space), terminals(space)];
+  const chat = await ssh_chat(space);
+  const tmux = terminals(space);
   on_end(async () => {
     tmux.close();
     await chat.stop();

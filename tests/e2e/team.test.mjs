@@ -23,7 +23,8 @@ test("a room opens at its first unread message, and all devices agree on what is
   await team.member("maya", "dev");
   const ivo = await team.member("ivo", "dev");
   for (let n = 1; n <= 80; n++) await ivo.send(`news ${n}.`);
-  const [laptop, phone] = [await team.sign_in("maya"), await team.sign_in("maya", TOUCH_PHONE)];
+  const laptop = await team.sign_in("maya");
+  const phone = await team.sign_in("maya", TOUCH_PHONE);
   const complained = complaints(laptop);
   await show_rooms(phone);
   await room_link(phone, "dev 80 unread").waitFor();
@@ -174,7 +175,8 @@ test("picking people finds their conversation again, and the switcher finds who 
 
 test("the settings follow the user, and an app's messages are marked", async ({ browser, on_end }) => {
   const team = await team_at_work(browser, on_end);
-  const [laptop, other] = [await team.sign_in("maya"), await team.sign_in("maya")];
+  const laptop = await team.sign_in("maya");
+  const other = await team.sign_in("maya");
   await say(laptop, "/status --for 1h lunch");
   await laptop.getByRole("list", { name: "People" }).getByText("lunch").waitFor();
   await in_settings(laptop, async (dialog) => {

@@ -43,7 +43,8 @@ function stripes() {
   colours.set([255, 0, 0, 0, 0, 255]);
   const rows = Array.from({ length: 64 }, (_, y) => Buffer.from([65, 128, ...Array(64).fill((y >> 2) & 1)]));
   const size = [64, 0, 64, 0];
-  const [screen, frame] = [Buffer.from([...size, 0xf6, 0, 0]), Buffer.from([0x2c, 0, 0, 0, 0, ...size, 0, 7])];
+  const screen = Buffer.from([...size, 0xf6, 0, 0]);
+  const frame = Buffer.from([0x2c, 0, 0, 0, 0, ...size, 0, 7]);
   return Buffer.concat([Buffer.from("GIF89a"), screen, colours, frame, ...rows, Buffer.from([1, 129, 0, 0x3b])]);
 }
 

@@ -14,7 +14,8 @@ async function with_runbook(browser, on_end, { via_bridge = false } = {}) {
   on_end(() => tmux.close());
   const team = await empty_team(browser, on_end, { is_restartable: true });
   const tmux = terminals(team);
-  const [ann, bob] = [await team.member("ann", "lobby", "ops"), await team.member("bob", "ops")];
+  const ann = await team.member("ann", "lobby", "ops");
+  const bob = await team.member("bob", "ops");
   const runbook = await bob.send("Runbook\n1. check the lag\n2. stop the writers\n3. patronictl failover");
   await bob.ask({ type: "react", room: "ops", id: runbook.id, emoji: "📌", on: true });
   for (let n = 0; n < 60; n++) await bob.send(`line ${n}`);

@@ -10,13 +10,15 @@ import { expect, test } from "./support/test.mjs";
 
 test("threads and links", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
-  const [ann, bob] = [await team.member("ann", "ops"), await team.member("bob", "ops", "lobby")];
+  const ann = await team.member("ann", "ops");
+  const bob = await team.member("bob", "ops", "lobby");
   const first = await bob.send("The incident");
   await Promise.all(Array.from({ length: 1000 }, (_, n) => bob.send(`step ${n}`, { reply_to: first.id })));
   await ann.ask({ type: "mark_read" });
   const question = await bob.send("@ann may I restart it?", { reply_to: first.id });
   const page = await team.sign_in("ann");
-  const [room, thread] = [page.getByRole("log"), page.getByRole("complementary", { name: "Thread" })];
+  const room = page.getByRole("log");
+  const thread = page.getByRole("complementary", { name: "Thread" });
 
   await test.step("a mention in a thread of 1,000 replies stays unread until the thread is opened", async () => {
     await room_link(page, "ops").click();

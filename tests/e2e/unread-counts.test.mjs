@@ -36,7 +36,8 @@ async function node_counts(ann) {
 function by_topic(texts) {
   const counts = {};
   for (const text of texts) {
-    const [topic, count] = [/topic\d+/.exec(text)?.[0], number_in(text, /(\d+) new/)];
+    const topic = /topic\d+/.exec(text)?.[0];
+    const count = number_in(text, /(\d+) new/);
     if (count > 0) counts[topic] = (counts[topic] ?? count) === count ? count : [counts[topic], count];
   }
   return counts;
@@ -44,11 +45,13 @@ function by_topic(texts) {
 
 async function page_counts(page) {
   const texts = (selector) => page.locator(selector).allInnerTexts();
-  const [links, buttons] = [await texts("nav a"), await texts("aside button")];
+  const links = await texts("nav a");
+  const buttons = await texts("aside button");
   const badge = (name) => number_in(buttons.find((text) => text.startsWith(name)), /(\d+)/);
   const of_room = (name) => {
     const link = links.find((text) => text.includes(name.replace("@", "")));
-    const [unread, mentions] = [number_in(link, /(\d+)\s+unread/), number_in(link, /@(\d+)/)];
+    const unread = number_in(link, /(\d+)\s+unread/);
+    const mentions = number_in(link, /@(\d+)/);
     return [Math.max(unread, mentions), name === "@bob" ? unread : mentions];
   };
   // A pointer right below its thread names no topic, so it gets the text above it.

@@ -228,9 +228,10 @@ impl Schedule {
                 Some(_) => rotation.escalate_s,
                 None => Some(0),
             });
-        let (Some(wait), order) = (wait, self.order_at(now)) else {
+        let Some(wait) = wait else {
             return paged;
         };
+        let order = self.order_at(now);
         // A handover or a ban brings a new successor. The nodes' turns for that person count from then.
         let changed = self
             .boundaries(now)

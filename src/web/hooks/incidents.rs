@@ -77,7 +77,8 @@ enum Shown {
 impl Incident<'_> {
     /// Sends or edits the one message that shows the whole group, and pages.
     async fn show_firing(&self, plan: &Plan<'_>) -> Result<Shown, HttpError> {
-        let (hook, Some(leading)) = (self.hook, plan.leading) else {
+        let hook = self.hook;
+        let Some(leading) = plan.leading else {
             return Ok(Shown::Done);
         };
         let news = leading.clone();

@@ -59,6 +59,7 @@ test("slack-export-viewer shows every message of an export", async ({ on_end }) 
 });
 
 test("ten times the messages, on ten times the days, need at most twice the memory", async ({ on_end }) => {
-  const [small, large] = [await exported(on_end, 100), await exported(on_end, 1000)];
+  const small = await exported(on_end, 100);
+  const large = await exported(on_end, 1000);
   for (const [at, peak] of large.peaks.entries()) assert.ok(peak <= 2 * small.peaks[at]);
 });

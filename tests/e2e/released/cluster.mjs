@@ -27,7 +27,8 @@ export function mixed_cluster(on_end) {
 
   /** Starts a node that joins `other`. Its `start` starts it again after `stop` or `kill`. */
   async function node(name, version, other, more_args = []) {
-    const [listen, peer] = [await lasting_address(), await lasting_address()];
+    const listen = await lasting_address();
+    const peer = await lasting_address();
     const own = ["--name", name, "--listen", listen, "--peer", peer, "--data", `${space.folder}/${name}`, "--rate", "0"];
     const args = ["node", ...own, ...(other ? ["--join", other.peer] : []), ...more_args];
     const started = { listen, peer, start: async () => Object.assign(started, await run(version, args)) };

@@ -12,7 +12,8 @@ const TURN_MS = 500;
 const NOTIFYING = ["--push-allow", "127.0.0.1", "--notify-waits", `idle=50,active=300,turn=${TURN_MS},settle=0,room=0`];
 
 test("a mention at an old node is pushed once, and settings pass through old nodes unseen", async ({ on_end }) => {
-  const [cluster, service] = [mixed_cluster(on_end), await push_service()];
+  const cluster = mixed_cluster(on_end);
+  const service = await push_service();
   on_end(service.close);
   const upgraded = await cluster.node("new1", TODAY, null, NOTIFYING);
   const old = await cluster.node("old1", RELEASED, upgraded);

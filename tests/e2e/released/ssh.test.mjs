@@ -61,7 +61,8 @@ test("a browser that asks about a key through an old bridge gets no token", asyn
 
 /** Runs in the page: sends the texts over a new WebSocket, and returns as many frames after the greeting. */
 function send_frames(texts) {
-  const [socket, frames] = [new WebSocket(`ws://${location.host}/ws`), []];
+  const socket = new WebSocket(`ws://${location.host}/ws`);
+  const frames = [];
   socket.addEventListener("open", () => texts.forEach((text) => socket.send(text)));
   return new Promise((resolve) => {
     socket.addEventListener("message", ({ data }) => {

@@ -21,7 +21,9 @@ export async function bot_chat(on_end, { rate = 0 } = {}) {
     };
     return it.start();
   };
-  const [peers, nodes, bridges] = [[await lasting_address(), await lasting_address()], [], []];
+  const peers = [await lasting_address(), await lasting_address()];
+  const nodes = [];
+  const bridges = [];
   for (const [at, peer] of peers.entries()) {
     const args = ["--name", `n${at}`, "--peer", peer, "--data", `${space.folder}/n${at}`, "--rate", `${rate}`];
     nodes.push(await server("chat-node", await lasting_address(), at === 0 ? args : [...args, "--join", peers[0]]));

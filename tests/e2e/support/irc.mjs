@@ -22,7 +22,8 @@ export async function irc_team(browser, on_end, options = {}) {
     await until("the folder is removed", () => space.close() ?? true);
   });
   const team = await empty_team(browser, on_end, options);
-  const [certificate, key] = [`${space.folder}/cert.pem`, `${space.folder}/key.pem`];
+  const certificate = `${space.folder}/cert.pem`;
+  const key = `${space.folder}/key.pem`;
   const subject = ["-subj", "/CN=127.0.0.1", "-addext", "subjectAltName=DNS:127.0.0.1,IP:127.0.0.1"];
   const kind = ["-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-noenc", "-days", "2"];
   execFileSync("openssl", ["req", ...kind, ...subject, "-keyout", key, "-out", certificate], { stdio: "pipe" });

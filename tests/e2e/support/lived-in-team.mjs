@@ -56,7 +56,9 @@ function import_month(team, people) {
   const messages = Array.from({ length: MESSAGES }, (_, n) => {
     const turn = Math.floor(n / ROOMS.length) + n;
     const { uid, name } = people[turn % people.length];
-    const [room, text, ts] = [ROOMS[n % ROOMS.length], TEXTS[turn % TEXTS.length], start + (MONTH_US / MESSAGES) * n];
+    const room = ROOMS[n % ROOMS.length];
+    const text = TEXTS[turn % TEXTS.length];
+    const ts = start + (MONTH_US / MESSAGES) * n;
     return { type: "new_message", room, id: `${uid}.m${n}`, nonce: `m${n}`, from: name, uid, ts, origin: "old-1", seq: n + 1, text };
   });
   const frames = ROOMS.flatMap((room) => [

@@ -44,7 +44,8 @@ export async function photo(page, orientation) {
     context.fillStyle = "blue";
     context.fillRect(0, 0, width, height);
     context.fillStyle = "red";
-    const [isRight, isBelow] = [[2, 3, 7, 8].includes(orientation), [3, 4, 6, 7].includes(orientation)];
+    const isRight = [2, 3, 7, 8].includes(orientation);
+    const isBelow = [3, 4, 6, 7].includes(orientation);
     context.fillRect(isRight ? width / 2 : 0, isBelow ? height / 2 : 0, width / 2, height / 2);
     return canvas.toDataURL("image/jpeg").split(",")[1];
   }, orientation);

@@ -40,7 +40,8 @@ export async function give_password(browser, url, name, device) {
 /** Opens each view with which an owner protects her account and the chat, and calls `look` with the page and a name. */
 export async function each_security_view(browser, on_end, device, look) {
   const team = await empty_team(browser, on_end);
-  const [maya, tom] = [await team.member("maya"), await team.member("tom")];
+  const maya = await team.member("maya");
+  const tom = await team.member("tom");
   team.people("owner", "maya");
   await maya.ask({ type: "app", name: "backup", rooms: ["lobby"] });
   await tom.ask({ type: "app", name: "builds", rooms: ["lobby"] });

@@ -84,7 +84,8 @@ export async function team_chat(on_end, { path = "/", members = [], is_open = fa
     running.push(await start(name, [...args, "--secret-file", space.secret], space, { env }));
     return running.at(-1);
   };
-  const [listen, address] = [await lasting_address(), await lasting_address()];
+  const listen = await lasting_address();
+  const address = await lasting_address();
   const data = (name) => ["--data", `${space.folder}/${name}`];
   const chat = {
     listen,

@@ -48,12 +48,10 @@ export async function empty_team(browser, on_end, options = {}) {
 /** Starts a chat in whose room #incident three conversations are interleaved. noor is offline, and not in that room. */
 export async function team_at_work(browser, on_end) {
   const team = await empty_team(browser, on_end);
-  const [maya, ivo, lena, noor] = [
-    await team.member("maya", "incident", "dev"),
-    await team.member("ivo", "incident", "dev", "ops"),
-    await team.member("lena", "incident"),
-    await team.member("noor", "lobby"),
-  ];
+  const maya = await team.member("maya", "incident", "dev");
+  const ivo = await team.member("ivo", "incident", "dev", "ops");
+  const lena = await team.member("lena", "incident");
+  const noor = await team.member("noor", "lobby");
   await lena.ask({ type: "profile", full_name: "Lena Berg", status: "on call" });
   await ivo.ask({ type: "topic", room: "incident", topic: "Checkout returns 502 since 14:05" });
   const question = await maya.send("Which version runs on the checkout hosts?");

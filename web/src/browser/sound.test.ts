@@ -4,7 +4,9 @@ import { TestBrowser } from "./testBrowser";
 
 test("sounds keep a distance, except the louder ones of urgent messages", async () => {
   const browser = new TestBrowser();
-  const [start, stop, rise] = [vi.fn(), vi.fn(), vi.fn()];
+  const start = vi.fn();
+  const stop = vi.fn();
+  const rise = vi.fn();
   const gain = {
     setValueAtTime: vi.fn(),
     linearRampToValueAtTime: rise,

@@ -368,7 +368,8 @@ export class TestNode {
   }
 
   private send({ room: to, text, nonce = "", reply_to }: RequestOf<"send">): ServerFrame[] {
-    const [room, id] = [this.label(to), `${MY_UID}.${nonce}`];
+    const room = this.label(to);
+    const id = `${MY_UID}.${nonce}`;
     if (!this.room(room).isJoined) throw new Refusal("not_in_room");
     const notices = this.messages.some((message) => message.id === id)
       ? []
@@ -378,7 +379,8 @@ export class TestNode {
   }
 
   private change(id: string, changeAt: (ts: number) => MessageChange): ServerFrame[] {
-    const [message, event] = [this.message(id), this.nextEvent()];
+    const message = this.message(id);
+    const event = this.nextEvent();
     const change = changeAt(event.ts);
     Object.assign(message, change);
     this.changedAt.set(id, event.seq);

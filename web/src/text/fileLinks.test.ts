@@ -89,7 +89,8 @@ describe.each([1, 2, 3])("with the seed %i", (first) => {
   test("any text gives a name that comes back from its link, and the text before the link stays", () => {
     for (let round = 0; round < 1000; round++) {
       const name = nearestFileName(textOf(CHARS, random(2) === 0 ? 4 : 120));
-      const [text, line] = [textOf(CHARS, 20), link(encodeName(name))];
+      const text = textOf(CHARS, 20);
+      const line = link(encodeName(name));
       expect(isFileName(name), name).toBe(true);
       expect(attachmentsOf(ID, `${text}\n${line}`).map((file) => file.name)).toEqual([name]);
       expect(splitLinks(ID, `${text}\n${line}`)).toEqual({ text, links: [line] });

@@ -202,9 +202,10 @@ async fn keep_saved(shared: &Shared) {
 
 async fn save(shared: &Shared, unsaved: &mut Option<String>) {
     *unsaved = shared.health.take_unsaved().or(unsaved.take());
-    let (Some(text), data) = (unsaved.clone(), shared.config.data.clone()) else {
+    let Some(text) = unsaved.clone() else {
         return;
     };
+    let data = shared.config.data.clone();
     match shared
         .tasks
         .spawn_blocking(move || HealthWatch::save(&data, &text))

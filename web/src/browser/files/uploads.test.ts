@@ -235,7 +235,8 @@ test("the sender sees their own copy of an image for a minute", async () => {
 });
 
 describe("a message whose connection is lost", () => {
-  let [oldLink, nonce] = ["", ""];
+  let oldLink = "";
+  let nonce = "";
 
   beforeEach(async () => {
     await attach("a.txt");

@@ -18,7 +18,8 @@ import type { Room } from "../model/room";
 
 const link = (name: string, digit = "1") =>
   `[${name}](https://chat.example/files/${MY_UID}.N1/${digit.repeat(32)}-5/${name})`;
-const [A, B] = [link("a.txt"), link("b.txt", "2")];
+const A = link("a.txt");
+const B = link("b.txt", "2");
 
 /** Sends a text with the file `A`, which was uploaded `ageMs` ago. */
 function sendAfter(ageMs: number, text = "look"): TestClient {

@@ -289,11 +289,9 @@ test("a conversation continues in a private room with those who have just taken 
 });
 
 describe("changes of a private room's members", () => {
-  const [mia, dora, emil] = [
-    { name: "mia", uid: MY_UID },
-    { name: "dora", uid: "dora" },
-    { name: "emil", uid: "emil" },
-  ];
+  const mia = { name: "mia", uid: MY_UID };
+  const dora = { name: "dora", uid: "dora" };
+  const emil = { name: "emil", uid: "emil" };
   const join = (user: { name: string; uid: string }): ServerFrame => ({
     type: "user_join",
     room: LEADS,
@@ -360,7 +358,8 @@ describe("changes of a private room's members", () => {
   });
 
   test("somebody who is taken out or added does not also go offline or come online", () => {
-    const [both, onlyMia] = [membersFrame(mia, dora), membersFrame(mia)];
+    const both = membersFrame(mia, dora);
+    const onlyMia = membersFrame(mia);
     expect(noticesAfter(both, onlyMia, leave(dora))).toEqual([["dora removed"]]);
     expect(noticesAfter(both, leave(dora), onlyMia)).toEqual([["dora removed"]]);
     expect(noticesAfter(both, onlyMia, newMessageFrame(3, { room: LEADS }), leave(dora))).toEqual([

@@ -84,7 +84,9 @@ test("devices are read in pages, and this one comes first", () => {
   const client = TestClient.inLobby();
   const answers: ServerFrame[] = [];
   client.run(requestAnswer, { type: "devices" }, (answer) => answers.push(answer));
-  const [a, b, c] = [device("a", 5), device("b", 9), { ...device("c", 7), this: true }];
+  const a = device("a", 5);
+  const b = device("b", 9);
+  const c = { ...device("c", 7), this: true };
   const page = { type: "devices_page", undo_until: 99 } as const;
   client.receive({ ...page, re: sent(client, { type: "list_devices" }), devices: [a, b], next: "b" });
   client.receive({ ...page, re: sent(client, { type: "list_devices", after: "b" }), devices: [c] });

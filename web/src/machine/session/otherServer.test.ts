@@ -67,7 +67,8 @@ test("the banner names what the last attempt has met", () => {
 
 test("a failed sign-in at the other server changes nothing", () => {
   const client = answered(UNKNOWN);
-  const [saved, token] = [{ ...client.saved }, client.state.token];
+  const saved = { ...client.saved };
+  const token = client.state.token;
   client.run(signInAtOtherServer);
   client.run(chooseName, "mia");
   answer(client, { type: "error", code: "bad_password", message: "invite-only" });

@@ -9,7 +9,8 @@ const change = (name: string, kind: PresenceChange["kind"]): PresenceChange => (
 
 describe("the notices of who has joined and left", () => {
   test("what happened last stands at the end", () => {
-    const [doraLeft, olgaJoined] = [change("dora", "left"), change("olga", "online")];
+    const doraLeft = change("dora", "left");
+    const olgaJoined = change("olga", "online");
     expect(describeChanges([doraLeft, olgaJoined])).toBe("dora left · olga came online");
     expect(describeChanges([olgaJoined, doraLeft])).toBe("olga came online · dora left");
     expect(describeChanges([doraLeft, olgaJoined, change("emil", "left")])).toBe(
