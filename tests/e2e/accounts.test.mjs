@@ -110,7 +110,7 @@ test("a guest chooses a password, is the same user on a phone, and signs the los
   await expect(composer(phone)).toHaveValue("another thought");
 });
 
-test("signing out costs a guest the name; a member keeps it, also after taking another one", async () => {
+test("signing out costs a guest the name; a member signs in again, also under a new name", async () => {
   const page = await join_as(chat.browser, chat.url, "carol");
   const seen = complaints(page);
   await account(page, "Sign out");

@@ -11,7 +11,7 @@ import { expect, test } from "./support/test.mjs";
 let chat;
 let url;
 test.beforeAll(async ({ browser }) => {
-  chat = await stage(browser);
+  chat = await stage(browser, { is_restartable: true });
   url = chat.url;
 });
 test.afterAll(() => chat?.close());
@@ -192,4 +192,24 @@ test("hostile messages from other users are shown as plain text", async ({ brows
   await expect(log).not.toContainText("\u202E", { useInnerText: true });
   assert.deepEqual(seen, []);
   story.close();
+});
+
+test("after an outage, several pages of missed messages appear once and in order", async ({ browser }) => {
+  const fay = await join_as(browser, url, "fay");
+  await enter(fay, "outage");
+  const teller = await chat.writer("chronicler", "outage");
+  await post(teller, 1, 3);
+  await article(fay, "message 3.").waitFor();
+  await chat.bridge().kill();
+  await say(fay, "message 305.");
+  await expect(article(fay, "message 305.")).toHaveAttribute("data-status", "pending");
+  await is(fay, "offline");
+  await post(teller, 4, 304);
+  await chat.start_bridge();
+  await is(fay, "online");
+  await expect(article(fay, "message 305.")).toHaveAttribute("data-status", "sent");
+  await show_all(fay, 16_000);
+  await expect.poll(async () => (await numbers(fay)).length, "no missed message is lacking").toBe(305);
+  assert_unbroken(await numbers(fay), 1, 305);
+  teller.close();
 });

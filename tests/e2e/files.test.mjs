@@ -16,7 +16,7 @@ async function send_file(room, name, body) {
   return frames[1].file.link.match(/\((.*)\)$/)[1];
 }
 
-test("a link to a private file opens only for its reader, and HTML and SVG with a script run nothing", async () => {
+test("a link to a private file opens for its reader, and for nobody else", async () => {
   const ann = await join_as(chat.browser, chat.url, "ann");
   const bob = await join_as(chat.browser, chat.url, "bob");
   const link = await send_file("@ann", "plan.txt", "only for ann");
@@ -30,14 +30,17 @@ test("a link to a private file opens only for its reader, and HTML and SVG with 
     await tab.goto(link);
     await tab.getByText(shown).waitFor();
   }
+});
 
+test("HTML and SVG with a script run nothing", async () => {
+  const page = await (await chat.browser.newContext()).newPage();
   const script = "<script>document.title = 'ran'</script>";
   for (const [name, body] of [
     ["a.html", `<!doctype html>${script}`],
     ["a.png", `<svg xmlns="http://www.w3.org/2000/svg">${script}</svg>`],
   ]) {
-    await stranger.goto(await send_file("ops", name, body));
-    await expect(stranger.locator("body")).toHaveText(body, { useInnerText: true });
-    await expect(stranger).not.toHaveTitle("ran");
+    await page.goto(await send_file("ops", name, body));
+    await expect(page.locator("body")).toHaveText(body, { useInnerText: true });
+    await expect(page).not.toHaveTitle("ran");
   }
 });

@@ -45,7 +45,7 @@ const shown = () =>
     socket.on("error", reject);
   });
 
-test("users chat over https, a new certificate interrupts no connection, and a QR code signs in a phone", async ({ launch_browser }) => {
+test("users chat over https, a new certificate interrupts no connection, and a sign-in code gets a QR code", async ({ launch_browser }) => {
   const browser = await launch_browser("--host-resolver-rules=MAP chat.test 127.0.0.1");
   const secure = { ignoreHTTPSErrors: true };
   const alice = await join_as(browser, `https://chat.test:${port}/#safe`, "alice", secure);

@@ -218,7 +218,7 @@ test("neither a toast nor a draft of many lines covers the newest message", asyn
     const field = await composer(page).boundingBox();
     assert.ok(newest.y + newest.height <= shown.y && shown.y + shown.height <= field.y);
   }, "the newest message, the toast and the composer follow each other").toPass();
-  await page.getByRole("button", { name: "Close this notice" }).click();
+  await toast.waitFor({ state: "detached" });
 
   await composer(page).focus();
   for (let line = 0; line < 8; line++) {

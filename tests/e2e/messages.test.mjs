@@ -201,7 +201,6 @@ test("conversations, parts of messages and whole messages are copied", async () 
     // Browsers do not offer the API to pages over plain http.
     await page.evaluate(() => navigator.clipboard.writeText(""));
     await page.evaluate(() => delete Object.getPrototypeOf(navigator).clipboard);
-    await page.getByRole("button", { name: "Close this notice" }).click();
     await expect(page.getByText("Copied.")).toHaveCount(0);
     await copy_by_menu();
     await expect.poll(() => page.evaluate(() => globalThis.clipboard_kept.readText())).toBe("is it **up**?");

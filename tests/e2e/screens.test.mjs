@@ -155,6 +155,16 @@ test("the name page, a room and what opens over it", async ({ browser, on_end })
   assert.deepEqual(complained, []);
   await mia.context().close();
 
+  const visitor = await (await browser.newContext(WIDE)).newPage();
+  await visitor.goto(chat.url);
+  await visitor.getByRole("button", { name: "Join" }).waitFor();
+  await assert_accessible(visitor, "name, with a mouse");
+  await visitor.getByRole("textbox", { name: "Your name" }).fill("ann");
+  await visitor.getByRole("button", { name: "Join" }).click();
+  await visitor.getByRole("alert").getByText(/./).waitFor();
+  await assert_accessible(visitor, "name that is taken, with a mouse");
+  await visitor.context().close();
+
   // Emulates a touch screen, because the web app behaves differently with one.
   const kim = await (await browser.newContext({ ...PHONE, isMobile: true })).newPage();
   await kim.goto(`${chat.url}#ops`);
