@@ -1,4 +1,4 @@
-# what CI runs: `lints`, `licences`, `web`, `rust-all`, `e2e`, `browsers`, `clusters` and `api` (as root)
+# what CI runs: `lints`, `licences`, `web`, `rust-all`, `examples`, `e2e`, `browsers`, `clusters` and `api` (as root)
 need_root
 export CHAT_THOROUGH=1
 
@@ -10,6 +10,7 @@ need "${drill_programs[@]}" "${browser_programs[@]}"
 part web
 finish_background "Rust: the build"
 part rust-all
+part examples
 
 # These checks take the time in which the remaining tests wait. They lock the target folder, so those tests must not call cargo.
 build_programs

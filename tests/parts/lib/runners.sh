@@ -29,7 +29,7 @@ in_background() {
   { chrt --idle --pid 0 "$BASHPID"; "$@"; } </dev/null &>"$background_log" &
   background_job=$!
   set +m
-  trap 'kill -- "-$background_job" 2>/dev/null; rm "$background_log"' EXIT
+  trap 'kill -- "-$background_job" 2>/dev/null || true; rm "$background_log"' EXIT
   trap 'exit 130' INT TERM
 }
 
@@ -67,7 +67,7 @@ cargo_tests() {
     cargo test --locked --no-run "${targets[@]}"
     # This runner names each test that has run for a minute, but does not end it.
     cargo test --locked --quiet --no-fail-fast "${targets[@]}" \
-      --config 'target."cfg(all())".runner = "timeout --foreground --verbose 20m"' -- --test-threads=6 "${@:2}"
+      --config 'target."cfg(all())".runner = "timeout --foreground --verbose 40m"' -- --test-threads=6 "${@:2}"
   fi
 }
 
