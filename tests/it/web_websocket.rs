@@ -1,12 +1,15 @@
 //! Tests browsers that use the chat over a WebSocket, together with clients that are connected directly to a chat node.
 
+use std::time::Duration;
+
+use chat::web::Tuning;
 use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::protocol::frame::Frame;
 use tokio_tungstenite::tungstenite::protocol::frame::coding::{Data, OpCode};
 
 use crate::support::TestNode;
-use crate::web_support::{Browser, bridge_to, node_and_bridge};
+use crate::web_support::{Browser, bridge_to, bridge_with_tuning, node_and_bridge};
 
 #[tokio::test]
 async fn two_browsers_and_a_client_of_the_node_are_in_one_room() {
@@ -253,7 +256,13 @@ async fn the_rate_limit_applies_to_each_browser_separately() {
 #[tokio::test]
 async fn a_browser_that_stops_reading_delays_nobody_and_can_catch_up() {
     const MESSAGES: usize = 4_000;
-    let (node, bridge) = node_and_bridge().await;
+    let node = TestNode::start().await;
+    // On a busy machine, the talking outlasts the usual time after which a browser that takes no data counts as gone.
+    let tuning = Tuning {
+        vanished_after: Duration::from_secs(600),
+        ..Tuning::default()
+    };
+    let bridge = bridge_with_tuning(&[node.node.listen], tuning).await;
     let mut slow = Browser::user_in(bridge.address, "slow", "lobby").await;
     let mut quick = Browser::user_in(bridge.address, "quick", "lobby").await;
     let mut talker = node.user_in("talker", "lobby").await;
