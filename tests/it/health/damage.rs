@@ -82,18 +82,11 @@ impl Scene {
 
     /// Accepts requests until each of these has come. Each is a path, and a part of the body.
     async fn expect(&self, wanted: &[(&str, &str)]) {
-        let wanted = wanted.iter().map(|(topic, text)| (*topic, vec![*text]));
-        self.expect_one_text_of_each(wanted.collect()).await;
-    }
-
-    async fn expect_one_text_of_each(&self, mut wanted: Vec<(&str, Vec<&str>)>) {
+        let mut wanted = wanted.to_vec();
         while !wanted.is_empty() {
             println!("waiting for {wanted:?}");
             let push = self.service.take().await;
-            println!("{} got {}", push.topic(), push.text);
-            wanted.retain(|(topic, texts)| {
-                push.topic() != *topic || !texts.iter().any(|text| push.text.contains(text))
-            });
+            wanted.retain(|(topic, text)| push.topic() != *topic || !push.text.contains(text));
         }
     }
 
@@ -109,20 +102,13 @@ impl Scene {
         answer["type"] == "sent"
     }
 
-    async fn assert_pages_notifies_and_posts(&mut self, damaged_tree: &str) {
+    async fn assert_pages_notifies_and_posts(&mut self) {
         send(&mut self.bob, "@olga a mention").await;
         // One push would stand for both messages, and have only the text of the second.
         self.expect(&[("olga", "a mention")]).await;
         let incident = "@olga the second incident";
         page(&mut self.bob, incident).await;
-        let mut page_texts = vec![incident];
-        // Each of the store's readers caches the names of rooms. One that lacks this name cannot read the message, so the
-        // page says that instead.
-        if damaged_tree == "rooms" {
-            page_texts.push("cannot read the message");
-        }
-        let wanted = vec![("olga", page_texts), ("hook", vec![incident])];
-        self.expect_one_text_of_each(wanted).await;
+        self.expect(&[("olga", incident), ("hook", incident)]).await;
     }
 }
 
@@ -202,7 +188,7 @@ async fn after_a_crash_a_bad_page_of_messages_stops_no_later_one_and_the_owner_i
     let wait = ["status", "--wait", "--node", &n1.address()];
     scene.space.run("chat", &wait).assert_success();
     assert!(scene.can_store().await);
-    scene.assert_pages_notifies_and_posts("events").await;
+    scene.assert_pages_notifies_and_posts().await;
     let listed = accepted(&mut scene.bob, json!({"type": "urgent_messages"})).await;
     assert!(listed.to_string().contains("second incident"), "{listed}");
 }
@@ -345,7 +331,7 @@ mod with_a_bad_page_in_any_table_a_running_node_pages_or_tells_the_owner_that_it
             damage(&scene.database(), tree, "");
             let _n1 = scene.start_again().await;
             if scene.can_store().await {
-                scene.assert_pages_notifies_and_posts(tree).await;
+                scene.assert_pages_notifies_and_posts().await;
             } else {
                 assert!(NEEDED_TO_STORE.contains(&tree));
                 scene.expect(&[("olga", "database damaged")]).await;

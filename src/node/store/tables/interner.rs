@@ -85,7 +85,14 @@ impl Interner {
         }
         let key: String = conn
             .prepare_cached("SELECT key FROM rooms WHERE rid = ?1")?
-            .query_row([rid], |row| row.get(0))?;
+            .query_row([rid], |row| row.get(0))
+            // The index has the same rows. Without this, one bad page would make all messages of its rooms unreadable.
+            .or_else(|error| {
+                let in_index =
+                    "SELECT key FROM rooms INDEXED BY sqlite_autoindex_rooms_1 WHERE +rid = ?1";
+                conn.query_row(in_index, [rid], |row| row.get(0))
+                    .or(Err(error))
+            })?;
         let room = RoomKey::from_stored(&key).map_err(StoreError::damaged("a room"))?;
         self.0.borrow_mut().cache_room(rid, &room);
         Ok(room)

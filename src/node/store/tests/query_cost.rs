@@ -134,7 +134,14 @@ async fn each_sql_statement_is_planned_only_once_for_all_values() {
 }
 
 /// Full scans that query plans may contain: scans of the short table `origins`, of constant rows and of subqueries.
-const ALLOWED_SCANS: &[&str] = &["SCAN o", "SCAN origins", "CONSTANT ROW", "SCAN (subquery"];
+/// The index of rooms is scanned only if their table is damaged.
+const ALLOWED_SCANS: &[&str] = &[
+    "SCAN o",
+    "SCAN origins",
+    "CONSTANT ROW",
+    "SCAN (subquery",
+    "SCAN rooms USING COVERING INDEX sqlite_autoindex_rooms_1",
+];
 
 /// Returns the SQL statements in the store's source files.
 fn all_statements() -> impl Iterator<Item = String> {
