@@ -209,6 +209,8 @@ test("clicking a quote shows the quoted message; separators mark days and new me
 
 test("neither a toast nor a draft of many lines covers the newest message", async ({ browser, on_end }) => {
   const { page, server } = await open_list(browser, on_end, { messages: 100, text });
+  // The toast would close by itself, on a busy machine even before it is measured.
+  await page.clock.setFixedTime(Date.now());
   server.say({ type: "signed_in", device: "chat-tui", address: "10.0.0.7" });
   const toast = page.getByText("has signed in as you.");
   await toast.waitFor();
@@ -218,6 +220,7 @@ test("neither a toast nor a draft of many lines covers the newest message", asyn
     const field = await composer(page).boundingBox();
     assert.ok(newest.y + newest.height <= shown.y && shown.y + shown.height <= field.y);
   }, "the newest message, the toast and the composer follow each other").toPass();
+  await page.getByRole("button", { name: "Close this notice" }).click();
   await toast.waitFor({ state: "detached" });
 
   await composer(page).focus();
