@@ -7,8 +7,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
-use chat_protocol::VersionVector;
-use chat_protocol::requests::{AppDelivery, REPORTED_DELIVERIES_MAX};
+use chat_protocol::requests::{AppDelivery, AppEventKind, REPORTED_DELIVERIES_MAX};
+use chat_protocol::{MessageId, VersionVector};
 use tokio::time::Instant;
 
 use super::envelopes::Envelope;
@@ -76,6 +76,9 @@ impl Deliveries {
     pub(super) fn add(&mut self, batch: Batch) {
         let before = std::mem::replace(&mut self.since, Arc::new(batch.since));
         for envelope in batch.envelopes {
+            if envelope.kind == AppEventKind::Deletion {
+                self.stop_retrying_texts_of(&envelope.message);
+            }
             if self.recent_ids.contains(&envelope.id) {
                 self.note_new_position(envelope);
                 continue;
@@ -169,6 +172,18 @@ impl Deliveries {
         self.unreported.drain(..count);
     }
 
+    /// A retry would send the text of a deleted message again.
+    fn stop_retrying_texts_of(&mut self, message: &MessageId) {
+        let has_text = |sent: &Sent| {
+            let envelope = &sent.queued.envelope;
+            envelope.message == *message
+                && matches!(envelope.kind, AppEventKind::Message | AppEventKind::Edit)
+        };
+        while let Some(at) = self.unconfirmed.iter().position(has_text) {
+            self.remove(at);
+        }
+    }
+
     /// A successor reads only the copy of a message that has come last.
     fn note_new_position(&mut self, mut copy: Envelope) {
         let mut open = self
@@ -242,6 +257,8 @@ mod tests {
         let envelope = Envelope {
             id: seq.to_string(),
             payload,
+            message: MessageId::parse(&format!("k7q2m4zt5a3c.{seq}")).unwrap(),
+            kind: AppEventKind::Message,
             position: serde_json::from_value(json!({"origin": "n1-4f2a", "seq": seq})).ok(),
             attempts: 0,
             is_confirmed: false,
@@ -297,6 +314,24 @@ mod tests {
         assert_eq!(
             sent(&mut deliveries, now + LAST_CHANCE_GAP),
             json!([["2", 3]])
+        );
+    }
+
+    #[test]
+    fn a_deleted_message_is_not_sent_again() {
+        let mut deliveries = Deliveries::default();
+        let now = Instant::now();
+        let message = batch(1, 1);
+        let mut deletion = batch(2, 1);
+        deletion.envelopes[0].message = message.envelopes[0].message.clone();
+        deletion.envelopes[0].kind = AppEventKind::Deletion;
+        for batch in [message, deletion] {
+            deliveries.add(batch);
+            sent(&mut deliveries, now);
+        }
+        assert_eq!(
+            sent(&mut deliveries, now + RETRY_PAUSES[0]),
+            json!([["2", 1]])
         );
     }
 

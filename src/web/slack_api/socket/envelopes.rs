@@ -1,8 +1,8 @@
 //! Gives an app's events the form of Slack's Events API.
 
 use chat_markup::slack_markup::emoji_name;
-use chat_protocol::RoomRef;
 use chat_protocol::requests::{AppDelivery, AppEvent, AppEventKind, EventPosition};
+use chat_protocol::{MessageId, RoomRef};
 use serde_json::{Value, json};
 
 use crate::slack_api::bot::Bot;
@@ -14,6 +14,9 @@ pub(super) struct Envelope {
     pub(super) id: String,
     /// As JSON.
     pub(super) payload: String,
+    /// The message that the event is about, and what has happened to it.
+    pub(super) message: MessageId,
+    pub(super) kind: AppEventKind,
     pub(super) position: Option<EventPosition>,
     /// How often any connection of the app has been sent it.
     pub(super) attempts: u32,
@@ -135,6 +138,8 @@ fn wrap(bot: &Bot, id: String, event: &AppEvent, shown: &Value) -> Envelope {
     Envelope {
         id,
         payload: payload.to_string(),
+        message: event.message.id.clone(),
+        kind: event.kind,
         position: event.position.clone(),
         attempts: earlier.map_or(0, |delivery| delivery.attempts),
         is_confirmed: earlier.is_some_and(|delivery| delivery.confirmed),
