@@ -64,7 +64,11 @@ impl Composer {
         Some(ComposerSnapshot {
             text: self.text_with_files(),
             purpose: self.purpose.clone(),
-            original: self.original.clone(),
+            // After an edit has ended, the old text may be that of a deleted message.
+            original: match self.purpose {
+                Purpose::Edit(_) => self.original.clone(),
+                _ => String::new(),
+            },
             before: self.stashed.clone(),
         })
     }
