@@ -90,6 +90,7 @@ impl TestClient {
         let mut state = State::new(MORNING, TimeZone::UTC, theme, (columns, rows), 1);
         state.drafts = drafts;
         state.requests.are_sent = true;
+        state.reports_focus = true;
         let parse = |name: &str| RoomRef::parse(name).unwrap();
         let rooms: Vec<RoomRef> = rooms.iter().copied().map(parse).collect();
         let shown = shown.map(parse);

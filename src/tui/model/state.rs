@@ -92,6 +92,10 @@ pub struct State {
     pub size: (u16, u16),
     /// Whether the terminal's window has the focus.
     pub focused: bool,
+    /// Whether the terminal has ever reported its focus. Plain tmux does not, and `focused` is then only a guess.
+    pub(crate) reports_focus: bool,
+    /// Whether a notifying message has arrived in the shown room while the focus was a guess, and no key has followed.
+    pub(crate) awaits_key: bool,
     /// When the window gained the focus. A click right after that selects no message, because the user only clicked to
     /// focus the window.
     pub focused_at: Option<Ts>,
@@ -355,6 +359,8 @@ impl State {
             keys: Keymap::default(),
             size,
             focused: true,
+            reports_focus: false,
+            awaits_key: false,
             focused_at: None,
             has_slept: false,
             link: ConnectionState::NeedsName,

@@ -24,6 +24,8 @@ pub(crate) struct UnreadCount {
     pub first: Option<FirstUnread>,
     /// The events that the node's count includes.
     pub since: Option<Arc<VersionVector>>,
+    /// The events of the last count that has rung. Their messages do not ring again when they arrive.
+    pub rung_for: Option<Arc<VersionVector>>,
     pub live: Vec<LiveUnread>,
     /// Whether the node has counted in this session.
     pub is_known: bool,
@@ -70,6 +72,8 @@ pub(crate) struct Counting {
     /// Whether the node understands `folded`. An older one counts every reply for its room.
     pub separates_replies: bool,
     pub are_all_stale: bool,
+    /// Whether the client has reconnected, and not counted since.
+    pub may_have_missed: bool,
     /// Rooms that are not open, and that the answer may open.
     pub stale_rooms: BTreeSet<String>,
     /// The newest message that has notified the user in each such room. It rings once the room is listed.

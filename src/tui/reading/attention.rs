@@ -1,7 +1,9 @@
 //! Notifications: the window's title, the bell and desktop notifications.
 
+use chat_protocol::counted;
 use chat_protocol::health::is_alarm_message;
 use chat_protocol::notify::NotifyLevel;
+use chat_protocol::requests::ThreadState;
 use chat_protocol::server::Message;
 
 use super::visibility;
@@ -21,11 +23,11 @@ const RING_INTERVAL_US: i64 = 2_000_000;
 const TITLE_CELLS_MAX: usize = 60;
 const BODY_CELLS_MAX: usize = 200;
 
-/// Returns whether the level of the room at index `at` asks for a notification of a live message.
-pub(crate) fn is_wanted(state: &State, at: usize, message: &Message) -> bool {
+/// Returns whether the level of the room at index `at` asks for a notification of a message.
+pub(crate) fn is_wanted(state: &State, at: usize, message: &Message, is_live: bool) -> bool {
     match state.level_of(&state.rooms[at]) {
         NotifyLevel::All => true,
-        NotifyLevel::Mentions => state.is_notified_by(message, true),
+        NotifyLevel::Mentions => state.is_notified_by(message, is_live),
         NotifyLevel::None => false,
     }
 }
@@ -55,8 +57,74 @@ pub fn ring(state: &mut State, at: usize, message: &Message) -> Vec<Effect> {
         title: truncate(&from, TITLE_CELLS_MAX),
         words: truncate(&words, BODY_CELLS_MAX),
     };
+    ring_or_hold_back(state, at, notice, is_folded)
+}
+
+/// Returns whether the message has rung before it arrived in its room.
+pub(crate) fn has_rung(state: &State, at: usize, message: &Message) -> bool {
+    let counted = state.rooms[at].count.rung_for.as_ref();
+    state.counting.announced.contains(&message.id)
+        || counted.is_some_and(|since| since.covers(&message.origin, message.seq))
+}
+
+/// Notifies the user of mentions from the time without a connection, of which the client has only the number.
+pub(crate) fn ring_for_count(state: &mut State, at: usize, mentions: u32) -> Vec<Effect> {
+    let room = &mut state.rooms[at];
+    room.count.rung_for = room.count.since.clone();
+    let room = &state.rooms[at];
+    if state.level_of(room) == NotifyLevel::None || state.is_silenced_at(state.now) {
+        return Vec::new();
+    }
+    let noun = if room.is_conversation() {
+        "new message"
+    } else {
+        "new mention"
+    };
+    let notice = DesktopNotification {
+        title: truncate(&room.title(), TITLE_CELLS_MAX),
+        words: counted(mentions, noun),
+    };
+    ring_or_hold_back(state, at, notice, false)
+}
+
+/// Notifies the user of a followed thread's replies from the time without a connection, unless the newest has rung.
+pub(crate) fn ring_for_thread(state: &mut State, thread: &ThreadState) -> Vec<Effect> {
+    if state.is_silenced_at(state.now) {
+        return Vec::new();
+    }
+    let words = format!("new replies to: {}", thread.text);
+    let Some(at) = state.index_of(&thread.room) else {
+        if state.device.levels.get(&thread.room) == Some(&NotifyLevel::None) {
+            return Vec::new();
+        }
+        return alert(state, &format!("a thread in {}", thread.room), &words);
+    };
+    let room = &state.rooms[at];
+    let is_newest = |message: &&Message| message.ts == thread.last;
+    let has_rung = match room.timeline.messages_newest_first().find(is_newest) {
+        Some(newest) => {
+            is_wanted(state, at, newest, false) || state.counting.announced.contains(&newest.id)
+        }
+        None => room.count.rung_for.is_some() && room.count.rung_for == room.count.since,
+    };
+    if has_rung || state.level_of(room) != NotifyLevel::Mentions {
+        return Vec::new();
+    }
+    let notice = DesktopNotification {
+        title: truncate(&format!("a thread in {}", room.title()), TITLE_CELLS_MAX),
+        words: truncate(&words, BODY_CELLS_MAX),
+    };
+    ring_or_hold_back(state, at, notice, true)
+}
+
+fn ring_or_hold_back(
+    state: &mut State,
+    at: usize,
+    notice: DesktopNotification,
+    is_folded: bool,
+) -> Vec<Effect> {
     if rang_recently(state) {
-        let room = room.name.clone();
+        let room = state.rooms[at].name.clone();
         let others = state
             .held_back
             .take()
@@ -98,7 +166,10 @@ pub(crate) fn ring_for_pending(state: &mut State) -> Vec<Effect> {
     {
         match state.index_of(&message.room) {
             Some(at) if state.level_of(&state.rooms[at]) == NotifyLevel::None => {}
-            Some(at) => effects.extend(ring(state, at, &message)),
+            Some(at) => {
+                visibility::doubt_focus(state, at);
+                effects.extend(ring(state, at, &message));
+            }
             None => state.counting.pending_notifications.insert(0, message),
         }
     }

@@ -46,6 +46,16 @@ pub fn is_watching(state: &State) -> bool {
         | Overlay::Switcher(_)
         | Overlay::Search => true,
     };
-    let is_there = state.focused && !state.has_slept && !state.is_unattended();
-    is_there && !is_covered
+    is_at_window(state) && !state.has_slept && !is_covered
+}
+
+/// Returns whether the user is at the terminal's window, as far as the client can tell.
+pub(crate) fn is_at_window(state: &State) -> bool {
+    state.focused && !state.awaits_key && !state.is_unattended()
+}
+
+/// Call this before a message that notifies the user is added to the room at index `at`. Unless the terminal reports its
+/// focus, the user may be in another window. So the message rings, and stays unread until the next key.
+pub(crate) fn doubt_focus(state: &mut State, at: usize) {
+    state.awaits_key |= !state.reports_focus && at == state.active;
 }

@@ -13,7 +13,6 @@ use tempfile::TempDir;
 use tokio::process::Child;
 
 use super::Runtime;
-use crate::model::event::TuiEvent;
 use crate::model::files::FileEvent;
 use crate::tty::keyboard::Keyboard;
 use crate::tty::terminal::Guard;
@@ -60,7 +59,7 @@ impl Runtime {
             Ok(running) => {
                 self.editor = running;
                 // Messages stay unread, as the user does not see them.
-                self.handle_event(TuiEvent::Focus(false));
+                self.assume_focus(false);
                 Ok(())
             }
             Err(error) => self.close_editor(Err(error), guard, keyboard),

@@ -47,7 +47,7 @@ impl Runtime {
         if self.editor.is_running() {
             return Ok(kill(target, Signal::SIGSTOP)?);
         }
-        self.handle_event(TuiEvent::Focus(false));
+        self.assume_focus(false);
         self.save_drafts(OnDisk::Now);
         keyboard.lend();
         guard.lend()?;
@@ -60,7 +60,14 @@ impl Runtime {
         self.take_terminal_again(guard)?;
         keyboard.take_again();
         self.state.title.clear();
-        self.handle_event(TuiEvent::Focus(true));
+        self.assume_focus(true);
         Ok(())
+    }
+
+    /// Notes that the client hands the terminal to another program, or gets it back. That is no report of the terminal.
+    pub(super) fn assume_focus(&mut self, on: bool) {
+        let reports_focus = self.state.reports_focus;
+        self.handle_event(TuiEvent::Focus(on));
+        self.state.reports_focus = reports_focus;
     }
 }

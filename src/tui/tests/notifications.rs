@@ -74,7 +74,7 @@ fn a_mention_causes_a_notification_only_if_nobody_is_looking_at_it() {
 }
 
 #[test]
-fn without_focus_reports_a_notification_comes_after_a_minute_without_keys() {
+fn in_a_focused_window_a_notification_comes_after_a_minute_without_keys() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     alice.press(KeyCode::Char('x'));
     alice.wait(59);
@@ -198,4 +198,29 @@ fn escape_sequences_in_messages_never_reach_the_title_or_notifications() {
             assert!(!text.chars().any(char::is_control), "{text:?}");
         }
     }
+}
+
+#[test]
+fn without_focus_reports_a_mention_rings_and_stays_unread_until_the_next_key() {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.state.reports_focus = false;
+    alice.receive_message(message(1, "bob", "nothing in particular"));
+    assert_eq!(
+        (notifications(&mut alice).len(), alice.state.rooms[0].unread),
+        (0, 0)
+    );
+    alice.wait(2);
+    alice.receive_message(message(2, "bob", "alice: no, the dump is still running"));
+    alice.wait(5);
+    assert_eq!(
+        (
+            notifications(&mut alice).len(),
+            alice.state.rooms[0].mentions
+        ),
+        (1, 1)
+    );
+    assert!(!alice.state.rooms[0].has_read(&message(2, "bob", "")));
+    alice.press(KeyCode::Char('o'));
+    assert_eq!(alice.state.rooms[0].unread, 0);
+    assert!(alice.state.rooms[0].has_read(&message(2, "bob", "")));
 }

@@ -10,6 +10,7 @@ mod going_back;
 mod groups;
 mod idle;
 mod lost_messages;
+mod missed_mentions;
 mod notifications;
 mod offline;
 mod people;

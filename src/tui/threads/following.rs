@@ -76,9 +76,29 @@ pub fn request_unread(state: &mut State) {
             }
         })
         .then_all_pages(|state, all| {
+            let effects = ring_for_missed_replies(state, &all.threads);
             state.attention.unread_threads = all.threads;
             state.refresh_thread_list();
+            effects
         });
+}
+
+/// Only the node knows which replies notify the user. After a reconnect, its list is all that tells of those from the
+/// time without a connection.
+fn ring_for_missed_replies(state: &mut State, threads: &[ThreadState]) -> Vec<Effect> {
+    let mut effects = Vec::new();
+    if !std::mem::take(&mut state.attention.may_have_missed_replies) {
+        return effects;
+    }
+    for thread in threads {
+        let known = state
+            .unread_thread(&thread.id)
+            .map_or(0, |known| known.unread);
+        if thread.unread > known {
+            effects.extend(attention::ring_for_thread(state, thread));
+        }
+    }
+    effects
 }
 
 /// Applies a notice about a thread. Without a state that is sure to be current, the client asks for the list.
@@ -110,7 +130,10 @@ pub fn notify_of_reply(state: &mut State, root: &MessageId, message: &Message) -
         return Vec::new();
     }
     match state.index_of(&message.room) {
-        Some(at) if state.is_in_room(&message.room) && attention::is_wanted(state, at, message) => {
+        Some(at)
+            if state.is_in_room(&message.room)
+                && attention::is_wanted(state, at, message, true) =>
+        {
             return Vec::new();
         }
         Some(_) => {}

@@ -38,6 +38,9 @@ pub fn session_started(state: &mut State) {
         room.details.mark_stale();
     }
 
+    let is_reconnect = state.counting.source == CountSource::Node;
+    state.counting.may_have_missed |= is_reconnect;
+    state.attention.may_have_missed_replies |= is_reconnect;
     state.counting.source = CountSource::Unknown;
     state.counting.are_all_stale = true;
     state.counting.failed_at = None;
@@ -211,6 +214,7 @@ fn apply(
     let saved = state.save_rooms();
     let mut effects = Vec::new();
     let mut listed = HashSet::new();
+    let follows_reconnect = asked.is_none() && std::mem::take(&mut state.counting.may_have_missed);
     for (mut entry, since) in entries {
         state.counting.separates_replies = entry.in_threads.is_some();
         // The node may have counted before the client moved to the room's present name.
@@ -218,10 +222,22 @@ fn apply(
         if let Some(present) = present.filter(|_| state.index_of(&entry.room).is_none()) {
             entry.room.clone_from(present);
         }
+        let was_listed = state.index_of(&entry.room).is_some();
         if let Some(at) = place(state, &entry, asked.is_some(), &mut effects) {
-            listed.insert(state.rooms[at].name.clone());
-            state.rooms[at].note_activity(entry.last);
+            let room = &mut state.rooms[at];
+            listed.insert(room.name.clone());
+            room.note_activity(entry.last);
+            // The other rooms get their missed messages, and those ring.
+            let gets_only_count = !was_listed || room.waits_until_shown();
+            let missed = entry.mentions.saturating_sub(room.mentions);
             store(state, at, Some(entry), &since);
+            if follows_reconnect
+                && gets_only_count
+                && missed > 0
+                && !has_pending_notification(state, at)
+            {
+                effects.extend(attention::ring_for_count(state, at, missed));
+            }
         }
     }
     effects.extend(attention::ring_for_pending(state));
@@ -245,6 +261,11 @@ fn apply(
         .pending_notifications
         .retain(|message| counting.stale_rooms.contains(&message.room));
     effects
+}
+
+fn has_pending_notification(state: &State, at: usize) -> bool {
+    let mut pending = state.counting.pending_notifications.iter();
+    pending.any(|message| message.room == state.rooms[at].name)
 }
 
 /// Opens or closes the room of an entry. Returns the room's index if it is in the list afterwards.

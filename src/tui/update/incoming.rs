@@ -40,6 +40,7 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
     room.timeline.may_have_unread_replies |= untold;
     room.read.merge(&frame.read);
     room.holes = !room.fresh && frame.more;
+    let mut effects = Vec::new();
     let is_new = room.fresh && frame.created && !frame.private && frame.room != FIRST_ROOM;
     if std::mem::take(&mut room.fresh) {
         room.held = frame.since;
@@ -64,14 +65,13 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
         // After a history request has failed, the room sends no further ones on the same connection. This is a new
         // connection, so allow them again.
         clear_page_requests(room);
-        add_missed(state, at, frame.messages, &frame.updates);
+        effects = add_missed(state, at, frame.messages, &frame.updates);
     }
-    let tells = untold
-        .then(|| read_marker::send_marker(state, at))
-        .flatten();
-
-    let members = room_members::request(state, &frame.room);
-    tells.into_iter().chain(members).collect()
+    if untold {
+        effects.extend(read_marker::send_marker(state, at));
+    }
+    effects.extend(room_members::request(state, &frame.room));
+    effects
 }
 
 pub(super) fn clear_page_requests(room: &mut TuiRoom) {
@@ -102,18 +102,20 @@ fn add_first(state: &mut State, at: usize, messages: Vec<Message>) {
     state.rooms[at].timeline.trim(None);
 }
 
-fn add_missed(state: &mut State, at: usize, messages: Vec<Message>, updates: &[MessageUpdate]) {
+fn add_missed(
+    state: &mut State,
+    at: usize,
+    messages: Vec<Message>,
+    updates: &[MessageUpdate],
+) -> Vec<Effect> {
+    let mut effects = Vec::new();
     for message in messages {
-        let origin = message.origin.clone();
-        let seq = message.seq;
-        add_message(state, at, message, true);
-        // The node also sends old messages that have changed, with their original `seq`. That is harmless here, because
-        // `mark_received` ignores numbers below the highest one so far.
-        state.rooms[at].mark_received(&origin, seq);
+        effects.extend(receive(state, at, message, true));
     }
     for update in updates {
         apply_update(state, at, update);
     }
+    effects
 }
 
 pub(super) fn new_message(state: &mut State, message: Message) -> Vec<Effect> {
@@ -139,18 +141,38 @@ pub(super) fn new_message(state: &mut State, message: Message) -> Vec<Effect> {
     else {
         return Vec::new();
     };
+    receive(state, at, message, false)
+}
+
+/// Adds a live or a missed message, and notifies the user of it if they want that.
+fn receive(state: &mut State, at: usize, message: Message, missed: bool) -> Vec<Effect> {
     let origin = message.origin.clone();
     let seq = message.seq;
+    let is_wanted = attention::is_wanted(state, at, &message, !missed);
+    // The node tells only afterwards whether a reply notifies the user.
+    let may_be_in_open_thread = message.reply_to.is_some() && state.thread.is_some();
+    if (is_wanted || may_be_in_open_thread) && is_news(state, at, &message) {
+        visibility::doubt_focus(state, at);
+    }
     // Clone only the messages that can cause a notification.
-    let copy = attention::is_wanted(state, at, &message).then(|| message.clone());
-    let rings = add_message(state, at, message, false);
+    let copy = is_wanted.then(|| message.clone());
+    let rings = add_message(state, at, message, missed);
+    // The node also sends old messages that have changed, with their original `seq`. That is harmless here, because
+    // `mark_received` ignores numbers below the highest one so far.
     state.rooms[at].mark_received(&origin, seq);
     match copy {
-        Some(message) if rings && !state.counting.announced.contains(&message.id) => {
+        Some(message) if rings && !attention::has_rung(state, at, &message) => {
             attention::ring(state, at, &message)
         }
         Some(_) | None => Vec::new(),
     }
+}
+
+fn is_news(state: &State, at: usize, message: &Message) -> bool {
+    !message.deleted
+        && !state.is_me(&message.uid)
+        && !state.ignored.hides(&message.uid, &message.from)
+        && !state.rooms[at].has_read(message)
 }
 
 /// Adds a message to its room, and to the unread count if necessary. Returns true if the message is new to the user.
@@ -165,7 +187,7 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
     }
     summaries::message_arrived(state, at, &message);
     let is_seen_in_thread =
-        pane::message_arrived(state, at, &message) && state.focused && !state.is_unattended();
+        pane::message_arrived(state, at, &message) && visibility::is_at_window(state);
     let room = &mut state.rooms[at];
     room.typing.remove(&message.uid);
     room.note_activity(message.ts);
@@ -259,8 +281,7 @@ pub(super) fn history_page(
     match (&page.since, asked) {
         (Some(since), _) => {
             state.rooms[at].held.take_answer(since);
-            add_missed(state, at, page.messages, &page.updates);
-            Vec::new()
+            add_missed(state, at, page.messages, &page.updates)
         }
         (None, Some((_, about))) => {
             summaries::mark_due(

@@ -76,6 +76,7 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
     );
     if is_input || matches!(event, TuiEvent::Focus(true)) {
         state.has_slept = false;
+        state.awaits_key = false;
         state.pressed = Some(state.now);
     }
     if is_input {
@@ -120,6 +121,7 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
         TuiEvent::Focus(on) => {
             let marker = read_marker::mark_before_hiding(state);
             state.focused = on;
+            state.reports_focus = true;
             state.focused_at = on.then_some(state.now);
             marker.into_iter().collect()
         }

@@ -25,6 +25,8 @@ pub(crate) struct AttentionState {
     /// The followed threads that have unread replies.
     pub unread_threads: Vec<ThreadState>,
     pub are_threads_stale: bool,
+    /// Whether the client has reconnected, and not got `unread_threads` since.
+    pub may_have_missed_replies: bool,
     /// The last reply in a followed thread, until a folded read on any device may have kept it unread there.
     pub fresh_reply: Option<MessageId>,
     /// The first unread reply of each thread that "next unread" has shown to its end.
