@@ -37,9 +37,12 @@ use std::time::Duration;
 
 use chat_protocol::bridge::asks::AddressProof;
 use chat_protocol::bridge::asks::ErasedUsers;
-use chat_protocol::bridge::asks::{Ask, SSH_KEY, SignOn, SignOnAnswer, SshKey, SshKeyAnswer};
+use chat_protocol::bridge::asks::{
+    Acknowledged, Ask, SSH_KEY, SignOn, SignOnAnswer, SshKey, SshKeyAnswer,
+};
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use chat_protocol::public_url::PublicUrl;
+use chat_protocol::requests::Hidden;
 use chat_protocol::{ErrorCode, Refusal};
 use tokio::sync::watch;
 use tokio::time::timeout;
@@ -114,6 +117,21 @@ impl Gateway {
             return Ok(false);
         }
         self.ask_about_key(key, Some(token)).await.map(|_| true)
+    }
+
+    /// Has a node check the token of a notification's button, and acknowledge its pages. Moves to a newer node, if the
+    /// linked one is too old.
+    ///
+    /// # Errors
+    /// The node's refusal, or `unavailable`.
+    pub async fn acknowledge(&self, token: String) -> Result<Acknowledged, Refusal> {
+        let token = Hidden(token);
+        Acknowledged::decode(
+            &self
+                .switchboard
+                .ask_node(Ask::Acknowledge { token })
+                .await?,
+        )
     }
 
     /// Returns the erased users, unless their digest is `known`. Returns `None` if no linked node can tell.

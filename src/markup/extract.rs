@@ -2,7 +2,7 @@
 //! several rows. Also extracts the text outside of links and code, and the text without its markup.
 
 use super::blocks::{Block, parse_blocks};
-use super::inline::Inline;
+use super::inline::{Inline, Mark};
 
 /// Returns the URLs of all links, in order of appearance and without duplicates.
 pub fn link_addresses(text: &str) -> Vec<String> {
@@ -38,9 +38,55 @@ pub fn plain_text(text: &str) -> String {
 /// Returns the beginning of a text as one plain line, for a list.
 pub fn excerpt(text: &str) -> String {
     const CHARS_MAX: usize = 200;
-    let line = Vec::from_iter(plain_text(text).split_whitespace()).join(" ");
-    match line.chars().nth(CHARS_MAX) {
-        Some(_) => line.chars().take(CHARS_MAX - 1).chain(['…']).collect(),
+    one_line(&plain_text(text), CHARS_MAX)
+}
+
+/// Returns a short line that tells a page from others, also when a narrow screen cuts it off. It leaves out the leading
+/// mentions, and moves a label behind the bold name that follows it: `@oncall firing: **DiskFull**` becomes
+/// `DiskFull · firing`.
+pub fn headline(text: &str) -> String {
+    const CHARS_MAX: usize = 100;
+    let mut blocks = parse_blocks(text);
+    if let Some(Block::Paragraph(inlines)) = blocks.first_mut() {
+        remove_leading_mentions(inlines);
+        move_label_behind_name(inlines);
+    }
+    match one_line(&plain_blocks(blocks), CHARS_MAX) {
+        line if line.is_empty() => one_line(&plain_text(text), CHARS_MAX),
+        line => line,
+    }
+}
+
+fn remove_leading_mentions(inlines: &mut Vec<Inline>) {
+    let is_separator = |c: char| c.is_whitespace() || matches!(c, ',' | ':');
+    let is_address = |inline: &&Inline| match inline {
+        // In a language without spaces, a mention may include the words that follow the name.
+        Inline::Mention(mention) => mention.is_ascii(),
+        Inline::Text(text) => text.chars().all(is_separator),
+        _ => false,
+    };
+    let count = inlines.iter().take_while(is_address).count();
+    inlines.drain(..count);
+    if let Some(Inline::Text(text)) = inlines.first_mut() {
+        *text = text.trim_start_matches(is_separator).to_owned();
+    }
+}
+
+fn move_label_behind_name(inlines: &mut Vec<Inline>) {
+    let [Inline::Text(label), Inline::Marked(Mark::Strong, _), ..] = inlines.as_slice() else {
+        return;
+    };
+    if let Some(label) = label.strip_suffix(": ") {
+        let moved = Inline::Text(format!(" · {label}"));
+        inlines.remove(0);
+        inlines.insert(1, moved);
+    }
+}
+
+fn one_line(plain: &str, chars_max: usize) -> String {
+    let line = Vec::from_iter(plain.split_whitespace()).join(" ");
+    match line.chars().nth(chars_max) {
+        Some(_) => line.chars().take(chars_max - 1).chain(['…']).collect(),
         None => line,
     }
 }
@@ -125,5 +171,23 @@ mod tests {
         ];
         assert_eq!(link_addresses(text), wanted);
         assert!(link_addresses("none here").is_empty());
+    }
+
+    #[test]
+    fn a_headline_begins_with_what_tells_a_page_from_others_and_loses_no_word() {
+        for (text, expected) in [
+            (
+                "@oncall 🔥 firing (2): **[DiskFull](https://a.example/)** (critical)\nhost=db1",
+                "DiskFull · 🔥 firing (2) (critical) host=db1",
+            ),
+            ("@ann, @bo: the shop is down", "the shop is down"),
+            ("@ann do **not** restart db2", "do not restart db2"),
+            ("the shop is down, @ann", "the shop is down, @ann"),
+            ("@oncall", "@oncall"),
+            ("@oncall\n```\nexit 1\n```", "exit 1"),
+            ("", ""),
+        ] {
+            assert_eq!(headline(text), expected);
+        }
     }
 }

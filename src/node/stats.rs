@@ -90,7 +90,7 @@ fn alarm_delivery(shared: &Shared) -> AlarmDelivery {
     });
     owners.sort_by(|one, other| one.0.cmp(&other.0));
     let owners = owners.into_iter().map(|(name, uid)| {
-        let mut targets = shared.confirmed_targets(&uid);
+        let mut targets = shared.usable_targets(&uid);
         let has_mail = shared.notifier.options().mail.is_some();
         targets.retain(|(_, target)| has_mail || target.address.kind() != TargetKind::Mail);
         let problems = targets

@@ -18,6 +18,7 @@ pub mod ids;
 pub mod limits;
 pub mod names;
 mod operating;
+pub mod paging;
 mod people;
 pub mod register;
 pub mod requests;

@@ -11,6 +11,7 @@ use chat_protocol::ErrorCode;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use super::ack::WrongTokenLimit;
 use super::addresses::Addresses;
 use super::assets::Assets;
 use super::base_path::BasePath;
@@ -40,6 +41,7 @@ pub struct App {
     /// The certificate, if the web bridge speaks https.
     pub tls: Option<Tls>,
     pub file_keys: Option<FileKeys>,
+    pub wrong_ack_tokens: Option<WrongTokenLimit>,
     pub signon: Option<SignOn>,
     pub slack_api: Option<SlackApi>,
     pub ssh_host_key: Option<String>,
@@ -85,6 +87,7 @@ impl App {
             addresses,
             tls,
             file_keys: None,
+            wrong_ack_tokens: None,
             signon: None,
             slack_api: None,
             ssh_host_key: None,

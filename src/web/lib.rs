@@ -14,6 +14,7 @@
 //!
 //! The web bridge stores no messages and no users. It keeps only what it needs to reopen its sessions on another node.
 
+mod ack;
 pub mod acme;
 mod addresses;
 mod app;
@@ -182,6 +183,7 @@ impl Bridge {
         app.encrypted_networks = features.encrypted_networks;
         app.ssh_host_key = features.ssh_host_key;
         app.file_keys = files::FileKeys::of(&config.secret);
+        app.wrong_ack_tokens = Some(ack::WrongTokenLimit::new(&config.secret));
         app.slack_api = Some(slack_api::SlackApi::new(&config.secret));
         app.signon =
             (features.signon).map(|settings| signon::SignOn::new(settings, &config.secret));

@@ -18,7 +18,9 @@ use super::app::App;
 use super::base_path::BasePath;
 use super::http_error::{HttpError, json_response};
 use super::trusted_proxies::Caller;
-use super::{addresses, assets, files, health, hooks, metrics, poll, send, signon, slack_api, ws};
+use super::{
+    ack, addresses, assets, files, health, hooks, metrics, poll, send, signon, slack_api, ws,
+};
 
 /// The web app may load only its own files, and no web page may show it in a frame.
 pub const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
@@ -63,6 +65,7 @@ pub fn router(app: Arc<App>) -> Router {
         .route("/hooks/{token}", post(hooks::receive))
         .route("/hook/{token}/alive", post(hooks::heartbeat::receive))
         .route("/hooks/{token}/alive", post(hooks::heartbeat::receive))
+        .route("/ack", post(ack::receive))
         .route("/files/{*path}", any(files::handle))
         .route("/bridge", get(addresses::describe))
         .route("/health", get(health::health))
@@ -242,6 +245,8 @@ fn loggable_path(path: &str) -> &str {
     match path {
         _ if path.contains("/hook/") || path.contains("/hooks/") => "/hook/…",
         _ if path.contains("/api/") => "/api/…",
+        // A file's name is a part of its message.
+        _ if path.contains("/files/") => "/files/…",
         _ => path,
     }
 }

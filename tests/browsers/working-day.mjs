@@ -130,7 +130,9 @@ export const WORKING_DAY = {
     await stored(team, "Gladly", `@${NOOR}`);
   },
 
-  async "acknowledge an urgent message from another room"({ tab, team }) {
+  async "acknowledge a page from another room, while a dialog is open"({ driver, tab, team }) {
+    await driver.press("Control", "k");
+    await tab.shows("dialog[open]");
     const { id } = await team.ben.send(`@${NOOR} the primary is down`);
     await team.ben.expect({ type: "urgent", id });
     await tab.shows("[role=alert]", "the primary is down");
@@ -139,6 +141,8 @@ export const WORKING_DAY = {
       const { messages } = await team.ben.expect({ type: "urgent_messages" });
       assert.equal(messages[0].acknowledged_by?.name, NOOR);
     });
+    await driver.press("Escape");
+    await tab.lacks("dialog[open]");
   },
 
   async "scroll back through a long room without jumps"({ driver, tab }) {

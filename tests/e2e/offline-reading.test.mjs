@@ -74,7 +74,7 @@ test("offline, an urgent message is acknowledged, and a pin's file and correctio
   await Promise.all([acknowledge.waitFor(), keeps(page, "guess 59"), keeps(page, "patronictl"), worker_is_active(page)]);
   await team.stop_servers();
   await is(page, "offline");
-  await expect(page.getByText("No connection."), "one banner shows at a time").toBeHidden();
+  await page.getByText("No connection.").waitFor();
   await acknowledge.click();
 
   await page.reload();

@@ -102,6 +102,32 @@ test("ann takes the offer and closes the page; a mention is pushed and shown, an
   assert.deepEqual([service.subscriptions.length, service.waiting()], [1, 0]);
 });
 
+test("the button of a pushed page acknowledges it without opening the app", async ({ full_browser, on_end }) => {
+  const { service, bob, page, context, url } = await ann_and_bob(full_browser, on_end);
+  await turn_on(page);
+  await page.close();
+  const { id } = await bob.send("@ann the shop is down");
+  await bob.ask({ type: "urgent", id });
+  let push = await service.next();
+  while (!push.notification.requireInteraction) push = await service.next();
+  const worker = await worker_controls(context, url);
+  await worker.deliver(push.payload);
+  await worker.shows(["Urgent: bob in ops: @ann the shop is down"]);
+
+  // No driver can press a notification's button, so this sends the worker the event of that.
+  const buttons = await context.serviceWorkers()[0].evaluate(async () => {
+    const [notification] = await globalThis.registration.getNotifications();
+    const click = new globalThis.NotificationEvent("notificationclick", { notification, action: notification.actions[0].action });
+    click.waitUntil = () => undefined;
+    globalThis.dispatchEvent(click);
+    return notification.actions.map(({ title }) => title);
+  });
+  assert.deepEqual(buttons, ["Acknowledge"]);
+  const acknowledged_by = async () => (await bob.ask({ type: "urgent_messages" })).messages[0].acknowledged_by?.name;
+  await expect.poll(acknowledged_by).toBe("ann");
+  await worker.shows([]);
+});
+
 test("a test shows the service's answer; a revoked subscription is replaced, and signing out ends it", async ({ full_browser, on_end }) => {
   const { service, page, bob } = await ann_and_bob(full_browser, on_end);
   await turn_on(page);

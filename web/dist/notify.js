@@ -1,8 +1,8 @@
 // The service worker. It keeps a copy of the web app for starts without a network, shows pushed notifications, opens
-// their rooms, and replaces a subscription that the browser has lost. It stores no messages.
+// their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"1e2dcfeb882fb0e0","script":"assets/index-D0nhc8R4.js","assets":["assets/ClosedLinks-mVxsBdHu.js","assets/CodeForm-Dtutayuu.js","assets/Dialogs-f6g4-pJw.js","assets/EmojiPicker-DOZPoobO.js","assets/ListPanels-DoP-IlT7.js","assets/NewPersonForm-Y5CLs9gm.js","assets/SearchPanel-DmuEVBso.js","assets/SetupSteps-CVgM-fe7.js","assets/ShortcutsHelp-vwxrHsjQ.js","assets/Switcher-MMJYMMrn.js","assets/TrialGuide-CD0Ce3OW.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DP__-Snf.js","assets/emoji-B19q6RIJ.js","assets/index-D0nhc8R4.js","assets/index-DGbs1zxG.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"0c61519b46c31199","script":"assets/index-DCVIV0WD.js","assets":["assets/ClosedLinks-CcLMmqGQ.js","assets/CodeForm-BVVH2eyk.js","assets/Dialogs-CNXkxe3R.js","assets/EmojiPicker-CKslBa4V.js","assets/ListPanels-CpFZapd2.js","assets/NewPersonForm-pRyT0N4i.js","assets/SearchPanel-BvuWl3-O.js","assets/SetupSteps-D6eWQUll.js","assets/ShortcutsHelp-rGyiLuys.js","assets/Switcher-CZ4SS2-_.js","assets/TrialGuide-Bh39U8wa.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-LVcGw10l.js","assets/emoji-CN-t8oWB.js","assets/index-BOAH_YP1.css","assets/index-DCVIV0WD.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
@@ -30,6 +30,9 @@ const LOCK_WAIT_MS = 3000;
 const RENEW_PAUSES_MS = [0, 2000, 6000];
 const RENEW_TIMEOUT_MS = 6000;
 
+/** A bridge waits 12 s for a node, and a browser may first try a dead machine. */
+const ACK_TIMEOUT_MS = 25_000;
+
 addEventListener("install", (event) => event.waitUntil(saveCopy().then(() => skipWaiting())));
 
 // The tab of a first visit gets its further parts from the copy too.
@@ -55,7 +58,8 @@ addEventListener("pushsubscriptionchange", (event) => event.waitUntil(keepSubscr
 
 addEventListener("notificationclick", (event) => {
   event.notification.close();
-  event.waitUntil(openRoom(event.notification.data?.room));
+  const { room = "", ack = "" } = event.notification.data ?? {};
+  event.waitUntil(event.action === "ack" ? acknowledge(room, ack) : openRoom(room, ack));
 });
 
 /** Saves the whole web app or fails, in which case the browser keeps the previous worker and tries again later. */
@@ -139,6 +143,7 @@ function readPush(payload) {
     body: text(notification?.body),
     tag: text(notification?.tag) || "chat",
     room: text(notification?.data?.room),
+    ack: text(notification?.data?.ack) || (/[#&]ack=(.+)$/.exec(text(notification?.navigate))?.[1] ?? ""),
     isRepeated: notification?.renotify === true,
     silent: notification?.silent === true,
     requireInteraction: notification?.requireInteraction === true,
@@ -156,6 +161,7 @@ async function replaceNotification({
   body,
   tag,
   room,
+  ack,
   isRepeated,
   requireInteraction,
   silent = false,
@@ -173,7 +179,37 @@ async function replaceNotification({
     ...(requireInteraction && { requireInteraction }),
     silent,
     icon,
-    data: { room, isPushed: true },
+    ...(ack && { actions: [{ action: "ack", title: "Acknowledge" }] }),
+    data: { room, isPushed: true, ...(ack && { ack }) },
+  });
+}
+
+/** After a failure, a new notification says so and has the button again. */
+async function acknowledge(room, ack) {
+  let body = "The chat cannot be reached.";
+  try {
+    const signal = AbortSignal.timeout(ACK_TIMEOUT_MS);
+    const answer = await fetch(new URL("ack", WEB_URL), {
+      method: "POST",
+      body: ack,
+      redirect: "error",
+      signal,
+    });
+    // A proxy may answer with its own page, even with status 200.
+    const isOfBridge = answer.headers.get("content-type")?.startsWith("text/plain");
+    if (isOfBridge && answer.ok) return;
+    body = isOfBridge ? await answer.text() : `The server has answered with status ${answer.status}.`;
+  } catch {
+    // The notification has the reason.
+  }
+  await showPush({
+    title: "Not acknowledged",
+    body,
+    tag: "ack failed",
+    room,
+    ack,
+    isRepeated: true,
+    requireInteraction: true,
   });
 }
 
@@ -247,10 +283,11 @@ async function openTabs() {
   return windows.filter(({ url }) => isWebApp(url));
 }
 
-/** Brings an open tab to the front and sends it the notification's room, or opens a new tab if there is none. */
-async function openRoom(room) {
+/** Brings an open tab to the front and sends it the notification's room and token, or opens a new tab if there is none. */
+async function openRoom(room, ack) {
   const [tab] = await openTabs();
-  if (!tab) return clients.openWindow(room ? `./#${encodeURIComponent(room)}` : "./");
-  if (room) tab.postMessage({ room });
+  const hash = [encodeURIComponent(room), ack && `ack=${ack}`].filter(Boolean).join("&");
+  if (!tab) return clients.openWindow(hash ? `./#${hash}` : "./");
+  if (hash) tab.postMessage({ ...(room && { room }), ...(ack && { ack }) });
   return tab.focus();
 }

@@ -25,6 +25,7 @@ mod machine;
 #[cfg(test)]
 mod manual;
 mod output;
+mod page;
 mod prompt;
 #[cfg(test)]
 mod reference;
@@ -61,6 +62,8 @@ pub(super) enum Noun {
     Import(import::Arguments),
     Machine(machine::Arguments),
     Search(search::Arguments),
+    #[command(alias = "pages")]
+    Page(page::Arguments),
     Login(login::Arguments),
     /// Sign out of a chat on this machine
     ///
@@ -140,6 +143,7 @@ pub(super) fn run(noun: Noun, options: Options) -> Result<(), ExitError> {
             Noun::Import(arguments) => import::run(context, arguments).await,
             Noun::Machine(arguments) => machine::run(context, arguments).await,
             Noun::Search(arguments) => search::run(context, arguments).await,
+            Noun::Page(arguments) => page::run(context, arguments).await,
             Noun::Login(arguments) => login::sign_in(context, arguments).await,
             Noun::Logout => logout::run(context).await,
             Noun::Whoami => whoami::run(context).await,

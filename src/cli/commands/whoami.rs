@@ -20,7 +20,7 @@ pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
     };
     let commands = [
         ("send, tail, status, tui", CommandKind::Client, of_clients),
-        ("search", CommandKind::Client, named),
+        ("search, page", CommandKind::Client, named),
         (
             "user, invitation, room list",
             CommandKind::Administration,

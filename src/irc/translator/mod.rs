@@ -41,7 +41,7 @@ use std::time::Instant;
 use self::nonces::Nonces;
 use chat_common::debounce::Debouncer;
 use chat_protocol::fact::Rank;
-use chat_protocol::requests::PrintedUrgent;
+use chat_protocol::paging::PrintedUrgent;
 use chat_protocol::{MessageId, RoomRef, Ts, Uid};
 
 use self::keep_alive::KeepAlive;

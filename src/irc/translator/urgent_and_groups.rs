@@ -32,9 +32,29 @@ impl Translator {
         Ok(())
     }
 
-    pub(super) fn acknowledge(&mut self, arguments: &str) -> Result<(), Refusal> {
-        for request in self.printed_urgent.acknowledge(arguments)? {
-            self.ask_extension(request, "");
+    pub(super) fn acknowledge(&mut self, words: &str) -> Result<(), Refusal> {
+        match self.printed_urgent.acknowledge(words) {
+            Ok(requests) => {
+                for request in requests {
+                    self.ask_extension(request, "");
+                }
+            }
+            Err(why) => self.service_reply(&why),
+        }
+        Ok(())
+    }
+
+    pub(super) fn resolve_urgent(&mut self, words: &str) -> Result<(), Refusal> {
+        match self.printed_urgent.to_resolve(words, |uid| self.is_me(uid)) {
+            Ok(id) => {
+                let request = request::Urgent {
+                    id,
+                    on: Some(false),
+                    continued: None,
+                };
+                self.ask_extension(request.into(), "");
+            }
+            Err(why) => self.service_reply(&why),
         }
         Ok(())
     }

@@ -65,6 +65,7 @@ pub(super) use rooms::{leave_room, resume};
 pub(super) use unread::{
     ReplyEffect, count_mentions, is_read_apart, reply_effect, states_for_followers,
 };
+pub(super) use urgent::button::press_button;
 
 use super::online::people::RoomView;
 use super::session::{Answer, Handling, NodeSession, User};

@@ -19,6 +19,9 @@ const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'
 const URGENT_TAG: &str = "urgent";
 
 pub enum Content {
+    /// The operator's test of the mail server.
+    MailTest,
+    /// A member's test of a device. It travels as a page does.
     Test,
     /// The code that confirms a mail address.
     Code(String),
@@ -61,7 +64,15 @@ pub struct Alert {
 
 impl Content {
     pub fn is_urgent(&self) -> bool {
-        matches!(self, Content::Urgent(_))
+        matches!(self, Content::Urgent(_) | Content::Test)
+    }
+
+    /// Returns the pages that the notification announces.
+    pub fn pages(&self) -> Vec<MessageId> {
+        match self {
+            Content::Urgent(all) => all.iter().map(|excerpt| excerpt.id.clone()).collect(),
+            _ => Vec::new(),
+        }
     }
 
     /// Returns the newest message, with the number of the others.
@@ -70,7 +81,7 @@ impl Content {
             Content::Messages(all) => (all, None),
             Content::Urgent(all) => (all, Some("Urgent")),
             Content::Resolved(all) => (all, Some("Resolved")),
-            Content::Test | Content::Code(_) | Content::Claim { .. } => {
+            Content::Test | Content::MailTest | Content::Code(_) | Content::Claim { .. } => {
                 return Alert {
                     title: "Test".to_owned(),
                     body: Some("Notifications from the chat reach this device.".to_owned()),
@@ -131,11 +142,17 @@ impl Alert {
         }
     }
 
-    /// Returns the address that opens the room, or only the web app.
-    pub fn link(&self, web_url: &str) -> String {
-        match &self.label {
-            Some(label) => format!("{web_url}#{}", utf8_percent_encode(label, ESCAPED)),
-            None => web_url.to_owned(),
+    /// Returns the address that opens the room, or only the web app. With a token, that shows an Acknowledge button.
+    pub fn link(&self, web_url: &str, ack_token: Option<&str>) -> String {
+        let room = self
+            .label
+            .as_ref()
+            .map(|label| utf8_percent_encode(label, ESCAPED));
+        match (room, ack_token) {
+            (Some(room), Some(token)) => format!("{web_url}#{room}&ack={token}"),
+            (Some(room), None) => format!("{web_url}#{room}"),
+            (None, Some(token)) => format!("{web_url}#ack={token}"),
+            (None, None) => web_url.to_owned(),
         }
     }
 }
@@ -169,7 +186,7 @@ pub(super) mod tests {
         let alert = content.alert(TargetText::All);
         assert_eq!(alert.title, "bob in &leads");
         assert_eq!(
-            alert.link("https://c.example/"),
+            alert.link("https://c.example/", None),
             "https://c.example/#%26leads"
         );
         assert_eq!(alert.body.unwrap(), "ann, see the log\nand 2 more");

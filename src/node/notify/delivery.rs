@@ -9,7 +9,7 @@ use chat_protocol::{ErrorCode, Refusal, Ts};
 use http::StatusCode;
 use tokio::time::timeout;
 
-use super::content::Content;
+use super::content::{Alert, Content};
 use super::{Notifier, mail, ntfy, web_push};
 
 /// The pause for a push service that throttles without saying how long, as Google asks for it.
@@ -21,6 +21,8 @@ pub struct Sending<'a> {
     pub content: &'a Content,
     /// The web app's address, if the target or a bridge has named one.
     pub web_url: Option<String>,
+    /// The token of the Acknowledge button, for pages and tests.
+    pub ack_token: Option<String>,
     /// The key that a Web Push target names.
     pub key: Option<PushKey>,
     /// The number on the app's icon, if it was counted.
@@ -47,6 +49,13 @@ pub enum FailureKind {
     Unauthorized,
     /// The service does not accept this notification.
     Rejected,
+}
+
+impl Sending<'_> {
+    /// Returns the address that a tap opens. The token is in its fragment, which a browser sends to no server.
+    pub(super) fn link(&self, alert: &Alert) -> Option<String> {
+        Some(alert.link(self.web_url.as_deref()?, self.ack_token.as_deref()))
+    }
 }
 
 impl Notifier {
@@ -82,6 +91,16 @@ impl Notifier {
 
     /// Returns the service's answer, in the form for users.
     pub async fn send(&self, sending: &Sending<'_>) -> Result<String, Failure> {
+        self.attempt(sending).await.map_err(|mut failure| {
+            // A server may quote the request in its reason, which goes to the log.
+            if let Some(token) = &sending.ack_token {
+                failure.detail = before_secret(&failure.detail, token).to_owned();
+            }
+            failure
+        })
+    }
+
+    async fn attempt(&self, sending: &Sending<'_>) -> Result<String, Failure> {
         let options = self.options();
         let address = &sending.target.address;
         if options.is_off {
@@ -162,18 +181,22 @@ fn judge(answer: Answer, target: TargetKind, path: &str) -> Result<String, Failu
         _ if status.is_server_error() => FailureKind::Passing(answer.retry_after),
         _ => FailureKind::Rejected,
     };
-    // Some servers repeat the path in their answer, and the reason may end within it.
+    // Some servers repeat the path in their answer.
     let secret = path
         .rsplit('/')
         .find(|part| !part.is_empty())
         .unwrap_or(path);
-    let beginning = secret.get(..8).unwrap_or(secret);
-    let detail = answer.reason.split(beginning).next().unwrap_or_default();
     Err(Failure {
         kind,
         answer: shown,
-        detail: detail.to_owned(),
+        detail: before_secret(&answer.reason, secret).to_owned(),
     })
+}
+
+/// Looks only for the secret's beginning, because the text may end within it.
+fn before_secret<'a>(text: &'a str, secret: &str) -> &'a str {
+    let beginning = secret.get(..8).unwrap_or(secret);
+    text.split(beginning).next().unwrap_or_default()
 }
 
 #[cfg(test)]

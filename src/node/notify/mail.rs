@@ -201,8 +201,12 @@ pub async fn check_server(options: &MailOptions, limit: Duration) -> Result<(), 
 
 /// Sends a mail for which the operator waits. The error has the server's own words.
 pub async fn send_now(options: &MailOptions, to: &str, content: &Content) -> Result<(), String> {
-    let mail = compose(&options.from, to, content, (TargetText::None, None))
-        .map_err(|error| error.to_string())?;
+    let shown = Shown {
+        allowed: TargetText::None,
+        web_url: None,
+        ack_token: None,
+    };
+    let mail = compose(&options.from, to, content, shown).map_err(|error| error.to_string())?;
     let sent = in_thread(options, move |server, domain| {
         server.send(&mail, domain, TEST_STEP_LIMIT)
     })
@@ -238,7 +242,11 @@ pub async fn send(
 ) -> Result<String, Failure> {
     let is_test = matches!(sending.content, Content::Test);
     let limit = if is_test { TEST_STEP_LIMIT } else { STEP_LIMIT };
-    let shown = (sending.target.text, sending.web_url.as_deref());
+    let shown = Shown {
+        allowed: sending.target.text,
+        web_url: sending.web_url.as_deref(),
+        ack_token: sending.ack_token.as_deref(),
+    };
     let mail = compose(&options.from, to, sending.content, shown).map_err(Failure::unsendable)?;
     let sent = in_thread(options, move |server, domain| {
         server.send(&mail, domain, limit)
@@ -264,8 +272,13 @@ pub async fn send(
     })
 }
 
-/// How much of a message the reader may get, and the web app's address.
-type Shown<'a> = (TargetText, Option<&'a str>);
+#[derive(Clone, Copy)]
+struct Shown<'a> {
+    /// How much of a message the reader may get.
+    allowed: TargetText,
+    web_url: Option<&'a str>,
+    ack_token: Option<&'a str>,
+}
 
 fn compose(
     from: &Mailbox,
@@ -282,11 +295,13 @@ fn compose(
         Content::Urgent(all) => {
             String::from_iter(all.iter().map(|excerpt| format!("urgent {}", excerpt.id)))
         }
-        Content::Resolved(_) | Content::Code(_) | Content::Claim { .. } | Content::Test => {
-            getrandom::u64()
-                .map_err(|error| error.to_string())?
-                .to_string()
-        }
+        Content::Resolved(_)
+        | Content::Code(_)
+        | Content::Claim { .. }
+        | Content::Test
+        | Content::MailTest => getrandom::u64()
+            .map_err(|error| error.to_string())?
+            .to_string(),
     };
     let hash = blake3::hash(format!("{to} {about}").as_bytes());
     let id = format!("<{}@{}>", &hash.to_hex()[..32], from.email.domain());
@@ -315,7 +330,11 @@ fn compose(
     Ok(mail.body(text)?)
 }
 
-fn subject_and_text(content: &Content, (allowed, web_url): Shown<'_>) -> (String, String) {
+fn subject_and_text(content: &Content, shown: Shown<'_>) -> (String, String) {
+    let ack_link = shown.web_url.zip(shown.ack_token).map(|(web_url, token)| {
+        let link = content.alert(shown.allowed).link(web_url, Some(token));
+        format!("Acknowledge: {link}")
+    });
     let all = match content {
         Content::Messages(all) | Content::Urgent(all) | Content::Resolved(all) => all,
         // The address is not confirmed, so the mail has nothing that the member has chosen.
@@ -342,22 +361,24 @@ fn subject_and_text(content: &Content, (allowed, web_url): Shown<'_>) -> (String
             );
             return (format!("Your account in {chat}"), text);
         }
-        Content::Test => {
-            let text = "Notifications from the chat reach this address.\n";
-            return ("Test".to_owned(), text.to_owned());
+        Content::Test | Content::MailTest => {
+            let mut text = "Notifications from the chat reach this address.\n".to_owned();
+            text.extend(ack_link.map(|link| format!("\n{link}\n")));
+            return ("Test".to_owned(), text);
         }
     };
     let unlisted = all.len().saturating_sub(LISTED_MAX);
     let mut parts = Vec::from_iter((unlisted > 0).then(|| format!("{unlisted} earlier, and:")));
     for excerpt in &all[unlisted..] {
-        let alert = excerpt.alert(allowed);
-        let link = web_url.map(|web_url| alert.link(web_url));
+        let alert = excerpt.alert(shown.allowed);
+        let link = shown.web_url.map(|web_url| alert.link(web_url, None));
         let quoted = alert
             .body
             .map(|body| format!("> {}", body.replace('\n', "\n> ")));
         let lines = [Some(alert.title), quoted, link].into_iter().flatten();
         parts.push(Vec::from_iter(lines).join("\n"));
     }
+    parts.extend(ack_link);
     parts.push("To stop these mails, type /notify in the chat.\n".to_owned());
     let subject = match all.len() {
         1 if content.is_urgent() => "An urgent message in the chat".to_owned(),

@@ -45,7 +45,6 @@ pub use self::options::{MailOptions, NotifyOptions};
 pub(crate) use self::pager::{Bundle, Page, Pager, end_of_rounds, round_at};
 pub(crate) use self::preferences::Preferences;
 pub(crate) use self::recent_mentions::RecentMentions;
-pub(crate) use self::rejected_pages::nobody_paged;
 pub(crate) use self::schedule::{Attempt, MAIL_FRESH_US, Note, QueueKey, Schedule};
 pub use self::waits::Waits;
 pub(crate) use self::web_push::{check_subscription, new_push_key};

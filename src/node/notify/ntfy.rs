@@ -4,6 +4,7 @@ use bytes::Bytes;
 use chat_common::outbound::{self, BoxError, Destination};
 use http::Request;
 use http::header::CONTENT_TYPE;
+use serde_json::json;
 
 use super::content::Content;
 use super::delivery::Sending;
@@ -16,16 +17,14 @@ pub fn request(
 ) -> Result<Request<Bytes>, BoxError> {
     let alert = sending.content.alert(sending.target.text);
     let title = alert.body.as_ref().map(|_| ("title", alert.title.clone()));
-    let click = sending
-        .web_url
-        .as_ref()
-        .map(|web_url| ("click", alert.link(web_url)));
+    let click = sending.link(&alert).map(|link| ("click", link));
     let priority = match sending.content {
-        Content::Urgent(_) => Some(("priority", "5".to_owned())),
+        content if content.is_urgent() => Some(("priority", "5".to_owned())),
         Content::Resolved(_) => Some(("priority", "2".to_owned())),
         _ => None,
     };
-    for (name, value) in title.into_iter().chain(click).chain(priority) {
+    let actions = button(sending).map(|button| ("actions", button));
+    for (name, value) in [title, click, priority, actions].into_iter().flatten() {
         destination.url.query_pairs_mut().append_pair(name, &value);
     }
     if let Some(token) = token {
@@ -33,4 +32,12 @@ pub fn request(
     }
     let request = outbound::post(destination).header(CONTENT_TYPE, "text/plain; charset=utf-8");
     Ok(request.body(alert.body.unwrap_or(alert.title).into())?)
+}
+
+/// The button does not set `clear`: on Android, a notification that the app removes leaves its alarm ringing.
+fn button(sending: &Sending<'_>) -> Option<String> {
+    let url = format!("{}ack", sending.web_url.as_ref()?);
+    let token = sending.ack_token.as_ref()?;
+    let action = json!({"action": "http", "label": "Acknowledge", "method": "POST", "url": url, "body": token});
+    Some(json!([action]).to_string())
 }

@@ -10,6 +10,8 @@
 mod month_simulation;
 #[cfg(test)]
 mod simulation;
+#[cfg(test)]
+mod tests;
 
 use std::collections::HashMap;
 
@@ -57,6 +59,9 @@ struct Paged {
     acknowledged_by: Option<Uid>,
     is_resolved: bool,
     targets: HashMap<TargetId, PagedTarget>,
+    /// The devices that have not accepted the page, each with the end of the wait for it. A device that accepts later
+    /// stays here, so that the people to whom the page has escalated stay paged.
+    rejections: HashMap<TargetId, Ts>,
 }
 
 #[derive(Default)]
@@ -92,6 +97,9 @@ impl Pager {
         paged.is_resolved |= news.is_resolved;
         for (target, heard) in news.paged {
             let device = self.devices.entry(target.clone()).or_default();
+            if heard.rounds > 0 && paged.rejections.get(&target).is_some_and(|end| now < *end) {
+                paged.rejections.remove(&target);
+            }
             let known = paged.targets.entry(target).or_default();
             if heard.rounds > known.rounds {
                 known.rounds = heard.rounds;
@@ -139,6 +147,7 @@ impl Pager {
         now: Ts,
     ) -> Option<Bundle> {
         self.follow_clock(now);
+        self.note_rejections(&bundle, self.fails(&bundle.target, waits, now), waits, now);
         let messages = &self.messages;
         let target = &bundle.target;
         let progress = |page: &Page| {
@@ -256,11 +265,61 @@ impl Pager {
         news
     }
 
-    /// Returns whether a page has reached the device since that time, and this node's last attempt has not failed.
-    pub(crate) fn reaches(&self, target: &TargetId, since: Ts) -> bool {
-        self.devices
-            .get(target)
-            .is_some_and(|device| device.reached_at >= since && device.retry.is_none())
+    /// Returns whether a page has reached the device in the last round, and does not fail now. New pages may then be
+    /// waiting only for its next notification.
+    pub(crate) fn reaches(&self, target: &TargetId, waits: Waits, now: Ts) -> bool {
+        let is_recent =
+            |device: &Device| after(device.reached_at, waits.urgent + waits.patience()) >= now;
+        self.devices.get(target).is_some_and(is_recent) && !self.fails(target, waits, now)
+    }
+
+    /// Returns when the wait for a person ends, if all of these devices have rejected the page.
+    pub(crate) fn rejected_until(&self, id: &MessageId, devices: &[TargetId]) -> Option<Ts> {
+        let rejections = &self.messages.get(id)?.rejections;
+        let ends: Option<Vec<Ts>> = devices
+            .iter()
+            .map(|device| rejections.get(device).copied())
+            .collect();
+        ends?.into_iter().max()
+    }
+
+    /// Call this in place of [`Pager::begin`] if this node cannot send to the device, for example without a mail server.
+    pub(crate) fn skip(&mut self, bundle: &Bundle, waits: Waits, now: Ts) {
+        let is_reached_by_others = self.reaches(&bundle.target, waits, now);
+        self.note_rejections(bundle, !is_reached_by_others, waits, now);
+    }
+
+    /// Returns whether this node's last attempt has failed or hangs, and no other node has got through since.
+    fn fails(&self, target: &TargetId, waits: Waits, now: Ts) -> bool {
+        self.devices.get(target).is_some_and(|device| {
+            let hangs = device.is_sending && after(device.tried_at, waits.request) < now;
+            (hangs || device.retry.is_some()) && device.reached_at < device.tried_at
+        })
+    }
+
+    /// Begins the wait for each page that the device has not got, if the device fails or its service has asked for a pause.
+    /// The wait counts from when this node has learned of the page, which is about the same on all nodes.
+    fn note_rejections(&mut self, bundle: &Bundle, device_fails: bool, waits: Waits, now: Ts) {
+        for page in &bundle.pages {
+            let paged = self
+                .messages
+                .entry(page.id.clone())
+                .or_insert_with(|| Paged {
+                    known_since: now,
+                    ..Paged::default()
+                });
+            let progress = paged
+                .targets
+                .get(&bundle.target)
+                .copied()
+                .unwrap_or_default();
+            if progress.rounds == 0 && (device_fails || progress.not_before > now) {
+                let end = after(page.from.max(paged.known_since), waits.patience());
+                // In a storm, the first attempt comes late. The next node must still have had its turn.
+                let end = end.max(after(now, waits.turn * 2));
+                paged.rejections.entry(bundle.target.clone()).or_insert(end);
+            }
+        }
     }
 
     pub(crate) fn note_resolved(&mut self, id: &MessageId, now: Ts) {
@@ -305,6 +364,12 @@ impl Pager {
         self.looked_at = now;
         if latest.0 - now.0 > AGREEMENT_US {
             self.devices.clear();
+            for paged in self.messages.values_mut() {
+                paged
+                    .rejections
+                    .values_mut()
+                    .for_each(|end| *end = now.min(*end));
+            }
             for paged in self
                 .messages
                 .values_mut()

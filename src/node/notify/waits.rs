@@ -71,6 +71,12 @@ impl Waits {
         }
     }
 
+    /// Returns how long a page may go without any service accepting it, before it escalates and raises an alarm. In
+    /// that time, three nodes have had their turns.
+    pub fn patience(&self) -> Duration {
+        self.turn * 3
+    }
+
     /// Returns the timer that `--notify-waits` knows by this name.
     pub fn timer(name: &str) -> Option<Timer> {
         let all = [

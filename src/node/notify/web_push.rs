@@ -22,7 +22,7 @@ use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING as ES256, EcdsaKeyPair, Ke
 use serde_json::json;
 
 use super::Notifier;
-use super::content::{Alert, Content};
+use super::content::Content;
 use super::delivery::Sending;
 
 /// Seconds for which a service keeps a push while the device is off: a day.
@@ -90,12 +90,7 @@ pub fn request(
         .tokens
         .get(key, &service.ascii_serialization(), contact, sending.now);
     destination.login = Some(token.ok_or("cannot sign with the device's key")?);
-    let payload = payload(
-        sending.content.alert(sending.target.text),
-        web_url,
-        sending.unread,
-        sending.content,
-    );
+    let payload = payload(sending);
     let body = subscription.encrypt(payload.as_bytes());
     // There is no `Topic`, with which a service would replace a waiting push by the next: Google delays replaceable
     // messages after a burst of 20, and keeps only four of them for a device that is off.
@@ -115,12 +110,9 @@ pub fn request(
 }
 
 /// Returns the payload in the declarative form, which Safari shows without the web app's service worker.
-fn payload(
-    mut alert: Alert,
-    web_url: Option<&str>,
-    unread: Option<u32>,
-    content: &Content,
-) -> String {
+fn payload(sending: &Sending<'_>) -> String {
+    let content = sending.content;
+    let mut alert = content.alert(sending.target.text);
     loop {
         // Safari on macOS plays a sound only if `silent` is given.
         let mut shown = json!({"title": alert.title, "tag": alert.tag, "silent": matches!(content, Content::Resolved(_))});
@@ -131,14 +123,17 @@ fn payload(
             shown["requireInteraction"] = json!(true);
             shown["renotify"] = json!(true);
         }
-        if let Some(web_url) = web_url {
-            shown["navigate"] = json!(alert.link(web_url));
+        // The service worker takes the token from the link, because a storm's token is too long to stand here twice.
+        match (sending.link(&alert), &sending.ack_token) {
+            (Some(link), _) => shown["navigate"] = json!(link),
+            (None, Some(token)) => shown["data"]["ack"] = json!(token),
+            (None, None) => {}
         }
         if let Some(label) = &alert.label {
-            shown["data"] = json!({"room": label});
+            shown["data"]["room"] = json!(label);
         }
         let mut payload = json!({"web_push": 8030, "notification": shown});
-        if let Some(unread) = unread.map(|count| count.max(1)) {
+        if let Some(unread) = sending.unread.map(|count| count.max(1)) {
             // The standard has it here. Safari 18 reads it from the notification.
             payload["app_badge"] = json!(unread);
             payload["notification"]["app_badge"] = json!(unread.to_string());
@@ -248,10 +243,13 @@ fn authorization(key: &PushKey, service: &str, contact: Option<&str>, now: Ts) -
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::fact::targets::Target;
     use chat_protocol::notify::TargetText;
+    use chat_protocol::paging::AckToken;
     use ring::signature::{self, ECDSA_P256_SHA256_FIXED};
 
     use super::*;
+    use crate::notify::content::Excerpt;
     use crate::notify::content::tests::excerpt;
 
     /// The browser's keys in the example of RFC 8291.
@@ -317,17 +315,54 @@ mod tests {
         assert_ne!(at(TOKEN_REUSED_US), header);
     }
 
+    fn payload_of(page: Excerpt, web_url: String, token_pages: usize) -> String {
+        let pages = vec![page.id.clone(); token_pages];
+        let token = AckToken::new(
+            page.author_uid.clone(),
+            page.author_uid.clone(),
+            Ts(0),
+            &pages,
+        );
+        let target = Target {
+            address: TargetAddress::Ntfy {
+                url: String::new(),
+                token: None,
+            },
+            text: TargetText::All,
+            only_urgent: false,
+            page: None,
+            added: Ts(0),
+            signed_in_at: Ts(0),
+            password_at: Ts(0),
+        };
+        payload(&Sending {
+            target: &target,
+            content: &Content::Urgent(vec![page]),
+            web_url: Some(web_url),
+            ack_token: Some(token.sign(&[0; 32])),
+            key: None,
+            unread: None,
+            now: Ts(0),
+        })
+    }
+
     #[test]
     fn the_longest_names_and_text_fit_into_the_payload() {
         let mut longest = excerpt(&"𠀀".repeat(48), &"𠀀".repeat(300));
         longest.author = "𠀀".repeat(32);
         let web_url = format!("https://chat.example/{}/", "a".repeat(178));
-        let payload = payload(
-            longest.alert(TargetText::All),
-            Some(&web_url),
-            None,
-            &Content::Urgent(Vec::new()),
-        );
+        let payload = payload_of(longest, web_url, 1);
         assert!(payload.len() <= PAYLOAD_BYTES_MAX && payload.contains("𠀀…"));
+    }
+
+    #[test]
+    fn the_token_of_a_storm_leaves_room_for_a_whole_text() {
+        let text = "a".repeat(200);
+        let payload = payload_of(
+            excerpt("ops", &text),
+            "https://chat.example/".to_owned(),
+            300,
+        );
+        assert!(payload.len() <= PAYLOAD_BYTES_MAX && payload.contains(&text));
     }
 }

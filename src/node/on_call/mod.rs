@@ -50,6 +50,16 @@ pub(crate) struct Shift {
     pub cover: Option<usize>,
 }
 
+/// Whether a page can reach a person. That decides how long a step of its escalation waits for them.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Reach {
+    Reachable,
+    /// The person has no device, cannot read the page, or has silenced it.
+    Unreachable,
+    /// The person's devices have rejected the page, and the wait for them ends at this time.
+    RejectedUntil(Ts),
+}
+
 /// The time between two handovers of a rotation.
 #[derive(Clone, Copy)]
 pub(crate) struct Period {
@@ -217,7 +227,7 @@ impl Schedule {
         &self,
         since: Ts,
         now: Ts,
-        is_reachable: impl Fn(&Uid) -> bool,
+        reach: impl Fn(&Uid) -> Reach,
     ) -> Vec<(Uid, Ts)> {
         let shifts = self.shifts(since).take_while(|shift| shift.from <= now);
         let mut paged =
@@ -241,9 +251,13 @@ impl Schedule {
         let mut time = since;
         let mut last_step = 0;
         for step in [order.get(1..2).unwrap_or_default(), &order] {
-            if paged[last_step..].iter().any(|(uid, _)| is_reachable(uid)) {
-                time = after(time, Duration::from_secs(wait.into()));
-            }
+            let usual_end = after(time, Duration::from_secs(wait.into()));
+            let ends = paged[last_step..].iter().map(|(uid, _)| match reach(uid) {
+                Reach::Reachable => usual_end,
+                Reach::Unreachable => time,
+                Reach::RejectedUntil(end) => end.min(usual_end),
+            });
+            time = ends.fold(time, Ts::max);
             last_step = paged.len();
             for uid in step.iter().filter(|_| time <= now) {
                 if paged.iter().all(|(other, _)| other != *uid) {

@@ -133,15 +133,42 @@ fn a_page_follows_the_handover_and_widens_without_waiting_for_an_empty_step() {
         (unknown_zone, "", "03-23 02:00 bo,ann,cy"),
     ];
     for (schedule, without_device, expected) in table {
-        let since = utc(expectations(expected).next().unwrap().0);
-        for (time, names) in expectations(expected) {
-            let paged = schedule.paged(since, utc(time), |it| *it != uid(without_device));
-            assert_eq!(
-                Vec::from_iter(paged.into_iter().map(|it| it.0)),
-                Vec::from_iter(names.split(',').map(uid)),
-                "{time} in {expected}"
-            );
-        }
+        assert_paged(&schedule, expected, |person| {
+            if *person == uid(without_device) {
+                Reach::Unreachable
+            } else {
+                Reach::Reachable
+            }
+        });
+    }
+}
+
+#[test]
+fn a_rejected_page_escalates_when_the_wait_for_its_devices_ends_and_never_later_than_usual() {
+    #[rustfmt::skip]
+    let table = [
+        ("03-23 02:00:30 ann", "03-23 02:00 ann; 03-23 02:00:29 ann; 03-23 02:00:30 ann,bo; 03-23 02:10:29 ann,bo; 03-23 02:10:30 ann,bo,cy"),
+        ("03-23 02:00:30 ann; 03-23 02:01 bo", "03-23 02:00 ann; 03-23 02:00:59 ann,bo; 03-23 02:01 ann,bo,cy"),
+        ("03-23 02:15 ann", "03-23 02:00 ann; 03-23 02:10 ann,bo"),
+    ];
+    for (rejections, expected) in table {
+        assert_paged(&weekly(), expected, |person| {
+            let rejection = expectations(rejections).find(|(_, name)| uid(name) == *person);
+            rejection.map_or(Reach::Reachable, |(end, _)| Reach::RejectedUntil(utc(end)))
+        });
+    }
+}
+
+/// The page begins at the first time in `expected`.
+fn assert_paged(schedule: &Schedule, expected: &str, reach: impl Fn(&Uid) -> Reach) {
+    let since = utc(expectations(expected).next().unwrap().0);
+    for (time, names) in expectations(expected) {
+        let paged = schedule.paged(since, utc(time), &reach);
+        assert_eq!(
+            Vec::from_iter(paged.into_iter().map(|(person, _)| person)),
+            Vec::from_iter(names.split(',').map(uid)),
+            "{time} in {expected}"
+        );
     }
 }
 

@@ -186,9 +186,13 @@ impl Shared {
                     self.show_unread_changed(&uid, None);
                     changed.extend(quiet.or(zone).map(|_| uid));
                 }
-                (_, Some(ExtensionChange::NotifyTarget { uid, .. })) => {
-                    self.announce_notify_settings(&uid)
-                }
+                (
+                    _,
+                    Some(
+                        ExtensionChange::NotifyTarget { uid, .. }
+                        | ExtensionChange::TargetConfirmed { uid, .. },
+                    ),
+                ) => self.announce_notify_settings(&uid),
                 // Targets end with their device.
                 (
                     Change::Password { uid, .. }

@@ -11,11 +11,14 @@ use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
 use chat_protocol::health::is_alarm_message;
-use chat_protocol::notify::{NotifySettings, TargetInfo};
+use chat_protocol::notify::{NotifySettings, TargetInfo, TargetKind};
+use chat_protocol::paging::AckToken;
+use chat_protocol::public_url::PublicUrlExt;
 use chat_protocol::register::{Preference, RoomFlag, Stamped};
 use chat_protocol::requests::{ExtensionBody, IgnoredUser, UserPreferences};
 use chat_protocol::soft::SoftRow;
-use chat_protocol::{ErrorCode, MessageId, Refusal, Ts, Uid};
+use chat_protocol::version::WITH_ACK_BUTTON;
+use chat_protocol::{ErrorCode, MessageId, Refusal, SecretKeys, Ts, Uid};
 use jiff::tz::TimeZone;
 
 use super::Shared;
@@ -57,6 +60,7 @@ impl Shared {
             only_urgent: target.only_urgent,
             this_device: device == Some(target.signed_in_at),
             unconfirmed: target.address.awaited_code().is_some(),
+            confirmed_at: self.confirmed_at(uid, id),
             problem: notifier.health.problem(id),
         });
         NotifySettings {
@@ -110,7 +114,7 @@ impl Shared {
     }
 
     /// Leaves out the mail addresses that wait for their code.
-    pub(crate) fn confirmed_targets(&self, uid: &Uid) -> Vec<(TargetId, Arc<Target>)> {
+    pub(crate) fn usable_targets(&self, uid: &Uid) -> Vec<(TargetId, Arc<Target>)> {
         let mut targets = self.accounts.look(|accounts| accounts.targets(uid));
         targets.retain(|(_, target)| target.address.awaited_code().is_none());
         targets
@@ -190,11 +194,11 @@ impl Shared {
                 .cloned(),
             TargetAddress::Ntfy { .. } | TargetAddress::Mail { .. } => None,
         });
-        let web_url = target.page.clone();
         let sending = Sending {
             target,
             content,
-            web_url: web_url.or_else(|| Some(self.public_url()?.to_string())),
+            web_url: self.web_url_for(target, content.is_urgent()),
+            ack_token: self.ack_token(uid, id, content),
             key,
             unread,
             now: self.now(),
@@ -210,6 +214,7 @@ impl Shared {
         let is_new = health.fail(uid, id, &host, failure, self.now());
         if failure.kind == FailureKind::Gone {
             tracing::info!(%uid, host, answer, "a notification device is no longer registered");
+            self.tell_of_ended_device(uid, id, target).await;
             let removal = ExtensionChange::target_removed(uid.clone(), id.clone());
             let removed = self.decide(Author::Machine, "", vec![removal.into_change()]);
             if let Err(error) = removed.await {
@@ -221,10 +226,37 @@ impl Shared {
         sent
     }
 
+    /// The address at which ntfy or mail was added may be that of one machine, or of a VPN. So their pages lead to the
+    /// public address, which outlives a machine. A browser's notification has to open its own web app.
+    fn web_url_for(&self, target: &Target, is_urgent: bool) -> Option<String> {
+        let public = self.public_url();
+        let prefers_public = is_urgent
+            && target.address.kind() != TargetKind::Web
+            && public.as_ref().is_some_and(|url| !url.is_local());
+        let own = target.page.clone().filter(|_| !prefers_public);
+        own.or(public.map(|url| url.to_string()))
+    }
+
+    fn ack_token(&self, uid: &Uid, device: &TargetId, content: &Content) -> Option<String> {
+        // An older bridge would reject the button's request, and its web app would take the link for a room's name.
+        if !content.is_urgent() || self.has_bridge_before(WITH_ACK_BUTTON) {
+            return None;
+        }
+        let token = AckToken::new(uid.clone(), device.clone(), self.now(), &content.pages());
+        Some(token.sign(&self.config.secret.ack_key()))
+    }
+
+    /// Returns whether a test to the target would have a button that works.
+    pub(crate) fn can_be_confirmed(&self, target: &Target) -> bool {
+        let knows_address =
+            target.address.kind() == TargetKind::Web || self.web_url_for(target, true).is_some();
+        knows_address && !self.has_bridge_before(WITH_ACK_BUTTON)
+    }
+
     /// Tries the mail settings for the operator, who may see all that the server says.
     pub(crate) async fn send_test_mail(&self, to: &str) -> Result<(), Refusal> {
         let options = self.required_mail_options()?;
-        send_now(options, &check_mail_address(to)?, &Content::Test)
+        send_now(options, &check_mail_address(to)?, &Content::MailTest)
             .await
             .map_err(unavailable)
     }

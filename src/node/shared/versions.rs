@@ -4,7 +4,7 @@
 use chat_common::lock::lock;
 use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::health::{Member, Role};
+use chat_protocol::health::{Member, Presence, Role};
 use chat_protocol::version::{Requirement, Version};
 use chat_protocol::{ErrorCode, Refusal};
 
@@ -17,6 +17,17 @@ impl Shared {
         let members = lock(&self.health.record).roster.members(now);
         members.iter().any(|(member, _)| {
             member.role == Role::Node && Version::of_server(&member.server) < version
+        })
+    }
+
+    /// Returns whether a bridge of an earlier version is running.
+    pub(crate) fn has_bridge_before(&self, version: Version) -> bool {
+        let now = self.now();
+        let members = lock(&self.health.record).roster.members(now);
+        members.iter().any(|(member, presence)| {
+            member.role == Role::Bridge
+                && *presence == Presence::Up
+                && Version::of_server(&member.server) < version
         })
     }
 

@@ -18,6 +18,7 @@ use serde_json::json;
 use super::lines::{after_space, frame, parse_head};
 use super::ssh_session::KeyFingerprint;
 use crate::health::{BridgeReport, ClusterView};
+use crate::requests::Hidden;
 use crate::server::ErrorFrame;
 use crate::{ErrorCode, Refusal, ServerFrame, Uid};
 
@@ -28,9 +29,18 @@ pub const SSH_KEY: &str = "ssh_key";
 const REPORT: &str = "report";
 const ERASED: &str = "erased";
 const PROOF: &str = "proof";
+const ACKNOWLEDGE: &str = "acknowledge";
 
 /// The questions that this version answers.
-pub(crate) const ASKS: [&str; 6] = [SIGN_ON, SSH_KEY, REPORT, ERASED, SIGN_ON_EXTERNAL, PROOF];
+pub(crate) const ASKS: [&str; 7] = [
+    SIGN_ON,
+    SSH_KEY,
+    REPORT,
+    ERASED,
+    SIGN_ON_EXTERNAL,
+    PROOF,
+    ACKNOWLEDGE,
+];
 
 /// Maximum questions of one link that wait for their answers.
 pub const OPEN_ASKS_MAX: usize = 256;
@@ -63,6 +73,10 @@ pub enum Ask {
     Proof {
         challenge: String,
     },
+    /// Somebody has pressed a notification's button. The answer is an [`Acknowledged`].
+    Acknowledge {
+        token: Hidden,
+    },
 }
 
 /// Somebody has signed with this SSH key. With a token, the key is tied to the token's device. Without one, the answer has
@@ -90,6 +104,12 @@ pub struct ErasedUsers {
 #[derive(Serialize, Deserialize)]
 pub struct AddressProof {
     pub proof: String,
+}
+
+#[derive(Serialize, Deserialize)]
+pub struct Acknowledged {
+    /// A sentence for the person, which has nothing of any message.
+    pub text: String,
 }
 
 /// A provider or a proxy has vouched for a person, who needs a token.
@@ -180,6 +200,7 @@ impl Ask {
             Ask::SignOn(_) => SIGN_ON,
             Ask::SshKey(_) => SSH_KEY,
             Ask::Proof { .. } => PROOF,
+            Ask::Acknowledge { .. } => ACKNOWLEDGE,
             Ask::Report { .. } => REPORT,
             Ask::Erased { .. } => ERASED,
         }
@@ -188,7 +209,7 @@ impl Ask {
     /// Returns whether the question waits for a node that knows it, and moves the link there. Any stranger causes questions
     /// about SSH keys, and the bridge can do without their answers.
     pub fn seeks_node(&self) -> bool {
-        matches!(self, Ask::SignOn(_))
+        matches!(self, Ask::SignOn(_) | Ask::Acknowledge { .. })
     }
 }
 
@@ -203,6 +224,14 @@ impl SshKeyAnswer {
         let answer = serde_json::from_str(json).ok();
         let answer = answer.filter(|_| ServerFrame::decode(json).is_err());
         answer.ok_or_else(|| decode_refusal(json))
+    }
+}
+
+impl Acknowledged {
+    /// # Errors
+    /// The node's refusal, if it has answered with one.
+    pub fn decode(json: &str) -> Result<Acknowledged, Refusal> {
+        serde_json::from_str(json).map_err(|_| decode_refusal(json))
     }
 }
 

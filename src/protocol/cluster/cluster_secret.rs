@@ -112,6 +112,9 @@ pub trait SecretKeys {
     /// Returns the key from which the seeds of second factors follow.
     fn seed_key(&self) -> [u8; 32];
 
+    /// Returns the key that signs the tokens with which notifications acknowledge pages.
+    fn ack_key(&self) -> [u8; 32];
+
     /// Returns the secret itself, for a backup.
     fn as_bytes(&self) -> &[u8];
 }
@@ -144,6 +147,10 @@ impl SecretKeys for Secret {
 
     fn seed_key(&self) -> [u8; 32] {
         self.derive("chat 2026 second factor v1")
+    }
+
+    fn ack_key(&self) -> [u8; 32] {
+        self.derive("chat 2027 page acknowledgement v1")
     }
 
     fn as_bytes(&self) -> &[u8] {

@@ -40,6 +40,9 @@ pub const WITH_THREAD_INDEX: Version = Version(0, 5, 0);
 /// From this version on, nodes understand the entry `retired` also in a cluster with few logs.
 pub const WITH_EARLY_RETIREMENT: Version = Version(0, 6, 0);
 
+/// From this version on, bridges and their web app take the token of a notification's button.
+pub const WITH_ACK_BUTTON: Version = Version(0, 7, 0);
+
 /// The newest data format that this version reads.
 pub const NEWEST_FORMAT: u8 = FOR_ON_CALL.format;
 

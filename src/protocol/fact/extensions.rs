@@ -54,6 +54,13 @@ pub enum ExtensionChange {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         mails_code: bool,
     },
+    /// The user has pressed a notification's button on this target. It does not bring back a removed target.
+    TargetConfirmed {
+        uid: Uid,
+        id: TargetId,
+        /// The node's time. That of the fact may be later, after a clock has been ahead.
+        at: Ts,
+    },
     PushKey(PushKey),
     /// A node was started with `--team`. The name counts until somebody sets one.
     TeamStarted {

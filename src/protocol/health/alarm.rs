@@ -28,6 +28,10 @@ pub struct Alarm {
     pub text: String,
     /// The command or change that fixes it. It may have several lines.
     pub fix: String,
+    /// A link to the message that the alarm is about. `text` ends with it too.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[cfg_attr(test, ts(optional))]
+    pub link: Option<String>,
 }
 
 /// Two alarms with the same key are one trouble, whichever nodes report it.
@@ -135,6 +139,7 @@ impl Alarm {
             since: Ts(0),
             text: text.as_ref().chars().take(TEXT_CHARS_MAX).collect(),
             fix: kind.fix().to_owned(),
+            link: None,
         }
     }
 
@@ -147,6 +152,13 @@ impl Alarm {
     #[must_use]
     pub fn with_fix(mut self, fix: impl Into<String>) -> Alarm {
         self.fix = fix.into();
+        self
+    }
+
+    #[must_use]
+    pub fn with_link(mut self, link: String) -> Alarm {
+        self.text += &format!("; see {link}");
+        self.link = Some(link);
         self
     }
 

@@ -96,6 +96,9 @@ pub struct TargetInfo {
     #[serde(skip_serializing_if = "Not::not", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub unconfirmed: bool,
+    /// When the Acknowledge button of a test or a page was last pressed on it. Only one press in a day is stored.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub confirmed_at: Option<Ts>,
     /// Why this node's last attempt has failed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub problem: Option<String>,
@@ -103,11 +106,14 @@ pub struct TargetInfo {
 
 /// The answer of a target's service to a test.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
+#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct TestResult {
     pub id: String,
     pub ok: bool,
     pub answer: String,
+    /// Set if the test has an Acknowledge button, which confirms the target.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub has_button: Option<bool>,
 }
 
 /// The hours of each day in which nothing notifies a user.

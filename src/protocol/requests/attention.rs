@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ExtensionRequest, NamedUser};
 use crate::accounts::UserRef;
-use crate::{ErrorCode, MessageId, Refusal, Ts, Uid, request};
+use crate::{MessageId, Refusal, Ts, Uid, request};
 
 /// The reaction by which a person whom an urgent message names acknowledges it.
 pub const ACKNOWLEDGED: &str = "✅";
@@ -77,6 +77,9 @@ pub struct UrgentMessage {
     pub from: String,
     /// Its beginning, as plain text.
     pub text: String,
+    /// A shorter text that begins with the alert's name. Nodes up to version 0.6.0 do not tell it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub headline: Option<String>,
     /// The people whom it names, also by a group.
     pub people: Vec<NamedUser>,
     pub since: Ts,
@@ -103,66 +106,6 @@ pub enum UrgentAlert {
     /// It waits for the user, but its hour is over, or they do not want to be disturbed.
     Show,
     Notify,
-}
-
-/// The urgent messages that a client without a screen of its own has printed, and that still wait for its user.
-#[derive(Debug, Default)]
-pub struct PrintedUrgent(Vec<UrgentMessage>);
-
-impl PrintedUrgent {
-    /// Takes changed messages, and returns those to print. When the last printed one is over, the one before it is
-    /// printed again, because the user acknowledges that one next.
-    pub fn update(
-        &mut self,
-        changed: &[UrgentMessage],
-        is_me: impl Fn(&Uid) -> bool,
-    ) -> Vec<(UrgentMessage, UrgentAlert)> {
-        let last = self.last();
-        let mut printed = Vec::new();
-        for message in changed {
-            self.0.retain(|known| known.id != message.id);
-            let alert = message.alert_for(&is_me);
-            if alert != UrgentAlert::None {
-                self.0.push(message.clone());
-                printed.push((message.clone(), alert));
-            }
-        }
-        if printed.is_empty() && self.last() != last {
-            printed.extend(self.0.last().map(|next| (next.clone(), UrgentAlert::Show)));
-        }
-        printed
-    }
-
-    fn last(&self) -> Option<MessageId> {
-        self.0.last().map(|message| message.id.clone())
-    }
-
-    /// Returns the requests that acknowledge the last printed message, or with the argument `all` each of them.
-    ///
-    /// # Errors
-    /// If there is none.
-    pub fn acknowledge(&self, arguments: &str) -> Result<Vec<ExtensionRequest>, Refusal> {
-        if self.0.is_empty() {
-            return Err(Refusal::new(
-                ErrorCode::NoSuchMessage,
-                "no urgent message waits for you",
-            ));
-        }
-        let first = if arguments.trim().eq_ignore_ascii_case("all") {
-            0
-        } else {
-            self.0.len() - 1
-        };
-        Ok(self.0[first..]
-            .iter()
-            .map(|message| {
-                request::Acknowledge {
-                    id: Some(message.id.clone()),
-                }
-                .into()
-            })
-            .collect())
-    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -217,6 +160,11 @@ impl Group {
 }
 
 impl UrgentMessage {
+    /// Returns the words by which a banner or a confirmation names the message.
+    pub fn name(&self) -> &str {
+        self.headline.as_deref().unwrap_or(&self.text)
+    }
+
     /// Returns the node's decision. At an older node, an open message alerts all whom it names.
     pub fn alert_for(&self, is_me: impl Fn(&Uid) -> bool) -> UrgentAlert {
         let is_named = self.people.iter().any(|person| is_me(&person.uid));

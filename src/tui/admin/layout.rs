@@ -53,7 +53,7 @@ pub(crate) fn screen<'a>(state: &'a State, panel: &'a AdminPanel) -> Layout<'a> 
         Some(_) => "↑↓ select · Enter chooses · Esc goes back",
     };
     footer.extend(state.awaiting_me().next().map(|page| {
-        let text = format!("URGENT (Esc leads back to it) {}: {}", page.from, page.text);
+        let text = format!("URGENT (Esc shows it) {} — {}", page.name(), page.from);
         Line::styled(
             truncate(&sanitize_text(&text, false), state.size.0.into()),
             state.theme.wrong(),

@@ -1,7 +1,8 @@
 //! The commands about whom messages notify: followed threads, groups and urgent messages.
 
-use chat_protocol::requests::Group;
-use chat_protocol::{answer, request};
+use chat_protocol::paging::choose_page;
+use chat_protocol::requests::{Group, UrgentMessage};
+use chat_protocol::{MessageId, answer, request};
 
 use super::administration::parse_users;
 use super::support::{reject, split_word};
@@ -12,6 +13,8 @@ use crate::model::state::{State, same_name};
 use crate::text::sanitize::sanitize_text;
 use crate::threads::following;
 use crate::urgent::{alerts, correcting, sending};
+
+const NEW_PAGE: &str = "a new page has arrived while you were typing: read it, and type /ack again";
 
 pub(super) fn threads(state: &mut State, _: &str) -> Outcome {
     thread_list::open(state)
@@ -40,29 +43,79 @@ pub(super) fn urgent(state: &mut State, arguments: &str) -> Outcome {
     sending::send(state, arguments)
 }
 
-/// A page that arrives while the user types the command keeps paging.
-pub(super) fn acknowledge(state: &mut State, arguments: &str) -> Outcome {
-    let mut pages = Vec::from_iter(state.awaiting_me().map(|urgent| urgent.id.clone()));
-    if let Some(seen) = state.intent.command.as_ref().filter(|_| !pages.is_empty()) {
-        pages = Vec::from_iter(seen.pages.iter().filter(|id| pages.contains(id)).cloned());
-        if pages.is_empty() {
-            return reject(
-                "a new page has arrived while you were typing: read it, and type /ack again",
-            );
-        }
+pub(super) fn acknowledge(state: &mut State, words: &str) -> Outcome {
+    let is_all = words.eq_ignore_ascii_case("all");
+    // A page that arrives while the user types the command keeps paging.
+    let was_shown = |id: &MessageId| {
+        let typing = state.intent.command.as_ref();
+        typing.is_none_or(|targets| targets.pages.contains(id))
+    };
+    let waiting = Vec::from_iter(state.awaiting_me());
+    if !is_all && !words.is_empty() {
+        let own = if let Some(page) = picked_page(state)? {
+            vec![page]
+        } else if waiting.is_empty() {
+            state.offered_in_shown_room().collect()
+        } else {
+            waiting
+        };
+        let choice = choose_page(words, &own, &state.attention.urgent);
+        return match choice {
+            Ok(page) if state.is_awaited_by(page) && !was_shown(&page.id) => reject(NEW_PAGE),
+            Ok(page) => alerts::acknowledge(state, Some(page.id.clone())),
+            Err(refusal) => {
+                let lines = refusal.lines();
+                let summary = refusal.summary();
+                list_pages(state, summary, &lines)
+            }
+        };
     }
-    if !arguments.eq_ignore_ascii_case("all") || pages.is_empty() {
-        return alerts::acknowledge(state, picked(state)?.or(pages.into_iter().next()));
+    if waiting.is_empty() {
+        return alerts::acknowledge(state, picked(state)?);
     }
-    let mut effects = Vec::new();
-    for id in pages {
-        effects.extend(alerts::acknowledge(state, Some(id))?);
+    let mut shown = Vec::from_iter(waiting.iter().map(|page| page.id.clone()));
+    shown.retain(was_shown);
+    if shown.is_empty() {
+        reject(NEW_PAGE)
+    } else if is_all {
+        alerts::acknowledge_all(state, shown)
+    } else {
+        alerts::acknowledge(state, picked(state)?.or(shown.into_iter().next()))
     }
-    Ok(effects)
 }
 
-pub(super) fn resolve(state: &mut State, _: &str) -> Outcome {
-    alerts::resolve(state, picked(state)?)
+pub(super) fn resolve(state: &mut State, words: &str) -> Outcome {
+    if words.is_empty() {
+        return alerts::resolve(state, picked(state)?);
+    }
+    let own = match picked_page(state)? {
+        Some(page) => vec![page],
+        None => state.own_waiting_pages().collect(),
+    };
+    match choose_page(words, &own, &state.attention.urgent) {
+        Ok(page) => alerts::resolve(state, Some(page.id.clone())),
+        Err(refusal) => {
+            let lines = refusal.lines();
+            let summary = refusal.summary();
+            list_pages(state, summary, &lines)
+        }
+    }
+}
+
+/// Returns the selected or answered message, if it is a page that waits. A remark such as "fixed" is then about that one.
+fn picked_page(state: &State) -> Result<Option<&UrgentMessage>, String> {
+    let page = picked(state)?.and_then(|id| state.urgent_message(&id));
+    Ok(page.filter(|page| page.state.waits()))
+}
+
+/// Rejects a command whose words mean no single page, and shows the pages to choose from.
+fn list_pages(state: &mut State, summary: String, lines: &[String]) -> Outcome {
+    if !lines.is_empty() {
+        let room = state.room().map(|room| room.name.clone());
+        let note = format!("{summary}\n{}", lines.join("\n"));
+        state.add_note(&room.unwrap_or_default(), sanitize_text(&note, true));
+    }
+    reject(summary)
 }
 
 pub(super) fn group(state: &mut State, arguments: &str) -> Outcome {

@@ -106,7 +106,12 @@ pub fn test(state: &mut State) -> Outcome {
         let lines = answer.tests.iter().flatten().map(|test| {
             let title = titles.get(&test.id).map_or("a new device", String::as_str);
             let result = if test.ok { "sent" } else { "failed" };
-            format!("{title}: {result} ({})", test.answer)
+            let next = if test.has_button == Some(true) {
+                "; choose Acknowledge there to confirm it"
+            } else {
+                ""
+            };
+            format!("{title}: {result} ({}){next}", test.answer)
         });
         Some(Vec::from_iter(lines).join("\n"))
     })?;
@@ -144,7 +149,12 @@ pub fn lines(state: &State) -> Vec<String> {
             } else {
                 ""
             };
-            format!("{}. {} {detail}{only}", at + 1, title(target))
+            let confirmed = match target.confirmed_at {
+                _ if target.unconfirmed => String::new(),
+                Some(time) => format!("; confirmed {}", state.format_time(time, "%Y-%m-%d")),
+                None => "; never confirmed".to_owned(),
+            };
+            format!("{}. {} {detail}{only}{confirmed}", at + 1, title(target))
         })
         .collect();
     if !lines.is_empty() {

@@ -1,5 +1,6 @@
 //! Keeps the states of urgent messages, alerts the user whom one names, and ends one.
 
+use chat_markup::headline;
 use chat_protocol::requests::{ACKNOWLEDGED, URGENT_SIGN};
 use chat_protocol::requests::{UrgentAlert, UrgentMessage};
 use chat_protocol::{MessageId, request};
@@ -74,24 +75,46 @@ pub fn origin(state: &State, urgent: &UrgentMessage) -> String {
 
 /// Acknowledges this message, or else the one that is shown above the room.
 pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
+    acknowledge_among(state, id, 0)
+}
+
+pub fn acknowledge_all(state: &mut State, ids: Vec<MessageId>) -> Outcome {
+    let others = ids.len().saturating_sub(1);
+    let mut effects = Vec::new();
+    for id in ids {
+        effects.extend(acknowledge_among(state, Some(id), others)?);
+    }
+    Ok(effects)
+}
+
+/// `others` is the number of further pages that the same command acknowledges.
+fn acknowledge_among(state: &mut State, id: Option<MessageId>, others: usize) -> Outcome {
     state.check_v0_4_requests()?;
-    let not_yet_mine = state.attention.urgent.iter().filter(|urgent| {
-        urgent.may_acknowledge == Some(true)
-            && (id.is_some() || state.room().is_some_and(|room| room.name == urgent.room))
-    });
-    let waiting = state
-        .awaiting_me()
-        .chain(not_yet_mine)
-        .find(|urgent| id.as_ref().is_none_or(|id| urgent.id == *id));
+    let waiting = match &id {
+        Some(id) => state
+            .urgent_message(id)
+            .filter(|urgent| state.is_awaited_by(urgent) || urgent.may_acknowledge == Some(true)),
+        None => state
+            .awaiting_me()
+            .chain(state.offered_in_shown_room())
+            .next(),
+    };
     // A client that has started without a server knows an urgent message only by its sign.
     let copied = id
         .as_ref()
         .filter(|id| state.me.is_none() && !state.is_acknowledging(id))
         .and_then(|id| state.offline.copy.message(id));
     let copied = copied.filter(|message| message.reactions.contains_key(URGENT_SIGN));
-    let (room, id) = match (waiting, copied, id) {
-        (Some(urgent), ..) => (urgent.room.clone(), urgent.id.clone()),
-        (_, Some(message), _) => (message.room.clone(), message.id.clone()),
+    let (room, id, name) = match (waiting, copied, id) {
+        (Some(urgent), ..) => (
+            urgent.room.clone(),
+            urgent.id.clone(),
+            urgent.name().to_owned(),
+        ),
+        (_, Some(message), _) => {
+            let name = headline(message.text.as_deref().unwrap_or_default());
+            (message.room.clone(), message.id.clone(), name)
+        }
         (.., Some(_)) => return Err("this message does not wait for you".to_owned()),
         (.., None) if state.me.is_none() => {
             return Err(
@@ -101,29 +124,36 @@ pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
         }
         (.., None) => return Err("no urgent message waits for you".to_owned()),
     };
+    let named = match others {
+        0 => name,
+        others => format!("{} pages, such as {name}", others + 1),
+    };
     if !state.has_node() {
-        return Ok(acknowledge_later(state, room, id));
+        return Ok(acknowledge_later(state, room, id, &named));
     }
+    let done = format!("acknowledged: {named}");
     // Unlike the reaction, this request stops the repeats even at a node that cannot store.
     state
         .ask_node(request::Acknowledge {
             id: Some(id.clone()),
         })
-        .on_failure(|state, failure| {
+        .on_failure(move |state, failure| {
             if failure.is_passing() {
-                Ok(acknowledge_later(state, room, id))
+                Ok(acknowledge_later(state, room, id, &named))
             } else {
                 Err(failure.why)
             }
         })
         .then(|state, answer| {
-            state.show_flash("acknowledged");
+            state.show_flash(done);
             apply(state, answer.messages)
         })
 }
 
-fn acknowledge_later(state: &mut State, room: String, id: MessageId) -> Vec<Effect> {
-    state.flash_news("your acknowledgement will be sent when a server answers");
+fn acknowledge_later(state: &mut State, room: String, id: MessageId, named: &str) -> Vec<Effect> {
+    state.flash_news(format!(
+        "your acknowledgement will be sent when a server answers: {named}"
+    ));
     let change = OutboxChange::React {
         id,
         emoji: ACKNOWLEDGED.to_owned(),
@@ -135,14 +165,9 @@ fn acknowledge_later(state: &mut State, room: String, id: MessageId) -> Vec<Effe
 /// Ends this urgent message, or else the user's newest that waits. The node lets administrators end those of others.
 pub fn resolve(state: &mut State, id: Option<MessageId>) -> Outcome {
     state.check_v0_4_requests()?;
-    let is_own = |urgent: &&UrgentMessage| urgent.state.waits() && state.is_me(&urgent.id.uid());
-    let newest = state
-        .attention
-        .urgent
-        .iter()
-        .rfind(is_own)
-        .map(|urgent| urgent.id.clone());
-    let id = id.or(newest).ok_or("you have no open urgent message")?;
+    let newest = state.own_waiting_pages().last();
+    let id = id.or(newest.map(|urgent| urgent.id.clone()));
+    let id = id.ok_or("you have no open urgent message")?;
     let on = Some(false);
     state
         .ask_node(request::Urgent {
@@ -151,7 +176,10 @@ pub fn resolve(state: &mut State, id: Option<MessageId>) -> Outcome {
             continued: None,
         })
         .then(|state, answer| {
-            state.show_flash("resolved");
+            match answer.messages.first() {
+                Some(urgent) => state.show_flash(format!("resolved: {}", urgent.name())),
+                None => state.show_flash("nothing changed, because this message is not urgent"),
+            }
             apply(state, answer.messages)
         })
 }

@@ -16,6 +16,9 @@ use crate::model::state::State;
 use crate::text::sanitize::{pad, truncate, width};
 use crate::urgent::alerts;
 
+/// A page's name gets this many cells before its sender and room get any. That fits the names of common alerts.
+const NAME_CELLS_MIN: usize = 56;
+
 /// Draws the oldest urgent message that waits for the user.
 pub fn draw_urgent(state: &State, area: Rect, buffer: &mut Buffer) {
     let mut waiting = state.awaiting_me();
@@ -25,8 +28,11 @@ pub fn draw_urgent(state: &State, area: Rect, buffer: &mut Buffer) {
         0 => format!(" {key} acknowledges "),
         more => format!(" {key} · {more} more: /ack all "),
     };
-    let text = format!(" URGENT {}: {}", alerts::origin(state, urgent), urgent.text);
-    let text = pad(&text, usize::from(area.width).saturating_sub(width(&hint)));
+    let cells = usize::from(area.width).saturating_sub(width(&hint));
+    let name = format!(" URGENT {}", urgent.name());
+    let origin = format!(" — {}", alerts::origin(state, urgent));
+    let name_cells = cells.saturating_sub(width(&origin)).max(NAME_CELLS_MIN);
+    let text = pad(&(truncate(&name, name_cells) + &origin), cells);
     let style = state.theme.wrong().add_modifier(Modifier::REVERSED);
     draw_lines(
         [Line::from(Span::styled(text + &hint, style))],

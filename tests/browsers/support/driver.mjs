@@ -4,7 +4,7 @@
 
 /**
  * @typedef {{ x: number, y: number }} Point A position in the viewport, in CSS pixels.
- * @typedef {"ArrowUp" | "Control" | "Enter" | "Escape" | "Shift" | "f" | "u"} Key
+ * @typedef {"ArrowUp" | "Control" | "Enter" | "Escape" | "Shift" | "f" | "k" | "u"} Key
  *
  * @typedef {object} Driver One tab of a browser. The web app gets its input as trusted events.
  * @property {(url: string) => Promise<unknown>} open

@@ -84,7 +84,7 @@ async fn a_page_for_somebody_without_a_phone_wakes_the_owner_who_lets_alarms_pas
     page(&mut olga).await;
     let push = service.take().await.text;
     assert!(
-        push.contains("notification device") || push.contains("nobody was paged: @oncall the shop"),
+        push.contains("notification device") || push.contains("nobody was paged"),
         "{push}"
     );
 }
@@ -116,5 +116,43 @@ async fn a_ban_that_empties_a_group_is_an_alarm_and_the_schedule_goes_on_without
     assert_eq!(
         accepted(&mut cron, urgent).await["messages"][0]["people"][0]["name"],
         "olga"
+    );
+}
+
+/// Returns the message by which the chat tells olga that her page has reached nobody, and the page's id.
+async fn alarm_about_a_page(options: &[&str]) -> (String, String) {
+    let space = Workspace::new();
+    let n1 = node(&space, "n1", &[&PUSHING, options].concat());
+    let mut olga = person(&space, &n1, "olga", "owner").await;
+    let _ann = person(&space, &n1, "ann", "member").await;
+    olga.join("alarms").await;
+    olga.join("ops").await;
+    let sent = olga.say("ops", "@ann log in with hunter2").await;
+    accepted(&mut olga, json!({"type": "urgent", "id": sent["id"]})).await;
+    let is_alarm = |frame: &Value| {
+        frame["type"] == "new_message" && frame["text"].to_string().contains("nobody was paged")
+    };
+    let alarm = olga.next_where("the alarm", is_alarm).await;
+    let [text, id] = [&alarm["text"], &sent["id"]].map(|text| text.as_str().unwrap().to_owned());
+    (text, id)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_alarm_links_to_its_page_and_copies_none_of_its_text() {
+    let (alarm, id) = alarm_about_a_page(&[]).await;
+    assert!(alarm.ends_with(&format!("#message={id}")), "{alarm}");
+    assert!(
+        alarm.contains("in ops for ann") && !alarm.contains("hunter2"),
+        "{alarm}"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_alarm_room_learns_neither_the_room_nor_the_people_of_a_page() {
+    let (alarm, id) = alarm_about_a_page(&["--alarm-room", "alarms"]).await;
+    assert!(alarm.contains(&format!("#message={id}")), "{alarm}");
+    assert!(
+        !alarm.contains(" ops") && !alarm.contains(" ann"),
+        "{alarm}"
     );
 }

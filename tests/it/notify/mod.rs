@@ -4,11 +4,14 @@
 //! To see that a message is not pushed, a test writes a later one, and expects that one next.
 
 mod alerts;
+mod button;
 mod clock_steps;
 pub mod cluster;
+mod device_tests;
 mod failures;
 mod on_call;
 mod on_call_team;
+mod page_commands;
 mod practice_restore;
 mod real_ntfy;
 mod rules;

@@ -127,3 +127,22 @@ async fn a_missing_heartbeat_pages_each_hour_until_a_real_one_comes() {
     let count = team.states().await.len();
     team.wait_for_states(&vec!["resolved"; count]).await;
 }
+
+#[tokio::test]
+async fn a_page_that_the_only_phone_rejects_escalates_early_and_the_next_person_stays_paged() {
+    let mut team = Team::start(300_000).await;
+    team.run("group rotate oncall ann bo --zone UTC");
+    team.page(&[firing("db1", 0)]).await;
+    loop {
+        let push = team.service.next().await;
+        if push.topic() == "ann" {
+            push.answer("503 Service Unavailable").await;
+        } else if push.answer("200 OK").await.query("priority").is_some() {
+            break;
+        }
+    }
+    team.next_push("ann", "5").await;
+    let page =
+        accepted(&mut team.bo, json!({"type": "urgent_messages"})).await["messages"][0].take();
+    assert_eq!(page["alert"], "notify");
+}

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::service::{Push, Service};
+use super::service::{Push, Service, press_button};
 use super::urgent::states;
 use super::{add_topic, start_node};
 use crate::cluster::wait_until;
@@ -87,6 +87,25 @@ impl Team {
             self.states().await == wanted
         })
         .await;
+    }
+
+    /// Pages the group with an alert of its own name, and waits until the node lists it.
+    pub(super) async fn page_about(&mut self, name: &str) {
+        let count = self.states().await.len();
+        let mut alert = firing("db1", 0);
+        alert["labels"]["alertname"] = json!(name);
+        let mut report = report(&[alert]);
+        report["groupKey"] = json!(name);
+        report["groupLabels"] = json!({"alertname": name});
+        self.post("?urgent=oncall", report).await;
+        wait_until("the node lists the page", async || {
+            self.states().await.len() > count
+        })
+        .await;
+    }
+
+    pub(super) async fn press(&self, token: &str) -> (u16, String) {
+        press_button(self.chat.port("web"), token).await
     }
 
     /// Accepts pushes until one with this priority reaches the person.

@@ -9,7 +9,7 @@ use tokio::net::TcpStream;
 
 use super::cluster::wait_up;
 use super::on_call_team::operate;
-use super::service::get;
+use super::service::{get, press_button};
 use super::{AT_ONCE, AUTH, P256DH, Scene, add_topic, member, start_node};
 use crate::alertmanager::Alertmanager;
 use crate::cluster::wait_until;
@@ -195,5 +195,47 @@ async fn a_page_outlives_a_sleeper_and_its_machine_and_then_the_death_of_alertma
     .await;
     // One page may have been on its way. The heartbeat's page would count another open one.
     assert!(pages(&ntfy, "ann", "DatabaseDown").await <= before + 1);
+    assert_eq!(pages(&ntfy, "ann", "and 1 more").await, 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs the ntfy server and Alertmanager: ./test ntfy"]
+async fn the_button_stops_a_page_at_another_machine_after_the_paging_one_has_died() {
+    let space = Workspace::new();
+    let waits = "idle=500,settle=500,turn=1000,retry=500,urgent=4000";
+    let (_ntfy, ntfy) = start_ntfy(&space).await;
+    let n1 = start_node(&space, "n1", waits, &[]);
+    let [n2, n3] =
+        ["n2", "n3"].map(|name| start_node(&space, name, waits, &["--join", &n1.peer_address()]));
+    wait_up(&[&n1, &n2, &n3]).await;
+    let [bridge1, bridge2, bridge3] = [&n1, &n2, &n3].map(|node| space.bridge(node, &[]));
+    let mut ann = member(&n3, "ann").await;
+    add_topic(&mut ann, &format!("http://{ntfy}/ann")).await;
+    operate(&space, "n3", "group set oncall ann").assert_success();
+    let app = operate(&space, "n3", "app create alerts --room ops").out;
+    let hook = format!("http://{}/hook/{}", bridge2.port("web"), app.trim());
+    let alertmanager = Alertmanager::with_settings(&settings_of_the_manual(&hook)).await;
+    let alert = json!([{"labels": {"alertname": "DatabaseDown", "severity": "critical"}}]);
+    alertmanager.ask("POST /api/v2/alerts", alert).await;
+
+    let notification = first_message(&ntfy, "ann").await;
+    let button = &notification["actions"][0];
+    assert_eq!(
+        [&button["action"], &button["method"], &button["url"]],
+        ["http", "POST", "https://chat.example/ack"]
+    );
+    assert_eq!(button["clear"], false);
+    n1.kill();
+    bridge1.kill();
+    let answer = press_button(bridge3.port("web"), button["body"].as_str().unwrap()).await;
+    assert_eq!(answer, (200, "You have acknowledged 1 page.".to_owned()));
+
+    // A later page waits for a round of its own, and would announce the first one too.
+    let alert = json!([{"labels": {"alertname": "Later", "severity": "critical"}}]);
+    alertmanager.ask("POST /api/v2/alerts", alert).await;
+    wait_until("the later page repeats", async || {
+        pages(&ntfy, "ann", "Later").await > 1
+    })
+    .await;
     assert_eq!(pages(&ntfy, "ann", "and 1 more").await, 0);
 }

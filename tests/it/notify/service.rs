@@ -2,12 +2,14 @@
 
 use std::net::SocketAddr;
 
+use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 use url::Url;
 
 use crate::support::DEADLINE;
+use crate::web_support::send_raw;
 
 pub struct Service(TcpListener);
 
@@ -93,6 +95,16 @@ impl Push {
         found.map(|(_, value)| value.into_owned())
     }
 
+    /// Returns the first of ntfy's action buttons.
+    pub fn button(&self) -> Value {
+        let actions = self.query("actions").expect("the push has a button");
+        serde_json::from_str::<Value>(&actions).unwrap()[0].take()
+    }
+
+    pub fn ack_token(&self) -> String {
+        self.button()["body"].as_str().unwrap().to_owned()
+    }
+
     /// Answers with this status, which further headers may follow.
     pub async fn answer(self, status: &str) -> Push {
         self.write(&format!(
@@ -116,4 +128,14 @@ pub async fn get(address: &str, path: &str) -> String {
     stream.write_all(request.as_bytes()).await.unwrap();
     stream.read_to_string(&mut answer).await.unwrap();
     answer
+}
+
+/// Sends a button's request as ntfy's Android app does, without `Origin` or `Content-Type`. Returns the status and the text.
+pub async fn press_button(bridge: SocketAddr, token: &str) -> (u16, String) {
+    let length = token.len();
+    let request = format!(
+        "POST /ack HTTP/1.1\r\nUser-Agent: ntfy/1.24.0\r\nContent-Length: {length}\r\nHost: {bridge}\r\nConnection: close\r\n\r\n{token}"
+    );
+    let answer = send_raw(bridge, request.as_bytes()).await;
+    (answer.status, String::from_utf8(answer.body).unwrap())
 }

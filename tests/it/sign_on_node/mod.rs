@@ -35,7 +35,8 @@ async fn ask(node: &Node, subject: &str, more: Value) -> Value {
             "report",
             "erased",
             "sign_on_external",
-            "proof"
+            "proof",
+            "acknowledge"
         ])
     );
     link.send(&format!("k7 {question}")).await;

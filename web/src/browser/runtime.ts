@@ -15,6 +15,7 @@ import { CONNECT_TIMEOUT_MS, UNATTENDED_MS } from "../protocol/limits";
 import type { ConnectionEvents, ServerConnection } from "../transport/connection";
 import { learnBridges } from "../transport/bridges";
 import { probeWebSocket } from "../transport/websocket";
+import { takeAckToken } from "./ackLink";
 import { copyText } from "./clipboard";
 import { connect, connectedBridge, lookForBridge } from "./connect";
 import { saveFilesFromOtherBridges } from "./files/fetchFile";
@@ -231,9 +232,12 @@ function watchInput(dispatch: Dispatch, state: State): void {
  * Returns the room in the URL's hash, such as `#ops` or `#@bob`. For a hash with a sign-in code, such as
  * `#code=K7QF2M4Z`, opens the form for that code instead, and removes the code from the address bar and the browser's
  * history. For a link to a message, opens that message. `#signon` and `#terminal` belong to single sign-on.
+ * A notification's token leaves the address bar too.
  */
 function readHash(run: Run, state: State): string | null {
-  const { hash, pathname, search } = location;
+  const { pathname, search } = location;
+  const hash = takeAckToken(location.hash);
+  if (hash !== location.hash) history.replaceState(history.state, "", pathname + search + hash);
   if (hash.startsWith("#code=")) {
     history.replaceState(history.state, "", pathname + search);
     openCode(run, hash.slice(6));

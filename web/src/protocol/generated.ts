@@ -156,7 +156,11 @@ text: string,
 /**
  * The command or change that fixes it. It may have several lines.
  */
-fix: string, };
+fix: string, 
+/**
+ * A link to the message that the alarm is about. `text` ends with it too.
+ */
+link?: string, };
 
 /**
  * How many alarms there are of one kind. This much everybody may know.
@@ -1683,6 +1687,10 @@ this_device?: boolean,
  */
 unconfirmed?: boolean, 
 /**
+ * When the Acknowledge button of a test or a page was last pressed on it. Only one press in a day is stored.
+ */
+confirmed_at?: Ts, 
+/**
  * Why this node's last attempt has failed.
  */
 problem?: string, };
@@ -1734,7 +1742,11 @@ url?: string, expires?: Ts, };
 /**
  * The answer of a target's service to a test.
  */
-export type TestResult = { id: string, ok: boolean, answer: string, };
+export type TestResult = { id: string, ok: boolean, answer: string, 
+/**
+ * Set if the test has an Acknowledge button, which confirms the target.
+ */
+has_button?: boolean, };
 
 /**
  * A message's text: 1 to 4,000 Unicode scalar values, at least one of them visible.
@@ -1898,6 +1910,10 @@ export type UrgentMessage = { room: string, id: MessageId, from: string,
  * Its beginning, as plain text.
  */
 text: string, 
+/**
+ * A shorter text that begins with the alert's name. Nodes up to version 0.6.0 do not tell it.
+ */
+headline?: string, 
 /**
  * The people whom it names, also by a group.
  */
@@ -2156,8 +2172,8 @@ const isFirstUnread = check.objectOf({ id: check.text, ts: check.number });
 const isNamedUser = check.objectOf({ name: check.text, uid: check.text });
 const isRoomUnread = check.objectOf({ room: check.text, membership: check.text, count: check.number, mentions: check.number, in_threads: check.optional(check.number), has_folded: check.optional(check.boolean), first: check.optional(isFirstUnread), last: check.number, people: check.optional(check.arrayOf(isNamedUser)) });
 const isIgnoredUser = check.objectOf({ name: check.text, uid: check.text, by_name: check.optional(check.boolean) });
-const isTargetInfo = check.objectOf({ id: check.text, kind: check.text, name: check.text, text: check.text, only_urgent: check.optional(check.boolean), this_device: check.optional(check.boolean), unconfirmed: check.optional(check.boolean), problem: check.optional(check.text) });
-const isTestResult = check.objectOf({ id: check.text, ok: check.boolean, answer: check.text });
+const isTargetInfo = check.objectOf({ id: check.text, kind: check.text, name: check.text, text: check.text, only_urgent: check.optional(check.boolean), this_device: check.optional(check.boolean), unconfirmed: check.optional(check.boolean), confirmed_at: check.optional(check.number), problem: check.optional(check.text) });
+const isTestResult = check.objectOf({ id: check.text, ok: check.boolean, answer: check.text, has_button: check.optional(check.boolean) });
 const isTrial = check.objectOf({ command: check.text, node: check.text });
 const isPerson = check.objectOf({ name: check.text, uid: check.text, presence: check.text, guest: check.optional(check.boolean), external: check.optional(check.boolean), full_name: check.optional(check.text), status: check.optional(check.text), status_until: check.optional(check.number), dnd_until: check.optional(check.number), picture: check.optional(check.number) });
 const isThreadSummary = check.objectOf({ id: check.text, replies: check.number, people: check.arrayOf(isNamedUser), last: check.number });
@@ -2165,13 +2181,13 @@ const isReplyExcerpt = check.objectOf({ id: check.text, from: check.text, text: 
 const isThreadState = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text), newest_reply: check.optional(isReplyExcerpt) });
 const isGroup = check.objectOf({ name: check.text, members: check.arrayOf(isNamedUser) });
 const isUncalledWord = check.objectOf({ word: check.text, likely: check.optional(check.text), text: check.text });
-const isUrgentMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, people: check.arrayOf(isNamedUser), since: check.number, state: check.text, round: check.number, acknowledged_by: check.optional(isNamedUser), alert: check.optional(check.text), may_acknowledge: check.optional(check.boolean) });
+const isUrgentMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, headline: check.optional(check.text), people: check.arrayOf(isNamedUser), since: check.number, state: check.text, round: check.number, acknowledged_by: check.optional(isNamedUser), alert: check.optional(check.text), may_acknowledge: check.optional(check.boolean) });
 const isFiring = check.objectOf({ labels: check.text, start: check.number, sender: check.number });
 const isAlertMessage = check.objectOf({ nonce: check.text, alerts: check.arrayOf(isFiring), urgency: check.optional(check.text) });
 const isSavedMessage = check.objectOf({ message: isMessage, saved_at: check.number, remind_at: check.optional(check.number) });
 const isNotifyFigures = check.objectOf({ sent: check.number, failed: check.number, dropped: check.number, waiting: check.number, failing_targets: check.number });
 const isExtraFigures = check.objectOf({ node: check.text, files: check.number, bytes: check.number, wanted: check.number, free_bytes: check.number, notifications: isNotifyFigures });
-const isAlarm = check.objectOf({ kind: check.text, level: check.text, node: check.text, subject: check.text, since: check.number, text: check.text, fix: check.text });
+const isAlarm = check.objectOf({ kind: check.text, level: check.text, node: check.text, subject: check.text, since: check.number, text: check.text, fix: check.text, link: check.optional(check.text) });
 const isBacklog = check.objectOf({ lag_ms: check.oneOf(check.number, check.isNull), events: check.number, facts: check.number, personal: check.number, files: check.number, unavailable_events: check.number, unavailable_files: check.number, is_stuck: check.boolean });
 const isNodeStatus = check.objectOf({ name: check.text, host: check.text, state: check.text, since: check.number, peer_address: check.text, server: check.optional(check.text), free_bytes: check.optional(check.number), disk_bytes: check.optional(check.number), last_backup: check.optional(check.number), backlog: check.optional(isBacklog) });
 const isBridgeStatus = check.objectOf({ name: check.text, host: check.text, state: check.text, since: check.number, node: check.text, own_origin: check.optional(check.text), certificate_expires: check.optional(check.number), entrances: check.arrayOf(check.text) });

@@ -8,6 +8,7 @@ import { sanitizeLine } from "../text/sanitize";
 import { ChatPage } from "./ChatPage";
 import { ChatContext } from "./context";
 import { SignInPage } from "./account/SignInPage";
+import { TopBars } from "./attention/TopBars";
 import { Toasts } from "./parts/Toasts";
 import { keepHistory } from "./history";
 import { showAppName } from "../browser/appName";
@@ -49,6 +50,7 @@ export function App(props: { chat: Chat }): JSX.Element {
   saveFullNameWithPassword(props.chat);
   return (
     <ChatContext.Provider value={{ ...props.chat, systemDark }}>
+      <TopBars isSignedIn={isSignedIn(state)} />
       <Show
         when={isSignedIn(state)}
         fallback={

@@ -83,7 +83,7 @@ export function ChatPage(): JSX.Element {
         />
       </Show>
       <button
-        class="fixed top-2 left-2 z-40 rounded-lg bg-accent px-3 py-2 font-semibold text-accent-ink not-focus:sr-only"
+        class="fixed top-2 left-2 z-60 rounded-lg bg-accent px-3 py-2 font-semibold text-accent-ink not-focus:sr-only"
         onClick={() => run((context) => context.addEffect({ type: "focus_composer", evenOnPhones: true }))}
       >
         Skip to the composer
@@ -116,9 +116,6 @@ export function ChatPage(): JSX.Element {
           {/* The unsent texts and the toasts have the class `order-1`, and the composer has `order-2`. So they appear
               between the messages and the composer, and cover neither. */}
           <UnsentTexts />
-          <div class="sr-only" aria-live="polite">
-            {state.announcement}
-          </div>
         </main>
         <Toasts />
       </div>

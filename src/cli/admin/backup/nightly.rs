@@ -46,7 +46,7 @@ struct Job {
 }
 
 struct Failure {
-    alarm: Alarm,
+    alarm: Box<Alarm>,
     wait_minutes: u32,
 }
 
@@ -80,7 +80,7 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
         let failure = outcome
             .unwrap_or_else(|panic| Err(Failure::of(panic)))
             .err();
-        let new = failure.as_ref().map(|failure| failure.alarm.clone());
+        let new = failure.as_ref().map(|failure| Alarm::clone(&failure.alarm));
         let before = std::mem::replace(&mut *lock(&alarm), new.clone());
         let is_failure = |alarm: &Alarm| alarm.kind == AlarmKind::BackupFailed;
         if let (None, Some(new)) = (before.filter(is_failure), new.filter(is_failure)) {
@@ -198,7 +198,8 @@ impl Job {
             ))
             .with_fix(format!(
                 "on that machine, mount the disk of {folder}, or set backup-dir to another folder"
-            )),
+            ))
+            .into(),
             wait_minutes: RECHECK_MINUTES,
         })
     }
@@ -245,9 +246,11 @@ impl Job {
         let free = ByteSize(free);
         let needed = ByteSize(needed);
         Err(Failure {
-            alarm: failed(format!("{folder} has {free} free, and needs {needed}")).with_fix(
-                format!("on that machine, enlarge the disk, or remove files from {folder}"),
-            ),
+            alarm: failed(format!("{folder} has {free} free, and needs {needed}"))
+                .with_fix(format!(
+                    "on that machine, enlarge the disk, or remove files from {folder}"
+                ))
+                .into(),
             wait_minutes: RECHECK_MINUTES,
         })
     }
@@ -292,7 +295,7 @@ impl Job {
             alarm: failed(format!("{folder} cannot be written: {error}")).with_fix(format!(
                 "install -d -o chat -m 700 {folder}     # on that machine\n\
                  systemctl edit chat-node     # outside /var/backups/chat, add ReadWritePaths={folder}"
-            )),
+            )).into(),
             wait_minutes: RECHECK_MINUTES,
         }
     }
@@ -302,7 +305,8 @@ impl Failure {
     fn of(reason: impl std::fmt::Display) -> Failure {
         Failure {
             alarm: failed(reason)
-                .with_fix("chat backup FILE     # on that machine, shows whether it still fails"),
+                .with_fix("chat backup FILE     # on that machine, shows whether it still fails")
+                .into(),
             wait_minutes: RETRY_MINUTES,
         }
     }
@@ -330,7 +334,7 @@ fn check_newest(made: &[Made]) -> Result<(), Failure> {
         _ => return Ok(()),
     };
     Err(Failure {
-        alarm,
+        alarm: alarm.into(),
         wait_minutes: RECHECK_MINUTES,
     })
 }

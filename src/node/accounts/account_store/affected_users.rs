@@ -48,6 +48,7 @@ pub(super) fn affects_nobody(change: &Change) -> bool {
             ExtensionChange::Profile { .. }
                 | ExtensionChange::NotifySettings { .. }
                 | ExtensionChange::NotifyTarget { .. }
+                | ExtensionChange::TargetConfirmed { .. }
                 | ExtensionChange::PushKey(_)
                 | ExtensionChange::SshKey { .. }
                 | ExtensionChange::Unpinned { .. }

@@ -229,7 +229,8 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         | E::NotifySettings { uid, .. }
         | E::CallSettings { uid, .. }
         | E::Picture { uid, .. }
-        | E::NotifyTarget { uid, .. } => Subject::Settings(uid),
+        | E::NotifyTarget { uid, .. }
+        | E::TargetConfirmed { uid, .. } => Subject::Settings(uid),
         E::TeamStarted { .. }
         | E::Team { .. }
         | E::OfflineCopies { .. }

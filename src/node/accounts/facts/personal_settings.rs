@@ -1,5 +1,6 @@
 //! The members' own settings: a full name, a status text, and what decides about their notifications.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use chat_protocol::fact::Change;
@@ -36,6 +37,7 @@ pub(crate) struct PersonalSettings {
     pub notify_changed: Ts,
     /// The oldest first. [`Accounts::targets`] leaves out those that have ended with their device.
     targets: Vec<(TargetId, Arc<Target>, Made)>,
+    confirmed_at: BTreeMap<TargetId, Ts>,
 }
 
 impl PersonalSettings {
@@ -90,6 +92,9 @@ impl PersonalSettings {
                     settings
                         .targets
                         .extend(to.map(|target| (id, Arc::from(target), Made::by(&decision.fact))));
+                }
+                Some(ExtensionChange::TargetConfirmed { id, at, .. }) => {
+                    settings.confirmed_at.insert(id, at);
                 }
                 _ => {}
             }
@@ -152,6 +157,11 @@ impl Accounts {
     pub(crate) fn target(&self, uid: &Uid, id: &str) -> Option<Arc<Target>> {
         let mut all = self.targets(uid).into_iter();
         Some(all.find(|(known, _)| known.as_str() == id)?.1)
+    }
+
+    /// Returns when the user has last pressed a notification's button on the target.
+    pub(crate) fn target_confirmed_at(&self, uid: &Uid, id: &TargetId) -> Option<Ts> {
+        self.settings.get(uid)?.confirmed_at.get(id).copied()
     }
 
     /// Returns whether the user has targets, even if they have ended with their devices.

@@ -149,8 +149,13 @@ impl Accounts {
         let before = self.users.remove(uid).unwrap_or_default();
         let (mut account, wanted) = current_values(decisions);
         self.externals.remove(uid);
+        let all = history.counted(&Subject::User(uid.clone()));
+        account.last_removed_at = all
+            .iter()
+            .filter(|decision| matches!(decision.change(), Change::Removed { removed: true, .. }))
+            .map(|removal| removal.fact.ts)
+            .max();
         if account.removed {
-            let all = history.counted(&Subject::User(uid.clone()));
             account.has_lapsed = is_only_lapsed(uid, all);
             account.has_ban = has_ban(uid, all);
             account.removed_at = removals_in_force(all).map(|removal| removal.fact.ts).max();

@@ -555,6 +555,7 @@ fn describe_extension(
         | ExtensionChange::RoomCreated { .. }
         | ExtensionChange::Urgent { .. }
         | ExtensionChange::UrgentResolved { .. }
+        | ExtensionChange::TargetConfirmed { .. }
         | ExtensionChange::CallSettings { .. }
         | ExtensionChange::Picture { .. }
         | ExtensionChange::SignOnLimitKept { .. }

@@ -279,7 +279,7 @@ async fn remove(context: &RequestContext, id: &str) -> Result<Option<TargetId>, 
     Ok(Some(id))
 }
 
-/// Tests one target, or all that are confirmed.
+/// Tests one target, or all that do not wait for a code.
 async fn test(
     context: &RequestContext,
     only: Option<&TargetId>,
@@ -305,8 +305,12 @@ async fn test(
         };
         let ok = sent.is_ok();
         let (Ok(answer) | Err(answer)) = sent;
-        let id = id.to_string();
-        TestResult { id, ok, answer }
+        TestResult {
+            id: id.to_string(),
+            ok,
+            answer,
+            has_button: (ok && shared.can_be_confirmed(target)).then_some(true),
+        }
     });
     Ok(join_all(results.collect::<Vec<_>>()).await)
 }

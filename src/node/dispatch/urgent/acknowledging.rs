@@ -7,11 +7,13 @@ use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::health::{NodeFrame, PagingNews};
 use chat_protocol::requests::{ACKNOWLEDGED, Urgency};
-use chat_protocol::{ErrorCode, MessageId, Refusal, answer};
+use chat_protocol::{ErrorCode, MessageId, Refusal, Uid, answer};
+use futures_util::future::join_all;
 
 use super::messages::{answer, react};
 use crate::accounts::facts::Urgent;
 use crate::dispatch::{RequestContext, RequestError};
+use crate::shared::Shared;
 
 pub(in crate::dispatch) async fn acknowledge(
     context: &RequestContext,
@@ -53,19 +55,26 @@ pub(in crate::dispatch) async fn acknowledge(
         )
         .into());
     }
-    let are_first = Vec::from_iter(own.iter().map(|urgent| stop_repeats(context, urgent)));
-    let mut outcome = Ok(());
-    for (urgent, is_first) in own.iter().zip(are_first) {
-        outcome = outcome.and(store_acknowledgement(context, urgent, is_first).await);
-    }
-    outcome?;
+    acknowledge_as(&context.shared, &context.user.uid, &own).await?;
     answer(context, own).await
 }
 
+/// The caller has checked that the user may acknowledge these messages.
+pub(super) async fn acknowledge_as(
+    shared: &Arc<Shared>,
+    uid: &Uid,
+    messages: &[Urgent],
+) -> Result<(), Refusal> {
+    let stored = messages.iter().map(|urgent| {
+        let is_first = stop_repeats(shared, uid, urgent);
+        store_acknowledgement(shared, uid, urgent, is_first)
+    });
+    // The reactions share their commits, so that a storm's pages are stored before a phone gives up waiting.
+    join_all(stored).await.into_iter().collect()
+}
+
 /// Tells all nodes without waiting for the disk. Returns false if another acknowledgement is already waiting for it.
-fn stop_repeats(context: &RequestContext, urgent: &Urgent) -> bool {
-    let shared = &context.shared;
-    let uid = &context.user.uid;
+fn stop_repeats(shared: &Shared, uid: &Uid, urgent: &Urgent) -> bool {
     let is_first = lock(&shared.notifier.pager)
         .news(&urgent.id)
         .acknowledged_by
@@ -85,15 +94,12 @@ fn stop_repeats(context: &RequestContext, urgent: &Urgent) -> bool {
 
 /// After a failure, the node keeps trying to store the message's first acknowledgement.
 async fn store_acknowledgement(
-    context: &RequestContext,
+    shared: &Arc<Shared>,
+    uid: &Uid,
     urgent: &Urgent,
     is_first: bool,
 ) -> Result<(), Refusal> {
-    let shared = Arc::clone(&context.shared);
-    let uid = context.user.uid.clone();
-    let urgent = urgent.clone();
-    let mut refusal = match react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true).await
-    {
+    let mut refusal = match react(shared, uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true).await {
         // The repeats have stopped. A damaged store may never take the reaction, or find the message.
         Err(refusal)
             if shared.store.is_damaged()
@@ -108,27 +114,25 @@ async fn store_acknowledgement(
             return result;
         }
     };
-    let retrying = async move {
-        let mut backoff = Backoff::new(shared.notifier.waits().retry);
-        while react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true)
-            .await
-            .is_err_and(|refusal| refusal.code.is_passing())
-        {
-            tokio::time::sleep(backoff.fail(None)).await;
-        }
-    };
     if is_first {
-        context.shared.tasks.spawn_boxed(
-            context
-                .shared
-                .stop
-                .clone()
-                .run_until_cancelled_owned(retrying),
-        );
+        let retrying = keep_trying(Arc::clone(shared), uid.clone(), urgent.clone());
+        shared
+            .tasks
+            .spawn_boxed(shared.stop.clone().run_until_cancelled_owned(retrying));
     }
     refusal.message = format!(
         "the repeats have stopped, but the acknowledgement is not saved yet: {}",
         refusal.message
     );
     Err(refusal)
+}
+
+async fn keep_trying(shared: Arc<Shared>, uid: Uid, urgent: Urgent) {
+    let mut backoff = Backoff::new(shared.notifier.waits().retry);
+    while react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true)
+        .await
+        .is_err_and(|refusal| refusal.code.is_passing())
+    {
+        tokio::time::sleep(backoff.fail(None)).await;
+    }
 }

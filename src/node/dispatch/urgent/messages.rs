@@ -130,16 +130,17 @@ fn raise_alarm(shared: &Shared, room: &RoomKey, message: &Message, refusal: &Ref
         .accounts
         .look(|accounts| accounts.is_app(&message.uid))
     {
-        // The reason may name the room.
-        let (text, reason) = if shared.is_public(room) {
-            (message.text.as_deref(), refusal.message.as_str())
+        // The reason may name the room. Administrators see all apps, and need the name to find the sender.
+        let why = if shared.alarms_may_name(room) {
+            refusal.message.as_str()
+        } else if shared.is_public(room) {
+            "it was rejected, for example because its group is empty"
         } else {
-            (None, "it was rejected in a private room")
+            "it was rejected in a private room"
         };
-        shared
-            .notifier
-            .rejected_pages
-            .add(&message.from, &message.id, text, reason);
+        let which = format!("a message of {}", message.from);
+        let alarm = shared.nobody_paged(&message.id, room, &which, why);
+        shared.notifier.rejected_pages.add(&message.id, alarm);
     }
 }
 

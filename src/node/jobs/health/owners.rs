@@ -159,7 +159,7 @@ async fn push_unstored(shared: &Shared, owner: &Uid, id: MessageId, text: String
         is_in_open_room: false,
         text,
     }]);
-    let mut targets = shared.confirmed_targets(owner);
+    let mut targets = shared.usable_targets(owner);
     targets.retain(|(_, target)| {
         !target.only_urgent && shared.notifier.options().offers(target.address.kind())
     });
@@ -270,6 +270,10 @@ fn compose(notice: &Notice) -> String {
         String::from_iter(clean(&text, true).chars().take(600))
     });
     message.code(&Vec::from_iter(explained).join("\n\n"));
+    // A link in a code block cannot be opened.
+    for (alarm, _) in notice.begun.iter().take(EXPLAINED_MAX) {
+        alarm.link.iter().for_each(|link| message.markdown(link));
+    }
     if notice.begun.len() > EXPLAINED_MAX {
         message.markdown("`chat doctor` explains all of them.");
     }

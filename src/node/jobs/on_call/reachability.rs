@@ -1,5 +1,5 @@
 //! Finds the people who are on call, or will be within a day, and have no notification device. They get a direct message,
-//! and the owners an alarm.
+//! and the owners an alarm. People whose devices have not been confirmed for long are asked for a test.
 
 use std::collections::HashMap;
 
@@ -10,14 +10,13 @@ use chat_protocol::{Ts, Uid};
 
 use crate::on_call::{NEVER, Schedule};
 use crate::shared::Shared;
-
-const ADVICE: &str = "Type `/notify` to add a device, and `/notify test` to try it.";
+use crate::shared::urgent::devices::{ADD_DEVICE_ADVICE, TEST_REQUEST};
 
 #[derive(Default)]
 pub(super) struct Reachability {
     /// One device of each person who has any. It makes the id of the notice about its loss the same on all nodes.
     devices: HashMap<Uid, TargetId>,
-    /// The start of the last shift of which each group's people were warned.
+    /// The start of the last shift about which each person has got a notice, by the notice's topic.
     warned: HashMap<(String, Uid), Ts>,
 }
 
@@ -68,47 +67,53 @@ impl Reachability {
             )
         }));
         for shift in shifts {
-            let Some(uid) = shift.person.filter(|uid| !shared.has_device(uid)) else {
-                continue;
-            };
-            let name = shared.named_user(&uid).name;
+            let Some(uid) = shift.person else { continue };
             let from = schedule.format_time(shift.from);
-            problems.push(format!(
-                "{name} is on call for @{group} from {from}, but has no notification device"
-            ));
-            let warned = self
-                .warned
-                .entry((group.to_owned(), uid.clone()))
-                .or_default();
-            let text = format!(
-                "You are on call for `@{group}` from {from}, but have no notification device. {ADVICE}"
-            );
-            if *warned < shift.from
-                && shared
-                    .tell_member(&uid, &format!("no device {group} {}", shift.from.0), &text)
-                    .await
-                    .is_ok()
-            {
-                *warned = shift.from;
+            if !shared.has_device(&uid) {
+                let name = shared.named_user(&uid).name;
+                problems.push(format!(
+                    "{name} is on call for @{group} from {from}, but has no notification device"
+                ));
+                let text = format!(
+                    "You are on call for `@{group}` from {from}, but have no notification device. {ADD_DEVICE_ADVICE}"
+                );
+                self.warn(shared, uid, format!("no device {group}"), shift.from, &text)
+                    .await;
+            } else if shift.from > now && shared.needs_test(&uid, shift.from) {
+                // For a shift that has begun, the message of its handover has asked.
+                let text = format!("You are on call for `@{group}` from {from}. {TEST_REQUEST}");
+                self.warn(shared, uid, format!("test {group}"), shift.from, &text)
+                    .await;
             }
         }
         Some(Alarm::new(AlarmKind::OnCallUnreachable, problems.into_iter().next()?).about(group))
     }
 
+    /// Sends a notice with this topic once for each shift.
+    async fn warn(
+        &mut self,
+        shared: &Shared,
+        uid: Uid,
+        topic: String,
+        shift_begins: Ts,
+        text: &str,
+    ) {
+        let of_shift = format!("{topic} {}", shift_begins.0);
+        let warned = self.warned.entry((topic, uid.clone())).or_default();
+        if *warned < shift_begins && shared.tell_member(&uid, &of_shift, text).await.is_ok() {
+            *warned = shift_begins;
+        }
+    }
+
     async fn follow_devices(&mut self, shared: &Shared, group: &str, uid: &Uid) {
-        if let Some((device, _)) = shared.confirmed_targets(uid).pop() {
+        if let Some((device, _)) = shared.usable_targets(uid).pop() {
             self.devices.insert(uid.clone(), device);
         } else if let Some(lost) = self.devices.get(uid) {
             let text = format!(
-                "Your last notification device was removed, so pages for `@{group}` cannot reach you. {ADVICE}"
+                "Your last notification device was removed, so pages for `@{group}` cannot reach you. {ADD_DEVICE_ADVICE}"
             );
             let is_banned = shared.accounts.look(|accounts| accounts.is_banned(uid));
-            if is_banned
-                || shared
-                    .tell_member(uid, &format!("lost device {lost}"), &text)
-                    .await
-                    .is_ok()
-            {
+            if is_banned || shared.tell_of_lost_device(uid, lost, &text).await.is_ok() {
                 self.devices.remove(uid);
             }
         }

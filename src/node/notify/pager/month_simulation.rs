@@ -11,8 +11,8 @@ use proptest::test_runner::RngSeed;
 
 use super::*;
 use crate::job_order::Candidate;
-use crate::on_call::Schedule;
 use crate::on_call::tests::{rotating, uid, utc};
+use crate::on_call::{Reach, Schedule};
 use crate::support::sample_size::sample_size;
 
 const NODES: usize = 3;
@@ -202,8 +202,14 @@ impl Simulation {
         if !self.paged.contains_key(&key) {
             let schedule = self.schedule_of(node);
             let present = schedule.order_at(now);
-            let paged =
-                schedule.paged(self.at(self.today + begun), now, |it| present.contains(&it));
+            let reach = |uid: &Uid| {
+                if present.contains(&uid) {
+                    Reach::Reachable
+                } else {
+                    Reach::Unreachable
+                }
+            };
+            let paged = schedule.paged(self.at(self.today + begun), now, reach);
             self.paged.insert(
                 key.clone(),
                 paged

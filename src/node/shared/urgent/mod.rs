@@ -1,6 +1,8 @@
 //! The state of urgent messages, which follows from their facts, their reactions and the time.
 
+mod alarms;
 mod changes;
+pub(crate) mod devices;
 pub(crate) mod forgotten_alerts;
 mod on_call;
 mod responders;
@@ -8,7 +10,7 @@ mod responders;
 use std::sync::Arc;
 
 use chat_common::lock::lock;
-use chat_markup::excerpt;
+use chat_markup::{excerpt, headline};
 use chat_protocol::requests::{ACKNOWLEDGED, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::time_units::DAY_US;
 use chat_protocol::{RoomKey, Uid};
@@ -138,6 +140,7 @@ impl Shared {
                 id: urgent_state.urgent.id.clone(),
                 from: urgent_state.author.clone(),
                 text: excerpt(&urgent_state.text),
+                headline: Some(headline(&urgent_state.text)),
                 people: urgent_state
                     .people()
                     .into_iter()

@@ -7,6 +7,7 @@ use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::{Refusal, Uid};
 
+use super::devices::TEST_REQUEST;
 use crate::on_call::{NEVER, Schedule};
 use crate::shared::Shared;
 
@@ -87,6 +88,9 @@ impl Shared {
         );
         for page in pages.iter().rev().take(LINKS_MAX) {
             text += &format!("\n- {}", self.link_to(&page.urgent.id));
+        }
+        if self.needs_test(person, shift.from) {
+            text += &format!("\n\n{TEST_REQUEST}");
         }
         self.tell_member(person, &format!("shift {key} {}", shift.from.0), &text)
             .await

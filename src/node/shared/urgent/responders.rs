@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeSet, HashSet};
 
+use chat_common::lock::lock;
 use chat_markup::fold_name;
 use chat_protocol::requests::UrgentAlert;
 use chat_protocol::time_units::DAY_US;
-use chat_protocol::{RoomKey, Ts, Uid};
+use chat_protocol::{MessageId, RoomKey, Ts, Uid};
 
 use crate::accounts::facts::Urgent;
-use crate::on_call::NEVER;
+use crate::on_call::{NEVER, Reach};
 use crate::shared::Shared;
 
 /// The groups and the single people that a message names.
@@ -56,7 +57,7 @@ impl Shared {
         for group in &to.groups {
             let on_call = self
                 .schedule(group)
-                .paged(now, now, |uid| self.can_be_paged(uid, author, room));
+                .paged(now, now, |uid| self.page_reach(uid, author, room, None));
             if on_call.is_empty() {
                 people.extend(
                     self.accounts
@@ -82,7 +83,8 @@ impl Shared {
         let mut may_acknowledge = HashSet::from_iter(urgent.people.clone());
         for group in &urgent.cause.groups {
             let schedule = self.schedule(group);
-            added.extend(schedule.paged(since, now, |uid| self.can_be_paged(uid, &author, room)));
+            let reach = |uid: &Uid| self.page_reach(uid, &author, room, Some(&urgent.id));
+            added.extend(schedule.paged(since, now, reach));
             self.accounts.look(|accounts| {
                 let present = accounts.groups.members_at(group, NEVER);
                 for (uid, from) in accounts.groups.set_after(group, since) {
@@ -117,11 +119,19 @@ impl Shared {
         responders
     }
 
-    pub(crate) fn has_device(&self, uid: &Uid) -> bool {
-        !self.confirmed_targets(uid).is_empty()
-    }
-
-    fn can_be_paged(&self, uid: &Uid, author: &Uid, room: &RoomKey) -> bool {
-        self.alert_by_settings(uid, author, room) == UrgentAlert::Notify && self.has_device(uid)
+    /// The one definition of whether a page reaches a person. `page` is `None` before the message has become urgent.
+    fn page_reach(
+        &self,
+        uid: &Uid,
+        author: &Uid,
+        room: &RoomKey,
+        page: Option<&MessageId>,
+    ) -> Reach {
+        let devices = Vec::from_iter(self.usable_targets(uid).into_iter().map(|(id, _)| id));
+        if devices.is_empty() || self.alert_by_settings(uid, author, room) != UrgentAlert::Notify {
+            return Reach::Unreachable;
+        }
+        page.and_then(|page| lock(&self.notifier.pager).rejected_until(page, &devices))
+            .map_or(Reach::Reachable, Reach::RejectedUntil)
     }
 }

@@ -84,6 +84,10 @@ async fn answer(shared: Arc<Shared>, ask: Ask, is_link_secure: bool) -> Result<S
             let proof = address_proof::prove(&shared.config.secret, &challenge);
             Ok(serde_json::json!(AddressProof { proof }).to_string())
         }
+        Ask::Acknowledge { token } => {
+            let acknowledged = dispatch::press_button(&shared, &token.0).await?;
+            Ok(serde_json::json!(acknowledged).to_string())
+        }
         Ask::Erased { known } => {
             let mut users = Vec::from_iter(shared.people_to_erase().iter().cloned());
             users.sort_unstable();

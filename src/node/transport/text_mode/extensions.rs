@@ -69,26 +69,39 @@ impl TextMode {
         Ok(())
     }
 
-    pub(super) fn resolve(&mut self) -> Result<(), &'static str> {
-        let id = self.last_urgent.clone();
-        let id = id.ok_or("you have sent no urgent message on this connection")?;
-        let on = Some(false);
-        self.ask(
-            COMMAND_RE,
-            request::Urgent {
-                id,
-                on,
-                continued: None,
+    pub(super) fn resolve(&mut self, words: &str, out: &mut Vec<u8>) {
+        // The node may not have confirmed the last urgent message yet.
+        let just_sent = self.last_urgent.take_if(|_| words.is_empty());
+        let own = self.user.as_ref().map(|user| &user.uid);
+        let chosen = just_sent.map_or_else(
+            || {
+                self.printed_urgent
+                    .to_resolve(words, |uid| Some(uid) == own)
             },
+            Ok,
         );
-        Ok(())
+        match chosen {
+            Ok(id) => self.ask(
+                COMMAND_RE,
+                request::Urgent {
+                    id,
+                    on: Some(false),
+                    continued: None,
+                },
+            ),
+            Err(why) => why.lines().for_each(|line| write_notice(out, line)),
+        }
     }
 
-    pub(super) fn acknowledge(&mut self, arguments: &str) -> Result<(), Refusal> {
-        for request in self.printed_urgent.acknowledge(arguments)? {
-            self.ask(COMMAND_RE, request);
+    pub(super) fn acknowledge(&mut self, words: &str, out: &mut Vec<u8>) {
+        match self.printed_urgent.acknowledge(words) {
+            Ok(requests) => {
+                for request in requests {
+                    self.ask(COMMAND_RE, request);
+                }
+            }
+            Err(why) => why.lines().for_each(|line| write_notice(out, line)),
         }
-        Ok(())
     }
 
     pub(super) fn group(&mut self, arguments: &str) -> Result<(), Refusal> {
@@ -143,6 +156,8 @@ impl TextMode {
     }
 
     fn show_urgent(&mut self, messages: &[UrgentMessage], out: &mut Vec<u8>) {
+        self.last_urgent
+            .take_if(|id| messages.iter().any(|message| message.id == *id));
         let own = self.user.as_ref().map(|user| &user.uid);
         for (message, alert) in self.printed_urgent.update(messages, |uid| Some(uid) == own) {
             out.extend((alert == UrgentAlert::Notify).then_some(b'\x07'));

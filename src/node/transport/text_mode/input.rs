@@ -34,7 +34,10 @@ const COMMANDS: &[(&str, &str)] = &[
         "/urgent TEXT",
         "notify the people it mentions, such as @oncall, until one of them types /ack",
     ),
-    ("/resolve", "resolve your last urgent message"),
+    (
+        "/ack [WORDS|all]",
+        "acknowledge the last page, or the one with these words; /resolve [WORDS] ends your own",
+    ),
     (
         "/group [NAME PERSON…]",
         "list the groups; administrators set one, or remove it with off",
@@ -181,8 +184,8 @@ fn run_command(
             send_text(mode, rest)?;
             mode.make_urgent()?;
         }
-        "ack" if mode.has_extensions => mode.acknowledge(rest)?,
-        "resolve" if mode.has_extensions => mode.resolve()?,
+        "ack" if mode.has_extensions => mode.acknowledge(rest, out),
+        "resolve" if mode.has_extensions => mode.resolve(rest, out),
         "group" if mode.has_extensions => mode.group(rest)?,
         "pins" if !rest.is_empty() => return Err(usage("pins")),
         "pins" if mode.has_extensions => mode.pins(room_or_current(mode, "")?),

@@ -37,7 +37,7 @@ pub use chat_protocol::FIRST_ROOM;
 use chat_protocol::MessageId;
 use chat_protocol::accounts::Access;
 use chat_protocol::names::RoomRef;
-use chat_protocol::requests::PrintedUrgent;
+use chat_protocol::paging::PrintedUrgent;
 use chat_protocol::requests::{AnyFrame, TeamInfo};
 use chat_protocol::server::MessageUpdate;
 use chat_protocol::{ClientFrame, Re, Refusal, Request, ServerFrame, Ts, Uid};

@@ -296,4 +296,18 @@ impl State {
         };
         in_state(Urgency::Open).chain(in_state(Urgency::Unanswered))
     }
+
+    /// Returns the shown room's pages that have not escalated to the user yet, but that they may acknowledge.
+    pub(crate) fn offered_in_shown_room(&self) -> impl Iterator<Item = &UrgentMessage> {
+        self.attention.urgent.iter().filter(|urgent| {
+            urgent.may_acknowledge == Some(true)
+                && self.room().is_some_and(|room| room.name == urgent.room)
+        })
+    }
+
+    /// Returns the urgent messages that the user has sent and that still wait, the oldest first.
+    pub(crate) fn own_waiting_pages(&self) -> impl Iterator<Item = &UrgentMessage> {
+        let all = self.attention.urgent.iter();
+        all.filter(|urgent| urgent.state.waits() && self.is_me(&urgent.id.uid()))
+    }
 }

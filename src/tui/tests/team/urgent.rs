@@ -69,7 +69,7 @@ fn the_node_decides_whether_a_message_alerts() {
         frame["messages"][0]["alert"] = json!(alert);
         alice.hear(frame);
         assert_eq!(
-            (alice.bells(), alice.screen().contains("URGENT bob")),
+            (alice.bells(), alice.screen().contains("URGENT")),
             (bells, is_shown),
             "{alert}"
         );
@@ -172,4 +172,81 @@ fn a_page_stays_in_sight_while_the_shifts_fill_the_screen() {
     assert_eq!(alice.request("admin_list").unwrap()["list"], "shifts");
     alice.hear(urgent("open", 0));
     alice.sees("URGENT (Esc");
+}
+
+/// Returns a page about an alert, as today's node tells it.
+fn alert(number: u64, name: &str, state: &str) -> Value {
+    let mut frame = urgent(state, 0);
+    let page = &mut frame["messages"][0];
+    page["id"] = json!(message(number, "bob", "").id);
+    page["from"] = json!("alertmanager");
+    page["text"] = json!(format!("@oncall 🔥 firing: {name} (critical)"));
+    page["headline"] = json!(format!("{name} · 🔥 firing (critical)"));
+    frame
+}
+
+fn paged_about(names: &[&str]) -> TestClient {
+    let mut alice = with_oncall_group(Vec::new()).holding(&["acknowledge"]);
+    for (name, number) in names.iter().zip(1..) {
+        alice.hear(alert(number, name, "open"));
+    }
+    alice
+}
+
+#[test]
+fn ack_takes_the_page_with_its_words_and_names_it() {
+    let mut alice = paged_about(&["ShopDown", "CertExpiry"]);
+    alice.submit("/ack certexpiry");
+    let asked = alice.answer("acknowledge", alert(2, "CertExpiry", "acknowledged"));
+    assert_eq!(asked["id"], json!(message(2, "bob", "").id));
+    alice.sees("acknowledged: CertExpiry");
+    alice.sees("URGENT ShopDown");
+}
+
+#[test]
+fn words_that_fit_several_pages_list_them_and_stay_in_the_composer() {
+    let mut alice = paged_about(&["ShopDown", "CertExpiry"]);
+    alice.submit("/ack critical");
+    assert_eq!(alice.request("acknowledge"), None);
+    alice.sees("waiting: ShopDown");
+    alice.sees("waiting: CertExpiry");
+    assert_eq!(alice.state.composer().text(), "/ack critical");
+}
+
+#[test]
+fn a_remark_takes_the_only_page_but_the_name_of_an_ended_one_does_not() {
+    let mut alice = paged_about(&["ShopDown", "CertExpiry"]);
+    alice.hear(alert(2, "CertExpiry", "resolved"));
+    alice.submit("/ack CertExpiry");
+    assert_eq!(alice.request("acknowledge"), None);
+    alice.ctrl('u');
+    alice.submit("/ack on it");
+    assert_eq!(
+        alice.request("acknowledge").unwrap()["id"],
+        json!(outage().id)
+    );
+}
+
+#[test]
+fn resolve_takes_the_users_page_with_its_words_and_names_it() {
+    let mut alice = with_oncall_group(Vec::new()).holding(&["urgent"]);
+    let own = |number, text: &str, state| {
+        let mut frame = urgent(state, 0);
+        frame["messages"][0]["id"] = json!(message(number, "alice", "").id);
+        frame["messages"][0]["text"] = json!(text);
+        frame["messages"][0]["alert"] = json!("none");
+        frame
+    };
+    alice.hear(own(1, "backup is late", "open"));
+    alice.hear(own(2, "payments fail", "open"));
+    alice.submit("/resolve backup");
+    let asked = alice.answer("urgent", own(1, "backup is late", "resolved"));
+    assert_eq!(asked["id"], json!(message(1, "alice", "").id));
+    alice.sees("resolved: backup is late");
+}
+
+#[test]
+fn at_80_columns_the_banner_has_the_whole_name_of_the_alert() {
+    let alice = paged_about(&["NodeHighNumberConntrackEntriesUsed", "TargetDown"]);
+    alice.sees("URGENT NodeHighNumberConntrackEntriesUsed");
 }

@@ -1,18 +1,23 @@
 /** Plays sounds and shows notifications for messages that the user is not looking at, as their settings ask. */
 import type { WireMessage } from "../../protocol/frames";
+import type { ThreadState } from "../../protocol/generated";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { withFileNames } from "../../text/linkLabels";
 import { toOneLine } from "../../text/oneLine";
-import { alertsAt, silences, levelOf } from "./alertRules";
+import { alertsAt, isSilenced, silences, levelOf } from "./alertRules";
 import { notifiesUser, notifiesUserLive } from "./mentions";
 import { canBeUnread, isReadingNewest } from "./unread";
+import { isSentMessage } from "../model/timeline";
 import { advance } from "../model/versionVector";
 import {
+  findRoom,
   foldsRepliesIn,
   isActiveTab,
   isConversation,
   isDirect,
   isWatched,
+  type Message,
+  newRoom,
   type NotifySetting,
   placeName,
   type Room,
@@ -65,7 +70,8 @@ export function alertFor(context: UpdateContext, room: Room, message: WireMessag
   if (!isActiveTab(state)) return;
   const isInView =
     isWatched(state) && room.name === state.current && !(alerts && isInClosedThread(state, room, message));
-  if (sounds && isLive && (!isInView || isDirect(room.name))) context.addEffect({ type: "play_sound" });
+  if (sounds && (isLive || alerts) && (!isInView || isDirect(room.name)))
+    context.addEffect({ type: "play_sound" });
   if (alerts && state.notify === "on" && !isInView) showNotification(context, room, message);
 }
 
@@ -83,6 +89,36 @@ export function alertForReply(context: UpdateContext, room: Room, message: WireM
   // In other rooms, every message has its sound already.
   if (state.sound && state.lists.muted.includes(room.name)) context.addEffect({ type: "play_sound" });
   if (state.notify === "on") showNotification(context, room, message);
+}
+
+/** Alerts for mentions from the time without a connection, of which the web app has only the number. */
+export function alertForMissedCount(context: UpdateContext, room: Room, count: number): void {
+  if (levelOf(context.state, room.name) === "none") return;
+  const noun = isConversation(room) ? "new message" : "new mention";
+  alertForMissed(context, room, `${count} ${noun}${count === 1 ? "" : "s"}`);
+}
+
+/** Alerts for the replies in a followed thread from the time without a connection, unless the newest has alerted. */
+export function alertForMissedReplies(context: UpdateContext, thread: ThreadState): void {
+  const { state } = context;
+  const room = findRoom(state, thread.room) ?? newRoom(thread.room);
+  if (levelOf(state, room.name) !== "mentions") return;
+  const newest = room.timeline.findLast(
+    (item): item is Message => isSentMessage(item) && item.ts === thread.last,
+  );
+  if (newest && notifiesUser(state, newest.text, thread.id)) return;
+  alertForMissed(context, room, `New replies to: ${sanitizeLine(thread.text)}`);
+}
+
+function alertForMissed(context: UpdateContext, room: Room, body: string): void {
+  const { state } = context;
+  if (isSilenced(state, context.now * 1000) || !isActiveTab(state)) return;
+  const title = sanitizeLine(titleOf(room));
+  state.announcement = `${title}: ${body}`;
+  if (state.sound) context.addEffect({ type: "play_sound" });
+  const shown = context.effects.filter((effect) => effect.type === "notify");
+  if (state.notify === "on" && shown.length < NOTIFICATIONS_MAX)
+    context.addEffect({ type: "notify", tag: `missed ${room.name}`, room: room.name, title, body });
 }
 
 function isInClosedThread(state: State, room: Room, { id, reply_to }: WireMessage): boolean {

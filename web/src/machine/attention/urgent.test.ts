@@ -145,3 +145,47 @@ test("/ack all takes the unanswered page too, but none that arrives during typin
   client.submitText("/ack all", "n1");
   expect(waitingUrgent(client.state).map(({ id }) => id)).toEqual(["bob.3"]);
 });
+
+function pagedAbout(...texts: string[]): TestClient {
+  const client = new TestClient();
+  client.node.urgent = texts.map((text, number) => ({ ...URGENT, id: `bob.${number}`, text }));
+  client.startAsMember();
+  return client;
+}
+
+test("/ack takes the page with its words, and names it once the node has taken that", () => {
+  const client = pagedAbout("ShopDown", "CertExpiry");
+  client.node.override("acknowledge", () => ({
+    type: "urgent_messages",
+    messages: [{ ...URGENT, text: "CertExpiry", state: "acknowledged" }],
+  }));
+  client.submitText("/ack certexpiry", "n1");
+  expect([client.outbox().map(({ body }) => body), client.state.toasts]).toEqual([
+    [{ kind: "acknowledge", id: "bob.1" }],
+    [],
+  ]);
+  client.answer();
+  expect(client.state.toasts.map(({ text }) => text)).toEqual(["Acknowledged: CertExpiry"]);
+});
+
+test("/ack with words that fit several pages lists them, and keeps the draft", () => {
+  const client = pagedAbout("DiskFull db1", "DiskFull db2");
+  client.submitText("/ack DiskFull", "n1");
+  const { note, draft } = client.room("lobby");
+  expect([client.outbox(), draft.text]).toEqual([[], "/ack DiskFull"]);
+  expect(note?.text).toContain("Waiting: DiskFull db2");
+});
+
+test("/resolve takes the user's page with its words", () => {
+  const client = new TestClient();
+  client.node.urgent = ["backup is late", "payments fail"].map((text, since) => ({
+    ...URGENT,
+    id: `${MY_UID}.${since}`,
+    people: [],
+    text,
+    since,
+  }));
+  client.startAsMember();
+  client.submitText("/resolve backup", "n1");
+  expect(only("urgent", client.takeSent())).toMatchObject([{ id: `${MY_UID}.0`, on: false }]);
+});

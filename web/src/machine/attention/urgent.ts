@@ -28,6 +28,24 @@ export function isWaiting({ state }: UrgentMessage): boolean {
   return state === "open" || state === "unanswered";
 }
 
+/** Returns the words by which the banner or a confirmation names the page. */
+export function pageName({ headline, text }: UrgentMessage): string {
+  return sanitizeLine(headline ?? text);
+}
+
+/** Names the page that the node has just taken an acknowledgement for. Several at once share one toast. */
+export function onAcknowledged(context: UpdateContext, id: string): void {
+  const { attention, outbox } = context.state;
+  attention.acknowledgedCount += 1;
+  if (outbox.some(({ body, problem }) => body.kind === "acknowledge" && body.id !== id && problem === null))
+    return;
+  const page = attention.urgent.find((known) => known.id === id);
+  const count = attention.acknowledgedCount;
+  attention.acknowledgedCount = 0;
+  if (count > 1) context.showToast(`Acknowledged ${count} pages.`);
+  else context.showToast(page ? `Acknowledged: ${pageName(page)}` : "Acknowledged.");
+}
+
 export function isAcknowledging({ outbox }: State, { id }: { id: string }): boolean {
   return outbox.some(
     ({ body, problem }) => body.kind === "acknowledge" && body.id === id && problem === null,

@@ -1,7 +1,8 @@
 /** The slash commands for urgent messages and groups. */
 import { findShownMessage } from "../messages/composer";
 import { isAdministrator } from "../people/personActions";
-import { authorOf, isWaiting, waitingUrgent } from "../attention/urgent";
+import { choosePage, refusalText } from "../attention/pageChoice";
+import { authorOf, isWaiting, pageName, waitingUrgent } from "../attention/urgent";
 import { goToNewest } from "../messages/history";
 import { acknowledgeAll, addToOutbox } from "../messages/outbox";
 import type { ComposerNote, Room } from "../model/state";
@@ -46,19 +47,26 @@ export function acknowledge(
   argument: string,
   nonce: string,
 ): ComposerNote | null {
+  const known = context.state.attention.urgent;
   const waiting = waitingUrgent(context.state);
-  if (waiting.length === 0) {
-    // Anybody in the rotation may take a page in the shown room before it escalates to them.
-    const offered = context.state.attention.urgent.find(
-      (page) => page.may_acknowledge && page.room === room.name,
-    );
-    if (offered) acknowledgeAll(context, [offered], nonce);
-    return offered ? null : warningNote("No urgent message is waiting for you.");
+  // Anybody in the rotation may take a page in the shown room before it escalates to them.
+  const offered = known.filter((page) => page.may_acknowledge && page.room === room.name);
+  const own = waiting.length > 0 ? waiting : offered;
+  const isAll = argument.toLowerCase() === "all";
+  let meant = own;
+  if (argument !== "" && !isAll) {
+    const choice = choosePage(argument, own, known);
+    if (!("page" in choice)) return warningNote(refusalText(choice));
+    if (!waiting.includes(choice.page) && !choice.page.may_acknowledge)
+      return warningNote(`This page does not wait for you: ${pageName(choice.page)}`);
+    meant = [choice.page];
   }
-  const seen = waiting.filter(({ id }) => room.draft.targets?.pages?.includes(id) ?? true);
+  if (meant.length === 0) return warningNote("No urgent message is waiting for you.");
+  const shown = room.draft.targets?.pages;
+  const seen = meant.filter((page) => !waiting.includes(page) || (shown?.includes(page.id) ?? true));
   if (seen.length === 0)
     return warningNote("A new page has arrived while you were typing. Read it, and type /ack again.");
-  acknowledgeAll(context, argument.toLowerCase() === "all" ? seen : seen.slice(0, 1), nonce);
+  acknowledgeAll(context, isAll && waiting.length > 0 ? seen : seen.slice(0, 1), nonce);
   return null;
 }
 
@@ -67,12 +75,17 @@ export function onCall(context: UpdateContext): null {
   return null;
 }
 
-export function resolve(context: UpdateContext): ComposerNote | null {
+export function resolve(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   const { attention, me } = context.state;
   const own = attention.urgent.filter((message) => isWaiting(message) && authorOf(message) === me?.uid);
-  const [newest] = own.sort((a, b) => b.since - a.since);
-  if (!newest) return warningNote("You have no open urgent message.");
-  requestWithToast(context, { type: "urgent", id: newest.id, on: false }, "Resolved.");
+  let [page] = own.sort((a, b) => b.since - a.since);
+  if (argument !== "") {
+    const choice = choosePage(argument, own, attention.urgent);
+    if (!("page" in choice)) return warningNote(refusalText(choice));
+    page = choice.page;
+  }
+  if (!page) return warningNote("You have no open urgent message.");
+  requestWithToast(context, { type: "urgent", id: page.id, on: false }, `Resolved: ${pageName(page)}`);
   return null;
 }
 

@@ -8,6 +8,7 @@
 import type { ClientFrame, Frame } from "../../protocol/frames";
 import type { UrgentMessage } from "../../protocol/generated";
 import { momentText } from "../../text/time";
+import { onAcknowledged } from "../attention/urgent";
 import { offerToPageAgain } from "../attention/correctedUrgent";
 import {
   findRoom,
@@ -161,6 +162,7 @@ export function confirmEntry(context: UpdateContext, nonce: string, id?: string)
   const { replacing } = context.state.attention;
   if (entry && replacing && nonce === `${replacing.nonce}u`)
     context.request({ type: "urgent", id: replacing.id, on: false }, { kind: "other" });
+  if (entry?.body.kind === "acknowledge") onAcknowledged(context, entry.body.id);
   // Clears the composer's warning, which may still say that the user is muted. The server has just accepted an entry,
   // so the user can write again.
   if (room && room.note?.tone === "warn") room.note = null;

@@ -12,6 +12,8 @@ export interface AttentionState {
   /** `stale`: the web app has to ask for `unreadThreads` again. `doubtful`: only if the awaited answer has any. */
   threadsAre: "current" | "doubtful" | "stale";
   isAskingThreads: boolean;
+  /** Whether the web app has reconnected, and not got `unreadThreads` since. */
+  mayHaveMissedReplies: boolean;
   /** Up to version 0.5.0, a node counts folded replies for their room too. */
   countsAllReplies: boolean;
   /** The earliest time of the next request for threads, in milliseconds. */
@@ -27,6 +29,8 @@ export interface AttentionState {
   groups: Group[];
   /** The urgent messages of the last day. */
   urgent: UrgentMessage[];
+  /** How many acknowledgements the node has taken since the last toast about them. */
+  acknowledgedCount: number;
   /** The id of the user's last message that the node has refused to make urgent. */
   notUrgent: string | null;
   /** The user's urgent message in which an edit has named other people. */
@@ -56,6 +60,7 @@ export function initialAttention(): AttentionState {
     unreadThreads: [],
     threadsAre: "current",
     isAskingThreads: false,
+    mayHaveMissedReplies: false,
     countsAllReplies: false,
     threadsNotBefore: 0,
     threadChanges: 0,
@@ -64,6 +69,7 @@ export function initialAttention(): AttentionState {
     mentioned: [],
     groups: [],
     urgent: [],
+    acknowledgedCount: 0,
     notUrgent: null,
     corrected: null,
     replacing: null,

@@ -119,7 +119,7 @@ export function removeTarget(context: UpdateContext, target: TargetInfo, report:
   );
 }
 
-/** Sends a test to all confirmed targets, and reports what each service has answered. */
+/** Sends a test to all targets that do not wait for a code, and reports what each service has answered. */
 export function testTargets(context: UpdateContext, report: Report): void {
   // A target that its service no longer knows is missing from the answer's list.
   const names = new Map(context.state.alerts.targets.map((target) => [target.id, targetName(target)]));
@@ -129,6 +129,7 @@ export function testTargets(context: UpdateContext, report: Report): void {
     const lines = tests.map(
       ({ id, ok, answer }) => `${names.get(id) ?? "A new address"}: ${ok ? "sent" : "failed"} (${answer})`,
     );
+    if (tests.some((test) => test.has_button)) lines.push("Choose Acknowledge there to confirm the device.");
     report({ text: lines.join("\n"), tone: tests.every(({ ok }) => ok) ? "info" : "warn" }, context);
   });
 }

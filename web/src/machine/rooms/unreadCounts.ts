@@ -6,6 +6,7 @@ import type { Frame, ServerFrame, Vector } from "../../protocol/frames";
 import type { RoomUnread } from "../../protocol/generated";
 import { RECOUNTED_ROOMS_MAX } from "../../protocol/limits";
 import { countingFields } from "../attention/mentions";
+import { alertForMissedCount } from "../attention/notifications";
 import { isReadingNewest, sendReadMarker, setCounts } from "../attention/unread";
 import { showUnreadOrRead } from "../messages/jumpInRoom";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
@@ -15,7 +16,16 @@ import { recountThreads } from "../model/attention";
 import { findMessage } from "../model/mergeMessages";
 import { relistRooms } from "../model/roomListAge";
 import { saveJoined } from "../model/savedRooms";
-import { ALL_ROOMS, findOrAddRoom, findRoom, isDirect, newRoom, recount, type Room } from "../model/state";
+import {
+  ALL_ROOMS,
+  findOrAddRoom,
+  findRoom,
+  isDirect,
+  newRoom,
+  recount,
+  type Room,
+  type State,
+} from "../model/state";
 import { inCurrentRoom, type UpdateContext } from "../model/updateContext";
 import { coversMessage, isEmpty } from "../model/versionVector";
 import { joinInTurn } from "./joining";
@@ -130,6 +140,7 @@ function onPage(context: UpdateContext, request: CountRequest, page: Frame<"unre
     checkUnlisted(context, new Set(rooms.map(({ room }) => room)), page.since);
   }
   for (const [entry, since] of entries) applyEntry(context, entry, since, request.id);
+  if (request.scope === ALL_ROOMS) state.counts.mayHaveMissed = false;
   showFirstOwnRoom(context);
 }
 
@@ -194,6 +205,9 @@ function applyEntry(context: UpdateContext, entry: RoomUnread, since: Vector, re
     if (isMarked && isReadingNewest(context, room)) room.isHeldUnread = true;
     // The user may have read the room elsewhere since this browser saved the mark.
     if (state.counts.awaitsFirst && entry.count === 0) room.isHeldUnread = false;
+    const missed = entry.mentions - room.mentions;
+    if (state.counts.mayHaveMissed && missed > 0 && !getsMissedMessages(state, room))
+      alertForMissedCount(context, room, missed);
     setCounts(state, room, entry, since);
   } else if (!isReadingNewest(context, room) && (getsLiveEvents(room) || !isSessionFull(state))) {
     // The user has read the room while the node was counting.
@@ -201,4 +215,9 @@ function applyEntry(context: UpdateContext, entry: RoomUnread, since: Vector, re
     state.counts.notBefore = context.now + RETRY_WAIT_MS;
   }
   if (!room.joined && room.unread === 0) removeRoom(context, room.name);
+}
+
+/** The missed messages of such a room alert the user themselves. */
+function getsMissedMessages(state: State, room: Room): boolean {
+  return room.joined && room.phase === "open" && (getsLiveEvents(room) || !isSessionFull(state));
 }

@@ -100,6 +100,9 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
   context.addEffect({ type: "save_value", key: "token", value: frame.token });
   state.signInForm = newSignInForm(frame.user);
   state.sessionCount++;
+  const isReconnect = state.counts.source === "node";
+  state.counts.mayHaveMissed = isReconnect;
+  state.attention.mayHaveMissedReplies = isReconnect;
   // The session may be at another node now, of another version.
   state.counts.stale = [ALL_ROOMS];
   state.counts.notBefore = 0;

@@ -1,7 +1,7 @@
 /** Follows threads, and keeps their unread marks as the node has them. */
 import type { Frame } from "../../protocol/frames";
 import type { ThreadState } from "../../protocol/generated";
-import { alertForReply } from "../attention/notifications";
+import { alertForMissedReplies, alertForReply } from "../attention/notifications";
 import { countFollowedReply } from "../attention/unread";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
 import { RECENT_NOTIFICATIONS_MAX } from "../model/attention";
@@ -45,7 +45,7 @@ export function requestUnreadThreads(
         attention.threadsAre = threads.length > 0 ? "stale" : "current";
       if (answer.next !== undefined && answer.next < (before ?? Infinity))
         requestUnreadThreads(context, threads, answer.next);
-      else attention.unreadThreads = threads;
+      else takeUnreadThreads(context, threads);
     } else if (answer?.type === "error" && !TRANSIENT_ERRORS.has(answer.code)) {
       assumeOlderNode(context.state);
       attention.threadsAre = "current";
@@ -55,6 +55,18 @@ export function requestUnreadThreads(
       attention.threadsNotBefore = context.now + RETRY_WAIT_MS;
     }
   });
+}
+
+/** Only the node knows which replies notify the user. After a reconnect, its list is all that tells of missed ones. */
+function takeUnreadThreads(context: UpdateContext, threads: ThreadState[]): void {
+  const { attention } = context.state;
+  if (attention.mayHaveMissedReplies) {
+    const known = new Map(attention.unreadThreads.map(({ id, unread }) => [id, unread]));
+    for (const thread of threads)
+      if (thread.unread > (known.get(thread.id) ?? 0)) alertForMissedReplies(context, thread);
+  }
+  attention.mayHaveMissedReplies = false;
+  attention.unreadThreads = threads;
 }
 
 /** Without `thread`, any of the user's threads may have changed. */

@@ -2,10 +2,17 @@
 import { createMemo, Show, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { notifiesUser } from "../../machine/attention/mentions";
-import { authorOf, isAcknowledging, isWaiting, waitingUrgent } from "../../machine/attention/urgent";
+import {
+  authorOf,
+  isAcknowledging,
+  isWaiting,
+  pageName,
+  waitingUrgent,
+} from "../../machine/attention/urgent";
 import { acknowledgeAll, acknowledgeUrgent } from "../../machine/messages/outbox";
 import { ACKNOWLEDGED } from "../../machine/model/reactionSigns";
 import { type Message, placeName, type Room } from "../../machine/model/state";
+import { setOverlay, toggleDrawer } from "../../machine/panels/ui";
 import { requestWithToast } from "../../machine/people/accountRequests";
 import { isAdministrator } from "../../machine/people/personActions";
 import { jumpToMessage } from "../../machine/rooms/jump";
@@ -82,6 +89,11 @@ export function UrgentBar(): JSX.Element {
     run(acknowledgeAll, messages, newNonce());
     if (waiting().length === 0) run((context) => context.addEffect({ type: "focus_composer" }));
   };
+  const show = ({ room, id }: UrgentMessage) => {
+    run(setOverlay, { kind: "none" });
+    run(toggleDrawer, "none");
+    run(jumpToMessage, room, id);
+  };
   return (
     <Show when={waiting()[0]}>
       {(message) => (
@@ -90,16 +102,13 @@ export function UrgentBar(): JSX.Element {
           class="flex flex-none items-center gap-2 border-b border-bad bg-bad-soft px-3 py-1.5 text-sm"
         >
           <Warning class="size-5 flex-none text-bad" />
-          <button
-            class="remote min-w-0 flex-1 text-left hover:underline"
-            onClick={() => run(jumpToMessage, message().room, message().id)}
-          >
-            <strong class="line-clamp-2 font-semibold text-bad">
+          <button class="remote min-w-0 flex-1 text-left hover:underline" onClick={() => show(message())}>
+            <strong class="line-clamp-2 font-semibold text-bad">{pageName(message())}</strong>
+            <span class="line-clamp-2">
               Urgent{waiting().length > 1 && ` (1 of ${waiting().length})`} from{" "}
               {sanitizeLine(state.directory.markedName(message().from, authorOf(message())))}
               {!message().room.startsWith("@") && ` in ${sanitizeLine(placeName(state, message().room))}`}
-            </strong>
-            <span class="line-clamp-2">{sanitizeLine(message().text)}</span>
+            </span>
           </button>
           <div class="flex flex-none gap-2 max-sm:flex-col">
             <button

@@ -40,7 +40,7 @@ export function ImageViewer(props: { overlay: Extract<Overlay, { kind: "image" }
     <Modal
       label="Image"
       back={back}
-      class={`h-dvh max-h-none w-screen max-w-none! rounded-none! border-0! ${DARK}`}
+      class={`h-(--below-top-bars) max-h-none w-screen max-w-none! rounded-none! border-0! ${DARK}`}
     >
       <div
         class="flex h-full flex-col bg-shade"

@@ -5,6 +5,7 @@ import * as changes from "../../machine/panels/notifyChanges";
 import type { TargetInfo, TargetText } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
+import { formatDay } from "../parts/displayTime";
 import { FIELD, HINT, LINK, Section, SMALL_BUTTON, submitting, useOutcome } from "./parts";
 
 type Report = (note: ComposerNote) => void;
@@ -126,6 +127,9 @@ function Target(props: { id: string; number: number; report: Report }): JSX.Elem
           Remove
         </button>
       </div>
+      <Show when={!target().unconfirmed}>
+        <p class="text-xs text-muted">{confirmationText(target())}</p>
+      </Show>
       <Show when={target().problem}>
         {(problem) => <p class="remote text-xs text-bad">Last attempt: {sanitizeLine(problem())}</p>}
       </Show>
@@ -167,6 +171,10 @@ function Target(props: { id: string; number: number; report: Report }): JSX.Elem
       </label>
     </li>
   );
+}
+
+function confirmationText({ confirmed_at }: TargetInfo): string {
+  return confirmed_at === undefined ? "Never confirmed" : `Confirmed: ${formatDay(confirmed_at)}`;
 }
 
 function AddForm(props: {

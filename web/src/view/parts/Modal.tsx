@@ -1,5 +1,5 @@
 /** A modal dialog. The browser's `<dialog>` keeps the focus inside and handles Escape. */
-import { onCleanup, onMount, type JSX } from "solid-js";
+import { createSignal, onCleanup, onMount, type JSX } from "solid-js";
 import type { Overlay } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import { useChat } from "../context";
@@ -14,9 +14,16 @@ interface ModalProps {
   isAnchored?: boolean;
 }
 
+/** An empty element in each open dialog, the topmost last. */
+const [slots, setSlots] = createSignal<HTMLElement[]>([]);
+
+/** Returns a place in the topmost dialog for what has to stay usable, or undefined if no dialog is open. */
+export const topDialog = (): HTMLElement | undefined => slots().at(-1);
+
 export function Modal(props: ModalProps): JSX.Element {
   const { run } = useChat();
   let dialog!: HTMLDialogElement;
+  let slot!: HTMLDivElement;
   let isRemoved = false;
   const close = () => {
     // The browser fires the `close` event asynchronously. By then, another overlay may have replaced this dialog, and
@@ -31,8 +38,10 @@ export function Modal(props: ModalProps): JSX.Element {
     const anchor = props.isAnchored && before !== document.body ? before?.getBoundingClientRect() : undefined;
     dialog.showModal();
     if (anchor) placeBeside(dialog, anchor);
+    setSlots((open) => [...open, slot]);
     onCleanup(() => {
       isRemoved = true;
+      setSlots((open) => open.filter((other) => other !== slot));
       dialog.close();
       restoreFocus(before, row);
     });
@@ -53,6 +62,7 @@ export function Modal(props: ModalProps): JSX.Element {
       }}
     >
       {props.children}
+      <div ref={slot} class="contents" />
     </dialog>
   );
 }
@@ -84,5 +94,6 @@ function placeBeside(dialog: HTMLElement, anchor: DOMRect): void {
   // The limits are in CSS, because a phone's keyboard makes the window smaller.
   const within = (px: number, size: number, window: string) =>
     `clamp(${gap}px, ${px}px, ${window} - ${size + gap}px)`;
+  dialog.style.top = "0";
   dialog.style.margin = `${within(top, height, "100dvh")} 0 0 ${within(anchor.right - width, width, "100vw")}`;
 }

@@ -25,7 +25,7 @@ export function SectionsView(props: {
   return (
     <Modal
       label={`${props.title}: ${shown()}`}
-      class={`h-[46rem] max-sm:h-dvh max-sm:max-h-none max-sm:w-screen max-sm:max-w-none max-sm:rounded-none max-sm:border-0 ${props.class}`}
+      class={`h-[46rem] max-sm:h-(--below-top-bars) max-sm:max-h-none max-sm:w-screen max-sm:max-w-none max-sm:rounded-none max-sm:border-0 ${props.class}`}
     >
       <div class="flex h-full flex-col">
         <div class="flex items-center border-b border-line py-2 pr-2 pl-5">

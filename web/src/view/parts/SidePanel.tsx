@@ -33,7 +33,7 @@ export function SidePanel(props: {
       ref={panel}
       tabindex="-1"
       aria-label={props.title}
-      class="z-30 flex w-96 xl:w-md flex-none flex-col border-l border-line bg-paper outline-none max-lg:fixed max-lg:inset-y-0 max-lg:right-0 max-lg:shadow-float max-sm:w-full"
+      class="z-30 flex w-96 xl:w-md flex-none flex-col border-l border-line bg-paper outline-none max-lg:fixed max-lg:top-(--top-bars) max-lg:bottom-0 max-lg:right-0 max-lg:shadow-float max-sm:w-full"
       onKeyDown={(event) => {
         if (event.key !== "Escape" || event.shiftKey) return;
         event.stopPropagation();

@@ -57,7 +57,7 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
       <aside
         data-drawer="people"
         aria-label="People in this room"
-        class={`z-30 flex w-56 flex-none flex-col border-l border-line bg-shade max-lg:fixed max-lg:inset-y-0 max-lg:right-0 max-lg:w-[17rem] max-lg:shadow-float ${state.drawer === "people" ? "" : "max-lg:hidden"} ${state.lists.sidebar.includes("people") ? "lg:hidden" : ""}`}
+        class={`z-30 flex w-56 flex-none flex-col border-l border-line bg-shade max-lg:fixed max-lg:top-(--top-bars) max-lg:bottom-0 max-lg:right-0 max-lg:w-[17rem] max-lg:shadow-float ${state.drawer === "people" ? "" : "max-lg:hidden"} ${state.lists.sidebar.includes("people") ? "lg:hidden" : ""}`}
       >
         <div class="mb-2 flex h-14 flex-none items-center border-b border-line pr-2 pl-4">
           <h2 class="flex-1 font-semibold">

@@ -19,7 +19,7 @@ export function RoomsPanel(): JSX.Element {
     <aside
       data-drawer="rooms"
       aria-label="Rooms and settings"
-      class={`z-30 flex w-64 flex-none flex-col border-r border-line bg-shade max-md:fixed max-md:inset-y-0 max-md:left-0 max-md:w-[min(85vw,22rem)] max-md:shadow-float ${state.drawer === "rooms" ? "" : "max-md:hidden"}`}
+      class={`z-30 flex w-64 flex-none flex-col border-r border-line bg-shade max-md:fixed max-md:top-(--top-bars) max-md:bottom-0 max-md:left-0 max-md:w-[min(85vw,22rem)] max-md:shadow-float ${state.drawer === "rooms" ? "" : "max-md:hidden"}`}
     >
       <div class="flex h-14 flex-none items-center gap-1 pr-2 pl-4">
         <Logo />

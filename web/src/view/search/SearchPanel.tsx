@@ -14,7 +14,6 @@ import { formatMoment } from "../parts/displayTime";
 import { useChat } from "../context";
 import { Close, Magnifier } from "../parts/icons";
 import { toOneLine } from "../../text/oneLine";
-import { UrgentBar } from "../attention/urgent";
 import { PersonName } from "../people/PersonName";
 
 export function SearchPanel(): JSX.Element {
@@ -58,7 +57,7 @@ export function SearchPanel(): JSX.Element {
   return (
     <aside
       aria-label="Search"
-      class="z-30 flex w-88 flex-none flex-col border-l border-line bg-shade max-lg:fixed max-lg:inset-y-0 max-lg:right-0 max-lg:shadow-float max-sm:w-full"
+      class="z-30 flex w-88 flex-none flex-col border-l border-line bg-shade max-lg:fixed max-lg:top-(--top-bars) max-lg:bottom-0 max-lg:right-0 max-lg:shadow-float max-sm:w-full"
       onKeyDown={(event) => {
         if (event.key !== "Escape") return;
         event.stopPropagation();
@@ -71,9 +70,6 @@ export function SearchPanel(): JSX.Element {
           <Close />
         </button>
       </div>
-      <Show when={state.isRoomCovered}>
-        <UrgentBar />
-      </Show>
       <form
         role="search"
         class="flex-none px-4 pb-3"

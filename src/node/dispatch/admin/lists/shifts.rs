@@ -2,7 +2,7 @@
 
 use chat_protocol::admin::FieldKind::{OneOf, Text};
 use chat_protocol::admin::{Action, Cell, Form, Row, RowDetails, Table};
-use chat_protocol::{Refusal, Ts, TsExt};
+use chat_protocol::{Refusal, Ts, TsExt, Uid};
 
 use crate::dispatch::admin::filter::Query;
 use crate::dispatch::admin::on_call::Rotating;
@@ -15,6 +15,7 @@ const COLUMNS: &[(&str, &str)] = &[
     ("until", "Until"),
     ("group", "Group"),
     ("note", "Note"),
+    ("device", "Device"),
 ];
 
 /// Each group has this many rows at least, and as many as it takes to show everybody. The covers beyond them follow.
@@ -120,6 +121,7 @@ fn row(admin: &Admin<'_>, group: &Rotating, shift: &Shift) -> Row {
         remark.as_deref(),
         lacks_device.then_some("no device"),
     ];
+    let device = device_cell(admin, &people);
     let note = Vec::from_iter(notes.into_iter().flatten()).join(" · ");
     Row {
         id: Some(format!("{} {}", group.name, shift.from.0)),
@@ -136,7 +138,21 @@ fn row(admin: &Admin<'_>, group: &Rotating, shift: &Shift) -> Row {
             } else {
                 Cell::text(note)
             },
+            device,
         ],
+    }
+}
+
+/// Says when one of these people has last confirmed a device.
+fn device_cell(admin: &Admin<'_>, people: &[&Uid]) -> Cell {
+    let shared = admin.shared;
+    let confirmations = people
+        .iter()
+        .filter_map(|uid| shared.last_confirmation(uid));
+    match confirmations.max() {
+        Some(at) => Cell::text(format!("confirmed {}", admin.format_day(at))),
+        None if people.iter().any(|uid| shared.has_device(uid)) => Cell::text("never confirmed"),
+        None => Cell::Empty,
     }
 }
 

@@ -46,8 +46,9 @@ struct Paging {
     watched: Vec<Urgent>,
     over: HashSet<MessageId>,
     reported: HashSet<MessageId>,
-    /// The state, round and number of people that the watchers last got for each message.
-    told: HashMap<MessageId, (Urgency, u32, usize)>,
+    /// The state, round and number of people that the watchers last got for each message, and whether it was deleted.
+    /// An edit waits for the next round, because IRC and telnet ring for each change that they are told.
+    told: HashMap<MessageId, (Urgency, u32, usize, bool)>,
 }
 
 /// Never returns.
@@ -121,6 +122,7 @@ impl Paging {
                 urgent_state.state,
                 urgent_state.round,
                 urgent_state.people().len(),
+                urgent_state.text.is_empty(),
             );
             let is_new = self.told.insert(urgent_state.urgent.id.clone(), shown) != Some(shown);
             changed.extend(is_new.then(|| urgent_state.clone()));

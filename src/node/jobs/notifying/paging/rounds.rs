@@ -14,13 +14,10 @@ use chat_protocol::{MessageId, Ts, Uid};
 
 use crate::job_order::{JobOrder, after};
 use crate::jobs::notifying::slots::Slots;
-use crate::notify::{Bundle, Content, Excerpt, FailureKind, Page, nobody_paged};
+use crate::notify::{Bundle, Content, Excerpt, FailureKind, Page};
 use crate::shared::Shared;
 use crate::shared::urgent::UrgentState;
 use crate::store::{Reader, StoreError};
-
-/// A message that has reached nobody after so many turns raises an alarm.
-const ALARM_AFTER_TURNS: u32 = 3;
 
 #[derive(Clone)]
 pub(super) struct Rounds {
@@ -67,10 +64,11 @@ impl Rounds {
         for (target, ids) in resolved {
             self.spawn(self.clone().tell_resolved(target, ids));
         }
-        for (device, bundle) in bundles
-            .into_values()
-            .filter(|delivery| options.offers(delivery.0.target.address.kind()))
-        {
+        for (device, bundle) in bundles.into_values() {
+            if !options.offers(device.target.address.kind()) {
+                lock(&shared.notifier.pager).skip(&bundle, waits, now);
+                continue;
+            }
             let Some(due) = lock(&shared.notifier.pager).begin(bundle, job_order, waits, now)
             else {
                 continue;
@@ -159,7 +157,7 @@ impl Rounds {
 }
 
 fn devices_of(shared: &Shared, uid: &Uid) -> Vec<Device> {
-    let targets = shared.confirmed_targets(uid).into_iter();
+    let targets = shared.usable_targets(uid).into_iter();
     targets
         .map(|(id, target)| Device {
             owner: uid.clone(),
@@ -253,7 +251,6 @@ async fn hear_stored_progress(shared: &Shared, open: &[Open<'_>]) -> Result<(), 
 }
 
 /// Returns an alarm if no service has accepted a page for the message, or if nobody is left to page, as after a ban.
-/// Administrators read alarms, so it names nothing of a private room.
 fn alarm(
     shared: &Shared,
     job_order: &JobOrder,
@@ -262,13 +259,12 @@ fn alarm(
     let waits = shared.notifier.waits();
     let now = shared.now();
     let urgent = &urgent_state.urgent;
-    let patience = waits.turn * ALARM_AFTER_TURNS;
+    let patience = waits.patience();
     let is_paged = {
         let pager = lock(&shared.notifier.pager);
-        let last_round = Ts(now.0 - (waits.urgent + patience).as_micros() as i64);
         let waits_for_round = devices
             .iter()
-            .any(|(device, _)| pager.reaches(&device.id, last_round));
+            .any(|(device, _)| pager.reaches(&device.id, waits, now));
         waits_for_round
             || pager
                 .news(&urgent.id)
@@ -285,29 +281,21 @@ fn alarm(
     } else {
         "no push service or mail server has accepted it"
     };
-    let is_public = shared.is_public(&urgent.room);
-    let which = if is_public {
-        let names = Vec::from_iter(
-            urgent_state
-                .people()
-                .into_iter()
-                .map(|uid| shared.named_user(uid).name),
-        );
+    let which = if shared.alarms_may_name(&urgent.room) {
+        let people = urgent_state.people().into_iter();
+        let names = Vec::from_iter(people.map(|uid| shared.named_user(uid).name));
         format!(
-            "of {} in {} for {}",
+            "an urgent message of {} in {} for {}",
             urgent_state.author,
             shared.access().room_label(&urgent.room, &urgent.id.uid()),
             names.join(", ")
         )
+    } else if shared.is_public(&urgent.room) {
+        "an urgent message".to_owned()
     } else {
-        "for people in a private room or conversation".to_owned()
+        "an urgent message for people in a private room or conversation".to_owned()
     };
-    Some(nobody_paged(
-        &urgent.id,
-        is_public.then_some(&urgent_state.text),
-        &format!("an urgent message {which}"),
-        why,
-    ))
+    Some(shared.nobody_paged(&urgent.id, &urgent.room, &which, why))
 }
 
 fn excerpt(shared: &Shared, urgent_state: &UrgentState, uid: &Uid) -> Excerpt {

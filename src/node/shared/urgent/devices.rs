@@ -1,0 +1,101 @@
+//! The devices of the people who are paged: when one was last confirmed, and the notice that a service has ended one.
+
+use chat_protocol::fact::targets::{Target, TargetId};
+use chat_protocol::time_units::DAY_US;
+use chat_protocol::{Refusal, Ts, Uid};
+
+use crate::clock::is_future;
+use crate::on_call::NEVER;
+use crate::shared::Shared;
+
+/// Before a shift, a person is asked for a test if their last confirmation is older than this.
+const CONFIRMATION_LASTS_US: i64 = 30 * DAY_US;
+
+pub(crate) const ADD_DEVICE_ADVICE: &str =
+    "Type `/notify` to add a device, and `/notify test` to try it.";
+
+pub(crate) const TEST_REQUEST: &str = "None of your devices was confirmed in the last 30 days. \
+    Lock and mute your phone, type `/notify test` on a computer, and choose Acknowledge on the phone.";
+
+impl Shared {
+    pub(crate) fn has_device(&self, uid: &Uid) -> bool {
+        !self.usable_targets(uid).is_empty()
+    }
+
+    /// Returns when a notification's button was last pressed on the device, unless a wrong clock has dated that ahead.
+    pub(crate) fn confirmed_at(&self, uid: &Uid, device: &TargetId) -> Option<Ts> {
+        let stored = self
+            .accounts
+            .look(|accounts| accounts.target_confirmed_at(uid, device));
+        stored.filter(|at| !is_future(*at, self.now()))
+    }
+
+    /// Returns the newest confirmation of the devices that the person still has.
+    pub(crate) fn last_confirmation(&self, uid: &Uid) -> Option<Ts> {
+        let targets = self.usable_targets(uid).into_iter();
+        targets
+            .filter_map(|(id, _)| self.confirmed_at(uid, &id))
+            .max()
+    }
+
+    /// Returns whether the person should test a device for a shift that begins at this time, and can.
+    pub(crate) fn needs_test(&self, uid: &Uid, shift_begins: Ts) -> bool {
+        let is_recent = |at: Ts| shift_begins.0 - at.0 <= CONFIRMATION_LASTS_US;
+        let targets = self.usable_targets(uid);
+        !self.last_confirmation(uid).is_some_and(is_recent)
+            && targets
+                .iter()
+                .any(|(_, target)| self.can_be_confirmed(target))
+    }
+
+    /// Tells a person whom a group's pages may reach. Call it before the device is removed.
+    pub(crate) async fn tell_of_ended_device(&self, uid: &Uid, id: &TargetId, target: &Target) {
+        let Some(group) = self.paged_group_of(uid) else {
+            return;
+        };
+        let consequence = if self
+            .usable_targets(uid)
+            .iter()
+            .any(|(other, _)| other != id)
+        {
+            "reach only your other devices"
+        } else {
+            "cannot reach you"
+        };
+        let text = format!(
+            "The service `{}` has ended one of your notification devices, so pages for `@{group}` {consequence}. {ADD_DEVICE_ADVICE}",
+            target.address.short_name()
+        );
+        if let Err(error) = self.tell_of_lost_device(uid, id, &text).await {
+            tracing::warn!(%uid, %error, "cannot tell a person on call that a device has ended");
+        }
+    }
+
+    /// The person gets one message about each device, whatever has ended it.
+    pub(crate) async fn tell_of_lost_device(
+        &self,
+        uid: &Uid,
+        id: &TargetId,
+        text: &str,
+    ) -> Result<(), Refusal> {
+        self.tell_member(uid, &format!("lost device {id}"), text)
+            .await
+    }
+
+    /// Returns a group in whose rotation or covers the person is, or that has been paged and has them as a member.
+    fn paged_group_of(&self, uid: &Uid) -> Option<String> {
+        let now = self.now();
+        let groups = self.accounts.look(|accounts| accounts.groups.for_paging());
+        groups.into_iter().find(|group| {
+            let schedule = self.schedule(group);
+            schedule.people_since(now).any(|person| person == uid)
+                || schedule
+                    .covers_after(now)
+                    .any(|(_, cover)| cover.uid == *uid)
+                || self.accounts.look(|accounts| {
+                    accounts.groups.was_paged(group)
+                        && accounts.groups.members_at(group, NEVER).contains(uid)
+                })
+        })
+    }
+}

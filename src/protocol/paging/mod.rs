@@ -1,0 +1,9 @@
+//! The rules about pages that several programs share: which page a command means, and the token of a notification's button.
+
+mod ack_token;
+mod choice;
+mod printed;
+
+pub use self::ack_token::{AckToken, PageMark};
+pub use self::choice::{NoChoice, choose_page, find_page};
+pub use self::printed::PrintedUrgent;

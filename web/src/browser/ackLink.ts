@@ -1,0 +1,74 @@
+/**
+ * The token in a notification's link, which acknowledges its pages without a sign-in. Opening the link only shows a
+ * button, because mail scanners and previews open links too.
+ */
+import { createSignal } from "solid-js";
+import { asSentence } from "../text/sentence";
+import { NAMESPACE } from "../transport/address";
+import { findBridge, HOME, urlAt } from "../transport/bridges";
+
+/** The token outlasts a reload, such as the one after an upgrade. */
+const STORAGE_KEY = `${NAMESPACE}ack`;
+
+/** A bridge waits 12 s for a node. */
+const ANSWER_WAIT_MS = 15_000;
+
+export interface AckResult {
+  isDone: boolean;
+  text: string;
+}
+
+const [token, setToken] = createSignal(load());
+export const ackToken = token;
+
+/** Keeps the token of a hash such as `#ops&ack=TOKEN`, and returns the hash without it. */
+export function takeAckToken(hash: string): string {
+  const found = /[#&]ack=([\w.-]*)$/.exec(hash);
+  if (!found) return hash;
+  keepAckToken(found[1] ?? "");
+  return hash.slice(0, found.index);
+}
+
+/** Takes the token of a pushed notification that the user has clicked while this tab was open, signed in or not. */
+export function listenForAckTokens(): void {
+  navigator.serviceWorker?.addEventListener("message", ({ data }: MessageEvent<{ ack?: unknown } | null>) => {
+    if (typeof data?.ack === "string") keepAckToken(data.ack);
+  });
+}
+
+function keepAckToken(kept: string): void {
+  setToken(kept);
+  try {
+    if (kept === "") sessionStorage.removeItem(STORAGE_KEY);
+    else sessionStorage.setItem(STORAGE_KEY, kept);
+  } catch {
+    // The browser may forbid storage. The button then lasts until a reload.
+  }
+}
+
+export function forgetAckLink(): void {
+  keepAckToken("");
+}
+
+/** Sends the token to a bridge that has a node. */
+export async function sendAckToken(sent: string): Promise<AckResult> {
+  try {
+    const url = urlAt((await findBridge()) ?? HOME, "ack");
+    const signal = AbortSignal.timeout(ANSWER_WAIT_MS);
+    const response = await fetch(url, { method: "POST", body: sent, redirect: "error", signal });
+    // A proxy may answer with its own page, even with status 200.
+    if (response.headers.get("content-type")?.startsWith("text/plain"))
+      return { isDone: response.ok, text: asSentence(await response.text()) };
+    return { isDone: false, text: `The server has answered with status ${response.status}.` };
+  } catch {
+    return { isDone: false, text: "The chat cannot be reached." };
+  }
+}
+
+function load(): string {
+  try {
+    return sessionStorage.getItem(STORAGE_KEY) ?? "";
+  } catch {
+    return "";
+  }
+}
