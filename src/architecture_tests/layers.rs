@@ -33,7 +33,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::model",
-        "ignored timeline offline_copy draft unread directory device_settings room_details room quiet former_user event picker message_list files outcome held_back selection factor_prompt password_prompt reaction_picker search switcher monitor panel state unsent",
+        "focus ignored timeline offline_copy draft unread directory device_settings room_details room quiet former_user event picker message_list files outcome held_back selection factor_prompt password_prompt reaction_picker search switcher monitor panel state unsent",
     ),
     (
         "tui::rows",

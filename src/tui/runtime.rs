@@ -184,6 +184,7 @@ impl Runtime {
             state.flash_news(words.join("; "));
         }
         state.is_new_device = config.token.is_none();
+        state.focus_reports = confinement.focus_reports();
         let (client, heard) = connect(&mut config, keyring);
         // The command queue of a new client is empty, so this call cannot fail.
         let _ = client.command(Command::StayAfterRemoval);

@@ -29,6 +29,7 @@ use super::text::theme::{Ground, Theme};
 use super::update::update;
 use super::view;
 use crate::model::draft::Draft;
+use crate::model::focus::FocusReports;
 
 pub fn user(name: &str) -> UserInfo {
     UserInfo {
@@ -90,7 +91,7 @@ impl TestClient {
         let mut state = State::new(MORNING, TimeZone::UTC, theme, (columns, rows), 1);
         state.drafts = drafts;
         state.requests.are_sent = true;
-        state.reports_focus = true;
+        state.focus_reports = FocusReports::Proven;
         let parse = |name: &str| RoomRef::parse(name).unwrap();
         let rooms: Vec<RoomRef> = rooms.iter().copied().map(parse).collect();
         let shown = shown.map(parse);

@@ -25,6 +25,7 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: TOUCH_PHO
     await team.member("ann");
     const bob = await team.member("bob");
     const page = await team.sign_in("ann", device);
+    if (device === TOUCH_PHONE) await page.getByRole("button", { name: "Show rooms" }).click();
     await settings(page);
     await page_ann(bob, "the shop is down");
 
@@ -40,7 +41,7 @@ for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: TOUCH_PHO
 
     await page_ann(bob, "the queue is stuck");
     await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
-    if (device === TOUCH_PHONE) await page.getByRole("button", { name: "Rooms" }).click();
+    if (device === TOUCH_PHONE) await page.getByRole("button", { name: "Show rooms" }).click();
     await acknowledge_button(page).click();
     await until("the second page is acknowledged", async () => (await states(bob))[1] === "acknowledged");
   });

@@ -6,6 +6,7 @@ pub(crate) mod draft;
 pub mod event;
 pub(crate) mod factor_prompt;
 pub(crate) mod files;
+pub(crate) mod focus;
 pub(crate) mod former_user;
 pub(crate) mod held_back;
 pub(crate) mod ignored;

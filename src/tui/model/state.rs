@@ -17,6 +17,7 @@ use super::directory::Directory;
 use super::draft::Draft;
 use super::event::{Effect, OutboxEntry};
 use super::files::Files;
+use super::focus::FocusReports;
 use super::former_user::FormerUsers;
 use super::held_back::HeldBack;
 use super::ignored::IgnoredUsers;
@@ -92,8 +93,8 @@ pub struct State {
     pub size: (u16, u16),
     /// Whether the terminal's window has the focus.
     pub focused: bool,
-    /// Whether the terminal has ever reported its focus. Plain tmux does not, and `focused` is then only a guess.
-    pub(crate) reports_focus: bool,
+    /// Unless they are proven, `focused` is only a guess.
+    pub(crate) focus_reports: FocusReports,
     /// Whether a notifying message has arrived in the shown room while the focus was a guess, and no key has followed.
     pub(crate) awaits_key: bool,
     /// When the window gained the focus. A click right after that selects no message, because the user only clicked to
@@ -359,7 +360,7 @@ impl State {
             keys: Keymap::default(),
             size,
             focused: true,
-            reports_focus: false,
+            focus_reports: FocusReports::Unproven,
             awaits_key: false,
             focused_at: None,
             has_slept: false,

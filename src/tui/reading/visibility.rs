@@ -1,6 +1,7 @@
 //! Whether the user sees a room's messages.
 
 use crate::layout;
+use crate::model::focus::FocusReports;
 use crate::model::room::ScrollPosition;
 use crate::model::state::{Overlay, State};
 use crate::model::timeline::HistoryEdge;
@@ -57,5 +58,5 @@ pub(crate) fn is_at_window(state: &State) -> bool {
 /// Call this before a message that notifies the user is added to the room at index `at`. Unless the terminal reports its
 /// focus, the user may be in another window. So the message rings, and stays unread until the next key.
 pub(crate) fn doubt_focus(state: &mut State, at: usize) {
-    state.awaits_key |= !state.reports_focus && at == state.active;
+    state.awaits_key |= state.focus_reports != FocusReports::Proven && at == state.active;
 }

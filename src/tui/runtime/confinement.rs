@@ -14,7 +14,9 @@ use tokio::sync::mpsc;
 use super::{clipboard, desktop};
 use crate::model::files::previews::Graphics;
 use crate::model::files::{FileEvent, FileJob};
-use crate::tty::graphics::{ImageSetting, ImageSupport};
+use crate::model::focus::FocusReports;
+use crate::tty::focus;
+use crate::tty::graphics::{ImageSetting, ImageSupport, output_of};
 use crate::tty::terminal::Speaks;
 
 const NO_ATTACHING: &str = "attaching files is off over SSH; use the web app or chat-tui";
@@ -68,6 +70,15 @@ impl Confinement {
             Confinement::Ssh { .. } => ImageSetting::Fixed(Graphics::Blocks),
         };
         ImageSupport::detect(setting, has_colour)
+    }
+
+    pub(super) fn focus_reports(&self) -> FocusReports {
+        let variable = |name: &str| std::env::var(name).unwrap_or_default();
+        let run = |program: &str, arguments: &[&str]| match self {
+            Confinement::None => output_of(program, arguments),
+            Confinement::Ssh { .. } => String::new(),
+        };
+        focus::expected_reports(variable, run)
     }
 
     /// Returns whether a `tmux` on this machine has taken the text.

@@ -66,8 +66,8 @@ impl Runtime {
 
     /// Notes that the client hands the terminal to another program, or gets it back. That is no report of the terminal.
     pub(super) fn assume_focus(&mut self, on: bool) {
-        let reports_focus = self.state.reports_focus;
+        let focus_reports = self.state.focus_reports;
         self.handle_event(TuiEvent::Focus(on));
-        self.state.reports_focus = reports_focus;
+        self.state.focus_reports = focus_reports;
     }
 }

@@ -5,6 +5,7 @@ use chat_protocol::RoomRef;
 use crossterm::event::KeyCode;
 
 use crate::model::event::{DesktopNotification, Effect, TuiEvent};
+use crate::model::focus::FocusReports;
 use crate::test_support::{TestClient, message};
 use crate::text::sanitize::sanitize_text;
 
@@ -203,7 +204,7 @@ fn escape_sequences_in_messages_never_reach_the_title_or_notifications() {
 #[test]
 fn without_focus_reports_a_mention_rings_and_stays_unread_until_the_next_key() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.state.reports_focus = false;
+    alice.state.focus_reports = FocusReports::Unproven;
     alice.receive_message(message(1, "bob", "nothing in particular"));
     assert_eq!(
         (notifications(&mut alice).len(), alice.state.rooms[0].unread),
@@ -223,4 +224,25 @@ fn without_focus_reports_a_mention_rings_and_stays_unread_until_the_next_key() {
     alice.press(KeyCode::Char('o'));
     assert_eq!(alice.state.rooms[0].unread, 0);
     assert!(alice.state.rooms[0].has_read(&message(2, "bob", "")));
+}
+
+#[test]
+fn only_a_terminal_that_reports_each_loss_of_the_focus_is_believed() {
+    for (reports, events, rings) in [
+        (FocusReports::Unproven, &[true][..], 1),
+        (FocusReports::Unproven, &[false, true], 0),
+        (FocusReports::Incomplete, &[false, true], 1),
+    ] {
+        let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+        alice.state.focus_reports = reports;
+        for has_focus in events {
+            alice.handle_event(TuiEvent::Focus(*has_focus));
+        }
+        alice.receive_message(message(1, "bob", "alice: no"));
+        assert_eq!(
+            notifications(&mut alice).len(),
+            rings,
+            "{reports:?} {events:?}"
+        );
+    }
 }

@@ -133,7 +133,7 @@ fn is_old_kitty(text: &str) -> bool {
     minor.is_some_and(|minor| minor < KITTY_MINOR_MIN)
 }
 
-fn output_of(program: &str, arguments: &[&str]) -> String {
+pub(crate) fn output_of(program: &str, arguments: &[&str]) -> String {
     let mut command = Command::new(program);
     let output = command.args(arguments).stdin(Stdio::null()).output();
     let answer = output.map(|output| output.stdout).unwrap_or_default();

@@ -2,6 +2,7 @@
 
 pub(super) mod aligned_backend;
 pub(super) mod escape_sequences;
+pub(super) mod focus;
 pub mod graphics;
 pub(super) mod hyperlinks;
 pub(super) mod keyboard;

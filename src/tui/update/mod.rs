@@ -41,6 +41,7 @@ use crate::files::{attaching, opening, uploading};
 use crate::input::bindings::FeatureAction;
 use crate::input::bindings::KeyAction::{self, Feature, Released};
 use crate::model::files::FileEvent;
+use crate::model::focus::FocusReports;
 use crate::model::panel::PanelInput;
 use crate::model::state::{ConnectionState, Destination, Overlay, State, flash};
 use crate::notifications::seen;
@@ -121,7 +122,9 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
         TuiEvent::Focus(on) => {
             let marker = read_marker::mark_before_hiding(state);
             state.focused = on;
-            state.reports_focus = true;
+            if !on && state.focus_reports == FocusReports::Unproven {
+                state.focus_reports = FocusReports::Proven;
+            }
             state.focused_at = on.then_some(state.now);
             marker.into_iter().collect()
         }

@@ -19,6 +19,9 @@ use crate::urgent::alerts;
 /// A page's name gets this many cells before its sender and room get any. That fits the names of common alerts.
 const NAME_CELLS_MIN: usize = 56;
 
+/// With fewer cells, the sender would be unreadable, and so is left out.
+const ORIGIN_CELLS_MIN: usize = 10;
+
 /// Draws the oldest urgent message that waits for the user.
 pub fn draw_urgent(state: &State, area: Rect, buffer: &mut Buffer) {
     let mut waiting = state.awaiting_me();
@@ -32,7 +35,12 @@ pub fn draw_urgent(state: &State, area: Rect, buffer: &mut Buffer) {
     let name = format!(" URGENT {}", urgent.name());
     let origin = format!(" — {}", alerts::origin(state, urgent));
     let name_cells = cells.saturating_sub(width(&origin)).max(NAME_CELLS_MIN);
-    let text = pad(&(truncate(&name, name_cells) + &origin), cells);
+    let short_name = truncate(&name, name_cells);
+    let text = if width(&short_name) + ORIGIN_CELLS_MIN.min(width(&origin)) <= cells {
+        pad(&(short_name + &origin), cells)
+    } else {
+        pad(&name, cells)
+    };
     let style = state.theme.wrong().add_modifier(Modifier::REVERSED);
     draw_lines(
         [Line::from(Span::styled(text + &hint, style))],
