@@ -249,19 +249,24 @@ impl Schedule {
             .max()
             .unwrap_or(since);
         let mut time = since;
-        let mut last_step = 0;
+        let mut last_step = paged.clone();
         for step in [order.get(1..2).unwrap_or_default(), &order] {
             let usual_end = after(time, Duration::from_secs(wait.into()));
-            let ends = paged[last_step..].iter().map(|(uid, _)| match reach(uid) {
-                Reach::Reachable => usual_end,
-                Reach::Unreachable => time,
-                Reach::RejectedUntil(end) => end.min(usual_end),
-            });
-            time = ends.fold(time, Ts::max);
-            last_step = paged.len();
+            for (uid, from) in std::mem::take(&mut last_step) {
+                // Somebody who takes over after the page has escalated does not undo that.
+                if from > time {
+                    break;
+                }
+                match reach(&uid) {
+                    Reach::Reachable => time = usual_end,
+                    Reach::Unreachable => {}
+                    Reach::RejectedUntil(end) => time = end.clamp(time, usual_end),
+                }
+            }
             for uid in step.iter().filter(|_| time <= now) {
                 if paged.iter().all(|(other, _)| other != *uid) {
                     paged.push(((*uid).clone(), time.max(changed)));
+                    last_step.push(((*uid).clone(), time));
                 }
             }
         }
