@@ -13,7 +13,7 @@ use chat_common::spawn::SpawnBoxed;
 use chat_protocol::health::{NodeFrame, PagingNews};
 use chat_protocol::requests::{ExtensionBody, Urgency};
 use chat_protocol::time_units::DAY_US;
-use chat_protocol::{MessageId, Ts};
+use chat_protocol::{MessageId, Ts, Uid};
 use tokio::time::{sleep_until, timeout_at};
 
 use self::rounds::Rounds;
@@ -46,9 +46,17 @@ struct Paging {
     watched: Vec<Urgent>,
     over: HashSet<MessageId>,
     reported: HashSet<MessageId>,
-    /// The state, round and number of people that the watchers last got for each message, and whether it was deleted.
-    /// An edit waits for the next round, because IRC and telnet ring for each change that they are told.
-    told: HashMap<MessageId, (Urgency, u32, usize, bool)>,
+    told: HashMap<MessageId, Told>,
+}
+
+/// The parts of a message whose changes the watchers get at once. An edit waits for the next round, because IRC and
+/// telnet ring for each change that they are told.
+#[derive(PartialEq)]
+struct Told {
+    state: Urgency,
+    round: u32,
+    people: HashSet<Uid>,
+    is_deleted: bool,
 }
 
 /// Never returns.
@@ -102,7 +110,7 @@ impl Paging {
             let is_told = self
                 .told
                 .get(&urgent.id)
-                .is_some_and(|told| !told.0.waits());
+                .is_some_and(|told| !told.state.waits());
             urgent.is_resolved()
                 && is_told
                 && !has_other_nodes
@@ -118,13 +126,14 @@ impl Paging {
         let is_caught_up = was_caught_up && shared.is_up_to_date(Need::CaughtUp);
         let mut changed = Vec::new();
         for urgent_state in states {
-            let shown = (
-                urgent_state.state,
-                urgent_state.round,
-                urgent_state.people().len(),
-                urgent_state.text.is_empty(),
-            );
-            let is_new = self.told.insert(urgent_state.urgent.id.clone(), shown) != Some(shown);
+            let told = Told {
+                state: urgent_state.state,
+                round: urgent_state.round,
+                people: urgent_state.people().into_iter().cloned().collect(),
+                is_deleted: urgent_state.text.is_empty(),
+            };
+            let is_new = self.told.get(&urgent_state.urgent.id) != Some(&told);
+            self.told.insert(urgent_state.urgent.id.clone(), told);
             changed.extend(is_new.then(|| urgent_state.clone()));
             let end = end_of_rounds(urgent_state.urgent.since, waits);
             if (is_new || has_other_nodes) && now < end {
