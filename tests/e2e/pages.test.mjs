@@ -75,4 +75,5 @@ test("in a signed-out browser, the link of a page needs one tap, and opening it 
   await page.goto(link.replace("&ack=", "&ack=x"));
   await acknowledge_button(page).tap();
   await page.getByText("Not acknowledged.").waitFor();
+  await expect(acknowledge_button(page), "another tap would not help").toHaveCount(0);
 });

@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"0c61519b46c31199","script":"assets/index-DCVIV0WD.js","assets":["assets/ClosedLinks-CcLMmqGQ.js","assets/CodeForm-BVVH2eyk.js","assets/Dialogs-CNXkxe3R.js","assets/EmojiPicker-CKslBa4V.js","assets/ListPanels-CpFZapd2.js","assets/NewPersonForm-pRyT0N4i.js","assets/SearchPanel-BvuWl3-O.js","assets/SetupSteps-D6eWQUll.js","assets/ShortcutsHelp-rGyiLuys.js","assets/Switcher-CZ4SS2-_.js","assets/TrialGuide-Bh39U8wa.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-LVcGw10l.js","assets/emoji-CN-t8oWB.js","assets/index-BOAH_YP1.css","assets/index-DCVIV0WD.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"c064d3729e018d0b","script":"assets/index-CYTtNkUS.js","assets":["assets/ClosedLinks-C1fhjV9Q.js","assets/CodeForm-DbXp-R9E.js","assets/Dialogs-C758laDO.js","assets/EmojiPicker-DXUeKin3.js","assets/ListPanels-BMtAlM8V.js","assets/NewPersonForm-YijZ-4L_.js","assets/SearchPanel-vC4WrZz2.js","assets/SetupSteps-r-XF2JL6.js","assets/ShortcutsHelp-Dtm4CW6J.js","assets/Switcher-CbPmM_HR.js","assets/TrialGuide-EQcHYt5C.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-LVcGw10l.js","assets/emoji-C3u3AZZt.js","assets/index-BOAH_YP1.css","assets/index-CYTtNkUS.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

@@ -46,9 +46,10 @@ struct Problem {
 }
 
 impl Health {
-    pub fn succeed(&self, target: &TargetId) {
+    /// Returns whether that has ended a problem.
+    pub fn succeed(&self, target: &TargetId) -> bool {
         self.sent.fetch_add(1, Relaxed);
-        lock(&self.problems).remove(target);
+        lock(&self.problems).remove(target).is_some()
     }
 
     /// Returns whether the problem is new.

@@ -206,7 +206,9 @@ impl Shared {
         let sent = self.notifier.send(&sending).await;
         let health = &self.notifier.health;
         let Err(failure) = &sent else {
-            health.succeed(id);
+            if health.succeed(id) {
+                self.announce_notify_settings(uid);
+            }
             return sent;
         };
         let host = self.notifier.host_of(target);
@@ -222,6 +224,7 @@ impl Shared {
             }
         } else if is_new {
             tracing::warn!(%uid, host, answer, detail = failure.detail, "cannot send a notification");
+            self.announce_notify_settings(uid);
         }
         sent
     }

@@ -149,7 +149,14 @@ impl NoChoice<'_> {
     pub fn summary(&self) -> String {
         let why = match self.reason {
             Reason::Several => format!("these words fit {} pages", self.listed.len()),
-            Reason::Ended(page) => format!("this page has already ended: {}", page.name()),
+            Reason::Ended(page) => match &page.acknowledged_by {
+                Some(person) => format!(
+                    "{} has already acknowledged this page: {}",
+                    person.name,
+                    page.name()
+                ),
+                None => format!("this page has already ended: {}", page.name()),
+            },
             Reason::NoneFits => "no page has these words".to_owned(),
         };
         format!("nothing changed, because {why}")

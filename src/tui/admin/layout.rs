@@ -179,7 +179,8 @@ impl Layout<'_> {
 
     fn rows(&mut self, first: usize, rows: &[&Row]) {
         let columns = &self.panel.table.columns;
-        let time_format = if columns.len() > 5 && self.cells() < 110 {
+        let is_crowded = columns.len() > 5 && self.cells() < 110;
+        let time_format = if is_crowded && self.panel.list != Some(ListName::Shifts) {
             "%Y-%m-%d"
         } else {
             "%Y-%m-%d %H:%M"

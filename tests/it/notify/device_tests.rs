@@ -4,7 +4,7 @@ use jiff::{Timestamp, ToSpan};
 use serde_json::{Value, json};
 
 use super::add_topic;
-use super::on_call_team::{Team, is_told};
+use super::on_call_team::{Team, firing, is_told};
 use super::service::Push;
 use crate::cluster::wait_until;
 use crate::people_support::accepted;
@@ -34,7 +34,7 @@ async fn devices(client: &mut Client) -> Value {
 
 fn device_in_schedule(team: &Team, row: usize) -> String {
     let shifts: Value = serde_json::from_str(&team.run("group shifts oncall --json")).unwrap();
-    shifts[row]["device"].as_str().unwrap().to_owned()
+    shifts[row]["device_confirmed"].as_str().unwrap().to_owned()
 }
 
 #[tokio::test]
@@ -44,13 +44,13 @@ async fn a_test_has_a_pages_priority_and_its_button_confirms_the_device_but_take
     team.page_about("DiskFull").await;
     let push = test_anns_phone(&mut team, "200 OK").await;
     assert_eq!(push.query("priority").unwrap(), "5");
-    assert_eq!(device_in_schedule(&team, 0), "never confirmed");
+    assert_eq!(device_in_schedule(&team, 0), "never");
 
     assert_eq!(team.press(&push.ack_token()).await.0, 200);
     let confirmed_at = devices(&mut team.ann).await[0]["confirmed_at"].take();
     assert!(confirmed_at.is_i64());
-    assert!(device_in_schedule(&team, 0).starts_with("confirmed 20"));
-    assert_eq!(device_in_schedule(&team, 1), "never confirmed");
+    assert!(device_in_schedule(&team, 0).starts_with("20"));
+    assert_eq!(device_in_schedule(&team, 1), "never");
     assert_eq!(team.states().await, ["open"]);
 
     team.press(&push.ack_token()).await;
@@ -123,4 +123,15 @@ async fn a_person_in_a_rotation_hears_that_a_service_has_ended_one_of_two_device
         "pages for `@oncall` reach only your other devices",
     )
     .await;
+}
+
+#[tokio::test]
+async fn an_open_client_hears_that_a_device_has_rejected_a_page() {
+    let mut team = Team::start(300_000).await;
+    team.run("group set oncall ann");
+    // Only clients that have asked for counts get notices.
+    accepted(&mut team.ann, json!({"type": "unread"})).await;
+    team.page(&[firing("db1", 0)]).await;
+    team.service.next().await.answer("403 Forbidden").await;
+    while team.ann.next("notify").await["targets"][0]["problem"] != "403 Forbidden" {}
 }

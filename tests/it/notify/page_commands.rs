@@ -68,7 +68,7 @@ async fn words_that_fit_several_pages_an_ended_one_or_none_change_nothing() {
     assert_refused(
         &team,
         "ack ShopDown",
-        &["already ended", "waiting: CertExpiry"],
+        &["has already", "waiting: CertExpiry"],
     );
     assert_refused(&team, "ack backup", &["no page has these words"]);
     assert_eq!(team.states().await, ["acknowledged", "open"]);

@@ -14,7 +14,8 @@ const STORAGE_KEY = `${NAMESPACE}ack`;
 const ANSWER_WAIT_MS = 15_000;
 
 export interface AckResult {
-  isDone: boolean;
+  /** After `failed`, another attempt may succeed. */
+  outcome: "done" | "refused" | "failed";
   text: string;
 }
 
@@ -57,11 +58,13 @@ export async function sendAckToken(sent: string): Promise<AckResult> {
     const signal = AbortSignal.timeout(ANSWER_WAIT_MS);
     const response = await fetch(url, { method: "POST", body: sent, redirect: "error", signal });
     // A proxy may answer with its own page, even with status 200.
-    if (response.headers.get("content-type")?.startsWith("text/plain"))
-      return { isDone: response.ok, text: asSentence(await response.text()) };
-    return { isDone: false, text: `The server has answered with status ${response.status}.` };
+    if (!response.headers.get("content-type")?.startsWith("text/plain"))
+      return { outcome: "failed", text: `The server has answered with status ${response.status}.` };
+    const text = asSentence(await response.text());
+    if (response.ok) return { outcome: "done", text };
+    return { outcome: response.status === 403 ? "refused" : "failed", text };
   } catch {
-    return { isDone: false, text: "The chat cannot be reached." };
+    return { outcome: "failed", text: "The chat cannot be reached." };
   }
 }
 

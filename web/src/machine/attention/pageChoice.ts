@@ -59,7 +59,7 @@ export function refusalText(refusal: Refusal): string {
   const { listed } = refusal;
   const why =
     refusal.reason === "ended"
-      ? `this page has already ended: ${pageName(refusal.ended)}`
+      ? howEnded(refusal.ended)
       : refusal.reason === "several"
         ? `these words fit ${listed.length} pages.`
         : "no page has these words.";
@@ -70,6 +70,12 @@ export function refusalText(refusal: Refusal): string {
   });
   if (listed.length > LISTED_MAX) lines.push(`and ${listed.length - LISTED_MAX} more`);
   return [`Nothing changed, because ${why}`, ...lines].join("\n");
+}
+
+function howEnded(page: UrgentMessage): string {
+  const { acknowledged_by: person } = page;
+  const how = person ? `${person.name} has already acknowledged this page` : "this page has already ended";
+  return `${how}: ${pageName(page)}`;
 }
 
 /** Drops the punctuation around each word, such as quotes or the `#` of a room. */

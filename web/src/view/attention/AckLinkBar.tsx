@@ -1,35 +1,36 @@
 /** The Acknowledge button behind a notification's link. It needs no sign-in, and so shows nothing of the pages. */
 import { createSignal, Show, type JSX } from "solid-js";
-import { ackToken, forgetAckLink, sendAckToken } from "../../browser/ackLink";
+import { ackToken, forgetAckLink, sendAckToken, type AckResult } from "../../browser/ackLink";
 import { sanitizeLine } from "../../text/sanitize";
 import { Close } from "../parts/icons";
 
 export function AckLinkBar(): JSX.Element {
   const [isSending, setSending] = createSignal(false);
-  const [success, setSuccess] = createSignal("");
-  const [failure, setFailure] = createSignal({ token: "", text: "" });
+  const [last, setLast] = createSignal<AckResult & { token: string }>();
+  // The user may have opened the next notification meanwhile.
+  const result = (): AckResult | undefined => (["", last()?.token].includes(ackToken()) ? last() : undefined);
+  const isDone = (): boolean => result()?.outcome === "done";
   const acknowledge = async (): Promise<void> => {
     const token = ackToken();
     setSending(true);
-    const { isDone, text } = await sendAckToken(token);
+    const answer = await sendAckToken(token);
     setSending(false);
-    if (!isDone) return void setFailure({ token, text: `Not acknowledged. ${text}` });
-    setSuccess(text);
-    // The user may have opened the next notification meanwhile.
-    if (ackToken() === token) forgetAckLink();
+    setLast({ ...answer, token });
+    if (answer.outcome !== "failed" && ackToken() === token) forgetAckLink();
   };
   const text = (): string => {
-    if (ackToken() === "") return success();
-    return failure().token === ackToken() ? failure().text : "The notification waits for your answer.";
+    const shown = result();
+    if (!shown) return "Answer the notification. You need not sign in.";
+    return isDone() ? shown.text : `Not acknowledged. ${shown.text}`;
   };
   const close = (): void => {
-    setSuccess("");
+    setLast(undefined);
     forgetAckLink();
   };
   return (
-    <Show when={text() !== ""}>
+    <Show when={ackToken() !== "" || (last() && last()?.outcome !== "failed")}>
       <div
-        class={`flex items-center gap-2 border-b px-3 py-1.5 text-sm ${ackToken() === "" ? "border-line bg-accent-soft" : "border-bad bg-bad-soft"}`}
+        class={`flex items-center gap-2 border-b px-3 py-1.5 text-sm ${isDone() ? "border-line bg-accent-soft" : "border-bad bg-bad-soft"}`}
       >
         <p role="alert" class="remote min-w-0 flex-1 font-semibold">
           {sanitizeLine(text())}

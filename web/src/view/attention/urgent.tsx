@@ -103,7 +103,7 @@ export function UrgentBar(): JSX.Element {
         >
           <Warning class="size-5 flex-none text-bad" />
           <button class="remote min-w-0 flex-1 text-left hover:underline" onClick={() => show(message())}>
-            <strong class="line-clamp-2 font-semibold text-bad">{pageName(message())}</strong>
+            <strong class="line-clamp-2 font-semibold text-bad">{pageName(message())}</strong>{" "}
             <span class="line-clamp-2">
               Urgent{waiting().length > 1 && ` (1 of ${waiting().length})`} from{" "}
               {sanitizeLine(state.directory.markedName(message().from, authorOf(message())))}

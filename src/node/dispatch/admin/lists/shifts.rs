@@ -15,7 +15,7 @@ const COLUMNS: &[(&str, &str)] = &[
     ("until", "Until"),
     ("group", "Group"),
     ("note", "Note"),
-    ("device", "Device"),
+    ("device_confirmed", "Device test"),
 ];
 
 /// Each group has this many rows at least, and as many as it takes to show everybody. The covers beyond them follow.
@@ -150,8 +150,8 @@ fn device_cell(admin: &Admin<'_>, people: &[&Uid]) -> Cell {
         .iter()
         .filter_map(|uid| shared.last_confirmation(uid));
     match confirmations.max() {
-        Some(at) => Cell::text(format!("confirmed {}", admin.format_day(at))),
-        None if people.iter().any(|uid| shared.has_device(uid)) => Cell::text("never confirmed"),
+        Some(at) => Cell::text(admin.format_day(at)),
+        None if people.iter().any(|uid| shared.has_device(uid)) => Cell::text("never"),
         None => Cell::Empty,
     }
 }
