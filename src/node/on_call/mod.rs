@@ -264,8 +264,13 @@ impl Schedule {
                 }
             }
             for uid in step.iter().filter(|_| time <= now) {
-                if paged.iter().all(|(other, _)| other != *uid) {
+                let known = paged.iter().find(|(other, _)| other == *uid);
+                let paged_from = known.map(|(_, from)| *from);
+                if paged_from.is_none() {
                     paged.push(((*uid).clone(), time.max(changed)));
+                }
+                // Somebody who has taken over only later was reached by this step first.
+                if paged_from.is_none_or(|from| from > time) {
                     last_step.push(((*uid).clone(), time));
                 }
             }

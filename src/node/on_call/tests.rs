@@ -160,16 +160,22 @@ fn a_rejected_page_escalates_when_the_wait_for_its_devices_ends_and_never_later_
 }
 
 #[test]
-fn a_cover_that_begins_after_an_early_escalation_does_not_undo_it() {
-    let schedule = weekly().covered("cy", "03-23 03:02", "03-24");
-    let expected = "03-23 02:00 ann; 03-23 02:01 ann,bo; 03-23 02:02 ann,cy,bo";
-    assert_paged(&schedule, expected, |person| {
-        if *person == uid("ann") {
-            Reach::RejectedUntil(utc("03-23 02:00:30"))
-        } else {
-            Reach::Reachable
-        }
-    });
+fn a_cover_that_begins_after_an_early_escalation_neither_undoes_nor_hastens_it() {
+    #[rustfmt::skip]
+    let table = [
+        ("cy", "03-23 02:00 ann; 03-23 02:01 ann,bo; 03-23 02:02 ann,cy,bo"),
+        ("bo", "03-23 02:00 ann; 03-23 02:01 ann,bo; 03-23 02:10:29 ann,bo; 03-23 02:10:30 ann,bo,cy"),
+    ];
+    for (cover, expected) in table {
+        let schedule = weekly().covered(cover, "03-23 03:02", "03-24");
+        assert_paged(&schedule, expected, |person| {
+            if *person == uid("ann") {
+                Reach::RejectedUntil(utc("03-23 02:00:30"))
+            } else {
+                Reach::Reachable
+            }
+        });
+    }
 }
 
 /// The page begins at the first time in `expected`.
