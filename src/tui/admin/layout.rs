@@ -180,7 +180,13 @@ impl Layout<'_> {
     fn rows(&mut self, first: usize, rows: &[&Row]) {
         let columns = &self.panel.table.columns;
         let is_crowded = columns.len() > 5 && self.cells() < 110;
-        let time_format = if is_crowded && self.panel.list != Some(ListName::Shifts) {
+        let needs_times = self.panel.list == Some(ListName::Shifts);
+        let is_time = |at: usize| {
+            rows.iter()
+                .any(|row| matches!(row.cells.get(at), Some(Cell::Time { .. })))
+        };
+        let may_shrink = Vec::from_iter((0..columns.len()).map(|at| !(needs_times && is_time(at))));
+        let time_format = if is_crowded && !needs_times {
             "%Y-%m-%d"
         } else {
             "%Y-%m-%d %H:%M"
@@ -217,6 +223,8 @@ impl Layout<'_> {
         {
             match widths
                 .iter_mut()
+                .zip(&may_shrink)
+                .filter_map(|(column_width, may_shrink)| may_shrink.then_some(column_width))
                 .max()
                 .filter(|column_width| **column_width > COLUMN_CELLS_MIN)
             {
