@@ -114,7 +114,7 @@ test("three unseen mentions make one mail, which tells nothing of a private room
 
   await bob_later.send("ann, this waits for an hour");
   const { tests } = await ann_later.expect({ type: "notify_target", id, test: true });
-  assert.deepEqual(tests, [{ id, ok: true, answer: "the mail server has taken it" }]);
+  assert.deepEqual(tests, [{ id, ok: true, answer: "the mail server has taken it", has_button: true }]);
   assert.match((await server.next()).head, /^Subject: Test$/m);
   assert.deepEqual(server.mails, []);
 });

@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"c064d3729e018d0b","script":"assets/index-CYTtNkUS.js","assets":["assets/ClosedLinks-C1fhjV9Q.js","assets/CodeForm-DbXp-R9E.js","assets/Dialogs-C758laDO.js","assets/EmojiPicker-DXUeKin3.js","assets/ListPanels-BMtAlM8V.js","assets/NewPersonForm-YijZ-4L_.js","assets/SearchPanel-vC4WrZz2.js","assets/SetupSteps-r-XF2JL6.js","assets/ShortcutsHelp-Dtm4CW6J.js","assets/Switcher-CbPmM_HR.js","assets/TrialGuide-EQcHYt5C.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-LVcGw10l.js","assets/emoji-C3u3AZZt.js","assets/index-BOAH_YP1.css","assets/index-CYTtNkUS.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"c7882fec93fd1788","script":"assets/index-DWW1lx7K.js","assets":["assets/ClosedLinks-9bpNqKUJ.js","assets/CodeForm-DzXCr8XZ.js","assets/Dialogs-B4SM2jek.js","assets/EmojiPicker-B6zWK5cl.js","assets/ListPanels-2lNtq_kT.js","assets/NewPersonForm-CGF8O0z-.js","assets/SearchPanel-C9Zcc40f.js","assets/SetupSteps-BTbHejbi.js","assets/ShortcutsHelp-j24Qu3E3.js","assets/Switcher-o8VIrlhN.js","assets/TrialGuide-72ccTPIV.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-LVcGw10l.js","assets/emoji-oszYcH5G.js","assets/index-BOAH_YP1.css","assets/index-DWW1lx7K.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

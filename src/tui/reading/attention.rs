@@ -1,10 +1,10 @@
 //! Notifications: the window's title, the bell and desktop notifications.
 
-use chat_protocol::counted;
 use chat_protocol::health::is_alarm_message;
 use chat_protocol::notify::NotifyLevel;
 use chat_protocol::requests::ThreadState;
 use chat_protocol::server::Message;
+use chat_protocol::{Ts, counted};
 
 use super::visibility;
 use crate::model::event::{DesktopNotification, Effect};
@@ -43,6 +43,7 @@ pub fn ring(state: &mut State, at: usize, message: &Message) -> Vec<Effect> {
     {
         return Vec::new();
     }
+    remember_ring(state, at, message.ts);
     let unconfirmed = &mut state.notifications.unconfirmed;
     let since = unconfirmed.entry(state.rooms[at].name.clone()).or_default();
     since.advance(&message.origin, message.seq);
@@ -65,6 +66,18 @@ pub(crate) fn has_rung(state: &State, at: usize, message: &Message) -> bool {
     let counted = state.rooms[at].count.rung_for.as_ref();
     state.counting.announced.contains(&message.id)
         || counted.is_some_and(|since| since.covers(&message.origin, message.seq))
+        || has_rung_for(state, at, message.ts)
+}
+
+fn has_rung_for(state: &State, at: usize, ts: Ts) -> bool {
+    let mut rung = state.counting.rung.iter();
+    rung.any(|(room, time)| *time == ts && *room == state.rooms[at].name)
+}
+
+fn remember_ring(state: &mut State, at: usize, ts: Ts) {
+    let rung = &mut state.counting.rung;
+    rung.truncate(RECENT_NOTIFICATIONS_MAX - 1);
+    rung.push_front((state.rooms[at].name.clone(), ts));
 }
 
 /// Notifies the user of mentions from the time without a connection, of which the client has only the number.
@@ -89,7 +102,11 @@ pub(crate) fn ring_for_count(state: &mut State, at: usize, mentions: u32) -> Vec
 
 /// Notifies the user of a followed thread's replies from the time without a connection, unless the newest has rung.
 pub(crate) fn ring_for_thread(state: &mut State, thread: &ThreadState) -> Vec<Effect> {
-    if state.is_silenced_at(state.now) {
+    let is_open = state
+        .thread
+        .as_ref()
+        .is_some_and(|pane| pane.root == thread.id);
+    if state.is_silenced_at(state.now) || (is_open && visibility::is_watching(state)) {
         return Vec::new();
     }
     let words = format!("new replies to: {}", thread.text);
@@ -100,13 +117,8 @@ pub(crate) fn ring_for_thread(state: &mut State, thread: &ThreadState) -> Vec<Ef
         return alert(state, &format!("a thread in {}", thread.room), &words);
     };
     let room = &state.rooms[at];
-    let is_newest = |message: &&Message| message.ts == thread.last;
-    let has_rung = match room.timeline.messages_newest_first().find(is_newest) {
-        Some(newest) => {
-            is_wanted(state, at, newest, false) || state.counting.announced.contains(&newest.id)
-        }
-        None => room.count.rung_for.is_some() && room.count.rung_for == room.count.since,
-    };
+    let has_count_rung = room.count.rung_for.is_some() && room.count.rung_for == room.count.since;
+    let has_rung = has_count_rung || has_rung_for(state, at, thread.last);
     if has_rung || state.level_of(room) != NotifyLevel::Mentions {
         return Vec::new();
     }
@@ -114,6 +126,7 @@ pub(crate) fn ring_for_thread(state: &mut State, thread: &ThreadState) -> Vec<Ef
         title: truncate(&format!("a thread in {}", room.title()), TITLE_CELLS_MAX),
         words: truncate(&words, BODY_CELLS_MAX),
     };
+    remember_ring(state, at, thread.last);
     ring_or_hold_back(state, at, notice, true)
 }
 

@@ -95,6 +95,9 @@ fn ring_for_missed_replies(state: &mut State, threads: &[ThreadState]) -> Vec<Ef
             .unread_thread(&thread.id)
             .map_or(0, |known| known.unread);
         if thread.unread > known {
+            if let Some(at) = state.index_of(&thread.room) {
+                visibility::doubt_focus(state, at);
+            }
             effects.extend(attention::ring_for_thread(state, thread));
         }
     }

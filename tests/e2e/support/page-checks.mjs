@@ -79,12 +79,15 @@ export async function sign_out(page) {
  */
 const LATE_SOCKET = "WebSocket is closed before the connection is established";
 
+/** Chromium logs this warning when the web app finds out that its sound is blocked. */
+const BLOCKED_SOUND = "The AudioContext was not allowed to start";
+
 /** Starts recording the page's console errors, console warnings and uncaught exceptions. */
 export function complaints(page) {
   const seen = [];
   page.on("console", (message) => {
-    const isComplaint = ["error", "warning"].includes(message.type()) && !message.text().includes(LATE_SOCKET);
-    if (isComplaint) seen.push(message.text());
+    const isExpected = [LATE_SOCKET, BLOCKED_SOUND].some((text) => message.text().includes(text));
+    if (["error", "warning"].includes(message.type()) && !isExpected) seen.push(message.text());
   });
   page.on("pageerror", (error) => seen.push(String(error)));
   return seen;

@@ -13,7 +13,7 @@ const STORAGE_KEY = `${NAMESPACE}ack`;
 /** A bridge waits 12 s for a node. */
 const ANSWER_WAIT_MS = 15_000;
 
-export interface AckResult {
+interface AckResult {
   /** After `failed`, another attempt may succeed. */
   outcome: "done" | "refused" | "failed";
   text: string;
@@ -21,6 +21,10 @@ export interface AckResult {
 
 const [token, setToken] = createSignal(load());
 export const ackToken = token;
+
+/** The outcome of the last attempt, until the next link is opened or the bar is closed. */
+const [result, setResult] = createSignal<AckResult>();
+export const ackResult = result;
 
 /** Keeps the token of a hash such as `#ops&ack=TOKEN`, and returns the hash without it. */
 export function takeAckToken(hash: string): string {
@@ -39,6 +43,7 @@ export function listenForAckTokens(): void {
 
 function keepAckToken(kept: string): void {
   setToken(kept);
+  setResult(undefined);
   try {
     if (kept === "") sessionStorage.removeItem(STORAGE_KEY);
     else sessionStorage.setItem(STORAGE_KEY, kept);
@@ -51,8 +56,17 @@ export function forgetAckLink(): void {
   keepAckToken("");
 }
 
+export async function acknowledgeByLink(): Promise<void> {
+  const sent = token();
+  const answer = await sendAckToken(sent);
+  // The user may have opened the next notification meanwhile.
+  if (token() !== sent && token() !== "") return;
+  if (answer.outcome !== "failed") forgetAckLink();
+  setResult(answer);
+}
+
 /** Sends the token to a bridge that has a node. */
-export async function sendAckToken(sent: string): Promise<AckResult> {
+async function sendAckToken(sent: string): Promise<AckResult> {
   try {
     const url = urlAt((await findBridge()) ?? HOME, "ack");
     const signal = AbortSignal.timeout(ANSWER_WAIT_MS);

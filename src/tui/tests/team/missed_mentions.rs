@@ -98,3 +98,28 @@ fn a_missed_reply_in_a_followed_thread_rings_once_in_any_room() {
         assert_eq!(bells_within_seconds(&mut alice), 1, "{room}");
     }
 }
+
+#[test]
+fn a_missed_mention_in_a_followed_thread_rings_once_whether_it_or_its_thread_comes_first() {
+    let question = message(1, "alice", "may I restart db2?");
+    let mut reply = message(2, "bob", "@alice no");
+    reply.reply_to = Some(question.id.clone());
+    let thread = json!({"room": "lobby", "id": question.id, "from": "alice", "text": question.text,
+        "replies": 1, "last": reply.ts, "following": true, "unread": 1});
+    for is_thread_first in [true, false] {
+        let mut alice =
+            after_failover(&[question.clone(), reply.clone()]).holding(&["followed_threads"]);
+        alice.counted(json!([]), 1);
+        if !is_thread_first {
+            alice.rejoin_lobby(VersionVector::new());
+        }
+        alice.answer(
+            "followed_threads",
+            json!({"type": "followed_threads", "threads": [thread]}),
+        );
+        if is_thread_first {
+            alice.rejoin_lobby(VersionVector::new());
+        }
+        assert_eq!(bells_within_seconds(&mut alice), 1);
+    }
+}

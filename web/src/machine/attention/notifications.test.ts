@@ -84,7 +84,7 @@ describe("notifications", () => {
     client.receive(sessionFrame(client.takeSent().find((frame) => frame.type === "user_join")?.re));
     const join = client.takeSent().find((frame) => frame.type === "join");
     const messages = Array.from({ length: 20 }, (_, i) =>
-      wireMessage(i + 1, { text: `@mia ${i + 1}`, uid: `uid${i % 5}` }),
+      wireMessage(i + 2, { text: `@mia ${i + 1}`, uid: `uid${i % 5}` }),
     );
     const answer = client.receive({
       type: "room",

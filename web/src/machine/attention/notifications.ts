@@ -7,7 +7,7 @@ import { toOneLine } from "../../text/oneLine";
 import { alertsAt, isSilenced, silences, levelOf } from "./alertRules";
 import { notifiesUser, notifiesUserLive } from "./mentions";
 import { canBeUnread, isReadingNewest } from "./unread";
-import { isSentMessage } from "../model/timeline";
+import { RECENT_NOTIFICATIONS_MAX } from "../model/attention";
 import { advance } from "../model/versionVector";
 import {
   findRoom,
@@ -16,7 +16,6 @@ import {
   isConversation,
   isDirect,
   isWatched,
-  type Message,
   newRoom,
   type NotifySetting,
   placeName,
@@ -59,6 +58,7 @@ export function alertFor(context: UpdateContext, room: Room, message: WireMessag
   const { state } = context;
   const level = levelOf(state, room.name);
   if (level === "none" || !canBeUnread(state, message)) return;
+  if (!isLive && hasAlerted(state, room, message.ts)) return;
   const isMention = isLive
     ? notifiesUserLive(state, message)
     : notifiesUser(state, message.text, message.reply_to);
@@ -103,10 +103,9 @@ export function alertForMissedReplies(context: UpdateContext, thread: ThreadStat
   const { state } = context;
   const room = findRoom(state, thread.room) ?? newRoom(thread.room);
   if (levelOf(state, room.name) !== "mentions") return;
-  const newest = room.timeline.findLast(
-    (item): item is Message => isSentMessage(item) && item.ts === thread.last,
-  );
-  if (newest && notifiesUser(state, newest.text, thread.id)) return;
+  if (hasAlerted(state, room, thread.last) || (isWatched(state) && state.thread?.threadId === thread.id))
+    return;
+  rememberAlert(state, room, thread.last);
   alertForMissed(context, room, `New replies to: ${sanitizeLine(thread.text)}`);
 }
 
@@ -121,6 +120,14 @@ function alertForMissed(context: UpdateContext, room: Room, body: string): void 
     context.addEffect({ type: "notify", tag: `missed ${room.name}`, room: room.name, title, body });
 }
 
+function hasAlerted({ attention }: State, { name }: Room, time: number): boolean {
+  return attention.alerted.some(({ room, ts }) => room === name && ts === time);
+}
+
+function rememberAlert({ attention }: State, { name }: Room, ts: number): void {
+  attention.alerted = [...attention.alerted, { room: name, ts }].slice(-RECENT_NOTIFICATIONS_MAX);
+}
+
 function isInClosedThread(state: State, room: Room, { id, reply_to }: WireMessage): boolean {
   return reply_to !== undefined && foldsRepliesIn(state, room) && !state.thread?.timeline.byId(id);
 }
@@ -129,6 +136,7 @@ function isInClosedThread(state: State, room: Room, { id, reply_to }: WireMessag
 function noteAlert(context: UpdateContext, room: Room, message: WireMessage, isMention: boolean): void {
   const { alerts } = context.state;
   announce(context.state, room, message);
+  rememberAlert(context.state, room, message.ts);
   if (isMention || isConversation(room)) alerts.wasNotified = true;
   if (alerts.targets.length === 0 || isReadingNewest(context, room)) return;
   const earlier = alerts.shown.find((alert) => alert.room === room.name && !alert.isSeen);

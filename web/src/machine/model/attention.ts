@@ -26,6 +26,8 @@ export interface AttentionState {
   replies: string[];
   /** The ids of the newest messages that have alerted the user before their room was joined. */
   mentioned: string[];
+  /** The newest messages that have alerted. A thread's state tells only the time of its last reply. */
+  alerted: { room: string; ts: number }[];
   groups: Group[];
   /** The urgent messages of the last day. */
   urgent: UrgentMessage[];
@@ -67,6 +69,7 @@ export function initialAttention(): AttentionState {
     openThread: null,
     replies: [],
     mentioned: [],
+    alerted: [],
     groups: [],
     urgent: [],
     acknowledgedCount: 0,

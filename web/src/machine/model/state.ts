@@ -183,8 +183,8 @@ export interface Counts {
   isAsking: boolean;
   /** Whether the connection's first counts are still to come. They say where the current room opens. */
   awaitsFirst: boolean;
-  /** Whether the web app has reconnected, and not counted all rooms since. */
-  mayHaveMissed: boolean;
+  /** The rooms that were loaded when the web app reconnected; null once it has counted all rooms. */
+  loadedAtReconnect: string[] | null;
   /** The earliest time of the next request, in milliseconds. */
   notBefore: number;
   /** The id of the first request after the user last joined or left a room. Earlier answers do not know of that. */
@@ -417,7 +417,7 @@ export function initialState(): State {
       stale: [],
       isAsking: false,
       awaitsFirst: false,
-      mayHaveMissed: false,
+      loadedAtReconnect: null,
       notBefore: 0,
       membershipsFrom: 0,
       unnamed: [],

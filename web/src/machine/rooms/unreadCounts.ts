@@ -140,7 +140,7 @@ function onPage(context: UpdateContext, request: CountRequest, page: Frame<"unre
     checkUnlisted(context, new Set(rooms.map(({ room }) => room)), page.since);
   }
   for (const [entry, since] of entries) applyEntry(context, entry, since, request.id);
-  if (request.scope === ALL_ROOMS) state.counts.mayHaveMissed = false;
+  if (request.scope === ALL_ROOMS) state.counts.loadedAtReconnect = null;
   showFirstOwnRoom(context);
 }
 
@@ -206,7 +206,7 @@ function applyEntry(context: UpdateContext, entry: RoomUnread, since: Vector, re
     // The user may have read the room elsewhere since this browser saved the mark.
     if (state.counts.awaitsFirst && entry.count === 0) room.isHeldUnread = false;
     const missed = entry.mentions - room.mentions;
-    if (state.counts.mayHaveMissed && missed > 0 && !getsMissedMessages(state, room))
+    if (missed > 0 && getsOnlyCount(state, room) && !isReadingNewest(context, room))
       alertForMissedCount(context, room, missed);
     setCounts(state, room, entry, since);
   } else if (!isReadingNewest(context, room) && (getsLiveEvents(room) || !isSessionFull(state))) {
@@ -217,7 +217,9 @@ function applyEntry(context: UpdateContext, entry: RoomUnread, since: Vector, re
   if (!room.joined && room.unread === 0) removeRoom(context, room.name);
 }
 
-/** The missed messages of such a room alert the user themselves. */
-function getsMissedMessages(state: State, room: Room): boolean {
-  return room.joined && room.phase === "open" && (getsLiveEvents(room) || !isSessionFull(state));
+/** Returns whether the web app has just reconnected, and will not get the room's missed messages, which would alert. */
+function getsOnlyCount(state: State, room: Room): boolean {
+  const { loadedAtReconnect: loaded } = state.counts;
+  if (loaded === null) return false;
+  return !room.joined || !loaded.includes(room.name) || (!getsLiveEvents(room) && isSessionFull(state));
 }

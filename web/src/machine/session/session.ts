@@ -101,7 +101,8 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
   state.signInForm = newSignInForm(frame.user);
   state.sessionCount++;
   const isReconnect = state.counts.source === "node";
-  state.counts.mayHaveMissed = isReconnect;
+  const loaded = state.rooms.filter(({ phase }) => phase === "open").map(({ name }) => name);
+  state.counts.loadedAtReconnect = isReconnect ? loaded : null;
   state.attention.mayHaveMissedReplies = isReconnect;
   // The session may be at another node now, of another version.
   state.counts.stale = [ALL_ROOMS];

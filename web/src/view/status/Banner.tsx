@@ -1,4 +1,4 @@
-/** The one banner below a header. Of those that apply, the first in this list is shown. */
+/** The banners below a header: that about blocked sound, and of the others that apply, the first in this list. */
 import type { JSX } from "solid-js";
 import { NotifyOffer } from "../notifications/NotifyOffer";
 import { SignOnBar } from "../signOn/SignOnBar";
@@ -10,14 +10,16 @@ import { UnfitServerBar } from "./UnfitServerBar";
 
 export function Banner(): JSX.Element {
   return (
-    <div class="flex-none *:not-first:hidden">
-      <OfflineBar />
-      <UnfitServerBar />
+    <div class="flex-none">
       <BlockedSoundBar />
-      <SignOnBar />
-      <RestoredBar />
-      <OpenChatBar />
-      <NotifyOffer />
+      <div class="*:not-first:hidden">
+        <OfflineBar />
+        <UnfitServerBar />
+        <SignOnBar />
+        <RestoredBar />
+        <OpenChatBar />
+        <NotifyOffer />
+      </div>
     </div>
   );
 }
