@@ -14,7 +14,8 @@ export default defineConfig(({ mode }) => ({
   // The built page uses relative URLs for its assets, because a proxy can serve it under a path such as `/chat/`.
   base: "./",
   build: {
-    target: "es2022",
+    // These are the oldest browsers in which the web app starts: see `src/browser/supported.ts`.
+    target: ["chrome111", "firefox121", "safari16.4", "ios16.4"],
     // Never inlines assets, because the web app's content security policy forbids `data:` scripts and styles. Every
     // asset is a file with a hashed name.
     assetsInlineLimit: 0,

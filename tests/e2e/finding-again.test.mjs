@@ -84,9 +84,7 @@ test("among 40 rooms a mention is never out of sight, and favourites and muting 
   await lena.send("@maya down here", { room: "room-48" });
   await page.getByRole("button", { name: "Unread below: #room-48" }).click();
   await expect(room_link(page, "room-48")).toBeFocused();
-  await expect
-    .poll(async () => (await room_link(page, "lena").boundingBox()).y, "the direct message stays in sight")
-    .toBeGreaterThan(100);
+  await page.getByRole("button", { name: "Unread above: @lena" }).waitFor();
   await page.keyboard.press("ArrowDown");
   await page.keyboard.press("Enter");
   await page.getByRole("heading", { name: "room-49" }).waitFor();

@@ -54,11 +54,6 @@ let written = new Map<string, unknown>();
 let queue: Promise<unknown> = Promise.resolve();
 let waiting: StoredCopy | null | undefined;
 
-/** Asks the browser not to evict the copy, and resolves to its decision. Firefox asks the user. */
-export async function askForPersistence(): Promise<boolean> {
-  return (await navigator.storage?.persist?.().catch(() => false)) === true;
-}
-
 export function loadCopy(): Promise<StoredCopy | undefined> {
   return inTurn(() => transact("readonly", read));
 }

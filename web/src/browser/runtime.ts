@@ -21,7 +21,8 @@ import { connect, connectedBridge, lookForBridge } from "./connect";
 import { saveFilesFromOtherBridges } from "./files/fetchFile";
 import { fetchWholeText } from "./files/firstLines";
 import { newNonce } from "./nonce";
-import { askForPersistence, loadCopy, storeCopy } from "./offlineStore";
+import { loadCopy, storeCopy } from "./offlineStore";
+import { askForPersistenceOnce } from "./persistence";
 import { loadCode, saveCode } from "./savedCode";
 import * as storage from "./storage";
 import { lockTab, listOpenTabs } from "./openTabs";
@@ -125,7 +126,7 @@ export function startChat(): Chat {
       case "save_value":
         return storage.saveValue(effect.key, effect.value);
       case "store_copy":
-        if (effect.copy) persistence ??= askForPersistence().then((on) => run(onPersistenceDecided, on));
+        if (effect.copy) persistence ??= askForPersistenceOnce().then((on) => run(onPersistenceDecided, on));
         return storeCopy(effect.copy, (hasWorked) => run(onCopyStored, hasWorked));
       case "fetch_pinned_file":
         return void fetchWholeText(state, effect.path).then(

@@ -51,7 +51,7 @@ export class TestBrowser {
   media = ["(hover: hover)"];
   /** The elements of the document, by the selectors that find them. */
   readonly elements: Record<string, object> = {};
-  readonly navigator: Record<string, unknown> = { locks };
+  readonly navigator: Record<string, unknown> = { locks, userAgent: "" };
   readonly location = Object.assign(new URL(HOME), { reload: vi.fn(), replace: vi.fn(), assign: vi.fn() });
   readonly document = Object.assign(new EventTarget(), {
     visibilityState: "visible",

@@ -65,6 +65,16 @@ describe("a session", () => {
     expect(requests("POST")[1]?.headers).toMatchObject({ Authorization: "Bearer secret" });
   });
 
+  test("cancels its running poll after it is closed", async () => {
+    const { browser, connection, requests } = signIn();
+    browser.routes["/poll"] = () => new Promise(() => undefined);
+    await browser.pass();
+    connection.close();
+    expect(requests("GET")[0]?.signal?.aborted).toBe(false);
+    await browser.pass(600);
+    expect(requests("GET")[0]?.signal?.aborted).toBe(true);
+  });
+
   test("repeats a failed poll from the same position, and ends after five failures", async () => {
     const { browser, events, requests } = signIn(Response.json({ frames: [FRAME], next: 7 }));
     await browser.pass(2000);

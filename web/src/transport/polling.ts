@@ -156,11 +156,15 @@ export class PollingConnection implements ServerConnection {
     const headers: Record<string, string> = {};
     if (this.session !== null) headers["Authorization"] = `Bearer ${this.session}`;
     if (body !== undefined) headers["Content-Type"] = "application/json";
-    const silence = new AbortController();
+    const request = new AbortController();
+    const abort = () => request.abort();
+    // `AbortSignal.any` would do this, but Safari has it only since 17.4.
+    stop.addEventListener("abort", abort);
+    if (stop.aborted) abort();
     let timer: ReturnType<typeof setTimeout> | undefined;
     const restartTimeout = () => {
       clearTimeout(timer);
-      timer = setTimeout(() => silence.abort(), timeoutMs);
+      timer = setTimeout(abort, timeoutMs);
     };
     try {
       const url = await bridgeUrl(path, this.bridge);
@@ -170,7 +174,7 @@ export class PollingConnection implements ServerConnection {
         method: body === undefined ? "GET" : "POST",
         headers,
         cache: "no-store",
-        signal: AbortSignal.any([stop, silence.signal]),
+        signal: request.signal,
         ...(body !== undefined ? { body } : {}),
       });
       restartTimeout();
@@ -187,6 +191,7 @@ export class PollingConnection implements ServerConnection {
     } finally {
       clearTimeout(timer);
       this.running.delete(restartTimeout);
+      stop.removeEventListener("abort", abort);
     }
   }
 

@@ -56,7 +56,7 @@ export function App(props: { chat: Chat }): JSX.Element {
         fallback={
           <>
             <SignInPage />
-            <div class="fixed inset-x-0 bottom-2">
+            <div class="fixed inset-x-0 bottom-(--view-bottom) mb-2">
               <Toasts />
             </div>
           </>

@@ -36,9 +36,7 @@ export function ChatPage(): JSX.Element {
     // that had it before.
     if (state.drawer !== "none") {
       if (previous === "none") opener = document.activeElement;
-      document
-        .querySelector<HTMLElement>(`[data-drawer="${state.drawer}"] button:not([aria-pressed])`)
-        ?.focus();
+      focusDrawer(state.drawer);
     } else if (previous !== "none" && opener instanceof HTMLElement) {
       const back = opener;
       // A panel that the user has opened from the drawer keeps the focus.
@@ -89,7 +87,8 @@ export function ChatPage(): JSX.Element {
         Skip to the composer
       </button>
       <RoomsPanel />
-      <div class="flex min-w-0 flex-1 flex-col">
+      {/* In a low window, the bars may need more than the whole height. */}
+      <div class="flex min-w-0 flex-1 flex-col low:overflow-y-auto">
         <main class="contents" inert={state.drawer !== "none" || isCovered()}>
           <Show when={room()} keyed>
             {(open) => <RoomHeader room={open} />}
@@ -128,4 +127,12 @@ export function ChatPage(): JSX.Element {
       <Overlays />
     </div>
   );
+}
+
+/** In a low window, the drawer's first button scrolls out of sight with the list, so the open room gets the focus. */
+function focusDrawer(name: string): void {
+  const find = (selector: string) =>
+    document.querySelector<HTMLElement>(`[data-drawer="${name}"] ${selector}`);
+  const openRoom = document.documentElement.hasAttribute("data-low") ? find("[aria-current]") : null;
+  (openRoom ?? find("button:not([aria-pressed])"))?.focus();
 }

@@ -66,7 +66,7 @@ export function Devices(): JSX.Element {
         ref={list}
         tabindex="-1"
         aria-label="Devices"
-        class="mt-3 max-h-[min(20rem,40vh)] overflow-y-auto outline-none"
+        class="mt-3 max-h-[min(20rem,40vh)] overflow-y-auto outline-none low:max-h-none"
       >
         <For each={devices()}>
           {(device) => (
@@ -141,7 +141,7 @@ function OtherCredentials(): JSX.Element {
         ref={list}
         tabindex="-1"
         aria-label="Your apps, keys and links"
-        class="max-h-[min(20rem,40vh)] overflow-y-auto outline-none"
+        class="max-h-[min(20rem,40vh)] overflow-y-auto outline-none low:max-h-none"
       >
         <For each={credentials()}>
           {(credential) => (

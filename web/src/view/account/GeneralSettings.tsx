@@ -1,9 +1,10 @@
 /** The general settings: those of this device, and the ignored people. */
 import { For, Show, type JSX } from "solid-js";
+import { askForPersistence, browserAsksUser } from "../../browser/persistence";
 import { ignoredName } from "../../machine/attention/ignoring";
 import { changeNotifySetting } from "../../machine/attention/notifySettings";
 import type { Theme } from "../../machine/model/state";
-import { describeStoring, setCopyWanted } from "../../machine/offline/storing";
+import { describeStoring, onPersistenceDecided, setCopyWanted } from "../../machine/offline/storing";
 import { setTheme, toggleSound } from "../../machine/panels/settings";
 import { setOverlay } from "../../machine/panels/ui";
 import { setFolding } from "../../machine/threads/threads";
@@ -77,7 +78,22 @@ function DeviceSettings(): JSX.Element {
         isOn={state.offline.isWanted}
         toggle={() => run(setCopyWanted, !state.offline.isWanted)}
       />
+      <ProtectCopyButton />
     </section>
+  );
+}
+
+/** Brings the browser's question about persistent storage back, which the web app asks only once by itself. */
+function ProtectCopyButton(): JSX.Element {
+  const { state, run } = useChat();
+  const canAsk = isSecureContext && browserAsksUser();
+  const ask = async () => run(onPersistenceDecided, await askForPersistence());
+  return (
+    <Show when={canAsk && state.offline.isWanted && state.offline.isAllowed && state.offline.isEvictable}>
+      <button class={`text-sm ${LINK}`} onClick={() => void ask()}>
+        Protect the offline copy
+      </button>
+    </Show>
   );
 }
 

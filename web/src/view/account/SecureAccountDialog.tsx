@@ -137,7 +137,11 @@ function Result(props: {
 
 function Endings(props: { label: string; texts: string[] }): JSX.Element {
   return (
-    <ul aria-label={props.label} tabindex="0" class="mt-2 max-h-44 list-disc overflow-y-auto pl-5 text-sm">
+    <ul
+      aria-label={props.label}
+      tabindex="0"
+      class="mt-2 max-h-44 list-disc overflow-y-auto pl-5 text-sm low:max-h-none"
+    >
       <li>the sign-ins of all your other devices, with their SSH keys</li>
       <For each={props.texts}>{(text) => <li class="remote">{sanitizeLine(text)}</li>}</For>
     </ul>

@@ -78,8 +78,8 @@ function Account(): JSX.Element {
   return (
     <For each={rows()}>
       {([text, label, kind]) => (
-        <div class="flex items-center justify-between gap-4 border-b border-line py-3 text-sm last:border-none">
-          <p class="remote">{text}</p>
+        <div class="flex flex-wrap items-center justify-between gap-x-4 gap-y-2 border-b border-line py-3 text-sm last:border-none">
+          <p class="remote flex-1 basis-40">{text}</p>
           <button
             class={`flex-none ${QUIET_BUTTON}`}
             onClick={() => run(setOverlay, { kind, back: { kind: "account" } })}

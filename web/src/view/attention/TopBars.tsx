@@ -28,7 +28,11 @@ export function TopBars(props: { isSignedIn: boolean }): JSX.Element {
   });
   return (
     <div ref={home}>
-      <section ref={strip} aria-label="Pages" class="fixed inset-x-0 top-0 z-50 bg-paper text-ink">
+      <section
+        ref={strip}
+        aria-label="Pages"
+        class="fixed inset-x-0 top-(--view-top) z-50 max-h-[calc(var(--view-height)/2)] overflow-y-auto bg-paper text-ink"
+      >
         {/* This bar comes first, so that its button stays under the finger when the chat has loaded. */}
         <AckLinkBar />
         <Show when={props.isSignedIn}>

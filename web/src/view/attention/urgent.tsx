@@ -103,14 +103,16 @@ export function UrgentBar(): JSX.Element {
         >
           <Warning class="size-5 flex-none text-bad" />
           <button class="remote min-w-0 flex-1 text-left hover:underline" onClick={() => show(message())}>
-            <strong class="line-clamp-2 font-semibold text-bad">{pageName(message())}</strong>{" "}
-            <span class="line-clamp-2">
+            <strong class="line-clamp-2 font-semibold text-bad very-low:line-clamp-1">
+              {pageName(message())}
+            </strong>{" "}
+            <span class="line-clamp-2 very-low:line-clamp-1">
               Urgent{waiting().length > 1 && ` (1 of ${waiting().length})`} from{" "}
               {sanitizeLine(state.directory.markedName(message().from, authorOf(message())))}
               {!message().room.startsWith("@") && ` in ${sanitizeLine(placeName(state, message().room))}`}
             </span>
           </button>
-          <div class="flex flex-none gap-2 max-sm:flex-col">
+          <div class="flex flex-none gap-2 max-sm:flex-col very-low:flex-row">
             <button
               class="rounded-lg bg-bad px-3 py-1.5 font-semibold text-paper hover:opacity-90 pointer-coarse:min-h-11"
               onClick={() => acknowledge([message()])}

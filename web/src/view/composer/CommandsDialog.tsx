@@ -16,7 +16,7 @@ export function CommandsDialog(): JSX.Element {
         </button>
       </div>
       <div
-        class="max-h-[75dvh] space-y-4 overflow-y-auto p-5 text-sm"
+        class="max-h-[75dvh] space-y-4 overflow-y-auto p-5 text-sm low:max-h-none"
         tabindex="0"
         role="group"
         aria-label="List of commands"

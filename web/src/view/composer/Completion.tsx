@@ -130,7 +130,7 @@ export function Completion(props: CompletionProps): JSX.Element {
           // Keeps the focus in the text field.
           onPointerDown={(event) => event.preventDefault()}
           aria-label={LIST_LABELS[props.trigger.kind]}
-          class="max-h-[min(25rem,50dvh)] overflow-y-auto p-1.5"
+          class="max-h-[min(25rem,var(--below-top-bars)/2)] overflow-y-auto p-1.5"
         >
           <For each={found()}>
             {(option, index) => (

@@ -36,7 +36,6 @@ import { ArchivedBar, ExternalReadersBar } from "./roomBars";
 
 /** The length counter shows a warning once the text reaches this fraction of the limit. */
 const WARN_FROM = 0.9;
-const HEIGHT_PX_MAX = 220;
 
 /** Whether this is a touch device. A keyboard may still be attached to it. */
 const IS_TOUCH_DEVICE = matchMedia("(hover: none) and (pointer: coarse)").matches;
@@ -146,7 +145,7 @@ function ComposerField(props: { room: Room }): JSX.Element {
     // the message list, and a reader at the bottom would no longer see the newest message.
     form.style.minHeight = `${form.offsetHeight}px`;
     area.style.height = "auto";
-    area.style.height = `${Math.min(area.scrollHeight, HEIGHT_PX_MAX)}px`;
+    area.style.height = `${area.scrollHeight}px`;
     form.style.minHeight = "";
   };
   createEffect(
@@ -215,11 +214,10 @@ function ComposerField(props: { room: Room }): JSX.Element {
           dir="auto"
           aria-label={inThread() ? "Reply in the thread" : "Message"}
           aria-invalid={tooLong()}
-          aria-describedby={countId()}
           placeholder={placeholder()}
           aria-autocomplete="list"
           enterkeyhint={IS_TOUCH_DEVICE ? "enter" : "send"}
-          class="max-h-[220px] min-w-0 flex-1 resize-none bg-transparent px-2.5 py-1.5 outline-none max-sm:not-placeholder-shown:basis-full pointer-coarse:py-2.5 placeholder:text-muted read-only:text-muted"
+          class="max-h-[min(220px,var(--below-top-bars)/3)] min-h-9 min-w-0 flex-1 resize-none bg-transparent px-2.5 py-1.5 outline-none max-sm:not-placeholder-shown:basis-full pointer-coarse:py-2.5 placeholder:text-muted read-only:text-muted very-low:basis-0!"
           onInput={(event) => {
             run(changeDraft, event.currentTarget.value, inThread());
             lookForTrigger(event.inputType);
@@ -253,7 +251,7 @@ function ComposerField(props: { room: Room }): JSX.Element {
         <FormattingBar area={() => area} text={draft().text} />
       </form>
       <div
-        class={`flex items-center gap-3 px-1.5 text-xs text-muted ${inThread() ? "h-8" : "h-6 pointer-coarse:h-4"}`}
+        class={`flex items-center gap-3 px-1.5 text-xs text-muted ${inThread() ? "h-8" : "h-6 pointer-coarse:h-4 very-low:h-4"}`}
       >
         {inThread() ? <BroadcastBox thread={props.room} /> : <TypingIndicator room={props.room} />}
         <span class="pointer-coarse:hidden" hidden={!/^\s*```/m.test(draft().text)}>
@@ -261,7 +259,6 @@ function ComposerField(props: { room: Room }): JSX.Element {
         </span>
         <span
           title="Characters"
-          id={countId()}
           data-testid={countId()}
           class={`flex-none ${tooLong() ? "font-semibold text-bad" : nearLimit() ? "font-semibold text-warn" : "text-2xs"}`}
         >
@@ -273,7 +270,7 @@ function ComposerField(props: { room: Room }): JSX.Element {
         <button
           type="button"
           hidden={inThread()}
-          class="size-6 flex-none rounded-lg font-semibold hover:bg-hover hover:text-ink pointer-coarse:hidden"
+          class="size-6 flex-none rounded-lg font-semibold hover:bg-hover hover:text-ink pointer-coarse:hidden very-low:hidden"
           aria-label="Keys and formats"
           aria-haspopup="dialog"
           title="Keys and formats (Ctrl+/)"
@@ -281,6 +278,7 @@ function ComposerField(props: { room: Room }): JSX.Element {
         >
           ?
         </button>
+        {/* The count does not describe the field, because a screen reader would speak it after each key. */}
         <span class="sr-only" role="status">
           {nearLimit() && !tooLong() ? "Close to the length limit" : ""}
         </span>

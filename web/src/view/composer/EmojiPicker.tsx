@@ -37,11 +37,15 @@ export function EmojiPicker(): JSX.Element {
     if (first) pick(first.emoji);
   };
   return (
-    <Modal isAnchored label={message === null ? "Emoji" : "React with"} class="w-[22.5rem]">
+    <Modal
+      isAnchored
+      label={message === null ? "Emoji" : "React with"}
+      class="w-[22.5rem] flex-col open:flex"
+    >
       <div class="flex items-center gap-2.5 border-b border-line px-4">
         <Magnifier class="size-4.5 flex-none text-muted" />
         <input
-          class="min-w-0 flex-1 bg-transparent py-3 outline-none placeholder:text-muted"
+          class="min-w-0 flex-1 bg-transparent py-3 outline-none placeholder:text-muted low:py-2"
           type="text"
           aria-label="Search emoji"
           placeholder="Search"
@@ -58,16 +62,15 @@ export function EmojiPicker(): JSX.Element {
           }}
         />
       </div>
-      <div
-        ref={grid}
-        class="h-72 max-h-[50vh] overflow-y-auto px-2 pb-2"
-        onKeyDown={(event) => moveInGrid(event, grid)}
-      >
+      <div ref={grid} class="h-72 overflow-y-auto px-2 pb-2" onKeyDown={(event) => moveInGrid(event, grid)}>
         <For each={groups()} fallback={<NoneFound />}>
           {(group) => <EmojiSection name={group.name} emoji={group.emoji} onPoint={setShown} onPick={pick} />}
         </For>
       </div>
-      <p class="flex h-10 items-center gap-2 border-t border-line px-4 text-sm text-muted" aria-hidden="true">
+      <p
+        class="flex h-10 flex-none items-center gap-2 border-t border-line px-4 text-sm text-muted low:hidden"
+        aria-hidden="true"
+      >
         <Show when={shown()} fallback="Point at an emoji to see its name">
           {(entry) => (
             <>
@@ -92,7 +95,9 @@ function EmojiSection(props: {
 }): JSX.Element {
   return (
     <section class="emoji-group" aria-label={props.name}>
-      <h3 class="sticky top-0 z-10 bg-raised px-1 py-1.5 text-xs font-semibold text-muted">{props.name}</h3>
+      <h3 class="sticky top-0 z-10 bg-raised px-1 py-1.5 text-xs font-semibold text-muted low:static">
+        {props.name}
+      </h3>
       <div class="grid grid-cols-[repeat(auto-fill,minmax(2.5rem,1fr))]">
         <For each={props.emoji}>
           {(entry, index) => (

@@ -66,7 +66,10 @@ export function ForwardDialog(props: { id: string; to: string }): JSX.Element {
           onInput={(event) => setTyped(event.currentTarget.value)}
         />
       </form>
-      <ul aria-label="Rooms and people" class="-mx-2 mt-3 max-h-[35vh] overflow-y-auto empty:hidden">
+      <ul
+        aria-label="Rooms and people"
+        class="-mx-2 mt-3 max-h-[35vh] overflow-y-auto empty:hidden low:max-h-none"
+      >
         <For each={places().slice(0, SHOWN_MAX)}>
           {(place) => (
             <li>

@@ -159,7 +159,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
   });
 
   return (
-    <div class="relative isolate min-h-0 flex-1 overflow-clip">
+    <div class="relative isolate min-h-12 flex-1 overflow-clip">
       <div
         ref={view}
         role="log"

@@ -1,5 +1,5 @@
 /** A message: its author, time, text and reactions, and the available actions. */
-import { createMemo, Show, type JSX } from "solid-js";
+import { createMemo, createUniqueId, Show, type JSX } from "solid-js";
 import { URGENT_SIGN } from "../../machine/model/reactionSigns";
 import { jumpToMessage } from "../../machine/rooms/jump";
 import { isIgnored } from "../../machine/attention/ignoring";
@@ -72,6 +72,7 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
   const grouped = createMemo(
     () => replyTo() === null && !urgent() && !props.isBelowLine && continuesGroup(props.previous, message()),
   );
+  const bodyId = createUniqueId();
   return (
     <article
       data-message-id={message().id}
@@ -80,6 +81,8 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
       aria-current={isJumpedTo() || undefined}
       tabindex={props.isTabStop ? 0 : -1}
       aria-label={`${sanitizeLine(state.directory.markedName(message().from, message().uid))}, ${formatClock(message().ts)}${message().late ? ", arrived late" : ""}`}
+      // A screen reader speaks the name and the description of a focused element, but not its content.
+      aria-describedby={bodyId}
       class={`relative pr-3 pl-15 outline-offset-[-2px] sm:pr-4 sm:pl-16 ${grouped() ? "py-0.5" : "pt-2.5 pb-1"} ${urgent()?.state === "open" ? "urgent" : mentionsMe() ? "to-me" : props.active && !isJumpedTo() ? "bg-hover/60" : ""} ${isJumpedTo() ? "jumped-to" : ""}`}
     >
       {quoted() !== null && <ReplyQuote room={props.room} id={quoted() ?? ""} />}
@@ -89,6 +92,7 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
         <MessageHeader message={message()} active={props.active} answersAbove={replyTo() !== quoted()} />
       )}
       <div
+        id={bodyId}
         class={`${own() && !message().deleted ? "relative pr-5.5" : ""} ${message().status === "pending" ? "text-muted" : ""}`}
       >
         {message().deleted ? (

@@ -67,7 +67,7 @@ export function MessageCards<T extends { id: string } = WireMessage>(props: {
   createEffect(on(() => props.losses, forget, { defer: true }));
   onCleanup(() => clearTimeout(timer));
   return (
-    <div class="relative min-h-0 flex-1 overflow-y-auto p-2">
+    <div class="relative min-h-24 flex-1 overflow-y-auto p-2">
       <ul class="space-y-1">
         <For each={list.messages}>{(message) => <li>{props.children(message)}</li>}</For>
       </ul>

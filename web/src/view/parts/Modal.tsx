@@ -91,9 +91,11 @@ function placeBeside(dialog: HTMLElement, anchor: DOMRect): void {
   const height = dialog.offsetHeight;
   const gap = 8;
   const top = anchor.top > height + 2 * gap ? anchor.top - height - gap : anchor.bottom + gap;
-  // The limits are in CSS, because a phone's keyboard makes the window smaller.
-  const within = (px: number, size: number, window: string) =>
-    `clamp(${gap}px, ${px}px, ${window} - ${size + gap}px)`;
-  dialog.style.top = "0";
-  dialog.style.margin = `${within(top, height, "100dvh")} 0 0 ${within(anchor.right - width, width, "100vw")}`;
+  // The limits are in CSS, because a phone's keyboard makes the visible area smaller.
+  const within = (px: number, size: number, space: string) =>
+    `clamp(min(${gap}px, var(--dialog-gap)), ${px}px, ${space} - ${size + gap}px)`;
+  // The margin begins at the dialog's `top`, which lies below the top bars.
+  const start = parseFloat(getComputedStyle(dialog).top);
+  dialog.style.marginTop = within(top - start, height, "var(--below-top-bars)");
+  dialog.style.marginLeft = within(anchor.right - width, width, "100vw");
 }

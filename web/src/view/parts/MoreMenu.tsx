@@ -1,5 +1,6 @@
 /** Menu buttons for the less frequent actions on a room, a person or the user's own account. */
 import { createEffect, createMemo, createSignal, For, on, Show, type JSX } from "solid-js";
+import { visibleArea } from "../../browser/visibleArea";
 import { loadFormerUser } from "../../browser/formerUser";
 import { losesBySigningOut, signOutHere } from "../../browser/signOut";
 import { continueInPrivate } from "../../machine/panels/continuation";
@@ -322,18 +323,25 @@ function MenuItems(props: { entries: MenuItem[]; choose: (entry: MenuItem) => vo
   );
 }
 
+/** A menu that would get less height beside its button covers the button instead. This is the height of three entries. */
+const MENU_PX_MIN = 150;
+
 /**
  * Returns the CSS properties that position the menu. The menu opens below the button if it fits there, or if there is
  * more space below the button than above it.
  */
 function menuPosition({ top, bottom, left, right }: DOMRect, entryCount: number): Record<string, string> {
-  const below = innerHeight - bottom;
-  const isBelow = below > Math.min(48 * entryCount + 16, top);
-  return {
-    "max-height": `${(isBelow ? below : top) - 12}px`,
-    ...(isBelow ? { top: `${bottom + 4}px` } : { bottom: `${innerHeight - top + 4}px` }),
-    ...(left < innerWidth / 4 ? { left: `${left}px` } : { right: `${Math.max(8, innerWidth - right)}px` }),
-  };
+  const area = visibleArea();
+  const above = top - area.top;
+  const below = area.top + area.height - bottom;
+  const needed = 48 * entryCount + 16;
+  const side =
+    left < innerWidth / 4 ? { left: `${left}px` } : { right: `${Math.max(8, innerWidth - right)}px` };
+  if (Math.max(above, below) < Math.min(needed, MENU_PX_MIN))
+    return { ...side, top: `${area.top + 4}px`, "max-height": `${area.height - 8}px` };
+  if (below > Math.min(needed, above))
+    return { ...side, top: `${bottom + 4}px`, "max-height": `${below - 12}px` };
+  return { ...side, bottom: `calc(100% - ${top - 4}px)`, "max-height": `${above - 12}px` };
 }
 
 function onMenuKey(event: KeyboardEvent & { currentTarget: HTMLElement }, close: () => void): void {

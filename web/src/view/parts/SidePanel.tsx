@@ -33,14 +33,14 @@ export function SidePanel(props: {
       ref={panel}
       tabindex="-1"
       aria-label={props.title}
-      class="z-30 flex w-96 xl:w-md flex-none flex-col border-l border-line bg-paper outline-none max-lg:fixed max-lg:top-(--top-bars) max-lg:bottom-0 max-lg:right-0 max-lg:shadow-float max-sm:w-full"
+      class="z-30 flex w-96 xl:w-md flex-none flex-col border-l border-line bg-paper outline-none max-lg:fixed max-lg:top-(--content-top) max-lg:bottom-(--view-bottom) max-lg:right-0 max-lg:shadow-float low:overflow-y-auto max-sm:w-full"
       onKeyDown={(event) => {
         if (event.key !== "Escape" || event.shiftKey) return;
         event.stopPropagation();
         close();
       }}
     >
-      <div class="flex h-14 flex-none items-center gap-2 border-b border-line pr-2 pl-4">
+      <div class="flex h-14 flex-none items-center gap-2 border-b border-line pr-2 pl-4 low:h-11">
         <h2 class="flex-none font-semibold">{props.title}</h2>
         <span class="remote min-w-0 flex-1 truncate text-sm text-muted">{props.detail}</span>
         {props.action}

@@ -58,9 +58,9 @@ export function PeoplePanel(props: { room: Room }): JSX.Element {
       <aside
         data-drawer="people"
         aria-label="People in this room"
-        class={`z-30 flex w-56 flex-none flex-col border-l border-line bg-shade max-lg:fixed max-lg:top-(--top-bars) max-lg:bottom-0 max-lg:right-0 max-lg:w-[17rem] max-lg:shadow-float ${state.drawer === "people" ? "" : "max-lg:hidden"} ${state.lists.sidebar.includes("people") ? "lg:hidden" : ""}`}
+        class={`z-30 flex w-56 flex-none flex-col border-l border-line bg-shade max-lg:fixed max-lg:top-(--content-top) max-lg:bottom-(--view-bottom) max-lg:right-0 max-lg:w-[17rem] max-lg:shadow-float low:overflow-y-auto ${state.drawer === "people" ? "" : "max-lg:hidden"} ${state.lists.sidebar.includes("people") ? "lg:hidden" : ""}`}
       >
-        <div class="mb-2 flex h-14 flex-none items-center border-b border-line pr-2 pl-4">
+        <div class="mb-2 flex h-14 flex-none items-center border-b border-line pr-2 pl-4 low:h-11">
           <h2 class="flex-1 font-semibold">
             People{" "}
             <span class="font-normal text-muted">

@@ -28,7 +28,7 @@ export function PersonChecks(props: PersonChecksProps): JSX.Element {
   return (
     <fieldset>
       <legend class="text-sm">{props.legend}</legend>
-      <ul class="-mx-2 mt-2 max-h-[min(20rem,40vh)] overflow-y-auto">
+      <ul class="-mx-2 mt-2 max-h-[min(20rem,40vh)] overflow-y-auto low:max-h-none">
         <For each={props.people}>
           {(person) => (
             <li>

@@ -61,7 +61,10 @@ export function JoinRoomDialog(): JSX.Element {
           accept={(name) => open(typed().startsWith("&") ? `&${name}` : name)}
         />
       </form>
-      <ul aria-label="Rooms that you are not in" class="-mx-2 mt-3 max-h-[35vh] overflow-y-auto empty:hidden">
+      <ul
+        aria-label="Rooms that you are not in"
+        class="-mx-2 mt-3 max-h-[35vh] overflow-y-auto empty:hidden low:max-h-none"
+      >
         <For each={bestMatches(name(), state.otherRooms, (room) => room.name).slice(0, SHOWN_MAX)}>
           {(room) => (
             <li>

@@ -94,7 +94,7 @@ function Members(props: {
             ref={(list) => wasAsked && queueMicrotask(() => list.focus())}
             tabindex="-1"
             aria-label="Members"
-            class="-mx-2 max-h-[min(22rem,45vh)] overflow-y-auto outline-none"
+            class="-mx-2 max-h-[min(22rem,45vh)] overflow-y-auto outline-none low:max-h-none"
           >
             <For each={members()}>
               {(member) => (

@@ -1,4 +1,4 @@
-/** The user's direct messages, which stay in sight, and below them the rooms. No section and no edge hides a mention. */
+/** The user's direct messages, and below them the rooms. No section and no edge hides a mention. */
 import {
   createEffect,
   createMemo,
@@ -74,9 +74,8 @@ export function RoomList(): JSX.Element {
   // The rows are keyed by name, so that a new list keeps the row that the user is about to click.
   const totals = createMemo(() => new Map(state.otherRooms.map(({ name, total }) => [name, total])));
   let nav!: HTMLElement;
-  let scroller!: HTMLDivElement;
   const edges = useNotificationsOutOfSight(
-    () => scroller,
+    () => nav,
     () => [listed().map(mentionCount), state.lists.sidebar.length, state.current],
   );
   useOneTabStop(
@@ -91,8 +90,9 @@ export function RoomList(): JSX.Element {
     ),
   );
   return (
-    <nav ref={nav} aria-label="Rooms" class="mt-1 flex min-h-0 flex-1 flex-col border-t border-line text-sm">
-      <div class="relative max-h-2/5 flex-none overflow-y-auto px-2 pb-1 [scrollbar-width:thin]">
+    <nav ref={nav} aria-label="Rooms" class="mt-1 border-t border-line text-sm">
+      <EdgeButton rows={edges.above()} isAbove />
+      <div class="px-2 pb-4">
         <SectionHeading
           section="conversations"
           title="Direct messages"
@@ -105,58 +105,48 @@ export function RoomList(): JSX.Element {
             {showsOlder() ? "Show fewer" : "Show older"}
           </button>
         </Show>
-      </div>
-      <div class="relative min-h-0 flex-1 border-t border-line">
-        <EdgeButton rows={edges.above()} isAbove />
-        <div
-          ref={scroller}
-          data-room-scroller
-          class="relative h-full scroll-pt-24 scroll-pb-12 overflow-y-auto px-2 pb-4 [scrollbar-width:thin]"
-          onScroll={edges.update}
-        >
-          <Show when={sorted().some((room) => sectionOf(room) === "favourites")}>
-            <SectionHeading section="favourites" title="Favourites" />
-            {links("favourites")}
-          </Show>
-          <SectionHeading
-            section="rooms"
-            title="Rooms"
-            action="Join or create a room"
-            overlay={isExternal(state) ? undefined : { kind: "join_room" }}
-          />
-          {links("rooms")}
+        <Show when={sorted().some((room) => sectionOf(room) === "favourites")}>
+          <SectionHeading section="favourites" title="Favourites" />
+          {links("favourites")}
+        </Show>
+        <SectionHeading
+          section="rooms"
+          title="Rooms"
+          action="Join or create a room"
+          overlay={isExternal(state) ? undefined : { kind: "join_room" }}
+        />
+        {links("rooms")}
 
-          <Show when={state.otherRooms.length > 0 && !has("unread")}>
-            <SectionHeading section="others" title="More rooms" />
-            <ul
-              class="group/others"
-              onPointerEnter={() => run(refreshRooms)}
-              onFocusIn={() => run(refreshRooms)}
-            >
-              <For each={has("others") ? [] : [...totals().keys()]}>
-                {(name) => <OtherRoomLink name={name} total={totals().get(name) ?? 0} />}
-              </For>
-            </ul>
-            <Show when={state.onDemand.lacksRooms && !has("others")}>
-              <button
-                class="text-button mt-1 ml-1 text-sm text-muted"
-                onClick={() => run(setOverlay, { kind: "join_room" })}
-              >
-                Find more rooms
-              </button>
-            </Show>
-          </Show>
-          <Show when={has("unread")}>
+        <Show when={state.otherRooms.length > 0 && !has("unread")}>
+          <SectionHeading section="others" title="More rooms" />
+          <ul
+            class="group/others"
+            onPointerEnter={() => run(refreshRooms)}
+            onFocusIn={() => run(refreshRooms)}
+          >
+            <For each={has("others") ? [] : [...totals().keys()]}>
+              {(name) => <OtherRoomLink name={name} total={totals().get(name) ?? 0} />}
+            </For>
+          </ul>
+          <Show when={state.onDemand.lacksRooms && !has("others")}>
             <button
-              class="text-button mt-3 ml-1 text-sm text-muted"
-              onClick={() => run(toggleSidebar, "unread")}
+              class="text-button mt-1 ml-1 text-sm text-muted"
+              onClick={() => run(setOverlay, { kind: "join_room" })}
             >
-              Show all rooms
+              Find more rooms
             </button>
           </Show>
-        </div>
-        <EdgeButton rows={edges.below()} />
+        </Show>
+        <Show when={has("unread")}>
+          <button
+            class="text-button mt-3 ml-1 text-sm text-muted"
+            onClick={() => run(toggleSidebar, "unread")}
+          >
+            Show all rooms
+          </button>
+        </Show>
       </div>
+      <EdgeButton rows={edges.below()} />
     </nav>
   );
 }
@@ -165,22 +155,26 @@ export function RoomList(): JSX.Element {
 function useNotificationsOutOfSight(nav: () => HTMLElement, changes: () => unknown) {
   const [above, setAbove] = createSignal<HTMLElement[]>([]);
   const [below, setBelow] = createSignal<HTMLElement[]>([]);
+  const sidebar = () => nav().closest("aside") as HTMLElement;
   const update = () => {
-    const { top, bottom } = nav().getBoundingClientRect();
+    // The list's parent scrolls, or in a low window the whole sidebar.
+    const boxes = [nav().parentElement as HTMLElement, sidebar()].map((box) => box.getBoundingClientRect());
+    const top = Math.max(...boxes.map((box) => box.top));
+    const bottom = Math.min(...boxes.map((box) => box.bottom));
     const rows = [...nav().querySelectorAll<HTMLElement>("[data-notified]")];
     const middle = (row: HTMLElement) => row.getBoundingClientRect().top + row.offsetHeight / 2;
-    setAbove(
-      rows.filter((row) => middle(row) < top + (nav().firstElementChild?.clientHeight ?? 0)).reverse(),
-    );
+    setAbove(rows.filter((row) => middle(row) < top).reverse());
     setBelow(rows.filter((row) => middle(row) > bottom));
   };
   createEffect(on(changes, update));
   onMount(() => {
+    sidebar().addEventListener("scroll", update, { capture: true, passive: true });
     const observer = new ResizeObserver(update);
     observer.observe(nav());
+    observer.observe(sidebar());
     onCleanup(() => observer.disconnect());
   });
-  return { above, below, update };
+  return { above, below };
 }
 
 /** Names the nearest room with a notification beyond an edge of the list, and scrolls to it. */
@@ -188,22 +182,29 @@ function EdgeButton(props: { rows: HTMLElement[]; isAbove?: boolean }): JSX.Elem
   return (
     <Show when={props.rows[0]}>
       {(row) => (
-        <button
-          class={`absolute inset-x-0 z-10 flex items-center gap-2 border-line bg-raised px-4 py-1.5 text-xs font-semibold text-accent outline-offset-[-2px] hover:bg-hover pointer-coarse:min-h-11 ${props.isAbove ? "top-8 border-y pointer-coarse:top-12" : "bottom-0 border-t"}`}
-          onClick={() => {
-            const link = row();
-            link.scrollIntoView({ block: "center" });
-            link.focus();
-          }}
-        >
-          {props.isAbove ? <Up class="size-4 flex-none" /> : <Down class="size-4 flex-none" />}
-          <span class="sr-only">Unread {props.isAbove ? "above" : "below"}: </span>
-          <span class="flex-none font-normal" aria-hidden="true">
-            Mention in
-          </span>
-          <span class="remote truncate">{row().dataset["notified"]}</span>
-          {props.rows.length > 1 && <span class="flex-none">and {props.rows.length - 1} more</span>}
-        </button>
+        <div class={`sticky z-10 ${props.isAbove ? "top-0" : "bottom-0"}`}>
+          <button
+            class={`absolute inset-x-0 flex items-center gap-2 border-line bg-raised px-4 py-1.5 text-xs font-semibold text-accent outline-offset-[-2px] hover:bg-hover pointer-coarse:min-h-11 ${props.isAbove ? "top-0 border-y" : "bottom-0 border-t"}`}
+            onClick={() => {
+              const link = row();
+              link.scrollIntoView({ block: "center" });
+              link.focus();
+            }}
+          >
+            {props.isAbove ? <Up class="size-4 flex-none" /> : <Down class="size-4 flex-none" />}
+            <span class="sr-only">Unread {props.isAbove ? "above" : "below"}: </span>
+            <span class="flex-none font-normal" aria-hidden="true">
+              Mention in
+            </span>
+            <span class="remote truncate">{row().dataset["notified"]}</span>
+            {props.rows.length > 1 && (
+              <span class="flex-none">
+                +{props.rows.length - 1}
+                <span class="sr-only"> more</span>
+              </span>
+            )}
+          </button>
+        </div>
       )}
     </Show>
   );
@@ -218,7 +219,7 @@ function SectionHeading(props: {
   const { state, run } = useChat();
   const isFolded = () => state.lists.sidebar.includes(props.section);
   return (
-    <div class="sticky top-0 z-1 flex items-center bg-shade pt-1">
+    <div class="flex items-center pt-1">
       <h2 class="flex-1 text-xs font-semibold text-muted">
         <button
           class="flex min-h-7 w-full items-center gap-2 rounded-lg px-2 hover:text-ink pointer-coarse:min-h-11"

@@ -1,4 +1,7 @@
-/** The sidebar: the ways to catch up, the list of rooms, and below it the user's name and the settings. */
+/**
+ * The sidebar: the ways to catch up, the list of rooms, and below it the user's name and the settings. All between the
+ * team's name and the user's scrolls as one list. In a low window, these two scroll with it.
+ */
 import { Show, type JSX } from "solid-js";
 import { unreadReplies } from "../../machine/attention/mentions";
 import { toggleSidebar } from "../../machine/panels/settings";
@@ -19,9 +22,9 @@ export function RoomsPanel(): JSX.Element {
     <aside
       data-drawer="rooms"
       aria-label="Rooms and settings"
-      class={`z-30 flex w-64 flex-none flex-col border-r border-line bg-shade max-md:fixed max-md:top-(--top-bars) max-md:bottom-0 max-md:left-0 max-md:w-[min(85vw,22rem)] max-md:shadow-float ${state.drawer === "rooms" ? "" : "max-md:hidden"}`}
+      class={`z-30 flex w-64 flex-none flex-col border-r border-line bg-shade max-md:fixed max-md:top-(--content-top) max-md:bottom-(--view-bottom) max-md:left-0 max-md:w-[min(85vw,22rem)] max-md:shadow-float low:scroll-py-12 low:overflow-y-auto ${state.drawer === "rooms" ? "" : "max-md:hidden"}`}
     >
-      <div class="flex h-14 flex-none items-center gap-1 pr-2 pl-4">
+      <div class="flex h-14 flex-none items-center gap-1 pr-2 pl-4 low:h-11">
         <Logo />
         <span class="remote min-w-0 flex-1 truncate pl-1.5 text-lg font-semibold tracking-tight">
           {state.teamName ?? "chat"}
@@ -43,8 +46,10 @@ export function RoomsPanel(): JSX.Element {
           <Close />
         </button>
       </div>
-      <Shortcuts />
-      <RoomList />
+      <div class="relative flex-1 scroll-py-12 overflow-y-auto [scrollbar-width:thin] low:flex-[1_0_auto] low:overflow-visible">
+        <Shortcuts />
+        <RoomList />
+      </div>
       <div class="flex items-center gap-1 border-t border-line p-2">
         <div class="min-w-0 flex-1">
           <UserMenu />
@@ -67,7 +72,7 @@ export function RoomsPanel(): JSX.Element {
 function Shortcuts(): JSX.Element {
   const { state, run } = useChat();
   return (
-    <div class="flex-none px-2 text-sm">
+    <div class="px-2 pt-1 text-sm">
       <button
         class="mb-2 flex w-full items-center gap-2 rounded-lg border border-line bg-paper px-2 py-1.5 text-muted hover:text-ink pointer-coarse:min-h-11"
         aria-haspopup="dialog"

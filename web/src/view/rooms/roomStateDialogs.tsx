@@ -108,7 +108,7 @@ export function ArchiveRoomDialog(props: { room: string }): JSX.Element {
       <div role="alert" class="remote text-sm">
         <Show when={webhooks().length > 0}>
           <p class="mt-3 font-semibold text-warn">These apps and webhooks would stop there:</p>
-          <ul class="max-h-[30vh] list-disc overflow-y-auto pl-5">
+          <ul class="max-h-[30vh] list-disc overflow-y-auto pl-5 low:max-h-none">
             <For each={webhooks()}>{(name) => <li>{sanitizeLine(name)}</li>}</For>
           </ul>
         </Show>
@@ -155,7 +155,7 @@ export function ArchivedRoomsDialog(): JSX.Element {
         onInput={(event) => setFilter(event.currentTarget.value)}
       />
       <LoadProblem text={problem()} retry={() => load()} />
-      <ul aria-label="Archived rooms" class="-mx-2 max-h-[45vh] overflow-y-auto empty:hidden">
+      <ul aria-label="Archived rooms" class="-mx-2 max-h-[45vh] overflow-y-auto empty:hidden low:max-h-none">
         <For each={found().slice(0, SHOWN_MAX)}>
           {({ room, topic }) => (
             <li>

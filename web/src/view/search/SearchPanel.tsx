@@ -57,14 +57,14 @@ export function SearchPanel(): JSX.Element {
   return (
     <aside
       aria-label="Search"
-      class="z-30 flex w-88 flex-none flex-col border-l border-line bg-shade max-lg:fixed max-lg:top-(--top-bars) max-lg:bottom-0 max-lg:right-0 max-lg:shadow-float max-sm:w-full"
+      class="z-30 flex w-88 flex-none flex-col border-l border-line bg-shade max-lg:fixed max-lg:top-(--content-top) max-lg:bottom-(--view-bottom) max-lg:right-0 max-lg:shadow-float low:overflow-y-auto max-sm:w-full"
       onKeyDown={(event) => {
         if (event.key !== "Escape") return;
         event.stopPropagation();
         close();
       }}
     >
-      <div class="flex h-14 flex-none items-center gap-2 pr-2 pl-4">
+      <div class="flex h-14 flex-none items-center gap-2 pr-2 pl-4 low:h-11">
         <h2 class="flex-1 font-semibold">Search</h2>
         <button class="icon-button" aria-label="Close search" onClick={close}>
           <Close />
@@ -139,7 +139,7 @@ function SearchResults(props: { query: string }): JSX.Element {
   };
   return (
     <div
-      class="min-h-0 flex-1 overflow-y-auto border-t border-line pb-4"
+      class="min-h-0 flex-1 overflow-y-auto border-t border-line pb-4 very-low:flex-none"
       tabindex="0"
       role="group"
       aria-label="Results"

@@ -47,11 +47,14 @@ export function Switcher(): JSX.Element {
     event.preventDefault();
   };
   return (
-    <Modal label="Go to" class="mt-[12vh] w-[34rem]">
+    <Modal
+      label="Go to"
+      class="mt-[12vh] max-h-[calc(var(--dialog-height-max)-12vh)] w-[34rem] flex-col open:flex low:mt-1 low:max-h-(--dialog-height-max)"
+    >
       <div class="flex items-center gap-2.5 border-b border-line px-4">
         <Magnifier class="size-5 flex-none text-muted" />
         <input
-          class="min-w-0 flex-1 bg-transparent py-3.5 text-base outline-none placeholder:text-muted"
+          class="min-w-0 flex-1 bg-transparent py-3.5 text-base outline-none placeholder:text-muted low:py-2"
           role="combobox"
           aria-label="Room or person"
           aria-expanded="true"
@@ -73,7 +76,7 @@ export function Switcher(): JSX.Element {
         id="switcher-list"
         role="listbox"
         aria-label="Rooms and people"
-        class="max-h-[min(26rem,55vh)] overflow-y-auto p-2"
+        class="max-h-104 overflow-y-auto p-2"
       >
         <For each={found()}>
           {(item, index) => (
@@ -107,7 +110,10 @@ export function Switcher(): JSX.Element {
           Nothing has that name.
         </p>
       </Show>
-      <p class="border-t border-line px-4 py-2 text-xs text-muted max-sm:hidden" aria-hidden="true">
+      <p
+        class="border-t border-line px-4 py-2 text-xs text-muted max-sm:hidden low:hidden"
+        aria-hidden="true"
+      >
         <kbd>↑</kbd> <kbd>↓</kbd> to choose, <kbd>Enter</kbd> to go there, <kbd>Esc</kbd> closes
       </p>
     </Modal>

@@ -31,7 +31,7 @@ export function LostMessagesDialog(): JSX.Element {
           : `The backup of ${formatMoment(state.offline.lost.backupAt)} does not have these messages, and this device may have their last copy.`}{" "}
         Their authors can send them again, without files and pins. Later edits and deletions were undone too.
       </p>
-      <ul class="my-3 max-h-[50vh] overflow-y-auto" tabindex="0" aria-label="Lost messages">
+      <ul class="my-3 max-h-[50vh] overflow-y-auto low:max-h-none" tabindex="0" aria-label="Lost messages">
         <For each={state.offline.lost.messages}>{(message) => <Entry message={message} />}</For>
       </ul>
       <div class="flex flex-wrap justify-end gap-2 text-sm">

@@ -135,7 +135,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
         aria-busy={props.thread.phase !== "open"}
         data-messages
         data-scrolled-thread={isAtEnd() ? undefined : ""}
-        class="relative min-h-0 flex-1 overflow-x-hidden overflow-y-auto"
+        class="relative min-h-12 flex-1 overflow-x-hidden overflow-y-auto"
         onScroll={noteEnd}
         onKeyDown={moveFocus}
       >

@@ -36,7 +36,7 @@ export function FormattingBar(props: { area: () => HTMLTextAreaElement; text: st
             role="group"
             aria-label="Preview"
             tabindex="0"
-            class="mb-1 max-h-48 overflow-y-auto rounded bg-shade px-2.5 py-1.5"
+            class="mb-1 max-h-[min(12rem,var(--below-top-bars)/3)] overflow-y-auto rounded bg-shade px-2.5 py-1.5"
           >
             <Show when={props.text.trim()} fallback={<p class="text-muted">Nothing to preview yet.</p>}>
               <MessageText text={props.text} edited={null} isUnfolded />
