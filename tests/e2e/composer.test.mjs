@@ -33,7 +33,9 @@ test("the composer completes names, rooms and emoji", async ({ on_end }) => {
 
     for (const [typed, wanted] of [[" now", "yes 👍 now"], [", now", "yes 👍, now"]]) {
       await box.fill("");
-      await box.pressSequentially("yes :thumbsup:");
+      await box.pressSequentially("yes :thumbsup");
+      await page.getByRole("listbox", { name: "Emoji" }).waitFor();
+      await page.keyboard.press("Tab");
       await expect(box).toHaveValue("yes 👍 ");
       await box.pressSequentially(typed);
       await expect(box).toHaveValue(wanted);
@@ -57,7 +59,7 @@ test("the composer completes names, rooms and emoji", async ({ on_end }) => {
     await expect(box).not.toHaveAttribute("aria-activedescendant");
   });
 
-  await test.step("Enter completes a room, and Tab or a colon an emoji", async () => {
+  await test.step("Enter completes a room, and Tab an emoji", async () => {
     await box.fill("");
     await box.pressSequentially("see #comp");
     await page.getByRole("listbox", { name: "Rooms" }).waitFor();
@@ -68,8 +70,6 @@ test("the composer completes names, rooms and emoji", async ({ on_end }) => {
     await page.getByRole("listbox", { name: "Emoji" }).getByText(":tada:").waitFor();
     await page.keyboard.press("Tab");
     await expect(box).toHaveValue("done 🎉 ");
-    await box.pressSequentially(":rocket:");
-    await expect(box).toHaveValue("done 🎉 🚀 ");
   });
 
   await test.step("an emoji from the picker goes where the caret is", async () => {
@@ -80,6 +80,20 @@ test("the composer completes names, rooms and emoji", async ({ on_end }) => {
     await page.keyboard.press("Enter");
     await expect(box).toHaveValue("a🎉b");
     await expect(box).toBeFocused();
+  });
+
+  await test.step("the picker begins with the emoji that were used last, and then the common ones", async () => {
+    await page.getByRole("button", { name: "Emoji", exact: true }).click();
+    await expect(page.getByRole("region", { name: "Recently used" }).getByRole("button")).toHaveText(["🎉", "👍"]);
+    await expect(page.getByRole("region", { name: "Common" }).getByText("✅")).toBeInViewport();
+    await page.keyboard.press("Escape");
+  });
+
+  await test.step("names become emoji when the message is sent", async () => {
+    await box.fill("pasted :rocket: `:tada:`");
+    await box.pressSequentially(" typed :thinking_face:");
+    await page.keyboard.press("Enter");
+    await article(page, "pasted 🚀 :tada: typed 🤔").waitFor();
   });
 
   await test.step("Enter sends the text as typed after Escape, and while emoji are suggested", async () => {

@@ -4,6 +4,7 @@
  */
 import { batch } from "solid-js";
 import { createStore, produce } from "solid-js/store";
+import { onEmojiNamesLoaded } from "../machine/messages/outbox";
 import type { Effect, Action, Run } from "../machine/model/actionTypes";
 import { onPinnedFile, onPinnedFileFailed } from "../machine/offline/pinnedFiles";
 import { onCopyLoaded, onCopyStored, onPersistenceDecided } from "../machine/offline/storing";
@@ -132,6 +133,11 @@ export function startChat(): Chat {
         return void fetchWholeText(state, effect.path).then(
           (text) => run(onPinnedFile, effect.path, text),
           () => run(onPinnedFileFailed, effect.path),
+        );
+      case "load_emoji_names":
+        return void import("../text/emojiNames").then(
+          ({ withEmoji }) => run(onEmojiNamesLoaded, withEmoji),
+          () => run(onEmojiNamesLoaded, null),
         );
       case "page_down":
         return pageDown(effect.inThread);

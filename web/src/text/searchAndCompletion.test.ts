@@ -84,7 +84,6 @@ describe("completion", () => {
       kind: "mention",
       query: "al",
       from: 4,
-      closed: false,
     });
   });
 
@@ -161,8 +160,8 @@ describe("completion", () => {
     expect(names("#")).toEqual(["lobby", "ops", "deploys"]);
     expect(names(":thumbs")[0]).toBe(":thumbsup:");
     expect(names(":+1")[0]).toBe(":+1:");
-    expect(names(":tada:")).toEqual([":tada:"]);
-    expect(names(":nosuchthing:")).toEqual([]);
+    expect(names(":thinking_f")[0]).toBe(":thinking_face:");
+    expect(names(":tada:")).toEqual([]);
   });
 });
 
@@ -179,13 +178,6 @@ describe("choosing people", () => {
     expect(findPeople(people, "@Bob").map(userRef)).toEqual(["=b", "=y"]);
     expect(findPeople(people, " ")).toEqual([]);
   });
-});
-
-test("`findEmoji` finds emoji by name and by tag", () => {
-  expect(emoji.findEmoji("heart", 5)[0]?.names).toContain("heart");
-  expect(emoji.findEmoji("party", 20).map((one) => one.emoji)).toContain("🎉");
-  expect(emoji.emojiNamed("Rocket")).toBe("🚀");
-  expect(emoji.emojiGroups.length).toBeGreaterThan(7);
 });
 
 describe("highlighting search results", () => {

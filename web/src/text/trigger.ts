@@ -6,8 +6,6 @@ export interface Trigger {
   query: string;
   /** The index of the `/`, `@`, `#`, `&` or `:`. */
   from: number;
-  /** Whether a second colon ends the name of an emoji, as in `:tada:`. */
-  closed: boolean;
 }
 
 const KINDS = { "@": "mention", "＠": "mention", "#": "room", "&": "private_room", ":": "emoji" } as const;
@@ -18,19 +16,18 @@ const BEFORE_CHARS = 60;
  * usually belongs to an emoticon or a time. An `&` needs at least one, because it often stands alone.
  */
 const TRIGGER_PATTERN =
-  /(?:^|[\s([{"'*_>])(?:([@＠#]|&(?=\S))([\p{L}\p{N}\p{M}\u200c\u200d\u0f0b_.-]*)|(:)([a-z0-9_+-]{2,})(:?))$/iu;
+  /(?:^|[\s([{"'*_>])(?:([@＠#]|&(?=\S))([\p{L}\p{N}\p{M}\u200c\u200d\u0f0b_.-]*)|(:)([a-z0-9_+-]{2,}))$/iu;
 
 /** Matches up to four words after an `@`, which may be a full name. */
 const FULL_NAME_PATTERN = /(?:^|[\s([{"'*_>])([@＠])((?:[\p{L}\p{M}.'’-]+ ){1,3}[\p{L}\p{M}.'’-]+)$/u;
 
 export function findTrigger(text: string, caret: number): Trigger | null {
   if (caret === text.length && /^\/[a-z]*$/i.test(text))
-    return { kind: "command", query: text.slice(1), from: 0, closed: false };
+    return { kind: "command", query: text.slice(1), from: 0 };
   const before = text.slice(Math.max(0, caret - BEFORE_CHARS), caret);
   const match = TRIGGER_PATTERN.exec(before) ?? FULL_NAME_PATTERN.exec(before);
   if (!match) return null;
   const triggerChar = (match[1] ?? match[3]) as keyof typeof KINDS;
   const query = match[2] ?? match[4] ?? "";
-  const closed = match[5] === ":";
-  return { kind: KINDS[triggerChar], query, from: caret - query.length - 1 - Number(closed), closed };
+  return { kind: KINDS[triggerChar], query, from: caret - query.length - 1 };
 }

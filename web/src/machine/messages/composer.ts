@@ -7,6 +7,7 @@ import { countScalars } from "../../text/countScalars";
 import { addToOutbox } from "./outbox";
 import { goToNewest } from "./history";
 import { saveDraft } from "./drafts";
+import { loadEmojiNamesFor } from "./emojiConversion";
 import {
   composerRoom,
   currentRoom,
@@ -41,6 +42,7 @@ export function changeDraft(context: UpdateContext, text: string, inThread = fal
   room.note = null;
   // The list of rooms has the topics for completing `#`, and shows whether a partner's name has passed to another person.
   if (isDirect(room.name) || /^\/|#/.test(text)) refreshRooms(context, ROOMS_STALE_MS);
+  loadEmojiNamesFor(context, text);
   if (room.draft.editing !== null) return;
   saveDraft(context, draftKey(room), text);
   sendTyping(context, room, text.trim() !== "" && messageTextOf(text) !== null);

@@ -24,6 +24,7 @@ import { followUp, needsUpload, TRANSIENT_ERRORS } from "../model/outboxEntry";
 import type { UpdateContext } from "../model/updateContext";
 import { withMentions } from "../people/fullNames";
 import { endEditOfDeleted } from "./drafts";
+import { convertEmojiNames, waitsForEmojiNames } from "./emojiConversion";
 import { subscribe } from "../model/subscriptions";
 import { addUnreplicated } from "./unreplicated";
 
@@ -56,6 +57,7 @@ export function addToOutbox(
     sentAt: null,
     notBefore: 0,
   };
+  convertEmojiNames(context, entry);
   state.outbox.push(entry);
   saveEntry(context, entry);
   if (body.kind === "send") showUnsent(state, entry);
@@ -76,6 +78,8 @@ export function flushOutbox(context: UpdateContext): void {
     if (waiting)
       onEntryRefused(context, waiting.nonce, { type: "error", code: "forbidden", message: endReason });
   }
+  for (const entry of state.outbox)
+    if (entry.awaitsEmojiNames && entry.tab === state.tab) checkEmojiWait(context, entry);
   if (phase !== "up") return;
   const busyRooms = new Set<string>();
   for (const entry of state.outbox) {
@@ -85,6 +89,7 @@ export function flushOutbox(context: UpdateContext): void {
     if (entry.problem !== null || (isOfRoom && busyRooms.has(entry.room))) continue;
     if (isOfRoom) busyRooms.add(entry.room);
     if (entry.sentAt !== null || entry.notBefore > context.now || needsUpload(entry, context.now)) continue;
+    if (entry.awaitsEmojiNames) continue;
     const room = findRoom(state, entry.room);
     if (isOfRoom && !isDirect(entry.room) && !room?.joined) {
       failEntry(context, entry, "You have left this room.");
@@ -97,6 +102,27 @@ export function flushOutbox(context: UpdateContext): void {
     const newestTs = room?.newestTs ?? 0;
     context.request(toFrame(entry, newestTs), { kind: "outbox_entry", nonce: entry.nonce });
   }
+}
+
+/** Ends an entry's wait if the table has come, or is too late. From then on, every attempt sends the same text. */
+function checkEmojiWait(context: UpdateContext, entry: OutboxEntry): void {
+  const { state } = context;
+  const { body } = entry;
+  const { convert } = state.emojiNames;
+  // Without a connection, the wait delays nothing.
+  if (waitsForEmojiNames(context, entry) || (!convert && state.connection.phase !== "up")) return;
+  delete entry.awaitsEmojiNames;
+  if (convert && "text" in body) {
+    body.text = convert(body.text);
+    updateUnsent(state, entry, { text: body.text });
+  }
+  saveEntry(context, entry);
+}
+
+/** `convert` is null if the table has failed to load. The next draft with a name tries again. */
+export function onEmojiNamesLoaded(context: UpdateContext, convert: ((text: string) => string) | null): void {
+  context.state.emojiNames = { convert, isLoading: false, hasFailed: convert === null };
+  flushOutbox(context);
 }
 
 export function acknowledgeUrgent(

@@ -123,6 +123,7 @@ export type Effect =
   /** Stores the offline copy; with null, deletes it. */
   | { type: "store_copy"; copy: StoredCopy | null }
   | { type: "fetch_pinned_file"; path: string }
+  | { type: "load_emoji_names" }
   | { type: "page_down"; inThread: boolean }
   | { type: "save_draft"; room: string; text: string }
   | { type: "save_outbox_entry"; entry: OutboxEntry }

@@ -48,6 +48,8 @@ export interface OutboxEntry {
   sentAt: number | null;
   /** The earliest time to send the entry again after a temporary error, in milliseconds. */
   notBefore: number;
+  /** Whether the text waits for the table that converts its names of emoji. */
+  awaitsEmojiNames?: true;
 }
 
 /** A message that has left the outbox, but that only one server may have. */

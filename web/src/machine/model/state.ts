@@ -306,6 +306,8 @@ export interface State {
   isRoomCovered: boolean;
   /** Whether rooms show replies only in their threads. */
   foldsReplies: boolean;
+  /** `convert` replaces names such as `:tada:` in a text. It is null until its table is loaded. */
+  emojiNames: { convert: ((text: string) => string) | null; isLoading: boolean; hasFailed: boolean };
   offline: Offline;
   /** The messages to which shown links lead, by id. `message` is null until the node has sent it, or if it is gone. */
   linked: Record<string, { message: WireMessage | null; askedAt: number }>;
@@ -434,6 +436,7 @@ export function initialState(): State {
     thread: null,
     isRoomCovered: false,
     foldsReplies: true,
+    emojiNames: { convert: null, isLoading: false, hasFailed: false },
     offline: {
       copy: new OfflineCopy(null),
       lost: noLostMessages(),

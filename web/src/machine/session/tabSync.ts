@@ -141,7 +141,9 @@ function onOutboxEntry(context: UpdateContext, received: OutboxEntry): void {
     // Avoids showing the message twice: the server may have delivered it before the other tab's entry arrived.
     if (room && !isRecentlyShown(room, added)) showUnsent(state, added);
     // The other tab has sent this text, so it is no longer a draft, even if the user typed it here.
-    if (room?.draft.editing === null && room.draft.text === added.body.text) room.draft.text = "";
+    const typed = room?.draft.text ?? "";
+    const isSameText = [typed, state.emojiNames.convert?.(typed)].includes(added.body.text);
+    if (room?.draft.editing === null && isSameText) room.draft.text = "";
     return;
   }
   // Keeps the local copy of an entry that this tab is sending itself, because that copy is the newer one.

@@ -1,5 +1,6 @@
 /** Completes commands after `/`, names after `@`, rooms after `#` and `&`, and emoji after `:`, with a list above the composer. */
 import { createEffect, createMemo, createSignal, For, on, onCleanup, Show, type JSX } from "solid-js";
+import { rememberEmoji } from "../../browser/recentEmoji";
 import type { Room } from "../../machine/model/state";
 import { sanitizeLine } from "../../text/sanitize";
 import type { Trigger } from "../../text/trigger";
@@ -76,15 +77,11 @@ export function Completion(props: CompletionProps): JSX.Element {
   );
   const insertOption = (option: CompletionOption) => {
     const { area, trigger } = props;
-    const end = trigger.from + 1 + trigger.query.length + Number(trigger.closed);
+    const end = trigger.from + 1 + trigger.query.length;
+    if (trigger.kind === "emoji") rememberEmoji(option.text);
     props.close();
     insertCompletion(area, trigger.from, end, option.text);
   };
-  // Typing the closing colon, as in `:heart:`, inserts the emoji at once; the user need not pick it from the list.
-  createEffect(() => {
-    const [only] = found();
-    if (props.trigger.closed && only) insertOption(only);
-  });
   const handleKey = (event: KeyboardEvent): boolean => {
     const count = found().length;
     if (count === 0 || event.ctrlKey || event.metaKey || event.altKey) return false;
@@ -118,7 +115,7 @@ export function Completion(props: CompletionProps): JSX.Element {
       setOrRemoveAttribute(props.area, name, null);
   });
   return (
-    <Show when={found().length > 0 && !props.trigger.closed}>
+    <Show when={found().length > 0}>
       <div
         class={`absolute left-2 z-20 mb-1 max-w-[calc(100%-1rem)] rounded-xl border border-line bg-raised shadow-float bottom-full sm:left-4 ${props.trigger.kind === "command" ? "w-[38rem]" : "w-80"}`}
       >

@@ -3,6 +3,7 @@
  */
 import { createMemo, createSignal, For, Show, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
+import { recentEmoji, rememberEmoji } from "../../browser/recentEmoji";
 import { toggleReaction } from "../../machine/messages/composer";
 import { setOverlay } from "../../machine/panels/ui";
 import { findEmoji, emojiGroups, type Emoji } from "../../text/emoji";
@@ -13,6 +14,9 @@ import { Modal } from "../parts/Modal";
 
 const FOUND_MAX = 120;
 
+/** A small group is laid out at once. The height that is assumed for a large one would push the others out of view. */
+const SMALL_GROUP_MAX = 32;
+
 export function EmojiPicker(): JSX.Element {
   const { state, run } = useChat();
   const inThread = state.overlay.kind === "emoji" && state.overlay.inThread === true;
@@ -21,13 +25,15 @@ export function EmojiPicker(): JSX.Element {
   const [query, setQuery] = createSignal("");
   const [shown, setShown] = createSignal<Emoji | null>(null);
   const found = createMemo(() => (query().trim() === "" ? null : findEmoji(query(), FOUND_MAX)));
+  const allGroups = emojiGroups(recentEmoji());
   const groups = () => {
     const emoji = found();
-    if (emoji === null) return emojiGroups;
+    if (emoji === null) return allGroups;
     return emoji.length > 0 ? [{ name: "Found", emoji }] : [];
   };
   let grid!: HTMLDivElement;
   const pick = (emoji: string) => {
+    rememberEmoji(emoji);
     run(setOverlay, { kind: "none" });
     if (message !== null) run(toggleReaction, message, emoji, newNonce());
     else insertIntoComposer(emoji, inThread);
@@ -94,7 +100,7 @@ function EmojiSection(props: {
   onPick: (emoji: string) => void;
 }): JSX.Element {
   return (
-    <section class="emoji-group" aria-label={props.name}>
+    <section classList={{ "emoji-group": props.emoji.length > SMALL_GROUP_MAX }} aria-label={props.name}>
       <h3 class="sticky top-0 z-10 bg-raised px-1 py-1.5 text-xs font-semibold text-muted low:static">
         {props.name}
       </h3>

@@ -182,10 +182,6 @@ function completeRooms(state: State, query: string): CompletionOption[] {
 }
 
 function completeEmoji(table: EmojiTable, trigger: Trigger): CompletionOption[] {
-  if (trigger.closed) {
-    const named = table.emojiNamed(trigger.query);
-    return named === undefined ? [] : [emojiOption(named, trigger.query, "")];
-  }
   return table
     .findEmoji(trigger.query, SHOWN_MAX)
     .map((entry) =>

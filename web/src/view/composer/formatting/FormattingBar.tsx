@@ -2,6 +2,7 @@
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { loadObject, saveValue } from "../../../browser/storage";
 import * as check from "../../../protocol/checks";
+import { useChat } from "../../context";
 import { MessageText } from "../../messages/MessageText";
 import { Icon } from "../../parts/icons";
 import { applyEdit, COMMAND_KEY, FORMATS } from "./formats";
@@ -27,6 +28,8 @@ export function FormattingToggle(): JSX.Element {
 }
 
 export function FormattingBar(props: { area: () => HTMLTextAreaElement; text: string }): JSX.Element {
+  const { state } = useChat();
+  const sentText = () => state.emojiNames.convert?.(props.text) ?? props.text;
   const [previews, setPreviews] = createSignal(false);
   return (
     <Show when={isShown()}>
@@ -39,7 +42,7 @@ export function FormattingBar(props: { area: () => HTMLTextAreaElement; text: st
             class="mb-1 max-h-[min(12rem,var(--below-top-bars)/3)] overflow-y-auto rounded bg-shade px-2.5 py-1.5"
           >
             <Show when={props.text.trim()} fallback={<p class="text-muted">Nothing to preview yet.</p>}>
-              <MessageText text={props.text} edited={null} isUnfolded />
+              <MessageText text={sentText()} edited={null} isUnfolded />
             </Show>
           </div>
         </Show>
