@@ -9,7 +9,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::ops::Range;
 use std::path::PathBuf;
 
-use chat_markup::slack_markup::{mattermost_attachments, mattermost_text};
+use chat_markup::slack_markup::{mattermost_attachments, with_emoji};
 use chat_protocol::fact::imports::ImportedAccess;
 use chat_protocol::{MessageId, RoomKey, Ts, Uid};
 use serde::de::DeserializeOwned;
@@ -214,7 +214,7 @@ impl<'a> MattermostReader<'a> {
         let mut topics = listed.header.into_iter().chain(listed.purpose);
         let topic = topics.find(|topic| !topic.is_empty()).unwrap_or_default();
         let id = channel_id(&listed.team, &listed.name);
-        let topic = mattermost_text(&topic);
+        let topic = with_emoji(&topic);
         let shown = listed.display_name.as_deref().map(names::from_title);
         let name = shown.filter(|name| !name.is_empty()).unwrap_or(listed.name);
         let channel = if listed.kind.as_deref() == Some("O") {
@@ -517,7 +517,7 @@ fn field<T: DeserializeOwned + Default>(json: Option<&RawValue>) -> Result<T, St
 
 /// Returns the text with its emoji, followed by the attachments of a bot.
 fn markdown(text: &str, props: &Value) -> String {
-    let mut parts = vec![mattermost_text(text)];
+    let mut parts = vec![with_emoji(text)];
     if let Some(attachments) = props["attachments"].as_array() {
         parts.push(mattermost_attachments(attachments));
     }

@@ -1,6 +1,7 @@
-//! Finds emoji by the names that Slack and Mattermost give them, and finds such names in texts.
+//! Finds emoji by the names that GitHub, Slack and Mattermost give them, and finds such names in texts. The web app's
+//! table is generated from these names.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::LazyLock;
 
 use emojis::{Emoji, SkinTone};
@@ -35,6 +36,20 @@ static MAIN_NAMES: LazyLock<HashMap<&'static Emoji, &str>> = LazyLock::new(|| {
 static BY_UNICODE_NAME: LazyLock<HashMap<String, &'static Emoji>> = LazyLock::new(|| {
     let entry = |emoji: &'static Emoji| (emoji.name().replace([' ', '-'], "_"), emoji);
     emojis::iter().map(entry).collect()
+});
+
+/// Every name without a skin tone, with its emoji.
+pub static EMOJI_NAMES: LazyLock<BTreeMap<String, &str>> = LazyLock::new(|| {
+    let of_github = emojis::iter().flat_map(Emoji::shortcodes);
+    let mut names = Vec::from_iter(of_github.map(str::to_owned));
+    names.extend(BY_OWN_NAME.keys().map(|name| (*name).to_owned()));
+    names.extend(BY_UNICODE_NAME.keys().cloned());
+    for first in 'a'..='z' {
+        names.extend(('a'..='z').map(|second| format!("flag-{first}{second}")));
+    }
+    names.retain(|name| name.chars().all(is_name_character));
+    let with_emoji = |name: String| by_name(&name).map(|emoji| (name, emoji.as_str()));
+    names.into_iter().filter_map(with_emoji).collect()
 });
 
 /// Returns the emoji for a standard name, which may end with a skin tone. Returns `None` for a custom emoji.
@@ -133,14 +148,17 @@ pub(super) fn shortcode(text: &[char], at: usize, follows_emoji: bool) -> Option
 
 fn between_colons(text: &[char], at: usize) -> Option<(String, usize)> {
     let rest = text.get(at..)?.strip_prefix(&[':'])?;
-    let of_name = |c: &&char| c.is_ascii_alphanumeric() || "_+-".contains(**c);
     let name: String = rest
         .iter()
         .take(NAME_CHARS_MAX)
-        .take_while(of_name)
+        .take_while(|c| is_name_character(**c))
         .collect();
     let end = at + name.len() + 2;
     (!name.is_empty() && rest.get(name.len()) == Some(&':')).then_some((name, end))
+}
+
+fn is_name_character(c: char) -> bool {
+    c.is_ascii_alphanumeric() || "_+-".contains(c)
 }
 
 fn by_name(name: &str) -> Option<&'static Emoji> {
@@ -200,6 +218,32 @@ mod tests {
             ("flag-de", "🇩🇪"),
         ] {
             assert_eq!(emoji(name).as_deref(), Some(expected), "{name}");
+        }
+    }
+
+    #[test]
+    fn the_web_apps_table_has_the_same_names() {
+        let path = concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../web/src/text/emojiNames.json"
+        );
+        let table = serde_json::to_string_pretty(&*EMOJI_NAMES).unwrap() + "\n";
+        if std::env::var_os("CHAT_BLESS").is_some() {
+            std::fs::write(path, &table).unwrap();
+        }
+        assert!(
+            std::fs::read_to_string(path).unwrap() == table,
+            "run `CHAT_BLESS=1 cargo test -p chat-markup emoji`, and then `npm run build` in web/"
+        );
+    }
+
+    #[test]
+    fn typed_names_are_converted_as_in_the_web_app() {
+        let cases = include_str!("../../../tests/cases/emoji.json");
+        let cases: serde_json::Value = serde_json::from_str(cases).unwrap();
+        for case in cases["cases"].as_array().unwrap() {
+            let sent = super::super::with_emoji(case["typed"].as_str().unwrap());
+            assert_eq!(sent, case["sent"]);
         }
     }
 

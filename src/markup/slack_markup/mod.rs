@@ -23,7 +23,7 @@ use crate::compose::Document;
 use attachments::Dialect;
 
 pub use blocks::has_controls;
-pub use emoji::{emoji, emoji_name};
+pub use emoji::{EMOJI_NAMES, emoji, emoji_name};
 pub use from_markdown::{Ids, as_typed, from_markdown};
 
 /// Finds the names of users and channels by Slack's ids. Names have no `@` or `#`.
@@ -91,8 +91,9 @@ fn whole_message(message: &Value, dialect: Dialect<'_>) -> String {
     document.into_markdown()
 }
 
-/// Converts the text of a Mattermost post. It is Markdown already, so only the names of emoji are replaced.
-pub fn mattermost_text(text: &str) -> String {
+/// Replaces names such as `:tada:` by their emoji, outside code and URLs. The text is Markdown: a message that somebody
+/// has typed, or a post of Mattermost.
+pub fn with_emoji(text: &str) -> String {
     mattermost::markdown(text, mattermost::SlackLinks::Kept)
 }
 

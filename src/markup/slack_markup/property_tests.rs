@@ -5,7 +5,7 @@ use proptest::test_runner::RngSeed;
 use serde_json::json;
 
 use super::tests::shown;
-use super::{NoNames, mattermost_text, mrkdwn, slack_message};
+use super::{NoNames, mrkdwn, slack_message, with_emoji};
 
 const SEED: u64 = 20_240_301;
 
@@ -105,8 +105,8 @@ proptest! {
     }
 
     #[test]
-    fn mattermost_text_without_emoji_stays_byte_for_byte(text in NOISE) {
+    fn a_text_without_emoji_stays_byte_for_byte(text in NOISE) {
         let text = text.replace(['a', 'b'], "q");
-        prop_assert_eq!(mattermost_text(&text), text);
+        prop_assert_eq!(with_emoji(&text), text);
     }
 }

@@ -281,7 +281,7 @@ fn an_attachment_shows_its_colour_and_its_fields() {
 fn mattermost_keeps_its_markdown() {
     let kept = "*a* **b** Vec<T> &lt; 00:1a:ab:cd https://a.example/:x: `:x:`\n```\n:x:\n```\n";
     assert_eq!(
-        mattermost_text(&format!("{kept}it`s :x:")),
+        with_emoji(&format!("{kept}it`s :x:")),
         format!("{kept}it`s ❌")
     );
     let attachment = json!({"text": "**a** ~~b~~ Vec<T>, a < b > c <https://a.example|d>"});

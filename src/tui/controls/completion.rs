@@ -7,7 +7,6 @@ use unicode_segmentation::UnicodeSegmentation;
 
 use crate::commands::{self, COMMANDS};
 use crate::files::attaching;
-use crate::input::composer::Composer;
 use crate::model::state::{Candidate, Completion, State};
 use crate::people::{full_names, members};
 use crate::text::emoji;
@@ -62,20 +61,6 @@ pub(crate) fn offer_paths(state: &mut State, typed: &str, paths: &[String]) {
         at: 0,
         chars,
     });
-}
-
-/// Replaces `:name:` with its emoji once the user types the second colon.
-pub fn complete_emoji(composer: &mut Composer) {
-    let before = composer.before_cursor();
-    let Some(open) = before.strip_suffix(':') else {
-        return;
-    };
-    let Some(name) = strip_sign(last_word(open), ':').filter(|name| name.len() > 1) else {
-        return;
-    };
-    if let Some(emoji) = emoji::by_name(name) {
-        composer.replace_before(name.chars().count() + 2, emoji);
-    }
 }
 
 fn start(state: &State) -> Option<Completion> {
@@ -398,28 +383,6 @@ mod tests {
             (":a/b", ':', None),
         ] {
             assert_eq!(strip_sign(word, sign), name, "{word}");
-        }
-    }
-
-    #[test]
-    fn a_complete_emoji_name_is_replaced_by_the_emoji() {
-        for (typed, left) in [
-            (":tada:", "🎉"),
-            ("so (:+1:", "so (👍"),
-            ("🎉:tada:", "🎉🎉"),
-            (":nosuch:", ":nosuch:"),
-            ("std::io::", "std::io::"),
-            ("at 12:30:", "at 12:30:"),
-            (":x:", ":x:"),
-        ] {
-            let mut composer = Composer::default();
-            composer.insert(typed);
-            complete_emoji(&mut composer);
-            assert_eq!(composer.text(), left);
-            if left != typed {
-                composer.undo();
-                assert_eq!(composer.text(), typed);
-            }
         }
     }
 }

@@ -115,7 +115,8 @@ impl ReactionPicker {
         (self.are_numbered() && at < self.list.found.len()).then_some(at)
     }
 
-    /// Lists emoji that match the input. Without input, lists the quick reactions and the message's existing reactions.
+    /// Lists emoji that match the input. Without input, lists the common emoji, the message's reactions, and the
+    /// user's recent ones.
     fn find(&mut self, state: &State) {
         let typed = self.list.input.text();
         let message = state
@@ -134,11 +135,15 @@ impl ReactionPicker {
         };
         let named = |emoji: &str| offer(emoji, emoji::name_of(emoji).unwrap_or_default());
         if typed.is_empty() {
-            let at_hand = emoji::QUICK_REACTIONS.iter().copied();
-            let others = there.into_iter().flatten().map(|(emoji, _)| emoji.as_str());
-            let others = others.filter(|emoji| !emoji::QUICK_REACTIONS.contains(emoji));
-            let found = at_hand.chain(others).take(FOUND_MAX).map(named);
-            return self.list.set_items(found.collect());
+            // The common ones come first, so that their digits never change.
+            let mut listed = emoji::QUICK_REACTIONS.to_vec();
+            let of_message = there.into_iter().flat_map(|there| there.keys());
+            for emoji in of_message.chain(&state.device.recent_emoji) {
+                if listed.len() < FOUND_MAX && !listed.contains(&emoji.as_str()) {
+                    listed.push(emoji);
+                }
+            }
+            return self.list.set_items(listed.into_iter().map(named).collect());
         }
         let name = typed.trim().trim_matches(':');
         let found = if name.is_ascii() {

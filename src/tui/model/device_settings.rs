@@ -6,6 +6,9 @@ use chat_protocol::notify::NotifyLevel;
 use chat_protocol::{Nonce, Ts, Uid};
 use serde::{Deserialize, Serialize};
 
+/// The reaction picker lists this many of the emoji that were used last.
+const RECENT_EMOJI_MAX: usize = 12;
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct DeviceSettings {
@@ -42,6 +45,8 @@ pub(crate) struct DeviceSettings {
     /// The choices of `/theme` and `/plain` over SSH, where there is no `config.toml`.
     pub theme: Option<String>,
     pub plain: bool,
+    /// The user's reactions, the newest first.
+    pub recent_emoji: Vec<String>,
 }
 
 /// A part of the list of rooms.
@@ -73,6 +78,14 @@ pub(crate) enum FollowUpKind {
     Urgent,
     Broadcast,
     Reminder(Ts),
+}
+
+impl DeviceSettings {
+    pub(crate) fn remember_emoji(&mut self, emoji: &str) {
+        self.recent_emoji.retain(|recent| recent != emoji);
+        self.recent_emoji.insert(0, emoji.to_owned());
+        self.recent_emoji.truncate(RECENT_EMOJI_MAX);
+    }
 }
 
 impl RoomSection {

@@ -64,19 +64,14 @@ fn tab_completes_emoji_by_their_names_and_shows_what_comes_next() {
 }
 
 #[test]
-fn a_name_between_two_colons_becomes_the_emoji_while_it_is_typed() {
+fn typed_and_pasted_names_of_emoji_are_converted_outside_code() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.type_text(":tada:");
-    assert_eq!(line(&alice), "🎉");
-    alice.ctrl('z');
-    assert_eq!(line(&alice), ":tada:");
-    clear_line(&mut alice);
-    alice.type_text("let x: std::vec::Vec; at 12:30: :nosuch:");
-    assert_eq!(line(&alice), "let x: std::vec::Vec; at 12:30: :nosuch:");
-    // The client does not replace emoji names in pasted text, which may be code.
-    clear_line(&mut alice);
-    alice.handle_event(crate::model::event::TuiEvent::Paste(":tada:".to_owned()));
-    assert_eq!(line(&alice), ":tada:");
+    alice.type_text(":thinking_face: `:tada:` ");
+    alice.handle_event(crate::model::event::TuiEvent::Paste(
+        ":tada: done".to_owned(),
+    ));
+    alice.press(KeyCode::Enter);
+    assert_eq!(alice.pending_messages(0)[0].text(), "🤔 `:tada:` 🎉 done");
 }
 
 #[test]
@@ -102,9 +97,6 @@ fn a_space_typed_after_a_completion_is_not_doubled() {
     alice.press(KeyCode::Right);
     alice.type_text(" !");
     assert_eq!(line(&alice), "ask bob  !");
-    clear_line(&mut alice);
-    alice.type_text(":tada: :tada::tada: ok");
-    assert_eq!(line(&alice), "🎉 🎉🎉 ok");
 }
 
 #[test]
@@ -359,7 +351,6 @@ fn enter_does_not_complete_words_and_one_undo_reverts_a_completion() {
         ("c", 1, "carol: "),
         ("a :tad", 1, "a 🎉 "),
         ("see :thumbs", 2, "see 👎 "),
-        ("yes :tada:", 0, "yes 🎉"),
     ] {
         alice.type_text(typed);
         (0..tabs).for_each(|_| alice.press(KeyCode::Tab));

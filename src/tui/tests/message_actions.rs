@@ -358,3 +358,13 @@ fn the_line_above_a_reply_shows_the_answer_and_not_what_it_quotes() {
         TestClient::showing_replies(80, 24, vec![asked, message(2, "bob", "lunch?"), reply]);
     assert!(alice.screen().contains("↱ carol: who told the customer?"));
 }
+
+#[test]
+fn the_picker_offers_a_recent_reaction_after_the_common_ones() {
+    let mut alice = sample_story(80, 24);
+    alice.submit("/react crab");
+    sent_reaction(&mut alice);
+    select(&mut alice);
+    keys(&mut alice, "+9");
+    assert_eq!(sent_reaction(&mut alice).0, "🦀");
+}

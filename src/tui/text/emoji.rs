@@ -1,5 +1,8 @@
-//! Looks up emoji by shortcode, such as `:tada:`. The names are GitHub's, as in the web client.
+//! Looks up emoji by shortcode, such as `:tada:`. The names are GitHub's and Slack's, as in the web app.
 
+use std::collections::HashSet;
+
+use chat_markup::slack_markup::EMOJI_NAMES;
 use unicode_segmentation::UnicodeSegmentation;
 
 /// The reactions that the reaction picker offers first, in this order. The first four are the quick reactions of the
@@ -15,7 +18,7 @@ pub fn quick_reactions() -> impl Iterator<Item = (&'static str, &'static str)> {
 
 /// Returns the emoji with exactly this name, ignoring case.
 pub fn by_name(name: &str) -> Option<&'static str> {
-    emojis::get_by_shortcode(&name.to_lowercase()).map(emojis::Emoji::as_str)
+    EMOJI_NAMES.get(&name.to_lowercase()).copied()
 }
 
 /// Parses an emoji, or its name with or without colons.
@@ -49,30 +52,24 @@ pub fn name_of(emoji: &str) -> Option<&'static str> {
 
 /// Returns up to `most` emoji that match the typed text, each with its name, the best match first.
 pub fn find(typed: &str, most: usize) -> Vec<(&'static str, &'static str)> {
-    let typed = typed.trim().to_lowercase();
-    let wanted = typed.replace(' ', "_");
-    let mut found: Vec<(u32, &str, &str)> = emojis::iter()
-        .filter_map(|emoji| {
-            let named = emoji.shortcodes().filter_map(|name| {
-                let rank = rank(name, &wanted)?;
-                Some((rank, name))
-            });
-            let described = || {
-                let fits = emoji.name().to_lowercase().contains(&typed);
-                Some((DESCRIPTION_RANK, emoji.shortcode()?)).filter(|_| fits)
-            };
-            let (rank, name) = named.min_by_key(|(rank, _)| *rank).or_else(described)?;
-            Some((rank, emoji.as_str(), name))
-        })
-        .collect();
-    // Sort by rank, then by the length of the name. Ties keep the order of the crate `emojis`: faces first, flags last.
-    found.sort_by_key(|(rank, _, name)| (*rank, name.len()));
+    let wanted = typed.trim().to_lowercase().replace(' ', "_");
+    let mut found = Vec::new();
+    for (name, emoji) in EMOJI_NAMES.iter() {
+        found.extend(rank(name, &wanted).map(|rank| (rank, *emoji, name.as_str())));
+    }
+    // After an exact name come the common emoji, so that `check` finds ✅ before 🏁.
+    found.sort_by_key(|(rank, emoji, name)| {
+        let is_common = *rank < INSIDE_WORD_RANK && QUICK_REACTIONS.contains(emoji);
+        (*rank > 0, !is_common, *rank, name.len())
+    });
+    let mut listed = HashSet::new();
+    found.retain(|(_, emoji, _)| listed.insert(*emoji));
     let best = found.into_iter().take(most);
     best.map(|(_, emoji, name)| (emoji, name)).collect()
 }
 
-/// The rank of an emoji that matches the typed text only by its description, not by a name. Lower ranks come first.
-const DESCRIPTION_RANK: u32 = 4;
+/// The rank of a name that has the typed text only inside a word.
+const INSIDE_WORD_RANK: u32 = 3;
 
 /// Returns how well a name matches (lower is better), or `None` if it does not match.
 fn rank(name: &str, wanted: &str) -> Option<u32> {
@@ -82,11 +79,13 @@ fn rank(name: &str, wanted: &str) -> Option<u32> {
     if name.starts_with(wanted) {
         return Some(1);
     }
-    let mut words = name.split('_');
-    if words.any(|word| word.starts_with(wanted)) {
+    if name
+        .match_indices('_')
+        .any(|(at, _)| name[at + 1..].starts_with(wanted))
+    {
         return Some(2);
     }
-    name.contains(wanted).then_some(3)
+    name.contains(wanted).then_some(INSIDE_WORD_RANK)
 }
 
 #[cfg(test)]
@@ -162,6 +161,12 @@ mod tests {
 
     #[test]
     fn an_emoji_is_found_by_its_description_when_no_name_matches() {
-        assert!(find("tears of joy", 5).contains(&("😂", "joy")));
+        assert_eq!(find("tears of joy", 5)[0].0, "😂");
+    }
+
+    #[test]
+    fn a_search_knows_slacks_names_and_prefers_common_emoji() {
+        assert_eq!(find("thinking_face", 1)[0].0, "🤔");
+        assert_eq!(find("check", 1)[0].0, "✅");
     }
 }

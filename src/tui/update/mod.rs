@@ -34,7 +34,7 @@ use super::input::keys::{Action, ListAction, typed};
 use super::model::event::{Effect, TuiEvent};
 use crate::commands;
 use crate::controls::typing;
-use crate::controls::{back, completion, message_actions, panel, removing, selection, switcher};
+use crate::controls::{back, message_actions, panel, removing, selection, switcher};
 pub use crate::deprecated_aliases::tui::update::*;
 use crate::dialogs::{password_prompt, reaction_picker, search};
 use crate::files::{attaching, opening, uploading};
@@ -343,9 +343,9 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
                     .is_some_and(|line| line.chars().count() <= 2 && !line.ends_with(' ')) =>
             {
                 state.refused = refused.map(|letter| letter + " ");
-                type_char(state, ' ')
+                insert_text(state, " ")
             }
-            (None, Some(c)) => type_char(state, c),
+            (None, Some(c)) => insert_text(state, c.encode_utf8(&mut [0; 4])),
             (None, None) => Vec::new(),
         },
     }
@@ -485,14 +485,6 @@ fn propose_name(state: &mut State, typed: &str) {
     // Without an invitation, the name may be that of an account which has a full name already.
     let full_name = UserName::full_name_in(typed).filter(|_| state.ticket.is_some());
     state.directory.typed_full_name = full_name.map(|full_name| (proposal, full_name));
-}
-
-fn type_char(state: &mut State, c: char) -> Vec<Effect> {
-    let effects = insert_text(state, c.encode_utf8(&mut [0; 4]));
-    if c == ':' {
-        completion::complete_emoji(state.composer_mut());
-    }
-    effects
 }
 
 fn insert_text(state: &mut State, text: &str) -> Vec<Effect> {

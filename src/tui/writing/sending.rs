@@ -1,5 +1,6 @@
 //! Sending messages, edits and other changes to a node.
 
+use chat_markup::slack_markup::with_emoji;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::outgoing_text::messages;
 use chat_protocol::server::{ErrorFrame, Message, Sent};
@@ -28,9 +29,9 @@ const PARTS_MAX: usize = 10;
 /// While the user keeps typing, the client repeats the typing notice after this many microseconds.
 const TYPING_INTERVAL_US: i64 = 3_000_000;
 
-/// Parses a text to send. Trims the end, because pasted text usually ends with a newline.
+/// Parses a text to send, and converts its names of emoji. Trims the end, because pasted text usually ends with a newline.
 pub fn parse(text: &str) -> Result<Text, String> {
-    Text::parse(text.trim_end()).map_err(|refusal| refusal.message)
+    Text::parse(&with_emoji(text.trim_end())).map_err(|refusal| refusal.message)
 }
 
 /// Sends `text` to the shown room. A text that is too long for one message becomes several.
@@ -40,7 +41,7 @@ pub fn send(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outco
 
 /// Returns the messages that a text becomes.
 pub(crate) fn split(text: &str) -> Result<Vec<Text>, String> {
-    let parts = messages(text);
+    let parts = messages(&with_emoji(text));
     if (1..=PARTS_MAX).contains(&parts.len()) {
         Ok(parts)
     } else {
@@ -141,6 +142,9 @@ pub fn react(state: &mut State, id: MessageId, emoji: String) -> Outcome {
     let names = message.reactions.get(&emoji);
     let stored = names.zip(me).is_some_and(|(names, me)| names.contains(me));
     let on = !unsent::pending_reaction(state, &id, &emoji).unwrap_or(stored);
+    if on {
+        state.device.remember_emoji(&emoji);
+    }
     changes::submit(state, OutboxChange::React { id, emoji, on })
 }
 

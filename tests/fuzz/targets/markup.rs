@@ -32,7 +32,7 @@ pub fn slack(input: &[u8]) {
     }
     let text = &String::from_utf8_lossy(input);
     plain_text(&slack_markup::mrkdwn(text, &NoNames));
-    let converted = slack_markup::mattermost_text(text);
+    let converted = slack_markup::with_emoji(text);
     assert!(
         text.contains(':') || converted == *text,
         "a text without emoji has become {converted:?}"
