@@ -46,6 +46,46 @@ fn send_stdin(
 }
 
 #[test]
+fn chat_send_warns_of_what_has_no_effect() {
+    let space = Workspace::new();
+    let node = space.node("n1", &[]);
+    send_stdin(&space, &node, &[], b"the room exists now");
+    for (arguments, input, warning) in [
+        (
+            &[][..],
+            "@all failed\nrsync: error 23\n",
+            "@all is not notified",
+        ),
+        (
+            &["failed:"],
+            "rsync: error 23\n",
+            "standard input is not sent",
+        ),
+        (
+            &["--", "--urgent help"],
+            "",
+            "--urgent is sent as a part of the text",
+        ),
+    ] {
+        let (code, printed) = send_stdin(&space, &node, arguments, input.as_bytes());
+        assert!(code == Some(0) && printed.contains(warning), "{printed}");
+    }
+    let with_a_closed_pipe = send_stdin(&space, &node, &["as from cron"], b"");
+    assert_eq!(with_a_closed_pipe, (Some(0), String::new()));
+}
+
+#[test]
+fn a_wrong_option_gets_a_hint_for_this_command() {
+    for (line, hint) in [
+        ("send ops --json hi", "`chat send` has no option --json"),
+        ("search x -staging", "--without staging"),
+    ] {
+        let ended = Workspace::new().run("chat", &Vec::from_iter(line.split(' ')));
+        assert!(ended.err.contains(hint), "{}", ended.err);
+    }
+}
+
+#[test]
 fn chat_send_shows_piped_text_verbatim_and_its_arguments_as_markdown() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);

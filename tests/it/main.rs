@@ -6,6 +6,7 @@
 #[allow(dead_code)]
 mod programs;
 #[allow(dead_code)]
+mod report_recipes;
 mod support;
 
 mod access;

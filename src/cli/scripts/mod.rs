@@ -9,6 +9,7 @@ pub(super) mod message_format;
 mod recipient;
 pub(super) mod script_client;
 pub(super) mod send;
+pub(crate) mod send_warnings;
 pub(super) mod status;
 pub(super) mod status_wait;
 pub(super) mod stdin;

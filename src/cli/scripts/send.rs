@@ -1,7 +1,6 @@
 //! `chat send`: sends a text from the command line or standard input, and files.
 
 use std::io::IsTerminal;
-use std::os::unix::fs::FileTypeExt;
 use std::time::Duration;
 
 use chat_client::ClientEvent;
@@ -16,7 +15,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use super::files::upload;
 use super::script_client::{ScriptClient, SignIn};
-use super::{recipient, stdin};
+use super::{recipient, send_warnings, stdin};
 use crate::cli::args::{Send, SendFiles};
 use crate::cli::process::asking::{Ask, unless_too_old};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
@@ -32,15 +31,17 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
     let files = upload::open_all(args, options)?;
     let has_files = !files.is_empty() || !options.forward.is_empty();
     let mut texts = if !has_files || args.text.is_some() {
-        messages(&read_markdown(args, options.urgent)?)
+        let text = read_text(args)?;
+        let is_argument = args.text.as_ref().is_some_and(|text| text != "-");
+        into_messages(&text, is_argument, is_markdown(args), options.urgent)
     } else {
         Vec::new()
     };
     if texts.is_empty() && !has_files {
         return Err(nothing_to_send());
     }
-    if options.file.is_empty() {
-        warn_of_unread_input(args);
+    if let Some(warning) = send_warnings::unread_input(args, options).await {
+        print_notice(PROGRAM, &warning);
     }
     let sign_in = args.token_file.clone().map_or(SignIn::Brief, SignIn::App);
     let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
@@ -74,26 +75,6 @@ pub(crate) async fn check_bare_name(
     )
     .await;
     checked.map_err(|_| failure("no node answers any more; nothing was sent"))?
-}
-
-/// If a setting names the room, `echo TEXT | chat send @bo` has always sent "@bo".
-fn warn_of_unread_input(args: &Send) {
-    let is_piped = || {
-        std::fs::metadata("/dev/stdin")
-            .is_ok_and(|metadata| metadata.is_file() || metadata.file_type().is_fifo())
-    };
-    let is_place = |text: &&String| text.starts_with(['@', '&', '#']) && !text.contains(' ');
-    if let Some(text) = args.text.as_ref().filter(is_place)
-        && is_piped()
-    {
-        let room = &args.room;
-        print_notice(
-            PROGRAM,
-            &format!(
-                "sending the text {text} to {room}, and not standard input. To send that to {text}, use --room '{text}'"
-            ),
-        );
-    }
 }
 
 /// Plain text often quotes other people, as the title of a commit does, so it must not command a bot. Neither must a part of a text.
@@ -212,33 +193,40 @@ async fn make_urgent(script: &mut ScriptClient, id: MessageId) -> Result<(), Exi
     Err(failure(format!("sent, but not as urgent: {why}")))
 }
 
-/// Returns the Markdown to send. By default, text that the user typed is taken as Markdown, and piped input is
-/// converted so that it looks as in a terminal.
-fn read_markdown(args: &Send, is_urgent: bool) -> Result<String, ExitError> {
-    let from_input = args.text.as_deref().is_none_or(|text| text == "-");
-    let by_hand = from_input && std::io::stdin().is_terminal();
-    if by_hand {
+fn read_text(args: &Send) -> Result<String, ExitError> {
+    if let Some(text) = args.text.clone().filter(|text| text != "-") {
+        return Ok(text);
+    }
+    if std::io::stdin().is_terminal() {
         print_notice(PROGRAM, "type the message, and end it with Ctrl-D");
     }
-    let text = match &args.text {
-        Some(text) if !from_input => text.clone(),
-        Some(_) | None => stdin::read(args.encoding)?,
-    };
-    let is_markdown = is_markdown(args);
-    // Within a block of code, the names would notify nobody.
-    Ok(
-        match text
-            .split_once('\n')
-            .filter(|_| is_urgent && !is_markdown && text.starts_with('@'))
-        {
-            Some((names, rest)) => {
-                format!("{}\n{}", as_markdown(names, true), as_markdown(rest, false))
-            }
-            None => as_markdown(&text, is_markdown),
-        },
-    )
+    stdin::read(args.encoding)
 }
 
+/// Converts and splits a text, and prints its warnings. `is_argument` is false for standard input.
+pub(crate) fn into_messages(
+    text: &str,
+    is_argument: bool,
+    is_markdown: bool,
+    is_urgent: bool,
+) -> Vec<Text> {
+    // Within a block of code, the names would notify nobody.
+    let keeps_names = is_urgent && !is_markdown && text.starts_with('@');
+    let texts = messages(&match text.split_once('\n').filter(|_| keeps_names) {
+        Some((names, rest)) => {
+            format!("{}\n{}", as_markdown(names, true), as_markdown(rest, false))
+        }
+        None => as_markdown(text, is_markdown),
+    });
+    let option = send_warnings::option_in_text(text).filter(|_| is_argument);
+    let name = send_warnings::name_in_code_block(text, &texts).filter(|_| !is_markdown);
+    for warning in option.into_iter().chain(name) {
+        print_notice(PROGRAM, &warning);
+    }
+    texts
+}
+
+/// By default, text that the user has typed is Markdown, and piped input is not.
 fn is_markdown(args: &Send) -> bool {
     match args.text.as_deref() {
         None | Some("-") => args.markdown || std::io::stdin().is_terminal(),
@@ -247,7 +235,7 @@ fn is_markdown(args: &Send) -> bool {
 }
 
 /// Converts a text that is not Markdown so that it looks as in a terminal.
-pub(crate) fn as_markdown(text: &str, is_markdown: bool) -> String {
+fn as_markdown(text: &str, is_markdown: bool) -> String {
     if is_markdown {
         printed(text).into_owned()
     } else {

@@ -60,6 +60,9 @@ impl CommandLine<'_> {
         };
         let tip = match error.kind() {
             _ if let Some(advice) = help::advice_for(word(1), word(2)).filter(|_| error.use_stderr()) => Some(format!("use: {advice}")),
+            ErrorKind::UnknownArgument if word(1) == "search" && let Some(term) = self.excluded_term(&arg) => {
+                Some(format!("to leave out messages with that word, write --without {term}"))
+            }
             // clap's own suggestions fit the verbs and options of a noun.
             _ if self.subcommand.is_none() && Noun::has_subcommand(word(1)) => None,
             ErrorKind::UnknownArgument if arg == "--chat" && self.program == Program::Chat => Some("this command works only on a node's own machine".to_owned()),
@@ -100,6 +103,15 @@ impl CommandLine<'_> {
         );
     }
 
+    /// clap reports only the first letter of `-staging`, which it takes for short options.
+    fn excluded_term(&self, reported: &str) -> Option<&str> {
+        let mut words = self.arguments.iter().filter_map(|word| word.to_str());
+        let typed = words.find(|word| word.starts_with(reported) && word.len() > reported.len())?;
+        typed
+            .strip_prefix('-')
+            .filter(|term| !term.starts_with('-'))
+    }
+
     /// Returns a hint for an unexpected word.
     fn unexpected_word(&self, word: &str) -> Option<String> {
         match (self.program, self.subcommand) {
@@ -110,7 +122,8 @@ impl CommandLine<'_> {
                     .arguments
                     .iter()
                     .filter_map(|argument| argument.to_str());
-                let mut options = options.filter(|argument| argument.starts_with("--"));
+                let mut options =
+                    options.filter(|argument| argument.starts_with("--") && *argument != "--");
                 let meant = options.find_map(|option| self.suggest_option(option));
                 Some(
                     meant.unwrap_or(
@@ -150,6 +163,12 @@ impl CommandLine<'_> {
         let longs = own.get_arguments().filter_map(clap::Arg::get_long);
         if let Some(near) = nearest(&name, longs) {
             return Some(format!("there is --{near}"));
+        }
+        // Somebody who sends a message does not mean another program.
+        if self.subcommand == Some("send") {
+            return Some(format!(
+                "`chat send` has no option {typed}; `chat send --help` lists its options"
+            ));
         }
         let others = [Program::Tui, Program::Node, Program::Web, Program::Chat];
         others.into_iter().find_map(|other| {

@@ -15,7 +15,6 @@ use std::process::ExitCode;
 
 use chat_client::ssh_bridge::{self, SshBridge};
 use chat_protocol::bridge::ssh_session::{PROGRAM_NAME, START_VARIABLE, Start, TOKEN_FILE, Task};
-use chat_protocol::outgoing_text::messages;
 use chat_tui::runtime::Confinement;
 use nix::sys::signal::Signal;
 use tokio::signal::unix::{SignalKind, signal};
@@ -101,11 +100,15 @@ async fn serve(start: Start) -> Result<(), ExitError> {
             if is_bare_name {
                 send::check_bare_name(&mut script, &room, false).await?;
             }
-            let text = match text.filter(|text| text != "-") {
-                Some(text) => send::as_markdown(&text, !plain),
-                None => send::as_markdown(&stdin::read_unicode(INPUT_BYTES_MAX)?, markdown),
+            let texts = match text.filter(|text| text != "-") {
+                Some(text) => send::into_messages(&text, true, !plain, false),
+                None => send::into_messages(
+                    &stdin::read_unicode(INPUT_BYTES_MAX)?,
+                    false,
+                    markdown,
+                    false,
+                ),
             };
-            let texts = messages(&text);
             if texts.is_empty() {
                 return Err(send::nothing_to_send());
             }
