@@ -72,8 +72,9 @@ impl Context {
         );
         let mut settings: Settings = Program::Chat.layers().read(&line)?;
         let chosen = options.chat.as_deref().map(names::find).transpose()?;
-        let login =
-            names::logged_in().filter(|_| chosen.is_none() && settings.person.node.is_empty());
+        let only_account = || names::only_account().filter(|_| settings.person.name.is_none());
+        let login = names::logged_in().or_else(only_account);
+        let login = login.filter(|_| chosen.is_none() && settings.person.node.is_empty());
         let is_by_login = login.is_some();
         if let Some(chat) = chosen.or(login) {
             settings.person.name = Some(chat.user);

@@ -52,7 +52,8 @@ pub(crate) fn choose(kind: CommandKind, named: Named<'_>) -> Result<Target, Exit
     let is_only_chat = || {
         kind == CommandKind::Administration
             && local_nodes::last_start_or_stop().is_none()
-            && SavedIdentity::find(None, &addresses).is_member_at(&addresses)
+            && (SavedIdentity::find(None, &addresses).is_member_at(&addresses)
+                || names::only_account().is_some_and(|chat| chat.addresses == addresses))
     };
     match local_nodes::node_data(named.data) {
         Ok(_) if is_unclear => Err(usage_error(

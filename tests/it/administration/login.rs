@@ -24,6 +24,23 @@ impl Team {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_sign_in_by_the_terminal_client_is_enough_if_there_is_no_other_chat() {
+    let team = Team::start().await;
+    let home = crate::tui_support::HomeDir::new();
+    let _terminal = super::terminal::as_olga(&team, &home);
+    let listed = std::process::Command::new(env!("CARGO_BIN_EXE_chat"))
+        .args(["room", "list"])
+        .env_clear()
+        .env("HOME", home.path())
+        .output()
+        .unwrap();
+    assert!(
+        String::from_utf8_lossy(&listed.stdout).contains("design"),
+        "{listed:?}"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_owner_manages_the_chat_from_a_laptop_until_logout() {
     let team = Team::start().await;
     team.laptop("user list")

@@ -6,7 +6,7 @@ use crate::tui_support::{HomeDir, Terminal};
 const UP: &str = "\x1b[A";
 const DOWN: &str = "\x1b[B";
 
-fn as_olga(team: &Team, home: &HomeDir) -> Terminal {
+pub(super) fn as_olga(team: &Team, home: &HomeDir) -> Terminal {
     let mut terminal = Terminal::start(home, "olga", &[team.node.node.listen], (80, 24));
     terminal.wait_for_text("password");
     terminal.say(PASSWORD);
@@ -137,4 +137,14 @@ async fn typed_commands_ask_before_they_change_somebodys_access() {
         olga.wait_for_text("Done");
         assert_eq!(names(&mut team.olga, "people", filter).await, ["bob"]);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_typed_reset_asks_first_and_then_shows_its_link() {
+    let team = Team::start().await;
+    let home = HomeDir::new();
+    let mut olga = as_olga(&team, &home);
+    olga.say("/reset bob");
+    choose(&mut olga, "Create reset link");
+    olga.wait_for_text("#code=");
 }

@@ -2,6 +2,7 @@
 //! name, or the one of `--save-as`.
 
 use chat_common::nearest_word::nearest;
+use chat_protocol::UserName;
 use chat_tui::runtime::KeepChat;
 
 use super::{ChatName, KnownChat, KnownChats};
@@ -104,6 +105,28 @@ pub(crate) fn find(name: &str) -> Result<ChatName, ExitError> {
 /// commands for a local node that is down must not go to it.
 pub(crate) fn logged_in() -> Option<ChatName> {
     named_in(LOGIN_FILE)
+}
+
+/// Returns the account with which the user has signed in by the terminal client, if a command can mean no other: they
+/// know one chat, have one account there, and have never run a node.
+pub(crate) fn only_account() -> Option<ChatName> {
+    let chats = KnownChats::read(&dirs::state_dir().ok()?).0;
+    let ([chat], None) = (&chats[..], local_nodes::last_start_or_stop()) else {
+        return None;
+    };
+    let addresses = chat.signed_in_at.clone();
+    let files = chat.tokens.iter().filter_map(|token| token.file.as_deref());
+    let mut users =
+        Vec::from_iter(files.filter_map(|file| UserName::parse(file.split('@').next()?).ok()));
+    users.retain(|user| {
+        SavedIdentity::find(Some(user.clone()), &addresses).is_member_at(&addresses)
+    });
+    let [user] = users.try_into().ok()?;
+    Some(ChatName {
+        name: addresses.first()?.clone(),
+        user,
+        addresses,
+    })
 }
 
 /// Like [`logged_in`], but also returns a chat that commands use only with `--chat`.
