@@ -35,7 +35,9 @@ use frames::{response_id, telnet};
 pub use operating::{checkup, control, extra_figures, public_url, stats};
 use people::audit_text;
 pub use people::{account_text, accounts, audit, erasure, notify, password, ticket_code};
-pub use texts::{cutting, dates, message_link, outgoing_text, printed, text, typed_line, zones};
+pub use texts::{
+    cutting, dates, message_link, outgoing_text, printed, text, times, typed_line, zones,
+};
 
 pub use crate::deprecated_aliases::protocol::*;
 pub use accounts::AccessExt;

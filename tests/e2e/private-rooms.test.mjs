@@ -79,9 +79,9 @@ test("people talk in a private room that nobody else sees, or take a conversatio
 
   // Before a member adds somebody, the web app warns that new members can read all earlier messages.
   await command(alice, "/add carol");
-  await alice.getByRole("dialog").getByText("everything that was said here, from the beginning").waitFor();
-  await alice.getByRole("dialog").getByRole("button", { name: "Add", exact: true }).click();
-  await alice.getByRole("dialog").getByText("carol can read this room now.").waitFor();
+  await alice.getByRole("dialog").getByText("with all earlier messages: carol").waitFor();
+  await alice.getByRole("dialog").getByRole("button", { name: "Change members" }).click();
+  await alice.getByRole("dialog").getByText("carol is in &leads.").waitFor();
   await room_link(carol, "&leads").click();
   await shows(carol, ["the plan for next year"]);
   // The web app writes the room into its URL a moment after it shows the room. The test waits for the URL, so that the
@@ -124,7 +124,7 @@ test("somebody who is taken out of a private room keeps only what they had not s
   await composer(emil).fill("half a thought");
 
   await command(dora, "/expel emil");
-  await dora.getByRole("dialog").getByRole("button", { name: "Remove emil" }).click();
+  await dora.getByRole("dialog").getByRole("button", { name: "Change members" }).click();
   await emil.getByText("You are not in &plans any more. What you had not sent there is kept.").waitFor();
   // Emil was removed from the room while he was typing. The web app must not switch to another room, because he would type
   // the rest of his text into the wrong room.
@@ -178,6 +178,7 @@ test("an administrator silences somebody, and makes the room private without the
 
     // The web app keeps the refused message, so hugo can resend it after the owner has unmuted him.
     await command(owner, "/unmute hugo");
+    await owner.getByRole("button", { name: "Let hugo write" }).click();
     await owner.getByText("hugo can write again.").waitFor();
     await article(hugo, "even more watches").getByRole("button", { name: "Retry" }).click();
     await shows(owner, ["even more watches"]);

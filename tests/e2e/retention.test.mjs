@@ -60,17 +60,21 @@ test("everybody in a room sees its limit, which an operator sets and an owner ch
   await assert_readable(phone);
   await say(phone, "/retain 1");
   await phone.getByText("set how long a room keeps messages").waitFor();
+  await press(phone, "Cancel");
 
   await say(olga, "/retain 7");
-  await note(olga, "To keep them, type /retain forever before then.").waitFor();
+  await press(olga, "Set retention");
+  await olga.getByRole("dialog").getByText("Until then, a longer retention cancels it.").waitFor();
+  await press(olga, "Done");
   await limit(olga, "kept for 7 days").waitFor();
-  await expect(olga.getByText("are kept for 7 days")).toHaveCount(1, WHILE_TOASTS_LAST);
   await limit(phone, "kept for 7 days").waitFor();
   await say(olga, "/retain forever");
+  await press(olga, "Done");
   await limit(phone).waitFor({ state: "detached" });
 
   await say(olga, "/retain 90 everywhere");
-  await note(olga, "Messages in this chat are kept for 90 days.").waitFor();
+  await press(olga, "Set retention");
+  await press(olga, "Done");
   await limit(phone, "kept for 90 days").waitFor();
   await administer(olga, "Audit log");
   await olga.getByRole("dialog").getByText(`olga set messages in ${room} to be kept for 7 days`).waitFor();

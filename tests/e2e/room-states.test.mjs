@@ -44,7 +44,8 @@ test("a room is renamed, shared with an external member, and archived", async ({
   await say_and_wait(cleo, "the logo is ready");
 
   await room_menu(olga, "Archive…");
-  await olga.getByRole("button", { name: "Archive", exact: true }).click();
+  await olga.getByRole("button", { name: /^Archive \w/ }).click();
+  await olga.getByRole("button", { name: "Done" }).click();
   await cleo.getByText("You can read it, but not write").waitFor();
   await article(olga, "my phone number").hover();
   await olga.getByRole("button", { name: "More actions" }).waitFor();
@@ -53,6 +54,8 @@ test("a room is renamed, shared with an external member, and archived", async ({
   await cleo.getByRole("button", { name: "Delete permanently" }).tap();
   await until("the web app sends the deletion", () => sent.includes('"type":"delete"'));
   await olga.getByRole("button", { name: "Unarchive" }).click();
+  await olga.getByRole("button", { name: /^Unarchive \w/ }).click();
+  await olga.getByRole("button", { name: "Done" }).click();
   await composer(cleo).waitFor();
   await article(olga, "my phone number").waitFor({ state: "detached" });
   await expect(composer(olga)).toHaveValue("half a thought");

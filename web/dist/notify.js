@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"3a6940bb31ecb059","script":"assets/index-uUizVk4Z.js","assets":["assets/ClosedLinks-BdY17IwR.js","assets/CodeForm-B-cPSVA_.js","assets/Dialogs-4VIvrGnt.js","assets/EmojiPicker-DBdeVCMC.js","assets/ListPanels-BnHLmR_w.js","assets/NewPersonForm-DDfG1p1n.js","assets/SearchPanel-DTwXlEu3.js","assets/SetupSteps-uoXG7Btf.js","assets/ShortcutsHelp-D5YWPDiW.js","assets/Switcher-DINs8U1K.js","assets/TrialGuide-kBX2AqC3.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-LVcGw10l.js","assets/emoji-PCLrZFoe.js","assets/index-DFYv74aH.css","assets/index-uUizVk4Z.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"49b50bcb707a2f31","script":"assets/index-CSyAnj5W.js","assets":["assets/ClosedLinks-D-EujoiN.js","assets/CodeForm-BxtXenYq.js","assets/Dialogs-BQVHpTL-.js","assets/EmojiPicker-CoAfDMyV.js","assets/ListPanels-CUylOm2S.js","assets/NewPersonForm-DKg4CTLl.js","assets/SearchPanel-DsawZhb3.js","assets/SetupSteps-DGnckyRX.js","assets/ShortcutsHelp-CCcmMjFS.js","assets/Switcher-5R63kN-O.js","assets/TrialGuide-1FSlgpV2.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-B8BJMn-N.js","assets/emoji-Cm6cCwrO.js","assets/emojiNames-BDZGjkd0.js","assets/index-Btl9UnWe.css","assets/index-CSyAnj5W.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

@@ -16,7 +16,7 @@ pub(crate) struct GroupArgs {
     #[arg(required_if_eq_any = [("action", "set"), ("action", "remove")])]
     pub name: Option<String>,
     /// For `set`, all its members
-    #[arg(value_name = "PERSON", value_parser = user, required_if_eq("action", "set"))]
+    #[arg(value_name = "PERSON", value_parser = user, value_delimiter = ',', required_if_eq("action", "set"))]
     pub people: Vec<UserRef>,
     #[command(flatten)]
     pub shell: Shell,

@@ -1,7 +1,7 @@
 //! The options of `chat room`, `chat external` and `chat invite --external`.
 
 use chat_protocol::accounts::UserRef;
-use chat_protocol::dates::parse_end_date;
+use chat_protocol::times::parse_last_day;
 use chat_protocol::{RoomRef, Ts};
 use clap::error::ErrorKind;
 use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand, ValueEnum};
@@ -48,7 +48,7 @@ pub(crate) struct ExternalArgs {
     /// A room that they may no longer see; repeatable
     #[arg(long, value_name = "ROOM", value_parser = room, requires = "name")]
     pub remove: Vec<RoomRef>,
-    /// Their last day, such as 2027-03-31, or `never`
+    /// Their last day, which is included, such as 2027-03-31, or `never`
     #[arg(long, value_name = "DATE", value_parser = end_date, requires = "name")]
     pub until: Option<Ts>,
     /// Make them a full member
@@ -63,7 +63,7 @@ pub(crate) struct ExternalInvite {
     /// Invite an external member, who sees only these rooms and the people in them
     #[arg(long, requires = "rooms")]
     pub external: bool,
-    /// The external member's last day, such as 2027-03-31
+    /// The external member's last day, which is included, such as 2027-03-31
     #[arg(long, value_name = "DATE", value_parser = end_date, requires = "external")]
     pub until: Option<Ts>,
 }
@@ -80,9 +80,10 @@ pub(crate) struct AnyInvite {
 
 /// `never` is the time 0.
 fn end_date(text: &str) -> Result<Ts, String> {
+    let now = Ts(jiff::Timestamp::now().as_microsecond());
     let never = (text == "never").then_some(Ts(0));
-    let date = never.or_else(|| parse_end_date(text, &TimeZone::system()));
-    date.ok_or_else(|| "write the day as 2027-03-31".to_owned())
+    let date = never.or_else(|| parse_last_day(text, &TimeZone::system(), now));
+    date.ok_or_else(|| "write the day as 2027-03-31, 30d or 1month".to_owned())
 }
 
 /// Adds the options for external members to the released command `invite`.

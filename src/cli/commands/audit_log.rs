@@ -25,7 +25,7 @@ pub(in crate::cli) struct Arguments {
     /// The first day, such as 2027-01-01
     #[arg(long, value_name = "DATE")]
     since: Option<String>,
-    /// The last day
+    /// The last day, which is included
     #[arg(long, value_name = "DATE")]
     until: Option<String>,
     /// Number of entries

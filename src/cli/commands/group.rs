@@ -74,7 +74,7 @@ enum Verb {
         /// The length of a shift, in whole days [default: 7d]
         #[arg(long, value_name = "DURATION")]
         every: Option<String>,
-        /// The start of the first person's shift, such as '2027-03-22 09:00' [default: now, or keep the present shift]
+        /// The start of the first person's shift, such as 'monday 09:00' or '2027-03-22 09:00' [default: now, or keep the present shift]
         #[arg(long, value_name = "TIME")]
         from: Option<String>,
         /// The time zone of the handovers, such as Europe/Berlin [default: this machine's]
@@ -103,7 +103,7 @@ enum Verb {
         /// The start [default: now]
         #[arg(long, value_name = "TIME")]
         from: Option<String>,
-        /// A time, or a duration such as 3h [default: the next handover]
+        /// The end, such as 'monday 09:00' or 3h; a date alone means its start, so that day is not covered [default: the next handover]
         #[arg(long, value_name = "TIME")]
         until: Option<String>,
         /// The time zone of times without an offset [default: the rotation's]

@@ -62,7 +62,7 @@ struct Create {
     /// Invite an external member, such as a contractor
     #[arg(long)]
     external: bool,
-    /// The external member's last day, such as 2027-03-31, 30d or 1month
+    /// The external member's last day, which is included, such as 2027-03-31, 30d or 1month
     #[arg(long, value_name = "DAY", requires = "external")]
     until: Option<String>,
     /// Days until the link expires; --until limits the person's access [default: 7]

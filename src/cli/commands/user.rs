@@ -102,7 +102,7 @@ enum Verb {
         /// The person's user name
         #[arg(value_name = "NAME")]
         user: String,
-        /// For how long; 0 lets them write again
+        /// For how long, in minutes or such as 2h; 0 lets them write again
         minutes: String,
         /// The reason, which the person sees
         #[arg(long, value_name = "TEXT")]
@@ -138,7 +138,7 @@ enum Verb {
         /// Rooms that they may no longer see
         #[arg(long, value_name = "ROOM,…", value_delimiter = ',')]
         remove: Vec<String>,
-        /// Their last day, such as 2027-03-31, 30d, 1month or never
+        /// Their last day, which is included, such as 2027-03-31, 30d, 1month or never
         #[arg(long, value_name = "DAY")]
         until: Option<String>,
     },

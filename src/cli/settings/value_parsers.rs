@@ -4,6 +4,7 @@ use std::net::Ipv4Addr;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::dates::parse_time;
+use chat_protocol::times::parse_days;
 use chat_protocol::{RoomName, RoomRef, Ts, is_name_char};
 use tracing_subscriber::EnvFilter;
 
@@ -54,11 +55,7 @@ pub(crate) fn user(text: &str) -> Result<UserRef, String> {
 
 /// Parses the number of days for which messages are kept. `forever` gives 0.
 pub(crate) fn retention_days(text: &str) -> Result<u32, String> {
-    match (text, text.parse()) {
-        ("forever", _) => Ok(0),
-        (_, Ok(days @ 1..)) => Ok(days),
-        _ => Err("give a number of days from 1 on, or `forever`".to_owned()),
-    }
+    parse_days(text).ok_or_else(|| "give a number of days from 1 on, or `forever`".to_owned())
 }
 
 /// Parses a node's name, which is also the name of its folder.

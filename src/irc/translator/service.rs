@@ -3,6 +3,7 @@
 use chat_protocol::accounts::UserRef;
 use chat_protocol::requests::{ExtensionBody, TypedRequest};
 use chat_protocol::server::{Message, Results};
+use chat_protocol::times::split_minutes;
 use chat_protocol::{ErrorCode, Refusal, RoomRef, UserName, account_text, answer, request};
 
 use super::Translator;
@@ -171,9 +172,8 @@ impl Translator {
 
     fn silence(&mut self, arguments: &str) -> Result<(), Refusal> {
         let (nick, rest) = next_word(arguments);
-        let (minutes, rest) = next_word(rest);
         let user = UserRef::parse(nick)?;
-        let Ok(minutes) = minutes.parse() else {
+        let Some((minutes, rest)) = split_minutes(rest) else {
             return Err(Refusal::new(
                 ErrorCode::BadFrame,
                 "give a number of minutes",

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use chat_protocol::fact::on_call::Window;
+use chat_protocol::times::parse_weekday;
 use chat_protocol::{Ts, TsExt};
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
@@ -120,24 +121,21 @@ fn on_days(
 
 /// Returns the days' numbers from Monday on. A range such as `fri-mon` goes on into the next week.
 fn parse_days(word: &str) -> Option<Range<usize>> {
-    let number = |name: &str| {
-        DAYS.iter()
-            .position(|day| name.len() >= 3 && day.starts_with(name))
-    };
     let (first, last) = word.split_once('-').unwrap_or((word, word));
-    let first = number(first)?;
-    let last = number(last)?;
+    let first = parse_weekday(first)?;
+    let last = parse_weekday(last)?;
     let weeks = usize::from(last < first);
     Some(first..last + 1 + weeks * DAYS.len())
 }
 
 fn parse_times(word: &str) -> Option<(u16, u16)> {
     let minutes = |time: &str| {
-        let (hour, minute) = time
-            .split_once(':')
-            .filter(|(_, minute)| minute.len() == 2)?;
+        let (hour, minute) = time.split_once(':').unwrap_or((time, "00"));
         let hour = hour.parse::<u16>().ok().filter(|hour| *hour <= 24)?;
-        let minute = minute.parse::<u16>().ok().filter(|minute| *minute < 60)?;
+        let minute = minute
+            .parse::<u16>()
+            .ok()
+            .filter(|number| *number < 60 && minute.len() == 2)?;
         Some(hour * 60 + minute).filter(|minutes| *minutes <= DAY_MINUTES)
     };
     let (from, until) = word.split_once('-')?;

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ExtensionRequest, NamedUser};
 use crate::accounts::UserRef;
+use crate::typed_line::words_of;
 use crate::{MessageId, Refusal, Ts, Uid, request};
 
 /// The reaction by which a person whom an urgent message names acknowledges it.
@@ -137,14 +138,11 @@ impl ExtensionRequest {
     /// # Errors
     /// If a person is no name.
     pub fn of_group_command(arguments: &str) -> Result<ExtensionRequest, Refusal> {
-        let (name, people) =
-            match Vec::from_iter(arguments.split([' ', ',']).filter(|word| !word.is_empty()))
-                .as_slice()
-            {
-                [] | [_] => return Ok(request::Groups {}.into()),
-                [name, "off"] => ((*name).to_owned(), Vec::new()),
-                [name, people @ ..] => ((*name).to_owned(), people.to_vec()),
-            };
+        let (name, people) = match words_of(arguments).as_slice() {
+            [] | [_] => return Ok(request::Groups {}.into()),
+            [name, "off"] => ((*name).to_owned(), Vec::new()),
+            [name, people @ ..] => ((*name).to_owned(), people.to_vec()),
+        };
         let users = people
             .iter()
             .map(|person| UserRef::parse(person.trim_start_matches('@')));

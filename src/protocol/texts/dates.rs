@@ -12,9 +12,6 @@ use crate::ids::Ts;
 /// The filters that take a time. The flag is `true` for `before:`.
 const FILTERS: [(&str, bool); 2] = [("before:", true), ("after:", false)];
 
-/// The time of a reminder for which the user names only the day: the start of a working day.
-const REMINDER_TIME: Time = Time::constant(9, 0, 0, 0);
-
 /// The smallest time in microseconds that a query can contain (12 January 1970). A node reads a smaller number as a
 /// date, such as `20261101`.
 const SEARCH_TS_MIN: i64 = 1_000_000_000_000;
@@ -166,7 +163,7 @@ impl<'a> FilterValue<'a> {
     }
 }
 
-fn next_word(text: &str) -> (&str, &str) {
+pub(super) fn next_word(text: &str) -> (&str, &str) {
     text.split_at(text.find(char::is_whitespace).unwrap_or(text.len()))
 }
 
@@ -202,67 +199,7 @@ pub fn parse_time(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
     Some(Ts(at.map_or(SEARCH_TS_MAX, Timestamp::as_microsecond)))
 }
 
-/// Reads an end date such as `2027-03-31`, and returns the last second of that day in `zone`.
-pub fn parse_end_date(text: &str, zone: &TimeZone) -> Option<Ts> {
-    let day = Date::strptime("%Y-%m-%d", text).ok()?;
-    let end = day.at(23, 59, 59, 0).to_zoned(zone.clone()).ok()?;
-    Some(Ts(end.timestamp().as_microsecond()))
-}
-
-/// Like [`parse_end_date`], and also takes a time from now, such as `30d`, `2 weeks` or `1 month`.
-pub fn parse_last_day(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
-    let Ok(span) = text.parse::<jiff::Span>() else {
-        return parse_end_date(text, zone);
-    };
-    // `1m` is a minute, although people may mean a month.
-    let today = today(zone, now)?;
-    let day = today.checked_add(span).ok().filter(|day| *day != today)?;
-    parse_end_date(&day.to_string(), zone)
-}
-
-/// Parses the time of a reminder: a duration such as `30m`, `2h` or `1d 12h`; the next `14:00`; or `tomorrow` or a date,
-/// with or without a time of day. Returns `None` for a time that has passed.
-pub fn parse_reminder(text: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
-    let text = text.trim().to_lowercase();
-    if let Some(minutes) = parse_minutes(&text.replace(' ', "")) {
-        return Some(Ts(now.0.checked_add(minutes.checked_mul(60_000_000)?)?))
-            .filter(|at| *at > now);
-    }
-    let today = today(zone, now)?;
-    let later = |date: Date, time: Time| {
-        let at = zone.to_timestamp(DateTime::from_parts(date, time)).ok()?;
-        Some(Ts(at.as_microsecond())).filter(|at| *at > now)
-    };
-    if let Some(time) = parse_time_of_day(text.trim_start_matches("at ")) {
-        return later(today, time).or_else(|| later(today.tomorrow().ok()?, time));
-    }
-    let (day, time) = match next_word(&text) {
-        (day, "") => (day, REMINDER_TIME),
-        (day, time) => (
-            day,
-            parse_time_of_day(time.trim_start().trim_start_matches("at "))?,
-        ),
-    };
-    match day {
-        "tomorrow" => later(today.tomorrow().ok()?, time),
-        day => later(parse_day(day, zone, now)?, time),
-    }
-}
-
-/// Parses a duration in which each number has the unit `w`, `d`, `h` or `m`.
-fn parse_minutes(text: &str) -> Option<i64> {
-    text.split_inclusive(['w', 'd', 'h', 'm'])
-        .try_fold(0, |minutes: i64, part| {
-            let units = [('w', 7 * 24 * 60), ('d', 24 * 60), ('h', 60), ('m', 1)];
-            let (count, unit) = units
-                .into_iter()
-                .find_map(|(sign, unit)| Some((part.strip_suffix(sign)?, unit)))?;
-            let count: i64 = count.parse().ok().filter(|_| is_number(count))?;
-            minutes.checked_add(count.checked_mul(unit)?)
-        })
-}
-
-fn parse_day(day: &str, zone: &TimeZone, now: Ts) -> Option<Date> {
+pub(super) fn parse_day(day: &str, zone: &TimeZone, now: Ts) -> Option<Date> {
     match day {
         "today" => today(zone, now),
         "yesterday" => today(zone, now)?.yesterday().ok(),
@@ -294,7 +231,7 @@ impl TsExt for Ts {
     }
 }
 
-fn today(zone: &TimeZone, now: Ts) -> Option<Date> {
+pub(super) fn today(zone: &TimeZone, now: Ts) -> Option<Date> {
     Some(now.in_zone(zone)?.date())
 }
 
@@ -315,7 +252,7 @@ fn parse_date(day: &str) -> Option<Date> {
     is_day.then(|| Date::new(year.parse().ok()?, month.parse().ok()?, day.parse().ok()?).ok())?
 }
 
-fn parse_time_of_day(text: &str) -> Option<Time> {
+pub(super) fn parse_time_of_day(text: &str) -> Option<Time> {
     if !is_time_of_day(text) {
         return None;
     }

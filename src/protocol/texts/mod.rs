@@ -7,5 +7,6 @@ pub mod outgoing_text;
 pub mod plural;
 pub mod printed;
 pub mod text;
+pub mod times;
 pub mod typed_line;
 pub mod zones;

@@ -25,6 +25,12 @@ impl TypedLine<'_> {
     }
 }
 
+/// Splits a list of people or rooms at spaces and commas.
+pub fn words_of(list: &str) -> Vec<&str> {
+    let words = list.split(|c: char| c == ',' || c.is_whitespace());
+    words.filter(|word| !word.is_empty()).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::TypedLine::{self, Command, Message};

@@ -2,6 +2,7 @@
 
 pub(crate) mod input;
 pub(crate) mod layout;
+mod older_nodes;
 
 use chat_protocol::admin::{Action, ChangeReport, ClientZone, FormValues, ListName, Table};
 use chat_protocol::fact::Rank;
@@ -12,7 +13,7 @@ use crate::model::outcome::Outcome;
 use crate::model::panel::Panel;
 use crate::model::panel::admin::{AdminPanel, Content, Loading, TABS};
 use crate::model::state::State;
-use crate::model::state::asking::{Keepable, Topic};
+use crate::model::state::asking::Topic;
 
 /// Handles `/admin [LIST] [FILTER]`.
 pub(crate) fn open(state: &mut State, arguments: &str) -> Outcome {
@@ -54,20 +55,22 @@ pub(crate) fn open_shifts(state: &mut State, filter: &str) -> Outcome {
     open(state, &format!("oncall {filter}"))
 }
 
-/// Makes the change of a slash command, and opens the panel with the node's question or result.
-pub(crate) fn change_or(
-    state: &mut State,
-    action: &Action,
-    at_older_node: impl FnOnce(&mut State) -> Outcome + Keepable,
-) -> Outcome {
+/// Sends the change of a slash command. The node's question opens the panel, and its result appears in the room.
+pub(crate) fn change(state: &mut State, action: Action) -> Outcome {
+    change_if(state, action, false)
+}
+
+/// Like [`change`]. `is_confirmed` answers the question in advance, for a command that ends with `confirm`.
+pub(crate) fn change_if(state: &mut State, action: Action, is_confirmed: bool) -> Outcome {
+    let request = request::AdminChange {
+        change: (&action).into(),
+        confirm: is_confirmed.then_some(true),
+        zone: Some(zone(state)),
+    };
+    let at_older_node = move |state: &mut State| older_nodes::change(state, action, is_confirmed);
     if !state.has_current_node() {
         return at_older_node(state);
     }
-    let request = request::AdminChange {
-        change: action.into(),
-        confirm: None,
-        zone: Some(zone(state)),
-    };
     state
         .ask_node(request)
         .or_at(ErrorCode::UnknownType, at_older_node)
@@ -219,6 +222,10 @@ fn send_change(state: &mut State, change: FormValues, confirm: bool) {
             let Some(panel) = waiting(state, id) else {
                 return show_in_room(state, report);
             };
+            if panel.list.is_none() && link_of(&report).is_some() {
+                state.panel = None;
+                return show_in_room(state, report);
+            }
             if report.question.is_none() {
                 // The other suggestions of an earlier result are still to be done.
                 for screen in panel.screens.drain(..) {
@@ -241,6 +248,7 @@ fn send_change(state: &mut State, change: FormValues, confirm: bool) {
 
 /// A new token must not be lost because the user has left the panel meanwhile.
 fn show_in_room(state: &mut State, mut report: ChangeReport) {
+    let link = link_of(&report).cloned();
     report
         .lines
         .extend(report.credentials.iter().map(|credential| {
@@ -255,5 +263,15 @@ fn show_in_room(state: &mut State, mut report: ChangeReport) {
             .question
             .map(|_| "Nothing has changed yet. Repeat the command, and confirm it.".to_owned()),
     );
+    answers::offer_link(state, &report.lines, link.as_ref());
     answers::show_lines(state, &report.lines);
+}
+
+/// Returns the URL of a link that signs somebody in, which is worth a QR code.
+fn link_of(report: &ChangeReport) -> Option<&String> {
+    let link = report.credentials.first()?;
+    link.path
+        .as_ref()
+        .filter(|path| path.starts_with('#'))
+        .and(link.url.as_ref())
 }

@@ -2,18 +2,20 @@
 //! authentication.
 
 use chat_protocol::accounts::AccountRequest;
+use chat_protocol::admin::Action;
 use chat_protocol::requests::{FactorAction, WayIn, devices_answer};
 use chat_protocol::{ErrorCode, request};
 
 use super::administration::ask;
 use super::support::reject;
+use crate::admin;
 use crate::dialogs::{answers, factor_prompt, password_prompt};
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::model::state::account::Ending;
 
-pub(super) fn devices(state: &mut State, _: &str) -> Outcome {
+pub(super) fn devices(state: &mut State) -> Outcome {
     state.account.credential_ids.clear();
     if !state.requests.are_sent {
         return ask(state, AccountRequest::Devices);
@@ -104,34 +106,32 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn second_factor(state: &mut State, arguments: &str) -> Outcome {
-    let policy = |required| request::SecondFactorPolicy {
-        required,
-        reset: None,
-    };
-    let request = match arguments {
-        "" => return state.ask_node(factor_request(None)).then(answers::show),
+    match arguments {
+        "" => state.ask_node(factor_request(None)).then(answers::show),
         "on" => {
             let asking = state.ask_node(factor_request(Some(FactorAction::Begin)));
-            return asking.then(|state, status| match status.setup {
+            asking.then(|state, status| match status.setup {
                 Some(setup) => factor_prompt::set_up(state, setup, status.has_password, None),
                 None => answers::show(state, status),
-            });
+            })
         }
         "off" => {
             state.check_online()?;
             factor_prompt::ask_to_turn_off(state, None);
-            return Ok(Vec::new());
+            Ok(Vec::new())
         }
-        "who" => policy(None),
-        "required" => policy(Some(true)),
-        "optional" => policy(Some(false)),
-        _ => {
-            return reject(
-                "/2fa on, /2fa off; for administrators: /2fa who; for owners: /2fa required, /2fa optional",
-            );
-        }
-    };
-    state.ask_node(request).then(answers::show)
+        "who" => state
+            .ask_node(request::SecondFactorPolicy {
+                required: None,
+                reset: None,
+            })
+            .then(answers::show),
+        "required" => admin::change(state, Action::RequireTwoFactor { on: true }),
+        "optional" => admin::change(state, Action::RequireTwoFactor { on: false }),
+        _ => reject(
+            "/2fa on, /2fa off; for administrators: /2fa who; for owners: /2fa required, /2fa optional",
+        ),
+    }
 }
 
 fn factor_request(action: Option<FactorAction>) -> request::SecondFactor {
@@ -144,7 +144,7 @@ fn factor_request(action: Option<FactorAction>) -> request::SecondFactor {
 }
 
 /// Handles `/logout`.
-pub(super) fn log_out(state: &mut State, _: &str) -> Outcome {
+pub(super) fn log_out(state: &mut State) -> Outcome {
     let user = state.author().filter(|_| state.account.can_sign_out);
     let user = user.ok_or("this client cannot sign out now: quit, and run `chat logout`")?;
     let is_guest = state.me.as_ref().is_some_and(|me| !me.member);

@@ -1,13 +1,12 @@
 //! Commands about people: sign-in codes, invitations, ranks, bans, and access to the chat.
 
 use chat_client::Command;
-use chat_protocol::accounts::{
-    Access, AccountAnswer, AccountRequest, NewTicket, TicketCode, UserRef,
-};
+use chat_protocol::accounts::{AccountAnswer, AccountRequest, NewTicket, TicketCode, UserRef};
 use chat_protocol::admin::{Action, AppKind};
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::{ExtensionBody, Page, PeopleList, team_request};
-use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, ServerFrame, UserName, request};
+use chat_protocol::typed_line::words_of;
+use chat_protocol::{ErrorCode, RoomRef, ServerFrame, UserName, request};
 
 use super::support::{reject, split_word};
 use crate::admin;
@@ -78,7 +77,7 @@ pub(crate) fn code_failed(state: &mut State, failure: Failure) {
     });
 }
 
-pub(super) fn former(state: &mut State, _: &str) -> Outcome {
+pub(super) fn former(state: &mut State) -> Outcome {
     former_user::sign_in_again(state)
 }
 
@@ -132,151 +131,107 @@ pub(super) fn sign_in(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn rename(state: &mut State, arguments: &str) -> Outcome {
-    let (user, rest) = parse_user(state, arguments)?;
-    let (name, former) = split_word(&rest);
-    if name.is_empty() {
-        return reject("which new name? /rename NAME NEWNAME");
-    }
-    let name = UserName::parse(name).map_err(|refusal| refusal.message)?;
-    match former {
-        "free" => ask(
-            state,
-            AccountRequest::Nick {
-                name,
-                user: Some(user),
-            },
-        ),
-        "keep" => {
-            let name = name.to_string();
-            let keep_former = true;
-            let request = request::Rename {
-                user,
-                name,
-                keep_former,
-            };
-            state
-                .ask_node(request)
-                .then(|state, _| state.show_flash("done"))
-        }
-        _ => reject("should the old name stay reserved for 90 days? Add keep, or free"),
-    }
+    let (user, name, free_old_name) = match words_of(arguments)[..] {
+        [user, name] | [user, name, "keep"] => (user, name, false),
+        [user, name, "free"] => (user, name, true),
+        _ => return reject("/rename NAME NEWNAME renames a person, /room rename NEW this room"),
+    };
+    let user = named_user(state, user)?;
+    let name = name.to_owned();
+    admin::change(
+        state,
+        Action::RenameUser {
+            user,
+            name,
+            free_old_name,
+        },
+    )
 }
 
 pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
-    let rooms = parse_rooms(arguments.split_whitespace(), RoomName::parse)?;
     let action = Action::Invite {
-        rooms: rooms.iter().map(ToString::to_string).collect(),
+        rooms: room_names(&words_of(arguments)),
         days: String::new(),
         uses: String::new(),
     };
-    let request = AccountRequest::Ticket(NewTicket::Invite {
-        rooms,
-        days: None,
-        uses: None,
-    });
-    // The node rejects words that are no rooms, such as a misspelt name or a date.
-    if arguments.is_empty() {
-        ask(state, request)
-    } else {
-        admin::change_or(state, &action, move |state| ask(state, request))
-    }
+    admin::change(state, action)
 }
 
 pub(super) fn team(state: &mut State, arguments: &str) -> Outcome {
-    let words: Vec<&str> = arguments.split_whitespace().collect();
-    state
-        .ask_node(team_request("/team", &words)?)
-        .then(|state, answer| match answer {
-            ExtensionBody::Team(info) => team::show_settings(state, info),
-            ExtensionBody::TeamInvitation(link) => team::show_invitation(state, &link),
-            other => answers::show(state, other),
-        })
+    let action = match split_word(arguments) {
+        ("name", "-") => Action::SetTeamName {
+            name: String::new(),
+        },
+        ("name", name) if !name.is_empty() => Action::SetTeamName {
+            name: name.to_owned(),
+        },
+        ("rooms", "-") => Action::SetTeamRooms { rooms: Vec::new() },
+        ("rooms", rooms) if !rooms.is_empty() => Action::SetTeamRooms {
+            rooms: room_names(&words_of(rooms)),
+        },
+        ("invite", word @ ("" | "new")) => Action::InviteTeam {
+            replace: word == "new",
+        },
+        _ => {
+            let request = team_request("/team", &words_of(arguments))?;
+            return state.ask_node(request).then(|state, answer| match answer {
+                ExtensionBody::Team(info) => team::show_settings(state, info),
+                other => answers::show(state, other),
+            });
+        }
+    };
+    admin::change(state, action)
 }
 
 pub(super) fn reset(state: &mut State, arguments: &str) -> Outcome {
-    let (user, _) = parse_user(state, arguments)?;
-    ask(state, AccountRequest::Ticket(NewTicket::Password { user }))
+    let user = named_user(state, arguments)?;
+    admin::change(state, Action::ResetPassword { user })
 }
 
 pub(super) fn app(state: &mut State, arguments: &str) -> Outcome {
-    if arguments.is_empty() {
-        return admin::open(state, "apps");
-    }
-    let read = arguments.split_whitespace().any(|word| word == "--read");
-    let mut words = arguments
-        .split_whitespace()
-        .filter(|word| *word != "--read");
-    let name = UserName::parse(words.next().unwrap_or_default());
-    let name = name.map_err(|refusal| refusal.message)?;
-    let words: Vec<&str> = words.collect();
-    let (on, rooms) = match words.as_slice() {
-        [] => return reject("to which rooms may it send? /app NAME ROOM"),
-        ["off"] => (false, Vec::new()),
-        rooms => (true, parse_rooms(rooms.iter().copied(), RoomRef::parse)?),
-    };
-    if on {
-        create_app(
-            state,
-            name,
-            rooms,
-            if read { AppKind::Bot } else { AppKind::Script },
-        )
+    let mut words = words_of(arguments);
+    let kind = if words.contains(&"--read") {
+        AppKind::Bot
     } else {
-        ask(
-            state,
-            AccountRequest::App {
-                name,
-                rooms,
-                read,
-                on,
-            },
-        )
-    }
-}
-
-/// The node asks before it replaces an app.
-fn create_app(state: &mut State, name: UserName, rooms: Vec<RoomRef>, kind: AppKind) -> Outcome {
-    let action = Action::CreateApp {
-        name: name.to_string(),
-        rooms: rooms.iter().map(ToString::to_string).collect(),
-        kind,
+        AppKind::Script
     };
-    admin::change_or(state, &action, move |state| {
-        ask(
-            state,
-            AccountRequest::App {
-                name,
-                rooms,
-                read: kind == AppKind::Bot,
-                on: true,
-            },
-        )
-    })
+    words.retain(|word| *word != "--read");
+    let action = match words[..] {
+        [] => return admin::open(state, "apps"),
+        [_] => return reject("to which rooms may it send? /app NAME ROOM"),
+        [name, "off"] => Action::RevokeApp {
+            name: name.to_owned(),
+        },
+        [name, ref rooms @ ..] => Action::CreateApp {
+            name: name.to_owned(),
+            rooms: room_names(rooms),
+            kind,
+        },
+    };
+    admin::change(state, action)
 }
 
 /// Creates an app that may send only to the shown room. The answer contains the address of the app's webhook.
-pub(super) fn hook(state: &mut State, arguments: &str) -> Outcome {
-    if arguments.split_whitespace().count() != 1 {
+pub(super) fn hook(state: &mut State, name: &str) -> Outcome {
+    if name.is_empty() {
         return reject("under which name does it post? /hook NAME; /app NAME off revokes it");
     }
-    let name = UserName::parse(arguments).map_err(|refusal| refusal.message)?;
     let room = state.room().filter(|room| !room.is_conversation());
-    let Some(room) = room.and_then(|room| room.to_room_ref()) else {
-        return reject("a webhook posts to a room: /join ROOM first");
+    let room = room.ok_or("a webhook posts to a room: /join ROOM first")?;
+    let action = Action::CreateApp {
+        name: name.to_owned(),
+        rooms: vec![room.name.clone()],
+        kind: AppKind::Webhook,
     };
-    create_app(state, name, vec![room], AppKind::Webhook)
+    admin::change(state, action)
 }
 
-fn parse_rooms<'a, T>(
-    names: impl Iterator<Item = &'a str>,
-    parse: fn(&str) -> Result<T, Refusal>,
-) -> Result<Vec<T>, String> {
-    let rooms = names.map(|name| parse(name.trim_start_matches('#')));
-    let rooms = rooms.collect::<Result<Vec<T>, _>>();
-    rooms.map_err(|refusal| refusal.message)
+pub(super) fn room_names(typed: &[&str]) -> Vec<String> {
+    let names = typed.iter().map(|name| name.trim_start_matches('#'));
+    names.map(str::to_owned).collect()
 }
 
-pub(super) fn people(state: &mut State, _: &str) -> Outcome {
+pub(super) fn people(state: &mut State) -> Outcome {
     ask_for_people(state, PeopleList::Everybody)
 }
 
@@ -335,91 +290,46 @@ pub(super) fn audit(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn ban(state: &mut State, arguments: &str) -> Outcome {
-    remove(state, arguments, true)
+    let (user, reason) = parse_user(state, arguments)?;
+    let user = user.to_string();
+    admin::change(state, Action::Ban { user, reason })
 }
 
 pub(super) fn unban(state: &mut State, arguments: &str) -> Outcome {
-    remove(state, arguments, false)
+    let user = named_user(state, arguments)?;
+    admin::change(state, Action::Unban { user })
 }
 
-fn remove(state: &mut State, arguments: &str, on: bool) -> Outcome {
-    let (user, why) = parse_user(state, arguments)?;
-    let action = if on {
-        Action::Ban {
-            user: user.to_string(),
-            reason: why.clone(),
-        }
-    } else {
-        Action::Unban {
-            user: user.to_string(),
-        }
-    };
-    admin::change_or(state, &action, move |state| {
-        remove_at_older_node(state, user, why, on)
-    })
-}
-
-fn remove_at_older_node(state: &mut State, user: UserRef, why: String, on: bool) -> Outcome {
-    let request = request::Ban {
-        user: user.clone(),
-        why: Some(why.clone()),
-    };
-    let released = AccountRequest::Remove { user, on, why };
-    if on && state.has_current_node() {
-        state
-            .ask_node(request)
-            .or_at(ErrorCode::UnknownType, |state| ask(state, released))
-            .then(answers::show)
-    } else {
-        ask(state, released)
-    }
-}
-
-/// Counts what would be erased. With `confirm` behind the name, erases it.
 pub(super) fn erase(state: &mut State, arguments: &str) -> Outcome {
-    let (user, rest) = parse_user(state, arguments)?;
-    let confirm = match rest.as_str() {
-        "" => None,
-        "confirm" => Some(true),
-        _ => return reject("/erase NAME says what would be erased"),
-    };
-    let asking = state.ask_node(request::Erase { user, confirm });
-    asking.then(|state, erased| {
-        let hint = (!erased.done).then(|| format!("to do it, type /erase ={} confirm", erased.uid));
-        answers::show_with(state, erased, hint);
-    })
+    let (name, rest) = split_word(arguments);
+    if !["", "confirm"].contains(&rest) {
+        return reject("/erase NAME says what would be erased");
+    }
+    let user = named_user(state, name)?;
+    admin::change_if(state, Action::Erase { user }, rest == "confirm")
 }
 
 pub(super) fn rank(state: &mut State, arguments: &str) -> Outcome {
-    let (user, rank) = parse_user(state, arguments)?;
-    let rank = match rank.as_str() {
+    let (user, role) = parse_user(state, arguments)?;
+    let role = match role.as_str() {
         "member" => Rank::Member,
         "admin" | "administrator" => Rank::Administrator,
         _ => return reject("which role? /role NAME administrator, or member"),
     };
-    let action = Action::SetRole {
-        user: user.to_string(),
-        role: rank,
-    };
-    admin::change_or(state, &action, move |state| {
-        ask(state, AccountRequest::Rank { user, rank })
-    })
+    let user = user.to_string();
+    admin::change(state, Action::SetRole { user, role })
 }
 
 pub(super) fn access(state: &mut State, arguments: &str) -> Outcome {
-    let (access, names) = split_word(arguments);
-    let access = match access {
-        "" => return ask_for_people(state, PeopleList::Guests),
-        "open" => Some(Access::Open),
-        "closed" | "close" | "invite-only" => Some(Access::Closed),
-        _ => {
-            return reject(
-                "/access shows who would have to leave; /access invite-only, with the names of guests who may stay",
-            );
+    match split_word(arguments) {
+        ("", _) => ask_for_people(state, PeopleList::Guests),
+        ("open", "") => admin::change(state, Action::OpenChat {}),
+        ("closed" | "close" | "invite-only", names) => {
+            let keep = named_users(state, names)?;
+            admin::change(state, Action::MakeInviteOnly { keep })
         }
-    };
-    let keep = parse_users(state, names)?;
-    ask(state, AccountRequest::Access { access, keep })
+        _ => reject("type /access open, or /access invite-only with the guests who may stay"),
+    }
 }
 
 /// Splits off the first word, which names a user. If that user is listed in an open room, returns the user's id instead
@@ -441,8 +351,20 @@ pub(super) fn parse_user(state: &State, arguments: &str) -> Result<(UserRef, Str
 
 /// Parses each word as [`parse_user`] does.
 pub(super) fn parse_users(state: &State, names: &str) -> Result<Vec<UserRef>, String> {
-    let names = names.split_whitespace();
+    let names = words_of(names).into_iter();
     names.map(|name| Ok(parse_user(state, name)?.0)).collect()
+}
+
+/// Returns the person as an action names them.
+pub(super) fn named_user(state: &State, name: &str) -> Result<String, String> {
+    Ok(parse_user(state, name)?.0.to_string())
+}
+
+pub(super) fn named_users(state: &State, names: &str) -> Result<Vec<String>, String> {
+    Ok(parse_users(state, names)?
+        .iter()
+        .map(UserRef::to_string)
+        .collect())
 }
 
 /// Returns the shown room if it is a private one.
@@ -456,16 +378,13 @@ pub(super) fn ask(state: &mut State, request: AccountRequest) -> Outcome {
 }
 
 pub(crate) fn answered(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
-    match frame {
-        ServerFrame::Room(created) => {
-            return private_rooms::created(state, &created.room, Vec::new());
-        }
-        ServerFrame::Account(answer) => answers::account_answer(state, &answer),
-        _ => state.show_flash("done"),
+    if let ServerFrame::Room(created) = frame {
+        return private_rooms::created(state, &created.room, Vec::new());
     }
+    answers::show_frame(state, frame);
     Vec::new()
 }
 
-pub(super) fn health(state: &mut State, _: &str) -> Outcome {
+pub(super) fn health(state: &mut State) -> Outcome {
     state.ask_node(request::Health {}).then(answers::show)
 }

@@ -1,12 +1,14 @@
 //! The commands about whom messages notify: followed threads, groups and urgent messages.
 
+use chat_protocol::MessageId;
+use chat_protocol::admin::Action;
 use chat_protocol::paging::choose_page;
 use chat_protocol::requests::{Group, UrgentMessage};
-use chat_protocol::{MessageId, answer, request};
 
-use super::administration::parse_users;
+use super::administration::named_users;
 use super::support::{reject, split_word};
 use super::target::{picked, picked_or_newest};
+use crate::admin;
 use crate::dialogs::thread_list;
 use crate::model::outcome::Outcome;
 use crate::model::state::{State, same_name};
@@ -16,15 +18,15 @@ use crate::urgent::{alerts, correcting, sending};
 
 const NEW_PAGE: &str = "a new page has arrived while you were typing: read it, and type /ack again";
 
-pub(super) fn threads(state: &mut State, _: &str) -> Outcome {
+pub(super) fn threads(state: &mut State) -> Outcome {
     thread_list::open(state)
 }
 
-pub(super) fn follow(state: &mut State, _: &str) -> Outcome {
+pub(super) fn follow(state: &mut State) -> Outcome {
     set_following(state, true)
 }
 
-pub(super) fn unfollow(state: &mut State, _: &str) -> Outcome {
+pub(super) fn unfollow(state: &mut State) -> Outcome {
     set_following(state, false)
 }
 
@@ -122,24 +124,15 @@ pub(super) fn group(state: &mut State, arguments: &str) -> Outcome {
     state.check_v0_4_requests()?;
     let (name, people) = split_word(arguments);
     let name = name.trim_start_matches('@').to_owned();
-    let users = match people {
+    let action = match people {
         "" => return show_groups(state, &name),
-        "off" => Vec::new(),
-        people => match parse_users(state, &people.replace(',', " "))? {
-            users if users.is_empty() => return reject("who is in it? /group NAME PERSON…"),
-            users => users,
+        "off" => Action::DeleteGroup { name },
+        people => Action::SetGroup {
+            name,
+            members: named_users(state, people)?,
         },
     };
-    let asking = state.ask_node(request::SetGroup {
-        name: name.clone(),
-        users,
-    });
-    asking.then(move |state, answer::Groups { groups, warning }| {
-        let group = groups.iter().find(|group| same_name(&group.name, &name));
-        let done = group.map_or(format!("@{name} is removed"), |group| group.line());
-        state.show_flash(Vec::from_iter(warning.into_iter().chain([done])).join("; "));
-        state.attention.groups = groups;
-    })
+    admin::change(state, action)
 }
 
 /// Shows the group with this name, or all if the name is empty.

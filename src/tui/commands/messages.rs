@@ -23,7 +23,7 @@ const SUGGESTIONS_MAX: usize = 3;
 
 /// Handles `/forward ROOM`. A name without a sign is a room, as for `/join`.
 pub(super) fn forward(state: &mut State, arguments: &str) -> Outcome {
-    if arguments.is_empty() || arguments.contains([' ', ',']) {
+    if arguments.is_empty() || arguments.contains(',') {
         return reject("where to? /forward ROOM, or /forward @NAME");
     }
     let id = picked_or_newest(state)?;
@@ -119,16 +119,20 @@ pub(super) fn edit(state: &mut State, arguments: &str) -> Outcome {
         sending::edit_in_composer(state, id);
         return Ok(Vec::new());
     }
+    if is_substitution(arguments) {
+        return reject("/edit TEXT replaces the whole message; /edit alone lets you change a part");
+    }
     sending::edit_words(state, id.clone(), arguments)
         .inspect(|_| correcting::offer(state, &id, arguments))
 }
 
+/// People bring `s/old/new/` from sed and IRC, and never mean it as the new text.
+fn is_substitution(text: &str) -> bool {
+    text.strip_prefix("s/")
+        .is_some_and(|rest| rest.contains('/'))
+}
+
 pub(super) fn delete(state: &mut State, arguments: &str) -> Outcome {
-    if arguments.contains(char::is_whitespace) {
-        return reject(
-            "/delete takes no text: it deletes your last message, or all of /delete NAME",
-        );
-    }
     if !arguments.is_empty() {
         return delete_all_of(state, arguments);
     }
@@ -223,15 +227,15 @@ pub(super) fn file(state: &mut State, arguments: &str) -> Outcome {
     attaching::attach_typed(state, arguments)
 }
 
-pub(super) fn files(state: &mut State, _: &str) -> Outcome {
+pub(super) fn files(state: &mut State) -> Outcome {
     message_list::open_files(state)
 }
 
-pub(super) fn resend(state: &mut State, _: &str) -> Outcome {
+pub(super) fn resend(state: &mut State) -> Outcome {
     Ok(attaching::resend(state))
 }
 
-pub(super) fn discard(state: &mut State, _: &str) -> Outcome {
+pub(super) fn discard(state: &mut State) -> Outcome {
     Ok(outbox::discard(state, |_| true))
 }
 

@@ -1,6 +1,8 @@
 //! The commands `/notify`, `/dnd` and `/quiet`.
 
 use chat_protocol::notify::{NotifyLevel, TargetText};
+use chat_protocol::times::parse_minutes;
+use chat_protocol::typed_line::words_of;
 use chat_protocol::zones::find_zone;
 
 use super::support::{reject, split_word};
@@ -59,7 +61,10 @@ pub(super) fn do_not_disturb(state: &mut State, arguments: &str) -> Outcome {
         state.show_flash(settings::pause_text(state));
         return Ok(Vec::new());
     }
-    match parse_pause(arguments) {
+    if arguments.eq_ignore_ascii_case("off") {
+        return settings::set_pause(state, 0);
+    }
+    match parse_minutes(arguments).filter(|minutes| *minutes <= PAUSE_MINUTES_MAX) {
         Some(minutes) => settings::set_pause(state, minutes),
         None => reject("for how long? /dnd 30m, /dnd 2h, /dnd 1d (30 days at most), or /dnd off"),
     }
@@ -87,35 +92,10 @@ pub(super) fn quiet(state: &mut State, arguments: &str) -> Outcome {
 
 /// Replaces the keywords; an empty list removes them.
 fn set_words(state: &mut State, list: &str) -> Outcome {
-    let words = list
-        .split([' ', ','])
-        .filter(|word| !word.is_empty() && *word != "-");
+    let words = words_of(list).into_iter().filter(|word| *word != "-");
     let effects = notify::set_words(state, words.map(str::to_owned).collect())?;
     show_settings(state);
     Ok(effects)
-}
-
-/// Returns the minutes of a duration such as `90`, `2h` or `1h 30m`, and 0 for `off`.
-fn parse_pause(text: &str) -> Option<u32> {
-    let text = text.to_lowercase().replace(' ', "");
-    if text == "off" {
-        return Some(0);
-    }
-    let mut minutes: u32 = 0;
-    for part in text.split_inclusive(['d', 'h', 'm']) {
-        let digits = part.trim_end_matches(['d', 'h', 'm']);
-        let unit = match &part[digits.len()..] {
-            "d" => 24 * 60,
-            "h" => 60,
-            _ => 1,
-        };
-        let count = digits
-            .parse::<u32>()
-            .ok()
-            .filter(|_| !digits.starts_with('+'))?;
-        minutes = minutes.checked_add(count.checked_mul(unit)?)?;
-    }
-    (minutes <= PAUSE_MINUTES_MAX).then_some(minutes)
 }
 
 fn show_settings(state: &mut State) {
@@ -173,19 +153,4 @@ fn show_settings(state: &mut State) {
     lines.extend(preferences::lines(state));
     lines.extend(targets::lines(state));
     state.add_note(&shown, sanitize_text(&lines.join("\n"), true));
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn durations_are_read_as_in_the_web_app() {
-        let cases = include_str!("../../../tests/cases/alerts.json");
-        let cases: serde_json::Value = serde_json::from_str(cases).unwrap();
-        for case in cases["pauses"].as_array().unwrap() {
-            let minutes = parse_pause(case["typed"].as_str().unwrap());
-            assert_eq!(minutes.map(u64::from), case["minutes"].as_u64(), "{case}");
-        }
-    }
 }

@@ -93,7 +93,7 @@ pub fn show_whois(state: &mut State, room: &str, name: &UserName, newest: Option
 }
 
 /// Shows the user's name and how the connection is protected.
-pub(super) fn whoami(state: &mut State, _: &str) -> Outcome {
+pub(super) fn whoami(state: &mut State) -> Outcome {
     let name = state.me.as_ref();
     let name = name.map_or("nobody yet", |me| me.name.as_str());
     let connection = match &state.link {

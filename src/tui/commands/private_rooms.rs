@@ -2,13 +2,17 @@
 
 use chat_protocol::RoomRef;
 use chat_protocol::accounts::AccountRequest;
+use chat_protocol::admin::Action;
 use chat_protocol::request;
+use chat_protocol::times::split_minutes;
+use chat_protocol::typed_line::words_of;
 
-use super::administration::{ask, parse_user, parse_users, shown_private_room};
+use super::administration::{ask, named_users, parse_user, parse_users, shown_private_room};
 use super::support::{reject, split_word};
+use crate::admin;
 use crate::model::outcome::Outcome;
 use crate::model::state::asking::Topic;
-use crate::model::state::{Me, State, same_name};
+use crate::model::state::{State, same_name};
 use crate::people::groups;
 use crate::rooms::departure;
 use crate::rooms::private_rooms;
@@ -38,18 +42,24 @@ pub(super) fn add(state: &mut State, arguments: &str) -> Outcome {
 /// Removes the named people from the shown private room. Users who name themselves leave the room permanently, so they
 /// must confirm with a second Enter.
 pub(super) fn expel(state: &mut State, arguments: &str) -> Outcome {
-    let is_me = |me: &Me| {
-        let mut names = arguments.split_whitespace();
-        names.any(|name| same_name(&me.name, name.trim_start_matches('@')))
-    };
     let room = shown_private_room(state).map(|room| room.to_string());
-    if room.is_some() && state.me.as_ref().is_some_and(is_me) && state.to_confirm != room {
+    if room.is_some() && names_me(state, arguments) && state.to_confirm != room {
         state.to_confirm = room;
         return reject(
             "for good? If you are alone, nobody can read it any more: Enter again leaves",
         );
     }
     change_members(state, arguments, false, false)
+}
+
+fn names_me(state: &State, names: &str) -> bool {
+    let is_me = |name: &str| {
+        state
+            .me
+            .as_ref()
+            .is_some_and(|me| same_name(&me.name, name.trim_start_matches('@')))
+    };
+    words_of(names).into_iter().any(is_me)
 }
 
 pub(super) fn manager(state: &mut State, arguments: &str) -> Outcome {
@@ -69,7 +79,8 @@ fn change_members(state: &mut State, arguments: &str, on: bool, manager: bool) -
         let person = state.directory.find(name.trim_start_matches('@'));
         person.is_some_and(|person| person.external)
     };
-    let of_externals = !manager && !arguments.is_empty() && arguments.split(' ').all(is_external);
+    let of_externals =
+        !manager && !arguments.is_empty() && words_of(arguments).into_iter().all(is_external);
     let shown = state.room().and_then(|room| room.to_room_ref());
     let open = shown.filter(|room| of_externals && !room.is_direct());
     let Some(room) = shown_private_room(state).or(open) else {
@@ -77,6 +88,17 @@ fn change_members(state: &mut State, arguments: &str, on: bool, manager: bool) -
     };
     if arguments.is_empty() {
         return reject("type a person's name after the command");
+    }
+    // No action appoints a moderator, or lets an ordinary member leave.
+    if !manager && !names_me(state, arguments) {
+        let room = room.to_string();
+        let people = named_users(state, arguments)?;
+        let (add, remove) = if on {
+            (people, Vec::new())
+        } else {
+            (Vec::new(), people)
+        };
+        return admin::change(state, Action::ChangeMembers { room, add, remove });
     }
     let mut effects = Vec::new();
     for user in parse_users(state, arguments)? {
@@ -107,15 +129,28 @@ pub(super) fn private(state: &mut State, arguments: &str) -> Outcome {
 /// otherwise it applies to the whole chat.
 pub(super) fn silence(state: &mut State, arguments: &str) -> Outcome {
     let (user, rest) = parse_user(state, arguments)?;
-    let (minutes, why) = split_word(&rest);
-    let Ok(minutes) = minutes.parse() else {
-        return reject("for how many minutes? /silence NAME MINUTES REASON; 0 undoes it");
-    };
-    let request = AccountRequest::Mute {
-        user,
-        minutes,
-        room: shown_private_room(state),
-        why: why.to_owned(),
-    };
-    ask(state, request)
+    let (minutes, reason) = split_minutes(&rest)
+        .ok_or("for how many minutes? /silence NAME MINUTES REASON; 0 undoes it")?;
+    let reason = reason.to_owned();
+    if let room @ Some(_) = shown_private_room(state) {
+        return ask(
+            state,
+            AccountRequest::Mute {
+                user,
+                minutes,
+                room,
+                why: reason,
+            },
+        );
+    }
+    let user = user.to_string();
+    let minutes = minutes.to_string();
+    admin::change(
+        state,
+        Action::Silence {
+            user,
+            minutes,
+            reason,
+        },
+    )
 }

@@ -1,9 +1,10 @@
 //! The commands for the user's full name, status and picture.
 
 use chat_protocol::requests::Person;
+use chat_protocol::times::split_time;
 use chat_protocol::{Ts, request};
 
-use super::support::{reject, split_time, split_word};
+use super::support::{reject, split_word};
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::people::directory;
@@ -18,12 +19,15 @@ pub(super) fn full_name(state: &mut State, arguments: &str) -> Outcome {
 
 pub(super) fn status(state: &mut State, arguments: &str) -> Outcome {
     if let ("--for", rest) = split_word(arguments) {
-        return match split_time(state, rest) {
+        return match split_time(rest, &state.zone, state.now) {
             None | Some((_, "" | "-")) => {
                 reject("use /status --for WHEN TEXT, with 30m, 2h, 3d, 14:00 or tomorrow")
             }
             Some((until, text)) => save(state, None, Some(text.to_owned()), Some(until)),
         };
+    }
+    if arguments.split_whitespace().any(|word| word == "--for") {
+        return reject("--for comes first: /status --for 1h TEXT");
     }
     match new_text(arguments) {
         None => show_own(state, "status", "status", State::status_of),

@@ -16,11 +16,11 @@ use crate::threads::pane;
 use crate::unread::{counts, marks};
 use crate::writing::{pins, sending};
 
-pub(super) fn mentions(state: &mut State, _: &str) -> Outcome {
+pub(super) fn mentions(state: &mut State) -> Outcome {
     message_list::open_mentions(state)
 }
 
-pub(super) fn next(state: &mut State, _: &str) -> Outcome {
+pub(super) fn next(state: &mut State) -> Outcome {
     Ok(next_unread::show(state))
 }
 
@@ -29,16 +29,16 @@ pub(super) fn read(state: &mut State, arguments: &str) -> Outcome {
     marks::mark_read(state, Some(at))
 }
 
-pub(super) fn read_all(state: &mut State, _: &str) -> Outcome {
+pub(super) fn read_all(state: &mut State) -> Outcome {
     marks::mark_read(state, None)
 }
 
-pub(super) fn unread(state: &mut State, _: &str) -> Outcome {
+pub(super) fn unread(state: &mut State) -> Outcome {
     let id = picked_or_newest(state)?;
     marks::mark_unread(state, id)
 }
 
-pub(super) fn thread(state: &mut State, _: &str) -> Outcome {
+pub(super) fn thread(state: &mut State) -> Outcome {
     pane::open(state, picked_or(state, TargetKind::Thread)?)
 }
 
@@ -66,21 +66,21 @@ pub(super) fn replies(state: &mut State, arguments: &str) -> Outcome {
     Ok(Vec::new())
 }
 
-pub(super) fn pins(state: &mut State, _: &str) -> Outcome {
+pub(super) fn pins(state: &mut State) -> Outcome {
     message_list::open_pins(state)
 }
 
-pub(super) fn pin(state: &mut State, _: &str) -> Outcome {
+pub(super) fn pin(state: &mut State) -> Outcome {
     sending::check_none_pending(state)?;
     let id = picked_or_newest(state)?;
     pins::pin(state, id)
 }
 
-pub(super) fn unpin(state: &mut State, _: &str) -> Outcome {
+pub(super) fn unpin(state: &mut State) -> Outcome {
     pins::unpin(state, picked_or(state, TargetKind::Pinned)?)
 }
 
-pub(super) fn link(state: &mut State, _: &str) -> Outcome {
+pub(super) fn link(state: &mut State) -> Outcome {
     let id = picked_or_newest(state)?;
     links::copy(state, id)?;
     Ok(selection::leave(state))

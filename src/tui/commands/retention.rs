@@ -1,56 +1,41 @@
 //! The command `/retain`, which shows or sets how long messages are kept.
 
 use chat_protocol::accounts::AccountRequest;
+use chat_protocol::admin::Action;
+use chat_protocol::times::parse_days;
 
 use super::support::reject;
+use crate::admin;
 use crate::model::outcome::Outcome;
 use crate::model::state::{RoomRequest, State};
 
-const USAGE: &str =
-    "for how many days? /retain 30, or /retain forever; add everywhere for the whole chat";
-
-/// Handles `/retain [DAYS|forever] [everywhere]`. Asks for no confirmation, because the node begins to delete only an
-/// hour later.
+/// Handles `/retain [DAYS|forever] [everywhere]`.
 pub(super) fn retain(state: &mut State, arguments: &str) -> Outcome {
     let arguments = arguments.to_lowercase();
-    let mut words: Vec<&str> = arguments.split_whitespace().collect();
-    let is_everywhere = words.pop_if(|word| *word == "everywhere").is_some();
-    let days = match words.as_slice() {
-        [] => None,
-        [word] => Some(parse_days(word).ok_or(USAGE)?),
-        _ => return reject(USAGE),
-    };
-    let Some(shown) = state.room() else {
-        return reject("no room is open: /join ROOM opens one");
-    };
-    let room = match (is_everywhere, shown.is_direct(), days) {
-        (true, ..) | (false, true, None) => None,
-        (false, true, Some(_)) => {
-            return reject("direct conversations have the limit of the whole chat");
-        }
-        (false, false, _) => Some(
-            shown
-                .to_room_ref()
-                .ok_or("no room is open: /join ROOM opens one")?,
-        ),
-    };
+    let for_chat = arguments.strip_suffix("everywhere");
+    let days = for_chat.unwrap_or(&arguments).trim().to_owned();
+    let shown = state
+        .room()
+        .ok_or("no room is open: /join ROOM opens one")?;
     let typed_in = shown.name.clone();
+    let room = shown
+        .to_room_ref()
+        .filter(|room| for_chat.is_none() && !room.is_direct());
     let now = false;
-    let request = AccountRequest::Retention { room, days, now };
-    let effects = state
-        .ask_node(request)
-        .for_room(typed_in, RoomRequest::Retention { days })?;
-    if let Some(shown) = state.room_mut() {
-        shown.awaits_retention_notice |= days.is_some();
+    if days.is_empty() {
+        let days = None;
+        let asking = state.ask_node(AccountRequest::Retention { room, days, now });
+        return asking.for_room(typed_in, RoomRequest::Retention { days });
     }
-    Ok(effects)
-}
-
-/// Returns the days as the protocol has them, where 0 means no limit. Refuses a typed 0, because the user may mean
-/// "keep nothing".
-fn parse_days(word: &str) -> Option<u32> {
-    match word {
-        "forever" => Some(0),
-        number => number.parse().ok().filter(|days| *days > 0),
+    if parse_days(&days).is_none() {
+        return reject(
+            "for how many days? /retain 30, or /retain forever; add everywhere for the whole chat",
+        );
     }
+    let action = match room.map(|room| room.to_string()) {
+        Some(room) => Action::SetRoomRetention { room, days, now },
+        None if for_chat.is_some() => Action::SetTeamRetention { days, now },
+        None => return reject("direct conversations have the limit of the whole chat"),
+    };
+    admin::change(state, action)
 }

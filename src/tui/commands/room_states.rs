@@ -1,10 +1,13 @@
 //! `/room`, which renames and archives rooms, and the commands about external members.
 
-use chat_protocol::dates::parse_last_day;
-use chat_protocol::{RoomRef, Ts, request};
+use chat_protocol::admin::Action;
+use chat_protocol::fact::Rank;
+use chat_protocol::request;
+use chat_protocol::typed_line::words_of;
 
-use super::administration::{self, parse_user};
+use super::administration::{self, named_user, room_names};
 use super::support::{reject, split_word};
+use crate::admin;
 use crate::dialogs::answers;
 use crate::model::outcome::Outcome;
 use crate::model::room::room_title;
@@ -15,46 +18,28 @@ const EXTERNAL_USAGE: &str = "/external NAME add ROOM…, remove ROOM…, until 
 
 pub(super) fn room(state: &mut State, arguments: &str) -> Outcome {
     let mut words = Vec::from_iter(arguments.split_whitespace());
-    let confirm = words
-        .pop_if(|last| *last == "confirm" && arguments.starts_with("archive "))
-        .map(|_| true);
-    match words[..] {
-        ["archived"] => list_archived(state),
-        ["rename"] => reject("which new name? /room rename NEW"),
+    let confirm = words.pop_if(|last| *last == "confirm" && arguments.starts_with("archive "));
+    let action = match words[..] {
+        ["archived"] => return list_archived(state),
+        ["rename"] => return reject("which new name? /room rename NEW"),
         // Without its sign, the first of two words could be a part of the new name.
-        ["rename", room, name] if is_room(state, room) => {
-            rename_room(state, parse_room(room)?, name.to_owned())
-        }
-        ["rename", ref name @ ..] => {
-            rename_room(state, named_or_shown(state, None)?, name.join(" "))
-        }
-        [action @ ("archive" | "unarchive"), ref room @ ..] if room.len() <= 1 => {
-            let request = request::ArchiveRoom {
-                room: named_or_shown(state, room.first().copied())?,
-                on: Some(action == "archive"),
-                confirm,
-            };
-            state.ask_node(request).then(|state, answer| {
-                let hint = format!("to do it, type /room archive {} confirm", answer.room);
-                let hint = answer.needs_confirmation().then_some(hint);
-                answers::show_with(state, answer, hint);
-            })
-        }
-        _ => reject(ROOM_USAGE),
-    }
-}
-
-fn rename_room(state: &mut State, room: RoomRef, name: String) -> Outcome {
-    let asking = state.ask_node(request::RenameRoom { room, name });
-    asking.then(|state, told| {
-        let former = Vec::from_iter(told.former.iter().map(|name| room_title(name)));
-        let mut text = format!("the room is called {}", room_title(&told.room));
-        if !former.is_empty() {
-            text += &format!("; links and webhooks with {} still work", former.join(", "));
-        }
-        answers::show_lines(state, &[text]);
-        crate::rooms::room_states::apply(state, &told)
-    })
+        ["rename", room, name] if is_room(state, room) => Action::RenameRoom {
+            room: named_or_shown(state, &[room])?.concat(),
+            name: name.to_owned(),
+        },
+        ["rename", ref name @ ..] => Action::RenameRoom {
+            room: named_or_shown(state, &[])?.concat(),
+            name: name.join(" "),
+        },
+        ["archive"] | ["archive", _] => Action::ArchiveRoom {
+            room: named_or_shown(state, &words[1..])?.concat(),
+        },
+        ["unarchive"] | ["unarchive", _] => Action::UnarchiveRoom {
+            room: named_or_shown(state, &words[1..])?.concat(),
+        },
+        _ => return reject(ROOM_USAGE),
+    };
+    admin::change_if(state, action, confirm.is_some())
 }
 
 fn list_archived(state: &mut State) -> Outcome {
@@ -94,110 +79,75 @@ pub(super) fn rename(state: &mut State, arguments: &str) -> Outcome {
         } else {
             room(state, &format!("rename {arguments}"))
         }
-    } else if rest.is_empty() {
-        reject("/room rename NEW renames this room, /rename NAME NEWNAME a person")
     } else {
         administration::rename(state, arguments)
     }
 }
 
-/// Handles `/invite [ROOM…] external [until DATE]`. Returns `None` for another kind of invitation.
-pub(super) fn invite_external(state: &mut State, words: &[&str]) -> Option<Outcome> {
-    let at = words
-        .iter()
-        .position(|word| word.trim_start_matches("--") == "external")?;
-    let request = || {
-        let until = match words[at + 1..] {
-            [] => None,
-            ["until" | "--until", ref day @ ..] => Some(parse_day(state, &day.join(" "))?),
-            _ => return Err("/invite ROOM… external [until 2027-03-31]".to_owned()),
-        };
-        let rooms = match &words[..at] {
-            [] => vec![named_or_shown(state, None)?],
-            rooms => parse_rooms(rooms)?,
-        };
-        Ok(request::InviteExternal {
-            rooms,
-            days: None,
-            uses: None,
-            until,
-        })
+/// Handles `/invite [ROOM…] external [until DATE]`. `terms` are the words after `external`.
+pub(super) fn invite_external(state: &mut State, rooms: &[&str], terms: &[&str]) -> Outcome {
+    let until = match terms {
+        [] => String::new(),
+        ["until" | "--until", day @ ..] if !day.is_empty() => day.join(" "),
+        _ => return reject("/invite ROOM… external [until 2027-03-31]"),
     };
-    Some(request().and_then(|request| {
-        state.ask_node(request).then(|state, invitation| {
-            let lines = answers::lines(state, invitation.clone());
-            answers::offer_link(state, &lines, invitation.ticket.url.as_ref());
-            answers::show_lines(state, &lines);
-        })
-    }))
+    let action = Action::InviteExternal {
+        rooms: named_or_shown(state, rooms)?,
+        until,
+        days: String::new(),
+        uses: String::new(),
+    };
+    admin::change(state, action)
 }
 
 pub(super) fn external(state: &mut State, arguments: &str) -> Outcome {
+    if arguments.is_empty() {
+        return list_externals(state);
+    }
     let (name, rest) = split_word(arguments);
-    let words = Vec::from_iter(rest.split([' ', ',']).filter(|word| !word.is_empty()));
-    let mut on = None;
-    let mut until = None;
-    let mut add = None;
-    let mut remove = None;
-    let rooms = |rooms: &[&str]| match rooms {
-        [] => named_or_shown(state, None).map(|room| vec![room]),
-        rooms => parse_rooms(rooms),
-    };
-    match words[..] {
-        [] if name.is_empty() => return list_externals(state),
-        ["add", ref named @ ..] => add = Some(rooms(named)?),
-        ["remove", ref named @ ..] => remove = Some(rooms(named)?),
-        ["until", "never"] => until = Some(Ts(0)),
-        ["until", ref day @ ..] => until = Some(parse_day(state, &day.join(" "))?),
-        ["off"] => on = Some(false),
+    let user = named_user(state, name)?;
+    let mut add = Vec::new();
+    let mut remove = Vec::new();
+    let mut until = String::new();
+    match words_of(rest)[..] {
+        ["add", ref rooms @ ..] => add = named_or_shown(state, rooms)?,
+        ["remove", ref rooms @ ..] => remove = named_or_shown(state, rooms)?,
+        ["until", ref day @ ..] if !day.is_empty() => until = day.join(" "),
+        ["off"] => {
+            return admin::change(
+                state,
+                Action::SetRole {
+                    user,
+                    role: Rank::Member,
+                },
+            );
+        }
         _ => return reject(EXTERNAL_USAGE),
     }
-    let (user, _) = parse_user(state, name)?;
-    let person = state.directory.find(name.trim_start_matches('@'));
-    let question = match (person.map(|person| person.external), on) {
-        (is_external @ (Some(false) | None), None)
-            if is_external.is_some() || state.directory.on_demand.lacks_people =>
-        {
-            Some("would lose all other rooms, also the lobby")
-        }
-        (Some(true) | None, Some(false)) => Some("could read all open rooms"),
-        _ => None,
-    };
-    if let Some(effect) = question.filter(|_| state.to_confirm.as_deref() != Some(arguments)) {
-        state.to_confirm = Some(arguments.to_owned());
-        return reject(format!("{name} {effect}: Enter again does it"));
-    }
-    let request = request::SetExternal {
-        user,
-        on,
-        until,
-        add,
-        remove,
-    };
-    state.ask_node(request).then(answers::show)
+    admin::change(
+        state,
+        Action::SetExternal {
+            user,
+            add,
+            remove,
+            until,
+        },
+    )
 }
 
 fn is_room(state: &State, word: &str) -> bool {
     word.starts_with(['#', '&']) || (!word.starts_with('@') && state.knows_room(word))
 }
 
-fn named_or_shown(state: &State, name: Option<&str>) -> Result<RoomRef, String> {
-    let shown = state.room().filter(|room| !room.is_conversation());
-    match (name, shown.and_then(|room| room.to_room_ref())) {
-        (Some(name), _) => parse_room(name),
-        (None, shown) => shown.ok_or_else(|| "go to the room first, or name it".to_owned()),
+fn named_or_shown(state: &State, names: &[&str]) -> Result<Vec<String>, &'static str> {
+    if !names.is_empty() {
+        return Ok(room_names(names));
     }
-}
-
-fn parse_room(name: &str) -> Result<RoomRef, String> {
-    RoomRef::parse(name.trim_start_matches('#')).map_err(|refusal| refusal.message)
-}
-
-fn parse_rooms(names: &[&str]) -> Result<Vec<RoomRef>, String> {
-    names.iter().map(|name| parse_room(name)).collect()
-}
-
-fn parse_day(state: &State, day: &str) -> Result<Ts, String> {
-    parse_last_day(day, &state.zone, state.now)
-        .ok_or_else(|| "write the day as 2027-03-31, 30d or 1 month".to_owned())
+    let shown = state.room().filter(|room| !room.is_conversation());
+    Ok(vec![
+        shown
+            .ok_or("go to the room first, or name it")?
+            .name
+            .clone(),
+    ])
 }

@@ -4,10 +4,11 @@ use chat_client::Command;
 use chat_protocol::fact::Rank;
 use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::text::parse_topic;
+use chat_protocol::typed_line::words_of;
 use chat_protocol::{RoomName, RoomRef, UserName, request};
 
 use super::support::{reject, split_word};
-use super::{administration, room_states};
+use super::{administration, private_rooms, room_states};
 use crate::conversation;
 use crate::dialogs::switcher;
 use crate::model::event::Effect;
@@ -143,12 +144,12 @@ fn split_recipients(arguments: &str) -> (&str, &str) {
 
 /// Brings people into the shown room. With rooms or nothing instead of people, creates an invitation to the chat.
 pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
-    let words: Vec<&str> = arguments
-        .split([' ', ','])
-        .filter(|word| !word.is_empty())
-        .collect();
-    if let Some(outcome) = room_states::invite_external(state, &words) {
-        return outcome;
+    let words = words_of(arguments);
+    if let Some(at) = words
+        .iter()
+        .position(|word| word.trim_start_matches("--") == "external")
+    {
+        return room_states::invite_external(state, &words[..at], &words[at + 1..]);
     }
     let is_room = |word: &str| state.knows_room(word);
     // In a large chat, only the node knows whether a name is a person's.
@@ -183,6 +184,9 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
     if state.room().is_some_and(|room| room.is_conversation()) {
         return groups::open_with_more(state, arguments);
     }
+    if administration::shown_private_room(state).is_some() {
+        return private_rooms::add(state, arguments);
+    }
     let room = shown_room(state)?;
     for word in words {
         let (user, _) = administration::parse_user(state, word)?;
@@ -197,7 +201,7 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
     Ok(Vec::new())
 }
 
-pub(super) fn rooms(state: &mut State, _: &str) -> Outcome {
+pub(super) fn rooms(state: &mut State) -> Outcome {
     let Some(room) = state
         .room()
         .filter(|_| !state.directory.on_demand.lacks_rooms)
@@ -209,7 +213,7 @@ pub(super) fn rooms(state: &mut State, _: &str) -> Outcome {
     Ok(state.ask_rooms(purpose))
 }
 
-pub(super) fn who(state: &mut State, _: &str) -> Outcome {
+pub(super) fn who(state: &mut State) -> Outcome {
     let room = shown_room(state)?;
     if room.is_direct() {
         return reject("this is between the two of you");

@@ -2,6 +2,7 @@
 
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::request;
+use chat_protocol::times::parse_minutes;
 
 use super::administration::ask;
 use super::private_rooms;
@@ -26,14 +27,11 @@ pub(super) fn password(state: &mut State, arguments: &str) -> Outcome {
     Ok(Vec::new())
 }
 
-pub(super) fn away(state: &mut State, arguments: &str) -> Outcome {
-    if !arguments.is_empty() {
-        return reject("/away takes no reason: /status TEXT tells others one");
-    }
+pub(super) fn away(state: &mut State) -> Outcome {
     set_away(state, true)
 }
 
-pub(super) fn back(state: &mut State, _: &str) -> Outcome {
+pub(super) fn back(state: &mut State) -> Outcome {
     set_away(state, false)
 }
 
@@ -56,7 +54,10 @@ pub(crate) fn away_set(state: &mut State, on: bool) {
 
 pub(super) fn mute(state: &mut State, arguments: &str) -> Outcome {
     let mut words = arguments.split_whitespace().skip(1);
-    if words.next().is_some_and(|word| word.parse::<u32>().is_ok()) {
+    if words
+        .next()
+        .is_some_and(|word| parse_minutes(word).is_some())
+    {
         // In the web app and in other chat programs, `/mute NAME MINUTES` forbids a person to write. Do the same
         // here if a number follows the name.
         return private_rooms::silence(state, arguments);
@@ -119,7 +120,7 @@ pub(super) fn offline(state: &mut State, arguments: &str) -> Outcome {
     Ok(Vec::new())
 }
 
-pub(super) fn plain(state: &mut State, _: &str) -> Outcome {
+pub(super) fn plain(state: &mut State) -> Outcome {
     state.plain = !state.plain;
     state.device.plain = state.plain && state.ssh.is_in_use;
     state.show_flash(if state.device.plain {
@@ -149,6 +150,6 @@ pub(super) fn theme(state: &mut State, arguments: &str) -> Outcome {
     Ok(vec![Effect::Redraw])
 }
 
-pub(super) fn quit(_: &mut State, _: &str) -> Outcome {
+pub(super) fn quit(_: &mut State) -> Outcome {
     Ok(vec![Effect::Quit])
 }

@@ -3,8 +3,8 @@
 
 use chat_protocol::MessageId;
 use chat_protocol::server::Message;
+use chat_protocol::times::split_reminder;
 
-use super::support::split_time;
 use crate::model::selection::SelectedMessage;
 use crate::model::state::State;
 use crate::model::state::intent::{CommandTargets, TargetKind};
@@ -57,7 +57,10 @@ fn capture(state: &State) -> Option<CommandTargets> {
 
 fn kind_for(state: &State, command: &str, arguments: &str) -> Option<TargetKind> {
     Some(match command {
-        "remind" if split_time(state, arguments).is_some_and(|(_, text)| !text.is_empty()) => {
+        "remind"
+            if split_reminder(arguments, &state.zone, state.now)
+                .is_some_and(|(_, text)| !text.is_empty()) =>
+        {
             return None;
         }
         "react" | "forward" | "pin" | "save" | "remind" | "link" | "unread" => TargetKind::Any,

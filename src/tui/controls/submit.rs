@@ -101,8 +101,17 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
         }
         Err(why) => {
             *state.composer_mut() = previous;
-            state.refused =
-                matches!(TypedLine::parse(&text), TypedLine::Command(_)).then_some(text);
+            // People type on without looking, and their next word must not join the last one of the unsent text.
+            let is_direct =
+                commands::named_in(&text).is_some_and(|command| command.names[0] == "msg");
+            if is_direct
+                && text.split_whitespace().count() > 2
+                && state.composer().before_cursor() == text.trim_end()
+            {
+                state.composer_mut().insert(" ");
+            }
+            let is_command = matches!(TypedLine::parse(&text), TypedLine::Command(_));
+            state.refused = is_command.then(|| state.composer().text_with_files());
             state.flash_error(why);
             Vec::new()
         }

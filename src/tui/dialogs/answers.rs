@@ -1,8 +1,8 @@
 //! Shows the node's answers as notes in the current room.
 
-use chat_protocol::account_text;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::requests::ExtensionBody;
+use chat_protocol::{ServerFrame, account_text};
 
 use super::former_user;
 use crate::model::state::{NewLink, Overlay, PasswordNotice, State};
@@ -42,6 +42,14 @@ pub fn offer_link(state: &mut State, lines: &[String], url: Option<&String>) {
         let text = sanitize_text(&lines.join("\n"), true);
         let url = sanitize_text(url, false);
         state.overlay = Overlay::Link(Box::new(NewLink { text, url }));
+    }
+}
+
+/// Shows the answer to a released request.
+pub(crate) fn show_frame(state: &mut State, frame: ServerFrame) {
+    match frame {
+        ServerFrame::Account(answer) => account_answer(state, &answer),
+        _ => state.show_flash("done"),
     }
 }
 

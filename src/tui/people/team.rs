@@ -3,11 +3,11 @@
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::fact::Rank;
 use chat_protocol::request;
-use chat_protocol::requests::{Hidden, OPEN_WARNING, TeamInfo, TeamInvitation};
+use chat_protocol::requests::{Hidden, OPEN_WARNING, TeamInfo};
 use chat_protocol::{NameProposal, UserName};
 
 use crate::model::outcome::Outcome;
-use crate::model::state::{NewLink, Overlay, State};
+use crate::model::state::State;
 use crate::text::sanitize::sanitize_text;
 
 const FIRST_STEPS: &str = "/team rooms general ops   the rooms in which new members land
@@ -58,22 +58,6 @@ pub fn show_settings(state: &mut State, team: TeamInfo) {
     }
     show(state, sanitize_text(&lines.join("\n"), true));
     apply(state, team);
-}
-
-/// Shows the invitation as a note. Also opens the panel with its QR code, unless the user is busy with something else.
-pub fn show_invitation(state: &mut State, invitation: &TeamInvitation) {
-    let time = |ts| state.format_time(ts, "%Y-%m-%d %H:%M");
-    let lines = invitation.lines(state.directory.team.name.as_deref(), time);
-    let text = sanitize_text(&lines.join("\n"), true);
-    if let Some(url) = &invitation.url
-        && !state.has_dialog()
-        && state.composer().is_empty()
-    {
-        let text = text.clone();
-        let url = sanitize_text(url, false);
-        state.overlay = Overlay::Link(Box::new(NewLink { text, url }));
-    }
-    show(state, text);
 }
 
 /// In an open chat, returns the user name for a typed full name, and remembers the full name.

@@ -23,6 +23,7 @@ const FRAMES_MAX: usize = 1_000;
 pub(super) struct Traffic {
     /// The types of requests that do not reach the node.
     held: Vec<String>,
+    holds_all: bool,
     /// The requests that the test has not taken yet, held or not.
     requests: Vec<Value>,
     /// The ids of the requests that have reached the node.
@@ -35,6 +36,10 @@ impl TestClient {
         self.traffic
             .held
             .extend(kinds.iter().map(ToString::to_string));
+    }
+
+    pub fn hold_all(&mut self) {
+        self.traffic.holds_all = true;
     }
 
     /// Like [`TestClient::hold`], for a new client.
@@ -190,7 +195,7 @@ impl TestClient {
         let request = with(json!(request), "re", json!(re));
         let is_held = self.traffic.held.iter().any(|held| held == kind(&request));
 
-        if self.state.is_online() && !is_held {
+        if self.state.is_online() && !is_held && !self.traffic.holds_all {
             self.traffic.served.push(json!(re));
             self.node.handle_request(&request);
         }

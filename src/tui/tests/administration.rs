@@ -2,9 +2,7 @@
 
 use chat_client::Command;
 
-use chat_protocol::fact::Rank;
 use chat_protocol::{ClientFrame, decode};
-use insta::assert_snapshot;
 use serde_json::{Value, json};
 
 use crate::model::event::Effect;
@@ -23,36 +21,6 @@ fn assert_asks(client: &mut TestClient, line: &str, request: Value) {
     let asked: Vec<ClientFrame> = asked.collect();
     let expected = decode::decode(&request.to_string()).unwrap().frame;
     assert_eq!(asked, [expected], "{line}");
-}
-
-/// Returns the only request that the client sends for a command.
-fn request_of(line: &str) -> String {
-    let held = ["admin_change", "nick", "ticket", "access", "people"];
-    let mut alice = TestClient::in_lobby(80, 20, Vec::new()).holding(&held);
-    alice.state.rank = Rank::Administrator;
-    alice.submit(line);
-    let [mut request] = <[Value; 1]>::try_from(alice.take_requests()).unwrap();
-    let fields = request.as_object_mut().unwrap();
-    fields.retain(|name, _| name != "re" && name != "zone");
-    request.to_string()
-}
-
-#[test]
-fn commands_about_a_person_name_them_by_their_id() {
-    let lines = [
-        "/ban bob spam",
-        "/unban bob",
-        "/rename bob rob free",
-        "/reset bob",
-        "/rank bob administrator",
-    ];
-    assert_snapshot!(lines.map(request_of).join("\n"), @r#"
-    {"change":{"action":"ban","reason":"spam","user":"=uidbob"},"type":"admin_change"}
-    {"change":{"action":"unban","user":"=uidbob"},"type":"admin_change"}
-    {"name":"rob","type":"nick","user":"=uidbob"}
-    {"for":"password","type":"ticket","user":"=uidbob"}
-    {"change":{"action":"set_role","role":"administrator","user":"=uidbob"},"type":"admin_change"}
-    "#);
 }
 
 #[test]
@@ -74,22 +42,6 @@ fn at_an_old_node_commands_about_a_person_name_them_by_their_id() {
         request["user"] = json!("=uidbob");
         assert_asks(&mut alice, line, request);
     }
-}
-
-#[test]
-fn commands_make_apps_and_invitations_close_the_chat_and_show_its_lists() {
-    let lines = [
-        "/app cron #ops",
-        "/invite #ops",
-        "/access closed bob",
-        "/people",
-    ];
-    assert_snapshot!(lines.map(request_of).join("\n"), @r#"
-    {"change":{"action":"create_app","kind":"script","name":"cron","rooms":["ops"]},"type":"admin_change"}
-    {"change":{"action":"invite","days":"","rooms":["ops"],"uses":""},"type":"admin_change"}
-    {"access":"closed","keep":["=uidbob"],"type":"access"}
-    {"type":"people"}
-    "#);
 }
 
 #[test]

@@ -100,3 +100,23 @@ fn help_has_every_usage_key_and_name_in_full() {
         }
     }
 }
+
+#[test]
+fn the_help_knows_the_ordinary_words() {
+    for (word, command) in [
+        ("channel", "/join"),
+        ("keyword", "/notify"),
+        ("highlight", "/notify"),
+        ("ntfy", "/notify"),
+        ("schedule", "/oncall"),
+        ("swap", "/oncall"),
+        ("override", "/oncall"),
+        ("escalation", "/oncall"),
+        ("URL", "/link"),
+        ("page", "/urgent"),
+    ] {
+        let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+        alice.submit(&format!("/help {word}"));
+        alice.sees(command);
+    }
+}

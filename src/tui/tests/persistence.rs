@@ -327,7 +327,7 @@ fn a_message_shows_its_pending_edit_or_deletion_while_offline() {
     let mut alice = TestClient::in_lobby(80, 24, own.collect());
     alice.submit("/delete of some words");
     assert!(
-        alice.screen().contains("takes no text"),
+        alice.screen().contains("takes only [NAME]"),
         "{}",
         alice.screen()
     );

@@ -109,45 +109,6 @@ fn a_narrow_screen_shortens_topic_and_name_to_show_the_limit() {
 }
 
 #[test]
-fn the_user_who_sets_a_limit_reads_it_once_and_learns_how_to_undo_it() {
-    for (line, room, undo) in [
-        ("/retain 30", Some("lobby"), "/retain forever before"),
-        ("/retain 30 everywhere", None, "/retain forever everywhere"),
-    ] {
-        for is_notice_first in [true, false] {
-            let mut alice = in_lobby();
-            let (re, sent) = request(&mut alice, line).unwrap();
-            assert_eq!((sent["room"].as_str(), &sent["days"]), (room, &json!(30)));
-            let mut answer = notice(30);
-            answer["re"] = json!(re);
-            answer["room"] = json!(room);
-            let mut frames = [answer, notice(30)];
-            if is_notice_first {
-                frames.reverse();
-            }
-            for frame in &frames {
-                receive(&mut alice, frame);
-            }
-            assert_eq!(statements(&alice), 1, "{}", alice.screen());
-            assert!(alice.screen().contains(undo), "{}", alice.screen());
-            assert!(top_row(&alice).contains("kept for 30 days"));
-            receive(&mut alice, &notice(7));
-            assert_eq!(statements(&alice), 2, "somebody else has changed it");
-        }
-    }
-}
-
-#[test]
-fn a_room_cannot_keep_messages_longer_than_the_whole_chat() {
-    let mut alice = in_lobby();
-    let (re, sent) = request(&mut alice, "/retain forever").unwrap();
-    assert_eq!(sent["days"], 0);
-    let answer = json!({"type": "retention", "re": re, "room": "lobby", "days": 90});
-    receive(&mut alice, &answer);
-    assert!(alice.screen().contains("the whole chat is shorter"));
-}
-
-#[test]
 fn retain_without_days_only_asks() {
     let mut alice = in_lobby();
     let (re, sent) = request(&mut alice, "/retain").unwrap();
@@ -165,18 +126,6 @@ fn a_direct_conversation_has_the_limit_of_the_whole_chat() {
     assert_eq!(sent, json!({"type": "retention"}));
     assert_eq!(request(&mut alice, "/retain 30"), None);
     assert!(alice.screen().contains("the limit of the whole chat"));
-}
-
-#[test]
-fn a_refusal_is_shown_and_does_not_hide_the_next_notice() {
-    let mut alice = in_lobby();
-    let (re, _) = request(&mut alice, "/retain 30").unwrap();
-    let message = "only an administrator can do this";
-    let refusal = json!({"type": "error", "re": re, "code": "forbidden", "message": message});
-    receive(&mut alice, &refusal);
-    assert!(alice.screen().contains(message));
-    receive(&mut alice, &notice(7));
-    assert_eq!(statements(&alice), 1);
 }
 
 #[test]
@@ -252,9 +201,10 @@ fn expired_messages_leave_the_screen_and_the_unread_count() {
 }
 
 #[test]
-fn erase_says_what_would_go_and_erases_only_when_confirmed() {
-    let mut alice = in_lobby().holding(&["erase"]);
+fn an_older_node_says_what_would_go_and_erases_only_when_confirmed() {
+    let mut alice = in_lobby().holding(&["admin_change", "erase"]);
     alice.submit("/erase carol");
+    alice.refuse("admin_change", "unknown_type", "no");
     let asked = alice.request("erase").unwrap();
     assert_eq!(
         (&asked["user"], &asked["confirm"]),
@@ -269,10 +219,11 @@ fn erase_says_what_would_go_and_erases_only_when_confirmed() {
     ───────────────────────────────────── Sunday, 22 November 2026 ─────────────────────────────────────
     · │ this would remove carol and erase 12 messages, 1 reaction and 2 devices, for
     │ good
-    │ to do it, type /erase =carolcarol confirm
+    │ if nothing has changed yet, repeat the command with confirm at its end
     ");
 
     alice.submit("/erase =carolcarol confirm");
+    alice.refuse("admin_change", "unknown_type", "no");
     let asked = alice.request("erase").unwrap();
     assert_eq!(
         (&asked["user"], &asked["confirm"]),

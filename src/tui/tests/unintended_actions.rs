@@ -110,7 +110,24 @@ fn a_direct_message_that_is_too_long_stays_in_the_input_line() {
     alice.handle_event(TuiEvent::Paste(line.clone()));
     alice.press(KeyCode::Enter);
     assert_eq!(alice.state.rooms.len(), 1);
-    assert_eq!(alice.state.composer().text(), line);
+    assert_eq!(alice.state.composer().text().trim_end(), line);
+}
+
+#[test]
+fn the_next_word_does_not_join_the_text_of_a_failed_direct_message() {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.submit("/msg #typo some text");
+    alice.type_text("next");
+    assert_eq!(alice.state.composer().text(), "/msg #typo some text next");
+}
+
+#[test]
+fn a_pattern_for_sed_or_a_misplaced_option_does_not_become_a_text() {
+    for line in ["/e s/one/two/", "/status at lunch --for 1h"] {
+        let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "alice", "one")]);
+        alice.submit(line);
+        assert_eq!(alice.state.composer().text(), line);
+    }
 }
 
 #[test]

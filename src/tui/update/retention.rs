@@ -10,32 +10,16 @@ use crate::reading::unread;
 use crate::rooms::quotes;
 use crate::text::sanitize::sanitize_text;
 
-/// Handles a `retention` frame. Ignores all other frames. `asked` has the room in which `/retain` was typed, and its days.
-pub fn handle_frame(state: &mut State, frame: &AccountAnswer, asked: Option<(&str, Option<u32>)>) {
-    let AccountAnswer::Retention {
-        re,
-        room,
-        days,
-        from,
-    } = frame
-    else {
+/// Handles a `retention` frame. Ignores all other frames. `typed_in` is the room in which `/retain` was typed.
+pub fn handle_frame(state: &mut State, frame: &AccountAnswer, typed_in: Option<&str>) {
+    let AccountAnswer::Retention { re, room, days, .. } = frame else {
         return;
     };
     let text = sanitize_text(&account_lines(state, frame).concat(), false);
     if let (None, Some(room)) = (re, room) {
         limit_changed(state, room, *days, text);
-    } else if let Some((typed_in, requested)) = asked {
-        let hint = match (requested, from, room) {
-            (Some(requested), ..) if requested != *days => {
-                "\nthe limit of the whole chat is shorter, and applies here too"
-            }
-            (Some(_), Some(_), Some(_)) => "\nto keep them, type /retain forever before then",
-            (Some(_), Some(_), None) => {
-                "\nto keep them, type /retain forever everywhere before then"
-            }
-            (None, ..) | (_, None, _) => "",
-        };
-        state.add_note(typed_in, format!("{text}{hint}"));
+    } else if let Some(room) = typed_in {
+        state.add_note(room, text);
     }
 }
 

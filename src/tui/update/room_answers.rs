@@ -40,8 +40,8 @@ pub(super) fn handle(
         (ServerFrame::Results(found), RoomRequest::Whois(name)) => {
             people::show_whois(state, room, &name, found.messages.first())
         }
-        (ServerFrame::Account(answer), RoomRequest::Retention { days }) => {
-            retention::handle_frame(state, &answer, Some((room, days)))
+        (ServerFrame::Account(answer), RoomRequest::Retention { .. }) => {
+            retention::handle_frame(state, &answer, Some(room))
         }
         (ServerFrame::Rooms(list), _) => {
             return responses::room_list(

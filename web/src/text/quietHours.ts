@@ -1,8 +1,5 @@
-/** Reads quiet hours and the length of a pause, as the terminal client does: see `tests/cases/alerts.json`. */
+/** Reads quiet hours as the terminal client does: see `tests/cases/alerts.json`. */
 import { offsetMinutes } from "./zones";
-
-/** The node's limit for a pause: 30 days. */
-const PAUSE_MINUTES_MAX = 43_200;
 
 /** Returns hours such as `22-7` in the form `22:00-07:00`, or null if they are invalid or empty. */
 export function parseQuietHours(typed: string): string | null {
@@ -41,14 +38,4 @@ function clockIn(zone: string, ms: number): string | null {
   } catch {
     return null;
   }
-}
-
-/** Returns the minutes of a pause such as `90`, `1h30m` or `2d`; 0 for `off`, and null for anything else. */
-export function parsePause(typed: string): number | null {
-  if (/^off$/i.test(typed)) return 0;
-  const parts = /^(?=\d)(?:(\d+)d)?\s*(?:(\d+)h)?\s*(?:(\d+)m?)?$/i.exec(typed);
-  if (!parts) return null;
-  const [, days = 0, hours = 0, minutes = 0] = parts;
-  const total = (Number(days) * 24 + Number(hours)) * 60 + Number(minutes);
-  return total <= PAUSE_MINUTES_MAX ? total : null;
 }

@@ -51,7 +51,7 @@ export function resolveSearchDates(query: string, nowMs: number): string {
  * Returns the moment at which the typed day or time begins in the reader's time zone, in milliseconds since the epoch.
  * Returns null if the day or time does not exist.
  */
-function parseDateTime(text: string, nowMs: number): number | null {
+export function parseDateTime(text: string, nowMs: number): number | null {
   const found = DATE_TIME.exec(text);
   if (!found) return null;
   const [, today, yesterday, ...rest] = found;

@@ -28,7 +28,7 @@ import { GroupsDialog } from "./attention/GroupsDialog";
 import { PersonCard } from "./people/PersonCard";
 import { LostMessagesDialog } from "./status/LostMessagesDialog";
 import { RemindDialog } from "./saved/RemindDialog";
-import { ArchivedRoomsDialog, ArchiveRoomDialog, RenameRoomDialog } from "./rooms/roomStateDialogs";
+import { ArchivedRoomsDialog, RenameRoomDialog } from "./rooms/roomStateDialogs";
 
 export function Dialogs(): JSX.Element {
   const { state } = useChat();
@@ -63,7 +63,7 @@ function dialogFor(overlay: Overlay): JSX.Element {
     case "remind":
       return <RemindDialog id={overlay.id} />;
     case "commands":
-      return <CommandsDialog />;
+      return <CommandsDialog query={overlay.query} />;
     case "join_room":
       return <JoinRoomDialog />;
     case "conversation":
@@ -81,9 +81,7 @@ function dialogFor(overlay: Overlay): JSX.Element {
     case "device":
       return <DeviceDialog />;
     case "rename_room":
-      return <RenameRoomDialog room={overlay.room} name={overlay.name} />;
-    case "archive_room":
-      return <ArchiveRoomDialog room={overlay.room} />;
+      return <RenameRoomDialog room={overlay.room} />;
     case "archived_rooms":
       return <ArchivedRoomsDialog />;
     case "team":
@@ -99,7 +97,7 @@ function dialogFor(overlay: Overlay): JSX.Element {
         </AccountDialog>
       );
     case "change":
-      return <ChangeDialog title={overlay.title} change={overlay.change} />;
+      return <ChangeDialog title={overlay.title} change={overlay.change} isConfirmed={overlay.isConfirmed} />;
     case "shifts":
       return <ShiftsDialog />;
     case "audit":

@@ -1,12 +1,13 @@
 //! Reads the times and durations of rotations and heartbeats, and writes them back, for their lists and their changes.
 
-use chat_protocol::dates::{parse_reminder, parse_time};
+use chat_protocol::dates::parse_time;
 use chat_protocol::fact::on_call::{Expectation, Rotation};
+use chat_protocol::times::{self, parse_future_time};
 use chat_protocol::zones::find_zone;
 use chat_protocol::{Refusal, Ts, TsExt, Uid, counted};
+use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
-use jiff::{Span, SpanRelativeTo, Timestamp};
 
 use super::lists::find_group;
 use super::{Admin, invalid};
@@ -145,14 +146,14 @@ pub(super) fn parse_moment(typed: &str, zone: &TimeZone, now: Ts) -> Result<Ts, 
             .ok()
             .map(|timestamp: Timestamp| Ts(timestamp.as_microsecond()))
             .or_else(|| parse_time(typed, zone, now))
-            .or_else(|| parse_reminder(typed, zone, now))
+            .or_else(|| parse_future_time(typed, zone, now))
             .or_else(|| parse_listed(typed, zone)),
     };
     let time = time.filter(|time| {
         time.in_zone(zone)
             .is_some_and(|zoned| YEARS.contains(&zoned.year()))
     });
-    time.ok_or_else(|| invalid(format!("cannot read the time {typed}. Write one such as 2027-03-22 09:00, tomorrow 18:00 or 2027-03-22T08:00Z")))
+    time.ok_or_else(|| invalid(format!("cannot read the time {typed}. Write one such as 2027-03-22 09:00, monday 09:00, tomorrow 18:00, 2 hours or 2027-03-22T08:00Z")))
 }
 
 /// Reads a time as the shell's list of shifts prints it, such as `Mon 2027-03-22 09:00`.
@@ -161,17 +162,10 @@ fn parse_listed(typed: &str, zone: &TimeZone) -> Option<Ts> {
     Some(Ts(zone.to_timestamp(local).ok()?.as_microsecond()))
 }
 
-/// Reads a duration such as `90s`, `10m`, `25h` or `2 weeks`.
+/// Reads a duration that is longer than nothing.
 pub(super) fn parse_seconds(typed: &str) -> Option<u32> {
-    let duration = typed
-        .trim()
-        .parse::<Span>()
-        .ok()?
-        .to_duration(SpanRelativeTo::days_are_24_hours())
-        .ok()?;
-    u32::try_from(duration.as_secs())
-        .ok()
-        .filter(|seconds| *seconds > 0)
+    let seconds = times::parse_seconds(typed).filter(|seconds| *seconds > 0)?;
+    seconds.try_into().ok()
 }
 
 /// [`parse_seconds`] reads the result as the same number.

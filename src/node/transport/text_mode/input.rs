@@ -4,7 +4,7 @@ use chat_protocol::accounts::{AccountRequest, NewTicket, UserRef};
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::names::{RoomRef, UserName};
 use chat_protocol::text::{act, parse_topic};
-use chat_protocol::typed_line::TypedLine;
+use chat_protocol::typed_line::{TypedLine, words_of};
 use chat_protocol::{ClientFrame, HistoryRange, Refusal, Text, dates};
 
 use super::line_editing::apply_edits;
@@ -160,8 +160,8 @@ fn run_command(
             out,
         )?,
         "create" => create(mode, rest)?,
-        "add" => set_member(mode, rest, true)?,
-        "expel" => set_member(mode, rest, false)?,
+        "add" => set_members(mode, rest, true)?,
+        "expel" => set_members(mode, rest, false)?,
         "remove" => remove(mode, rest)?,
         "who" | "names" => {
             let room = room_or_current(mode, rest)?;
@@ -241,17 +241,24 @@ fn create(mode: &mut TextMode, name: &str) -> Result<(), InputError> {
     Ok(())
 }
 
-/// Adds the user `name` to the current private room, or removes the user if `on` is false.
-fn set_member(mode: &mut TextMode, name: &str, on: bool) -> Result<(), InputError> {
+/// Adds these people to the current private room, or removes them if `on` is false.
+fn set_members(mode: &mut TextMode, names: &str, on: bool) -> Result<(), InputError> {
     let Some(room @ RoomRef::Private(_)) = mode.current_room() else {
         return Err("go to a private room first: /create &ROOM creates one".into());
     };
-    mode.send(ClientFrame::Account(AccountRequest::Member {
-        room,
-        user: UserRef::parse(name)?,
-        on,
-        manager: false,
-    }));
+    let people = words_of(names).into_iter().map(UserRef::parse);
+    let people = people.collect::<Result<Vec<_>, _>>()?;
+    if people.is_empty() {
+        return Err(usage("create"));
+    }
+    for user in people {
+        mode.send(ClientFrame::Account(AccountRequest::Member {
+            room: room.clone(),
+            user,
+            on,
+            manager: false,
+        }));
+    }
     Ok(())
 }
 

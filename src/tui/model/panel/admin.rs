@@ -4,6 +4,7 @@ use chat_protocol::admin::{
     ChangeReport, Credential, FieldKind, Form, FormField, FormValue, FormValues, ListName,
     Question, Row, RowDetails, Table,
 };
+use chat_protocol::typed_line::words_of;
 
 use crate::input::composer::Composer;
 
@@ -197,12 +198,9 @@ pub(crate) fn filled_in(form: &Form, inputs: &[Composer]) -> FormValues {
     for (field, text) in form.fields.iter().zip(inputs.iter().map(Composer::text)) {
         let value = match field.kind {
             FieldKind::Flag => FormValue::Flag(text == "yes"),
-            FieldKind::SomeOf | FieldKind::Rooms | FieldKind::People => FormValue::Names(
-                text.split([' ', ','])
-                    .filter(|name| !name.is_empty())
-                    .map(str::to_owned)
-                    .collect(),
-            ),
+            FieldKind::SomeOf | FieldKind::Rooms | FieldKind::People => {
+                FormValue::Names(words_of(&text).into_iter().map(str::to_owned).collect())
+            }
             FieldKind::Text
             | FieldKind::Date
             | FieldKind::DateTime

@@ -6,15 +6,12 @@ use crate::model::state::asking::CONNECTION_LOST;
 /// Commands whose user waits for the answer, each with its request.
 const AWAITED: &[(&str, &str)] = &[
     ("/health", "health"),
-    ("/erase bob", "erase"),
     ("/2fa", "second_factor"),
     ("/team", "team"),
     ("/status on call", "profile"),
     ("/room archived", "archived_rooms"),
-    ("/room rename hall", "rename_room"),
     ("/external", "external_members"),
     ("/invite @ivo", "add_member"),
-    ("/group db bob", "set_group"),
     ("/favourite", "preferences"),
     ("/msg bob,ivo", "conversation"),
     ("/readall", "mark_read"),
@@ -57,7 +54,7 @@ fn an_older_node_gets_the_older_request_instead() {
     for (command, kinds, older) in [
         ("/devices", &["list_devices"][..], "devices"),
         ("/audit", &["audit_log"], "audit"),
-        ("/ban bob", &["admin_change", "ban"], "remove"),
+        ("/ban bob", &["admin_change"], "remove"),
         ("/role bob member", &["admin_change"], "rank"),
         ("/rooms", &["list_rooms"], "rooms"),
     ] {

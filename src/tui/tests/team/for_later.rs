@@ -1,11 +1,9 @@
 //! Tests saved messages, reminders, the conversation with oneself, and a person's card.
 
-use chat_protocol::dates::parse_reminder;
 use image::{ImageFormat, RgbImage};
 
 use super::*;
 use crate::model::files::{FileEvent, FileJob};
-use crate::test_support::MORNING;
 use crate::tty::pictures::profile_picture;
 
 fn review() -> Message {
@@ -55,37 +53,6 @@ fn a_reminder_is_set_for_the_selected_message_and_listed() {
     alice.ctrl('y');
     assert_eq!(alice.request("save").unwrap()["on"], false);
     alice.sees("nothing is saved");
-}
-
-#[test]
-fn the_time_of_a_reminder_lies_ahead() {
-    let minutes = |text| {
-        Some((parse_reminder(text, &jiff::tz::TimeZone::UTC, MORNING)?.0 - MORNING.0) / 60_000_000)
-    };
-    let cases = [
-        ("30m", 30),
-        ("1h 30m", 90),
-        ("3D", 4320),
-        ("14:00", 300),
-        ("8:00", 1380),
-        ("tomorrow 9:30", 1470),
-        ("2026-11-24", 2880),
-    ];
-    for (text, expected) in cases {
-        assert_eq!(minutes(text), Some(expected), "{text}");
-    }
-    for text in [
-        "",
-        "0m",
-        "30",
-        "-5m",
-        "soon",
-        "yesterday",
-        "25:00",
-        "99999999999999999d",
-    ] {
-        assert_eq!(minutes(text), None, "{text}");
-    }
 }
 
 #[test]

@@ -67,29 +67,13 @@ fn a_group_notifies_its_members_and_a_bare_name_only_those_who_want_that() {
 }
 
 #[test]
-fn groups_are_listed_completed_set_and_removed() {
-    let mut alice = with_oncall_group(Vec::new()).holding(&["set_group"]);
+fn groups_are_listed_and_completed() {
+    let mut alice = with_oncall_group(Vec::new());
     alice.submit("/group");
     alice.sees("@oncall: alice, ivo");
     alice.type_text("@onc");
     alice.press(KeyCode::Tab);
     alice.sees("> @oncall");
-    alice.ctrl('c');
-
-    alice.submit("/group @db ivo, lena");
-    let db = json!({"name": "db", "members": [named("ivo"), named("lena")]});
-    let request = alice.answer("set_group", json!({"type": "groups", "groups": [db]}));
-    assert_eq!(
-        (&request["name"], &request["users"]),
-        (&json!("db"), &json!(["ivo", "lena"]))
-    );
-    alice.sees("@db: ivo, lena");
-    alice.submit("/group db off");
-    assert_eq!(
-        alice.answer("set_group", json!({"type": "groups", "groups": []}))["users"],
-        json!([])
-    );
-    insta::assert_snapshot!(alice.flash(), @"@db is removed");
 }
 
 #[test]

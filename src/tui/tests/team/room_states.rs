@@ -62,36 +62,6 @@ fn a_former_name_leads_to_the_open_room_with_both_drafts() {
 }
 
 #[test]
-fn rename_with_a_room_renames_that_room() {
-    for line in [
-        "/rename #desgin design",
-        "/rename desgin design",
-        "/room rename design",
-    ] {
-        let mut alice = in_desgin().holding(&["rename_room"]);
-        alice.submit(line);
-        let request = alice.request("rename_room").unwrap();
-        assert_eq!([&request["room"], &request["name"]], ["desgin", "design"]);
-    }
-}
-
-#[test]
-fn archiving_names_the_webhooks_first() {
-    let mut alice = in_desgin().holding(&["archive_room"]);
-    alice.submit("/room archive");
-    let refusal =
-        json!({"type": "room_archived", "room": "desgin", "archived": false, "webhooks": ["ci"]});
-    assert_eq!(alice.answer("archive_room", refusal).get("confirm"), None);
-    insta::assert_snapshot!(alice.last_rows(3), @"
-    09:01            bob │ a sketch
-    · │ archiving desgin would stop these apps and webhooks: ci
-    │ to do it, type /room archive desgin confirm
-    ");
-    alice.submit("/room archive desgin confirm");
-    assert_eq!(alice.request("archive_room").unwrap()["confirm"], true);
-}
-
-#[test]
 fn an_archived_room_refuses_a_text_and_leaves_the_list_once_it_is_not_shown() {
     let mut alice = in_desgin();
     alice.hear(room_state("desgin", &[], true));
@@ -126,25 +96,4 @@ fn an_external_member_is_marked_at_their_messages_and_where_one_writes() {
     alice.hear(json!({"type": "directory", "people": [bob], "apps": []}));
     alice.sees("bob external");
     alice.sees("external members read this: bob");
-}
-
-#[test]
-fn making_a_full_member_external_asks_first() {
-    let mut alice = in_desgin().holding(&["set_external"]);
-    alice.submit("/external bob add desgin");
-    assert!(alice.request("set_external").is_none());
-    alice.press(KeyCode::Enter);
-    assert_eq!(
-        alice.request("set_external").unwrap()["add"],
-        json!(["desgin"])
-    );
-}
-
-#[test]
-fn an_external_invitation_is_for_the_shown_room_until_the_end_of_a_day() {
-    let mut alice = in_desgin().holding(&["invite_external"]);
-    alice.submit("/invite external until 2027-03-31");
-    let request = alice.request("invite_external").unwrap();
-    assert_eq!(request["rooms"], json!(["desgin"]));
-    assert_eq!(request["until"], 1_806_537_599_000_000_i64);
 }

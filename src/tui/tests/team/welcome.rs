@@ -22,7 +22,7 @@ fn the_teams_name_heads_the_rooms_and_is_in_the_title() {
 
 #[test]
 fn the_owners_first_screen_leads_to_rooms_the_invitation_and_notifications() {
-    let mut alice = connected(&["lobby"]).holding(&["set_team", "team_invitation"]);
+    let mut alice = connected(&["lobby"]).holding(&["admin_change"]);
     alice.state.rank = Rank::Owner;
     alice.hear(with(acme(), "welcome", json!(true)));
     alice.joined("lobby", Vec::new(), false);
@@ -30,22 +30,12 @@ fn the_owners_first_screen_leads_to_rooms_the_invitation_and_notifications() {
         alice.sees(step);
     }
 
-    alice.submit("/team rooms general, #ops");
-    let rooms = json!(["general", "ops"]);
-    let asked = alice.answer("set_team", with(acme(), "rooms", rooms.clone()));
-    assert_eq!(asked["rooms"], rooms);
-    insta::assert_snapshot!(alice.last_rows(4), @"
-    · │ the team is called Acme
-    │ new members land in the lobby and in general, ops
-    │ /team name NAME, /team rooms ROOM…, /team invite
-    │ [new|off]
-    ");
-
     alice.submit("/team invite");
     let url = "https://chat.example/#code=K7QF2M4Z";
-    let link = json!({"type": "team_invitation", "ticket": "K7QF2M4Z", "url": url, "expires": 1});
-    assert_eq!(alice.answer("team_invitation", link)["action"], "create");
-    alice.sees("invites everybody who has it to Acme");
+    let link = json!({"label": "Link", "value": "K7QF2M4Z", "path": "#code=K7QF2M4Z", "url": url});
+    let report = json!({"type": "admin_report", "lines": ["Everybody can join."], "credentials": [link], "actions": []});
+    alice.answer("admin_change", report);
+    alice.sees("Everybody can join.");
     alice.press(KeyCode::Enter);
     assert!(alice.take_effects().contains(&Effect::Copy(url.to_owned())));
 }

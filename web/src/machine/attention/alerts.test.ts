@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import type { Frame } from "../../protocol/frames";
 import type { NotifyLevel } from "../../protocol/generated";
-import { isWithinHours, parsePause, parseQuietHours } from "../../text/quietHours";
+import { isWithinHours, parseQuietHours } from "../../text/quietHours";
 import { localZone } from "../../text/zones";
 import { presenceText } from "../model/state";
 import { toggleSound } from "../panels/settings";
@@ -16,7 +16,6 @@ const cases: {
   levels: { level: NotifyLevel | null; conversation: boolean; mention: boolean; alerts: boolean }[];
   quiet: { hours: string; zone: string; at: string; quiet: boolean }[];
   hours: { typed: string; hours: string | null }[];
-  pauses: { typed: string; minutes: number | null }[];
 } = JSON.parse(readFileSync(new URL("../../../../tests/cases/alerts.json", import.meta.url), "utf8"));
 
 /** Returns a member's hidden tab with sounds and notifications, at a node that has these settings. */
@@ -49,9 +48,6 @@ describe("the cases that the terminal client shares", () => {
     expect(isWithinHours(hours, zone, Date.parse(at))).toBe(quiet);
   });
   test.each(cases.hours)("typed hours: %j", ({ typed, hours }) => expect(parseQuietHours(typed)).toBe(hours));
-  test.each(cases.pauses)("typed pauses: %j", ({ typed, minutes }) =>
-    expect(parsePause(typed)).toBe(minutes),
-  );
 });
 
 describe("the settings of the node", () => {

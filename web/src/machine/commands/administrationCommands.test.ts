@@ -28,24 +28,16 @@ function submitAndList(client: TestClient, line: string): void {
 }
 
 describe.each(["/rename @Bob robert free", "/silence bob 60", "/unmute bob"])("%s names by uid", (line) => {
-  const authors = [wireMessage(1, { uid: "oldbob" }), wireMessage(2, { uid: "newbob" })];
+  const authors = [wireMessage(1, { uid: "newbob" }), wireMessage(2, { uid: "oldbob" })];
 
-  test("the person in the room", () => {
-    const client = TestClient.inLobby(authors, { users: [{ name: "bob", uid: "present" }] });
-    client.submitText(line, "n1");
-    expect(client.takeSent()).toContainEqual(expect.objectContaining({ user: "=present" }));
-  });
-
-  test("the last author with the name", () => {
-    const client = TestClient.inLobby(authors);
-    client.submitText(line, "n1");
-    expect(client.takeSent()).toContainEqual(expect.objectContaining({ user: "=newbob" }));
-  });
-
-  test("the person whom the server lists for an administrator", () => {
-    const client = withRank("administrator");
+  test.each([
+    ["the person in the room", authors, [{ name: "bob", uid: "newbob" }], "=newbob"],
+    ["the last author with the name", authors, [], "=oldbob"],
+    ["the person whom the server has seen last", [], [], "=newbob"],
+  ])("%s", (_, messages, users, user) => {
+    const client = withRank("administrator", TestClient.inLobby(messages, { users }));
     submitAndList(client, line);
-    expect(client.takeSent()).toMatchObject([{ user: "=newbob" }]);
+    expect(client.state.overlay).toMatchObject({ change: { user } });
   });
 });
 

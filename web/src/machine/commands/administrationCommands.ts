@@ -30,14 +30,21 @@ export function showList(context: UpdateContext, list: ListName, filter = ""): C
   return null;
 }
 
-export function beginChange(context: UpdateContext, title: string, change: FormValues): null {
-  setOverlay(context, { kind: "change", title, change });
+/** `isConfirmed` answers the node's question in advance, for a command that ends with `confirm`. */
+export function beginChange(
+  context: UpdateContext,
+  title: string,
+  change: FormValues,
+  isConfirmed = false,
+): null {
+  setOverlay(context, { kind: "change", title, change, ...(isConfirmed && { isConfirmed }) });
   return null;
 }
 
 export function administrate(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
-  const named = LISTS.find(([pattern]) => pattern.test(argument.toLowerCase()));
-  return named ? showList(context, named[1]) : showList(context, "people", argument);
+  const [, list = "", filter] = /^(audit log|on call|\S*)\s*([^]*)$/i.exec(argument) ?? [];
+  const named = LISTS.find(([pattern]) => pattern.test(list.toLowerCase()));
+  return named ? showList(context, named[1], filter) : showList(context, "people", argument);
 }
 
 /** A member's own codes are listed with their devices. */
@@ -73,8 +80,9 @@ export function unban(context: UpdateContext, _room: Room, name: string): Compos
   return changePerson(context, name, "Unban", { action: "unban" }, "/unban NAME");
 }
 
-export function erase(context: UpdateContext, _room: Room, name: string): ComposerNote | null {
-  return changePerson(context, name, "Erase", { action: "erase" }, "/erase NAME");
+export function erase(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
+  const name = argument.replace(/\s+confirm$/, "");
+  return changePerson(context, name, "Erase", { action: "erase" }, "/erase NAME", name !== argument);
 }
 
 export function resetPassword(context: UpdateContext, _room: Room, name: string): ComposerNote | null {
@@ -128,7 +136,8 @@ export function changeExternal(context: UpdateContext, room: Room, argument: str
   const [user = "", ...words] = wordsOf(argument);
   if (words.length === 0) return showList(context, "people", user || "role:external");
   if (/ (add|remove)$/.test(argument)) words.push(room.name);
-  const isOff = /^(--)?off$/.test(words.join());
+  const isOff = /^(--)?off$/.test(words[0] ?? "");
+  if (isOff && words.length > 1) return warningNote("/external NAME off takes no further words.");
   return beginChange(
     context,
     "External member",
@@ -139,12 +148,13 @@ export function changeExternal(context: UpdateContext, room: Room, argument: str
 }
 
 /** Several guests may have had the typed name, so this first asks the server who they are. */
-function changePerson(
+export function changePerson(
   context: UpdateContext,
   typed: string,
   title: string,
   change: FormValues,
   usage: string,
+  isConfirmed = false,
 ): ComposerNote | null {
   const { me, rank, connection } = context.state;
   if (!isAdministrator(rank)) return warningNote("Only administrators can do this.");
@@ -155,7 +165,7 @@ function changePerson(
     // A guest may have taken the name of a banned person, who is the one to unban.
     const banned = change["action"] === "unban" ? namesakes.find((one) => one.removed) : undefined;
     const person = banned ?? choosePerson(context.state, namesakes, typed);
-    beginChange(context, title, { ...change, user: person ? `=${person.uid}` : typed });
+    beginChange(context, title, { ...change, user: person ? `=${person.uid}` : typed }, isConfirmed);
   });
   return null;
 }

@@ -21,7 +21,6 @@ import { silence } from "./roomCommands";
 
 export function join(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   if (/^#?$/.test(argument)) return warningNote("Which room? /join ROOM");
-  if (/\s/.test(argument)) return warningNote("A room's name is one word: /join ROOM");
   if (
     isOwnName(context, argument.replace(/^@/, "")) &&
     isDirect(argument) &&
@@ -144,7 +143,6 @@ export function ignore(context: UpdateContext, commandRoom: Room, argument: stri
         ? "Nobody is ignored. /ignore NAME hides a person's messages."
         : `Ignored: ${ignored.join(", ")}. /ignore NAME shows a person again.`,
     );
-  if (/\s/.test(name)) return warningNote("A name is one word: /ignore NAME");
   if (isOwnName(context, name)) return warningNote("That is you.");
   const text = toggleIgnore(context, name);
   if (context.state.current === commandRoom.name) return infoNote(text);
@@ -181,10 +179,13 @@ export function changeName(context: UpdateContext, _room: Room, name: string): n
   return null;
 }
 
+export function showHelp(context: UpdateContext, _room: Room, words: string): null {
+  setOverlay(context, { kind: "commands", ...(words !== "" && { query: words }) });
+  return null;
+}
+
 /** Returns a command that only opens a dialog. */
-export function opensDialog(
-  kind: "devices" | "commands" | "switcher" | "former_user" | "sign_out",
-): RunCommand {
+export function opensDialog(kind: "devices" | "switcher" | "former_user" | "sign_out"): RunCommand {
   return (context) => {
     setOverlay(context, { kind });
     return null;

@@ -2,6 +2,7 @@
  * The description of each command, for `/help` and the completion. The web app loads these texts when it first needs
  * them.
  */
+import { COMMANDS } from "./commandTable";
 
 type CommandHelp = [name: string, args: string, does: string];
 
@@ -12,7 +13,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       ["msg", "NAME[,NAME…] [TEXT]", "send a direct message to one person or several"],
       ["join", "ROOM", "join a room (channel), or create it"],
       ["leave", "[ROOM]", "leave a room, or close a conversation"],
-      ["rooms", "", "all rooms"],
+      ["rooms", "", "all rooms (channels)"],
       [
         "invite",
         "[NAME…]",
@@ -63,7 +64,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       [
         "remind",
         "WHEN [TEXT]",
-        "remind you of the text, or of the newest message: 30m, 2h, 3d, tomorrow or 14:00",
+        "remind you of the text, or of the newest message: 30m, in 2 hours, 14:00, tomorrow or monday 09:00",
       ],
       ["also", "[TEXT]", "in a thread: reply, and also send the reply to the room"],
       ["offline", "[on|off|delete]", "store messages on this device for an outage, or delete them"],
@@ -73,13 +74,17 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       ["unpin", "", "unpin the newest pinned message"],
       ["pins", "", "this room's pinned messages"],
       ["files", "", "this room's files"],
-      ["link", "", "copy the link to the newest message"],
+      ["link", "", "copy the link (URL) to the newest message"],
       ["open", "[LINK]", "go to the message of a link"],
       ["me", "TEXT", "say what you are doing, in italics"],
       ["urgent", "TEXT", "page the mentioned people until one acknowledges"],
       ["ack", "[WORDS|all]", "acknowledge the page that is shown, the one with these words, or all"],
       ["resolve", "[WORDS]", "resolve your newest open page, or the one with these words"],
-      ["oncall", "", "who is on call, now and next; cover a shift"],
+      [
+        "oncall",
+        "",
+        "the on-call schedule, with its rotations and escalations; cover (override, swap) a shift",
+      ],
       ["resend", "", "send failed messages again"],
       ["discard", "", "discard failed messages"],
     ],
@@ -97,9 +102,9 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       [
         "notify",
         "[all|mentions|none]",
-        "notification settings, or what notifies you in this room; also names, urgent and alarms, on or off",
+        "notification settings, or what notifies you in this room; words WORD…: keywords that highlight and notify; ntfy URL, mail ADDRESS: push and pages on your phone; test; also names, urgent and alarms, on or off",
       ],
-      ["dnd", "[1h|off]", "do not disturb: pause notifications on all your devices"],
+      ["dnd", "[1h|off]", "do not disturb: pause (snooze) notifications on all your devices"],
       ["quiet", "[HH:MM-HH:MM]", "daily hours without notifications"],
       ["nick", "[NAME]", "change your user name"],
       ["whoami", "", "your name, your node and the connection"],
@@ -111,7 +116,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       ["signout", "[all]", "sign out other devices; all secures your account after somebody has used it"],
       ["logout", "", "sign out here, and delete what this device has stored"],
       ["2fa", "[on|off]", "two-factor authentication; an owner can make it required or optional"],
-      ["help", "", "these commands"],
+      ["help", "[WORD]", "these commands, or those with this word"],
     ],
   },
   {
@@ -122,14 +127,14 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
         "[NAME ROOM…]",
         "a token with which a script sends to these rooms; --read creates a bot, /app NAME off revokes it",
       ],
-      ["hook", "NAME", "a webhook: an address with which other tools post to this room"],
+      ["hook", "NAME", "a webhook: a URL with which other tools post to this room"],
     ],
   },
   {
     title: "Moderation",
     commands: [
-      ["expel", "NAME", "remove somebody from a private room"],
-      ["moderator", "NAME", "make a member a moderator of this private room"],
+      ["expel", "NAME…", "remove somebody from a private room"],
+      ["moderator", "NAME…", "make a member a moderator of this private room"],
       [
         "silence",
         "NAME MINUTES [REASON]",
@@ -143,7 +148,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       ],
       [
         "rename",
-        "NAME NEWNAME keep|free",
+        "NAME NEWNAME [keep|free]",
         "give somebody another name, and keep or free the old one, as an administrator",
       ],
       ["team", "", "the team's name, rooms and invitation link, as an administrator"],
@@ -152,7 +157,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
         "[LIST]",
         "administration: people, invitations, rooms, groups, apps, audit log, team and status",
       ],
-      ["people", "", "everybody in the chat, as an administrator"],
+      ["people", "[WORDS]", "everybody in the chat, as an administrator"],
       [
         "external",
         "[NAME add|remove ROOM…]",
@@ -172,3 +177,15 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
 ];
 
 export const COMMAND_HELP = COMMAND_GROUPS.flatMap((group) => group.commands);
+
+/** Returns the groups with only those commands whose names or description have all the words. */
+export function findCommands(query: string): typeof COMMAND_GROUPS {
+  const words = query.toLowerCase().match(/[^\s/]+/g) ?? [];
+  const fits = (help: CommandHelp) => {
+    const names = COMMANDS.find(({ names }) => names[0] === help[0])?.names ?? [];
+    const text = [...names, ...help].join(" ").toLowerCase();
+    return words.every((word) => text.includes(word));
+  };
+  const groups = COMMAND_GROUPS.map(({ title, commands }) => ({ title, commands: commands.filter(fits) }));
+  return groups.filter(({ commands }) => commands.length > 0);
+}

@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { COMMANDS, UNLISTED_COMMANDS } from "./commandTable";
+import { changeDraft } from "../messages/composer";
 import { submitComposer } from "./slashCommands";
-import { COMMAND_HELP } from "./commandHelp";
+import { COMMAND_HELP, findCommands } from "./commandHelp";
 import { MY_UID, only, wireMessage } from "../testFrames";
 import { TestClient } from "../testClient";
 
@@ -12,10 +13,74 @@ interface Case {
   web_arguments?: string;
   in: string[];
   lacking?: Record<string, string>;
+  typed?: string;
+  stray?: string;
+  web_stray?: string;
+  room?: string;
+  needs?: string;
+}
+
+interface Change {
+  typed: string;
+  change: object;
+  room?: string;
+  confirmed?: boolean;
+  only?: string;
 }
 
 const file = new URL("../../../../tests/cases/commands.json", import.meta.url);
-const cases = JSON.parse(readFileSync(file, "utf8")) as { commands: Case[] };
+const cases = JSON.parse(readFileSync(file, "utf8")) as { commands: Case[]; changes: Change[] };
+
+/** Returns what a line does in the client that `about_typed` in the cases describes. */
+function outcomeOf(line: string, room = "ops") {
+  const own = wireMessage(1, { room, uid: MY_UID, from: "mia" });
+  const pinned = wireMessage(2, { room, reactions: { "📌": ["bob"] } });
+  const client = TestClient.member([own, pinned], { current: room });
+  client.receive({ type: "rank", rank: "owner" });
+  const members = [
+    { name: "mia", uid: MY_UID, manager: true as const },
+    { name: "bob", uid: "bob" },
+  ];
+  if (room !== "ops") client.receive({ type: "user_list_update", room, total: 2, members });
+  client.run(changeDraft, line);
+  client.answer();
+  client.run(submitComposer, "n1");
+  const sent = client.takeSent();
+  for (const { type, re = 0 } of sent) if (type === "people") client.receive({ type, re, people: [] });
+  const { draft, note } = client.room(client.roomNames().includes(room) ? room : "lobby");
+  const refusal = note?.tone === "warn" && draft.text === line ? note.text : null;
+  return { refusal, sent, outbox: client.outbox(), overlay: client.state.overlay };
+}
+
+test.each(cases.commands.filter((command) => command.in.includes("web")))(
+  "$typed uses further words or refuses them",
+  ({ typed, room, needs, stray, web_stray }) => {
+    expect([typed, stray]).not.toContain(undefined);
+    const alone = outcomeOf(`${typed}`, room).refusal;
+    if (needs === undefined) expect(alone).toBeNull();
+    const { refusal, ...results } = outcomeOf(`${typed} zebra quartz`, room);
+    const kind = web_stray ?? stray;
+    if (kind === "secret") expect(JSON.stringify(results)).not.toContain("zebra");
+    else if (kind === "used" && alone !== null) expect(refusal).toBe(alone);
+    else if (kind === "used") expect(JSON.stringify(results)).toMatch(/zebra.*quartz/);
+    else {
+      expect([null, kind === "refused" && alone]).not.toContain(refusal);
+      expect(results).toEqual({ sent: [], outbox: [], overlay: { kind: "none" } });
+    }
+  },
+);
+
+test.each(cases.changes.filter(({ only }) => only === undefined))(
+  "$typed only begins its change",
+  ({ typed, room, change, confirmed }) => {
+    const { overlay, sent } = outcomeOf(typed, room);
+    const isEmpty = (value: unknown) => ['""', "[]", "false"].includes(JSON.stringify(value));
+    const written = JSON.stringify(overlay, (_, value: unknown) => (isEmpty(value) ? undefined : value));
+    const begun = JSON.parse(written.replace(/[=@]bob/, "bob")) as { change: object; isConfirmed?: boolean };
+    expect([begun.change, begun.isConfirmed]).toEqual([change, confirmed]);
+    expect(sent.filter(({ type }) => type !== "people")).toEqual([]);
+  },
+);
 
 test("the web app has the commands that the cases say, with their names and arguments", () => {
   const byName = (a: { names: string[] }, b: { names: string[] }) =>
@@ -28,6 +93,21 @@ test("the web app has the commands that the cases say, with their names and argu
     const found = expected.find(({ names }) => names[0] === name);
     expect(args, name).toBe(found?.web_arguments ?? found?.arguments);
   }
+});
+
+test.each([
+  ["channel", "join"],
+  ["keyword", "notify"],
+  ["highlight", "notify"],
+  ["swap", "oncall"],
+  ["escalation", "oncall"],
+  ["URL", "link"],
+  ["page", "urgent"],
+  ["/kick", "expel"],
+])("the help for %s has /%s", (word, name) => {
+  const found = findCommands(word).flatMap(({ commands }) => commands.map(([name]) => name));
+  expect(found).toContain(name);
+  expect(found.length).toBeLessThan(10);
 });
 
 test("a command that the web app or the terminal lacks has a reason", () => {
@@ -55,7 +135,6 @@ describe("in a room with a message of the user and two of bob", () => {
     ["/follow", { type: "follow_thread", id: "bob.3", on: true }],
     ["/unfollow", { type: "follow_thread", id: "bob.3", on: false }],
     ["/remind 30m", { type: "save", id: "bob.3", remind_at: (1_000_000 + 30 * 60_000) * 1000 }],
-    ["/group @oncall bob, lena", { type: "set_group", name: "oncall", users: ["bob", "lena"] }],
     ["/star", { type: "preferences", room: "lobby", favourite: true }],
     ["/mute", { type: "preferences", room: "lobby", muted: true }],
     ["/notify names off", { type: "preferences", bare_names: false }],
@@ -72,15 +151,22 @@ describe("in a room with a message of the user and two of bob", () => {
     expect(client.state.overlay.kind).toBe("none");
   });
 
-  test.each(["/remind soon", "/urgent", "/ack", "/resolve", "/group nobody off", "/resend", "/theme pink"])(
-    "%s stays in the composer with a warning",
-    (line) => {
-      const client = start();
-      client.submitText(line, "n1");
-      expect(client.takeSent()).toEqual([]);
-      expect([client.lobby.draft.text, client.lobby.note?.tone]).toEqual([line, "warn"]);
-    },
-  );
+  test.each([
+    "/remind soon",
+    "/urgent",
+    "/ack",
+    "/resolve",
+    "/group nobody",
+    "/e s/a/b/",
+    "/status lunch --for 1h",
+    "/resend",
+    "/theme pink",
+  ])("%s stays in the composer with a warning", (line) => {
+    const client = start();
+    client.submitText(line, "n1");
+    expect(client.takeSent()).toEqual([]);
+    expect([client.lobby.draft.text, client.lobby.note?.tone]).toEqual([line, "warn"]);
+  });
 
   test("/edit alone puts the message into the composer", () => {
     const client = start();

@@ -20,7 +20,7 @@ import { setPinned } from "../threads/pins";
 import { openThread, setFolding } from "../threads/threads";
 import { infoNote, warningNote, type RunCommand } from "./commandParts";
 import { splitLinks } from "../../text/fileLinks";
-import { splitTime } from "../../text/reminderTime";
+import { splitReminder } from "../../text/times";
 import { changeDraft, clearDraft, deleteMessage, toggleReaction } from "../messages/composer";
 import { startEdit } from "../messages/editing";
 import { goToNewest } from "../messages/history";
@@ -59,8 +59,9 @@ export const save = onMessage((context, { id }) =>
 /** With a text, sends that as a note to the user, and sets the reminder for the note. */
 export const remind: RunCommand = (context, room, argument, nonce) => {
   const { state, now } = context;
-  const parsed = splitTime(argument, now);
-  if (!parsed) return warningNote("When? /remind 30m, 2h, 3d, tomorrow or 14:00");
+  const parsed = splitReminder(argument, now);
+  if (!parsed)
+    return warningNote("When? /remind 30m, 2 hours, 14:00, tomorrow, monday 09:00, or a later date");
   const { at, text } = parsed;
   if (text === "")
     return onMessage((context, { id }) => saveMessage(context, id, at))(context, room, "", nonce);
@@ -91,7 +92,7 @@ export const also: RunCommand = (context, room, text, nonce) => {
 export const react = onMessage((context, { id }, nonce, emoji) =>
   /^[^\sa-z]+$/i.test(emoji)
     ? toggleReaction(context, id, emoji, nonce)
-    : setOverlay(context, { kind: "emoji", message: id }),
+    : setOverlay(context, { kind: "emoji", message: id, query: emoji.replaceAll(":", "") }),
 );
 
 export const reply: RunCommand = (context, room, text, nonce) => {
@@ -110,6 +111,9 @@ const NOT_WRITTEN = "You have no message here.";
 export const edit: RunCommand = (context, room, text, nonce) => {
   const message = commandTarget(context.state, room);
   if (!message) return warningNote(NOT_WRITTEN);
+  // People bring `s/old/new/` from sed and IRC, and never mean it as the new text.
+  if (/^s\/.*\//.test(text))
+    return warningNote("/edit TEXT replaces the whole message. /edit alone lets you change a part.");
   clearDraft(context, room);
   if (text === "") startEdit(context, message.id, room.threadId !== null);
   else {

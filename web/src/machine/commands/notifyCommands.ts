@@ -1,5 +1,6 @@
 /** The slash commands for notifications: `/notify`, `/dnd` and `/quiet`. */
-import { parsePause, parseQuietHours } from "../../text/quietHours";
+import { parseQuietHours } from "../../text/quietHours";
+import { parseMinutes } from "../../text/times";
 import { quietHours } from "../attention/alertRules";
 import { changeNotifySetting } from "../attention/notifySettings";
 import { findRoom, type ComposerNote, type Room } from "../model/state";
@@ -12,6 +13,9 @@ import { infoNote, warningNote, wordsOf } from "./commandParts";
 const USAGE =
   "/notify all|mentions|none, words WORD…, names on|off, urgent on|off, alarms on|off, ntfy URL [TOKEN], mail ADDRESS, code CODE, text NUMBER all|open|none, only-urgent NUMBER on|off, off NUMBER, or test";
 const WHICH_TARGET = "Which one? /notify lists them with their numbers.";
+
+/** The node's limit for a pause: 30 days. */
+const PAUSE_MINUTES_MAX = 43_200;
 
 export function notify(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
   const [typed = "", ...words] = argument.split(/\s+/);
@@ -108,8 +112,8 @@ export function doNotDisturb(context: UpdateContext, room: Room, argument: strin
         ? `${changes.pauseText(context.state)}. /dnd off turns it off.`
         : "Do not disturb is off. /dnd 1h turns it on for an hour.",
     );
-  const minutes = parsePause(argument);
-  if (minutes === null)
+  const minutes = /^off$/i.test(argument) ? 0 : parseMinutes(argument);
+  if (minutes === null || minutes > PAUSE_MINUTES_MAX)
     return warningNote("For how long? /dnd 30m, /dnd 2h, /dnd 1d (30 days at most), or /dnd off");
   const hint = minutes === 0 ? "" : " /dnd off turns it off.";
   return noteOf(room, hint, (report) => changes.setPause(context, minutes, report));

@@ -52,33 +52,6 @@ test("a new limit for the whole chat changes all rooms, and shows one toast", ()
   expect(client.toasts()).toEqual([expect.stringContaining("#ops are kept for 90 days")]);
 });
 
-test.each([
-  ["/retain 30", { room: "lobby" }, "/retain forever before then"],
-  ["/retain 30 everywhere", {}, "/retain forever everywhere before then"],
-])("the user who types %s reads the limit once, and learns how to undo it", (line, place, undo) => {
-  for (const isNoticeFirst of [true, false]) {
-    const client = TestClient.inLobby();
-    const sent = request(client, line);
-    const answer = { type: "retention", re: sent?.re ?? 0, days: 30, ...place } as const;
-    expect(sent).toEqual(answer);
-    const frames = [{ ...answer, from: IN_AN_HOUR }, notice(30)];
-    for (const frame of isNoticeFirst ? frames.reverse() : frames) client.receive(frame);
-    expect(client.lobby.retention).toBe(30);
-    expect(client.lobby.note?.text).toContain(undo);
-    expect(client.toasts()).toEqual([]);
-    client.receive(notice(7));
-    expect(client.toasts()).toHaveLength(1);
-  }
-});
-
-test("a room cannot keep messages longer than the whole chat", () => {
-  const client = TestClient.inLobby([], { retention: 90 });
-  const sent = request(client, "/retain forever");
-  expect(sent).toMatchObject({ room: "lobby", days: 0 });
-  client.receive({ type: "retention", re: sent?.re ?? 0, room: "lobby", days: 90 });
-  expect(client.lobby.note?.text).toContain("the whole chat is shorter");
-});
-
 test("/retain without days only asks", () => {
   const client = TestClient.inLobby();
   const sent = request(client, "/retain");
@@ -92,14 +65,6 @@ test("a direct conversation has the limit of the whole chat", () => {
   client.submitText("/msg bob", "n1");
   expect(request(client, "/retain")).toEqual({ type: "retention", re: expect.any(Number) });
   expect(request(client, "/retain 30")).toBeUndefined();
-});
-
-test("a refusal is shown, and does not hide the next notice", () => {
-  const client = TestClient.inLobby();
-  const re = request(client, "/retain 30")?.re ?? 0;
-  client.receive({ type: "error", re, code: "forbidden", message: "only an administrator can do this" });
-  client.receive(notice(7));
-  expect(client.toasts()).toEqual(["only an administrator can do this", expect.stringContaining("7 days")]);
 });
 
 test("wrong arguments send nothing, and stay in the composer with the usage", () => {

@@ -1,11 +1,10 @@
 /** The slash commands for private rooms, and those with which administrators mute and rename people. */
-import { changeExternal } from "./administrationCommands";
-import { requestAnswer, requestWithToast } from "../people/accountRequests";
+import { beginChange, changePerson } from "./administrationCommands";
+import { requestWithToast } from "../people/accountRequests";
 import { hasName } from "../people/knownPeople";
 import { canClose, isManager } from "../people/personActions";
-import { resolveUser } from "../people/personLookup";
-import { renameMember } from "../people/renaming";
 import { momentText } from "../../text/time";
+import { splitMinutes } from "../../text/times";
 import { roomNamed, warningNote, wordsOf } from "./commandParts";
 import {
   findRoom,
@@ -15,13 +14,11 @@ import {
   isPrivate,
   DEFAULT_ROOM,
   type ComposerNote,
-  type MemberAction,
   type Room,
   type State,
 } from "../model/state";
 import { setOverlay } from "../panels/ui";
 import type { UpdateContext } from "../model/updateContext";
-import { unarchiveRoom } from "../rooms/roomStates";
 
 export function createRoom(context: UpdateContext, _room: Room, argument: string): null {
   const [name = "", ...people] = wordsOf(argument);
@@ -32,14 +29,18 @@ export function createRoom(context: UpdateContext, _room: Room, argument: string
 /** Runs `/room`. It means the current room, unless another one follows the action. */
 export function changeRoom(context: UpdateContext, current: Room, argument: string): ComposerNote | null {
   const [action, ...words] = wordsOf(argument);
+  const isConfirmed = action === "archive" && words.at(-1) === "confirm";
+  if (isConfirmed) words.pop();
   const namesRoom =
     action === "rename" ? words.length > 1 && isRoom(context.state, words[0]) : words.length > 0;
   const room = namesRoom ? roomNamed(words.shift() ?? "") : current.name;
-  if (action === "archived") setOverlay(context, { kind: "archived_rooms" });
+  const name = words.join(" ");
+  if (argument === "archived") setOverlay(context, { kind: "archived_rooms" });
   else if (!namesRoom && isConversation(current)) return warningNote("This is a conversation, not a room.");
-  else if (action === "rename") setOverlay(context, { kind: "rename_room", room, name: words.join(" ") });
-  else if (action === "archive") setOverlay(context, { kind: "archive_room", room });
-  else if (action === "unarchive") unarchiveRoom(context, room);
+  else if (action === "rename" && name === "") setOverlay(context, { kind: "rename_room", room });
+  else if (action === "rename") beginChange(context, "Room", { action: "rename_room", room, name });
+  else if ((action === "archive" || action === "unarchive") && name === "")
+    beginChange(context, "Room", { action: `${action}_room`, room }, isConfirmed);
   else return warningNote("/room rename NEW, /room archive, /room unarchive or /room archived");
   return null;
 }
@@ -49,36 +50,51 @@ function isRoom(state: State, word = ""): boolean {
   return /^[#&]/.test(word) || (isKnown !== undefined && !isDirect(word) && !state.directory.byName(word));
 }
 
-/** Opens the dialog that adds people. The dialog warns that new members can read all earlier messages. */
+/** Without names, opens the dialog that offers people. */
 export function addPeople(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
   const problem = memberProblem(context, room);
   if (problem !== null) return warningNote(problem);
-  const action = { kind: "add", names: wordsOf(argument) } as const;
-  setOverlay(context, { kind: "members", room: room.name, action });
+  const add = wordsOf(argument).map((name) => name.replace(/^@/, ""));
+  if (add.length > 0)
+    return beginChange(context, "Members", { action: "change_members", room: room.name, add });
+  setOverlay(context, { kind: "members", room: room.name, action: { kind: "add", names: [] } });
   return null;
 }
 
 export function expel(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
-  if (!isPrivate(room.name) && context.state.directory.byName(argument.replace(/^@/, ""))?.external)
-    return changeExternal(context, room, `${argument} remove`);
-  const problem = memberProblem(context, room);
+  const isExternal = context.state.directory.byName(argument.replace(/^@/, ""))?.external;
+  const problem = isExternal && !isConversation(room) ? null : memberProblem(context, room);
   if (problem !== null) return warningNote(problem);
   if (argument === "") return warningNote("Whom? /expel NAME");
-  const member = room.members.find((one) => hasName(one, argument));
-  if (!member) return warningNote(`${argument} is not in ${room.name}.`);
-  const isSelf = member.uid === context.state.me?.uid;
-  const action: MemberAction = isSelf ? { kind: "leave" } : { kind: "expel", names: [member.name] };
-  setOverlay(context, { kind: "members", room: room.name, action });
+  const remove = wordsOf(argument).map((name) => memberNamed(room, name));
+  if (remove.join() !== `=${context.state.me?.uid}`)
+    return beginChange(context, "Members", { action: "change_members", room: room.name, remove });
+  setOverlay(context, { kind: "members", room: room.name, action: { kind: "leave" } });
   return null;
 }
 
-export function makeManager(context: UpdateContext, room: Room, name: string): ComposerNote | null {
+/** Prefers the member's id, so that a request does not affect somebody who has taken the name a moment ago. */
+function memberNamed(room: Room, typed: string): string {
+  const member = room.members.find((one) => hasName(one, typed));
+  return member ? `=${member.uid}` : typed.replace(/^@/, "");
+}
+
+export function makeManager(context: UpdateContext, room: Room, names: string): ComposerNote | null {
   const problem = memberProblem(context, room);
   if (problem !== null) return warningNote(problem);
-  const member = room.members.find((one) => hasName(one, name));
-  if (!member) return warningNote(name === "" ? "Whom? /moderator NAME" : `${name} is not in ${room.name}.`);
-  const frame = { type: "member", room: room.name, user: `=${member.uid}`, on: true, manager: true } as const;
-  requestWithToast(context, frame, `${member.name} is a moderator of ${room.name} now.`);
+  if (names === "") return warningNote("Whom? /moderator NAME");
+  const stranger = wordsOf(names).find((name) => !room.members.some((one) => hasName(one, name)));
+  if (stranger !== undefined) return warningNote(`${stranger} is not in ${room.name}.`);
+  for (const name of wordsOf(names)) {
+    const frame = {
+      type: "member",
+      room: room.name,
+      user: memberNamed(room, name),
+      on: true,
+      manager: true,
+    } as const;
+    requestWithToast(context, frame, `${name} is a moderator of ${room.name} now.`);
+  }
   return null;
 }
 
@@ -117,54 +133,42 @@ function openCloseDialog(
   return null;
 }
 
+/** In a private room that the user moderates, the command affects only that room. Anywhere else, it affects all rooms. */
 export function silence(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
-  const [, person = "", minutes = "", why = ""] = /^(\S+)\s+(\S+)\s*([^]*)$/.exec(argument) ?? [];
-  if (/^\d+$/.test(minutes)) return mutePerson(context, room, person, Number(minutes), why);
-  return warningNote("For how many minutes? /silence NAME MINUTES; 0 ends it");
-}
-
-export function unmute(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
-  if (wordsOf(argument).length !== 1) return warningNote("Who may write again? /unmute NAME");
-  return mutePerson(context, room, argument, 0, "");
-}
-
-/**
- * Mutes a person, or unmutes them if `minutes` is 0. In a private room that the user manages, the command affects only
- * that room. Anywhere else, it affects all rooms.
- */
-function mutePerson(context: UpdateContext, room: Room, typed: string, minutes: number, why: string): null {
-  const name = typed.replace(/^@/, "");
-  const place = isManager(context.state, room) ? { room: room.name } : {};
-  resolveUser(context, name, (user, context) =>
-    requestAnswer(context, { type: "mute", user, minutes, why, ...place }, (answer, context) => {
-      if (answer.type === "error") return context.showToast(answer.message, "warn");
-      const where = "room" in place ? ` in ${room.name}` : "";
-      context.showToast(
-        minutes === 0
-          ? `${name} can write again${where}.`
-          : `${name} can read, but not write${where}, until ${momentText(context.now + minutes * 60_000, context.now)}.`,
-      );
-    }),
+  const [, name = "", rest = ""] = /^(\S+)\s*([^]*)$/.exec(argument) ?? [];
+  const [minutes, reason = ""] = splitMinutes(rest) ?? [];
+  if (minutes === undefined) return warningNote("For how many minutes? /silence NAME MINUTES; 0 ends it");
+  if (!isManager(context.state, room))
+    return changePerson(
+      context,
+      name,
+      "Silence",
+      { action: "silence", minutes: `${minutes}`, reason },
+      "/silence NAME MINUTES",
+    );
+  requestWithToast(
+    context,
+    { type: "mute", user: memberNamed(room, name), minutes, why: reason, room: room.name },
+    minutes === 0
+      ? `${name} can write again in ${room.name}.`
+      : `${name} can read, but not write in ${room.name}, until ${momentText(context.now + minutes * 60_000, context.now)}.`,
   );
   return null;
+}
+
+export function unmute(context: UpdateContext, room: Room, name: string): ComposerNote | null {
+  return name === "" ? warningNote("Who may write again? /unmute NAME") : silence(context, room, `${name} 0`);
 }
 
 export function renamePerson(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
   if (isRoom(context.state, wordsOf(argument)[0])) return changeRoom(context, room, `rename ${argument}`);
-  const [oldName, name, former, ...rest] = wordsOf(argument).map((word) => word.replace(/^@/, ""));
-  if (!oldName || !name || rest.length > 0)
-    return warningNote(
-      "Who gets which name? /rename NAME NEWNAME keep|free. For this room: /room rename NEW",
-    );
-  if (former !== "keep" && former !== "free")
-    return warningNote(
-      `Does the name ${oldName} stay theirs? Add keep: for 90 days it still reaches them and signs in. Or add free: anybody can take it.`,
-    );
-  resolveUser(context, oldName, (user, context) =>
-    renameMember(context, { user, name, keepsFormer: former === "keep" }, (answer, context) => {
-      if (answer.type === "error") context.showToast(answer.message, "warn");
-      else context.showToast(`${oldName} is named ${name} now.`);
-    }),
+  const [, user = "", name = "", former] = /^(\S+)\s+@?(\S+)(?:\s+(keep|free))?$/.exec(argument) ?? [];
+  const change = { action: "rename_user", name, free_old_name: former === "free" };
+  return changePerson(
+    context,
+    user,
+    "Rename",
+    change,
+    "/rename NAME NEWNAME. For this room: /room rename NEW",
   );
-  return null;
 }

@@ -28,7 +28,6 @@ test.each<[Rank, string]>([
   ["guest", "/2fa on"],
   ["guest", "/signout all"],
   ["member", "/2fa who"],
-  ["administrator", "/2fa required"],
   ["owner", "/2fa perhaps"],
 ])("the rank %s cannot use %s", (rank, line) => {
   const client = member(rank);

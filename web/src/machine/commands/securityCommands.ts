@@ -11,7 +11,11 @@ export function secondFactor(context: UpdateContext, _room: Room, argument: stri
   const { isMember } = context.state;
   const word = argument.toLowerCase();
   if (!isMember) return warningNote(NEEDS_PASSWORD);
-  if (word === "required" || word === "optional") return setRequired(context, word === "required");
+  if (word === "required" || word === "optional")
+    return beginChange(context, "Two-factor authentication", {
+      action: "require_two_factor",
+      on: word === "required",
+    });
   if (word === "who") return showList(context, "people", "2fa:off");
   if (word === "on" || word === "off") setOverlay(context, { kind: "second_factor", turn: word });
   else if (word === "") setOverlay(context, { kind: "second_factor" });
@@ -19,15 +23,11 @@ export function secondFactor(context: UpdateContext, _room: Room, argument: stri
   return null;
 }
 
-function setRequired(context: UpdateContext, required: boolean): ComposerNote | null {
-  if (context.state.rank !== "owner")
-    return warningNote("Only owners can require two-factor authentication.");
-  return beginChange(context, "Two-factor authentication", { action: "require_two_factor", on: required });
-}
-
 /** The terminal client's other words, such as `others`, lead to the list of devices, which has a button for each. */
 export function signOutDevices(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   if (!context.state.isMember) return warningNote(NEEDS_PASSWORD);
+  if (!/^(|all|others|\d+)$/i.test(argument))
+    return warningNote("/signout lists your devices, and /signout all secures your account.");
   setOverlay(context, { kind: argument.toLowerCase() === "all" ? "secure_account" : "devices" });
   return null;
 }

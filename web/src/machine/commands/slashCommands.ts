@@ -2,7 +2,7 @@
  * Slash commands. A line that begins with one slash is never sent as a message: the command runs, or the composer keeps
  * the line and shows the problem. A doubled slash is an escape: `//help` sends the message `/help`.
  */
-import { clearDraft, messageTextOf, sendTyping, submitDraft } from "../messages/composer";
+import { changeDraft, clearDraft, messageTextOf, sendTyping, submitDraft } from "../messages/composer";
 import { composerRoom, currentRoom, type ComposerNote, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { fullNameQuestion, withMentions } from "../people/fullNames";
@@ -93,7 +93,14 @@ function runDraftCommand(context: UpdateContext, room: Room, nonce: string): voi
     targetProblem(context, room) ??
     runCommand(context, target, line, nonce);
   // A command that failed stays in the composer, so that the user can correct it.
-  if (room.note?.tone === "warn") return;
+  const { note } = room;
+  if (note?.tone === "warn") {
+    // People type on without looking, and their next word must not join the last one of the unsent text.
+    if (/^\s*\S+\s+[#&]\S*\s+.*\S$/.test(text) && parseCommand(text).command?.names[0] === "msg")
+      changeDraft(context, `${text} `, room.threadId !== null);
+    room.note = note;
+    return;
+  }
   sendTyping(context, room, false);
   // `/edit` has put the text of a message into the composer.
   if (room.draft.editing === null && !room.note?.keepsCommand) clearDraft(context, room);
@@ -115,10 +122,14 @@ function withRecipientSign(line: string): string {
 /** Runs a command line and returns the note to show to the user, if any. */
 function runCommand(context: UpdateContext, room: Room, line: string, nonce: string): ComposerNote | null {
   const { name, command, argument } = parseCommand(line);
-  if (command) return command.run(context, room, argument.trim(), nonce);
-  return warningNote(
-    `Not sent: there is no command /${name}. /help lists them; // begins a text with a slash.`,
-  );
+  if (!command)
+    return warningNote(
+      `Not sent: there is no command /${name}. /help lists them; // begins a text with a slash.`,
+    );
+  const { wordsMax, run } = command;
+  if ((argument.match(/\S+/g) ?? []).length <= wordsMax) return run(context, room, argument.trim(), nonce);
+  const limit = ["no words", "one word"][wordsMax] ?? `${wordsMax} words at most`;
+  return warningNote(`Not run: /${name} takes ${limit}. /help ${name} says what it does.`);
 }
 
 function parseCommand(line: string) {

@@ -2,7 +2,7 @@
  * Chooses the message that a command such as `/reply` acts on: the one that the draft replies to, or else the target of a
  * jump, or else the newest when the user typed the slash. So a message that arrives during typing never takes its place.
  */
-import { splitTime } from "../../text/reminderTime";
+import { splitReminder } from "../../text/times";
 import { isIgnored } from "../attention/ignoring";
 import { waitingUrgent } from "../attention/urgent";
 import { isSentBy, messageTextOf } from "../messages/composer";
@@ -20,7 +20,7 @@ const COMMANDS_BY_KIND: [TargetKind, RegExp][] = [
 
 export function targetKindOf(line: string): TargetKind | undefined {
   // A reminder with a text is about no message.
-  if (splitTime(/^\s*\/remind\s+([^]*)/i.exec(line)?.[1] ?? "", 0)?.text) return undefined;
+  if (splitReminder(/^\s*\/remind\s+([^]*)/i.exec(line)?.[1] ?? "", 0)?.text) return undefined;
   return COMMANDS_BY_KIND.find(([, commands]) => commands.test(line.trim().toLowerCase()))?.[0];
 }
 

@@ -1,5 +1,5 @@
 /** The slash commands for conversations, for bringing people into a room, and for the user's profile. */
-import { splitTime } from "../../text/reminderTime";
+import { splitTime } from "../../text/times";
 import { momentText } from "../../text/time";
 import { STATUS_STAYS, statusEnd } from "../people/status";
 import { joinRoom } from "../rooms/joining";
@@ -26,7 +26,7 @@ import { addMembers } from "../people/roomMembers";
 import { addConversation } from "../rooms/conversations";
 import { openRoom } from "../rooms/rooms";
 import { onDirectoryChanged, setPicture } from "../session/directory";
-import { infoNote, warningNote, wordsOf } from "./commandParts";
+import { infoNote, roomNamed, warningNote, wordsOf } from "./commandParts";
 import { takeReusedNameWarning } from "./reusedNames";
 import { addPeople } from "./roomCommands";
 
@@ -39,6 +39,7 @@ export function message(
 ): ComposerNote | null {
   const { state } = context;
   const [, list = "", text = ""] = /^((?:[^\s,]*,\s*)*\S*)\s*([^]*)$/.exec(argument) ?? [];
+  if (/^[#&]/.test(list)) return messageToRoom(context, roomNamed(list), text, nonce);
   const typed = wordsOf(list).map((name) => name.replace(/^@/, ""));
   const names = typed.filter((name) => !state.me || !hasName(state.me, name));
   if (typed.join("") === "") return warningNote("To whom? /msg NAME [TEXT], or /msg NAME,NAME [TEXT]");
@@ -63,6 +64,18 @@ export function message(
   }
   openRoom(context, roomName);
   sendFirst(context, roomName, text, nonce);
+  return null;
+}
+
+function messageToRoom(
+  context: UpdateContext,
+  name: string,
+  text: string,
+  nonce: string,
+): ComposerNote | null {
+  if (!findRoom(context.state, name)?.joined) return warningNote(`You are not in ${name}.`);
+  openRoom(context, name);
+  sendFirst(context, name, text, nonce);
   return null;
 }
 
@@ -151,7 +164,8 @@ export function whois(context: UpdateContext, _room: Room, typed: string): Compo
 export function picture(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   if (!context.state.isMember) return warningNote("That needs an account. /password sets a password.");
   if (argument === "off") setPicture(context);
-  else setOverlay(context, { kind: "picture" });
+  else if (argument === "") setOverlay(context, { kind: "picture" });
+  else return warningNote("/picture lets you choose an image, and /picture off removes it.");
   return null;
 }
 
@@ -166,6 +180,7 @@ export function setFullName(context: UpdateContext, _room: Room, text: string): 
 
 export function setStatus(context: UpdateContext, _room: Room, text: string): ComposerNote | null {
   const timed = /^(?:--|—)for\b\s*([^]*)/.exec(text)?.[1];
+  if (/\s--for(\s|$)/.test(text)) return warningNote("--for comes first: /status --for 1h at lunch");
   if (timed === undefined) return setProfile(context, "status", "status", text);
   const parsed = splitTime(timed, context.now);
   if (!parsed?.text) return warningNote("For how long, and what? /status --for 1h at lunch");

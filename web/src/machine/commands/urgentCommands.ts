@@ -12,6 +12,7 @@ import { requestWithToast } from "../people/accountRequests";
 import { onCallText } from "../people/onCall";
 import { hasName } from "../people/knownPeople";
 import { countScalars } from "../../text/countScalars";
+import { beginChange } from "./administrationCommands";
 import { infoNote, warningNote, wordsOf } from "./commandParts";
 import { takeReusedNameWarning } from "./reusedNames";
 
@@ -99,17 +100,10 @@ export function group(context: UpdateContext, _room: Room, argument: string): Co
       context,
       isAdministrator(context.state.rank) ? { kind: "admin", list: "groups" } : { kind: "groups" },
     );
-  else if (!known && (isOff || people.length === 0))
-    return warningNote(`There is no group @${name}. /group lists them.`);
-  else if (people.length === 0 && known?.rotates)
-    return infoNote(`@${name} rotates. ${onCallText(context.state, known)}.`);
-  else if (people.length === 0)
-    return infoNote(`@${name} notifies ${known?.members.map((member) => member.name).join(", ")}.`);
-  else
-    requestWithToast(
-      context,
-      { type: "set_group", name, users: isOff ? [] : people },
-      isOff ? `@${name} is removed.` : `@${name} notifies ${people.join(", ")} now.`,
-    );
+  else if (isOff) beginChange(context, "Group", { action: "delete_group", name });
+  else if (people.length > 0) beginChange(context, "Group", { action: "set_group", name, members: people });
+  else if (!known) return warningNote(`There is no group @${name}. /group lists them.`);
+  else if (known.rotates) return infoNote(`@${name} rotates. ${onCallText(context.state, known)}.`);
+  else return infoNote(`@${name} notifies ${known.members.map((member) => member.name).join(", ")}.`);
   return null;
 }

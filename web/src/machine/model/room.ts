@@ -135,11 +135,6 @@ export interface Room {
   /** The number of days after which the room's messages are deleted; 0 if they are kept for good. */
   retention: number;
   /**
-   * Whether the user has changed a limit with `/retain` in this room, and the room's notice about it has not arrived
-   * yet. That notice shows no toast, because the answer to the command shows a note.
-   */
-  awaitsRetentionNotice: boolean;
-  /**
    * Whether the user wants to be in the room; always true for direct conversations. Other rooms are listed only while
    * the user has an unread mention there.
    */
@@ -310,7 +305,6 @@ export function newRoom(name: string, draft = ""): Room {
     name,
     topic: "",
     retention: 0,
-    awaitsRetentionNotice: false,
     formerName: null,
     joined: isDirect(name),
     asksMembership: false,

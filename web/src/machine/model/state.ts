@@ -109,8 +109,8 @@ export type Overlay =
   | { kind: "account" }
   | { kind: "own_apps" }
   | { kind: "notifications" }
-  /** Lists the slash commands. */
-  | { kind: "commands" }
+  /** Lists the slash commands, or those with the words of `query`. */
+  | { kind: "commands"; query?: string }
   /** Joins a room by its name, or creates it. */
   | { kind: "join_room" }
   /** Opens the conversation with the chosen people. `names` are preselected. */
@@ -126,7 +126,7 @@ export type Overlay =
   /** The Administration view. `row` is the id of the row whose details are open. */
   | { kind: "admin"; list: AdminList; filter?: string; row?: string }
   /** Makes the change of a slash command, after the node's question. */
-  | { kind: "change"; title: string; change: FormValues }
+  | { kind: "change"; title: string; change: FormValues; isConfirmed?: true }
   /** Lets a moderator mute a member of their private room. */
   | { kind: "mute"; person: CurrentUser; room: string }
   /** Shows a moderator the audit log of their private room. */
@@ -153,8 +153,7 @@ export type Overlay =
   | { kind: "device"; back?: Overlay }
   /** Welcomes a new owner, who sets the team's name, rooms and invitation. */
   | { kind: "team" }
-  | { kind: "rename_room"; room: string; name: string }
-  | { kind: "archive_room"; room: string }
+  | { kind: "rename_room"; room: string }
   | { kind: "archived_rooms" }
 
   /** Asks the user whether to switch back to the guest account that they previously used in this browser. */
@@ -169,7 +168,7 @@ export type Overlay =
   /** Shows the image at `path` in full size, and leads to the other `images`. */
   | { kind: "image"; path: string; images: Attachment[]; back: Overlay }
   /** The emoji picker: for a reaction to `message`, or for the draft if `message` is null. */
-  | { kind: "emoji"; message: string | null; inThread?: boolean };
+  | { kind: "emoji"; message: string | null; inThread?: boolean; query?: string };
 
 /** The panel beside the room. It stays open under dialogs. */
 export type Panel = "none" | "thread" | "pins" | "mentions" | "files" | "threads" | "saved";

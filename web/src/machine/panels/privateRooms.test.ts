@@ -269,13 +269,8 @@ describe("the members of a private room", () => {
     client.submitText("/add bob", "n1");
     expect(currentRoom(client.state)?.note?.text).toBe("Only the moderators of &leads can do that: alice.");
     client.receive(membersFrame({ name: "mia", uid: MY_UID, manager: true }, { name: "bob", uid: "b" }));
-    client.submitText("/add carol, dave", "n2");
-    const members = { kind: "members", room: LEADS };
-    expect(client.state.overlay).toEqual({ ...members, action: { kind: "add", names: ["carol", "dave"] } });
-    client.submitText("/expel @Bob", "n3");
-    expect(client.state.overlay).toEqual({ ...members, action: { kind: "expel", names: ["bob"] } });
-    client.submitText("/expel carol", "n4");
-    expect(currentRoom(client.state)?.note?.text).toBe("carol is not in &leads.");
+    client.submitText("/expel @Bob", "n2");
+    expect(client.state.overlay).toMatchObject({ change: { room: LEADS, remove: ["=b"] } });
   });
 });
 

@@ -4,24 +4,9 @@
  */
 import type { PersonInfo } from "../../protocol/generated";
 import { requestAnswer } from "./accountRequests";
-import { hasName, listedUid, userRef } from "./knownPeople";
-import { isAdministrator } from "./personActions";
+import { hasName, listedUid } from "./knownPeople";
 import type { Message, State, TimelineItem } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
-
-/**
- * Calls `onUser` with the person in the form that requests use. If the web app knows nobody by this name, an
- * administrator asks the server first. The name itself is the last resort.
- */
-export function resolveUser(
-  context: UpdateContext,
-  name: string,
-  onUser: (user: string, context: UpdateContext) => void,
-): void {
-  const uid = knownUid(context.state, name);
-  if (uid !== null || !isAdministrator(context.state.rank)) return onUser(userRef({ name, uid }), context);
-  requestNamesakes(context, name, ([person], context) => onUser(person ? userRef(person) : name, context));
-}
 
 /**
  * Asks the server for the people with this name, most recently seen first. There can be several, because a guest's name

@@ -93,10 +93,8 @@ test.each(["desgin", "lobby"])(
 );
 
 test.each([
-  ["/rename #desgin design", { kind: "rename_room", room: "desgin", name: "design" }],
-  ["/rename desgin design", { kind: "rename_room", room: "desgin", name: "design" }],
-  ["/room rename new name", { kind: "rename_room", room: "desgin", name: "new name" }],
-  ["/room archive", { kind: "archive_room", room: "desgin" }],
+  ["/rename desgin design", { change: { action: "rename_room", room: "desgin", name: "design" } }],
+  ["/room rename", { kind: "rename_room", room: "desgin" }],
   ["/room archived", { kind: "archived_rooms" }],
   ["/invite external", { change: { action: "invite_external", rooms: ["desgin"] } }],
   ["/external cleo off", { change: { action: "set_role", user: "cleo", role: "member" } }],

@@ -2,10 +2,9 @@
 import type { RoomState } from "../../protocol/generated";
 import { explainNames } from "../model/roomStates";
 import { saveJoined } from "../model/savedRooms";
-import { findRoom, signedName } from "../model/state";
+import { findRoom } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { sendReadMarker } from "../attention/unread";
-import { requestWithToast } from "../people/accountRequests";
 import { followRoom, moveDrafts } from "./roomNotices";
 import { removeRoom } from "./rooms";
 
@@ -39,9 +38,4 @@ export function closeArchivedRooms(context: UpdateContext): void {
     context.request({ type: "leave", room: name }, { kind: "other" });
     removeRoom(context, name);
   }
-}
-
-export function unarchiveRoom(context: UpdateContext, room: string): void {
-  const text = `${signedName(room)} is unarchived.`;
-  requestWithToast(context, { type: "archive_room", room, on: false }, text);
 }

@@ -63,7 +63,6 @@ export function onRoom(context: UpdateContext, frame: Frame<"room">, resumed: bo
   if (!room) return;
   room.topic = frame.topic;
   room.retention = frame.retention ?? 0;
-  room.awaitsRetentionNotice = false;
   room.total = frame.total;
   room.users = Roster.of(frame.users);
   room.readMarker = frame.read;

@@ -5,7 +5,7 @@ import { keywordsProblem } from "../../machine/panels/settings";
 import { setOverlay } from "../../machine/panels/ui";
 import { STATUS_STAYS, statusEnd } from "../../machine/people/status";
 import { onDirectoryChanged } from "../../machine/session/directory";
-import { parseReminderTime } from "../../text/reminderTime";
+import { parseFutureTime } from "../../text/times";
 import { momentText } from "../../text/time";
 import { useChat } from "../context";
 import { MAIN_BUTTON, Problem, useRequests } from "../parts/accountParts";
@@ -38,7 +38,7 @@ export function ProfileForm(): JSX.Element {
       // The status can end while the form is open.
       const hasEnded = (kept ?? Infinity) <= (statusEnd(state, Date.now()).status_until ?? 0);
       const end =
-        kept && !hasEnded ? { status_until: kept } : statusEnd(state, parseReminderTime(when, Date.now()));
+        kept && !hasEnded ? { status_until: kept } : statusEnd(state, parseFutureTime(when, Date.now()));
       const answer = await request("directory", {
         type: "profile",
         full_name: field("full-name"),

@@ -56,11 +56,19 @@ export function RoomAuditDialog(props: { room: string }): JSX.Element {
 }
 
 /** The change of a slash command, with the node's question and result. */
-export function ChangeDialog(props: { title: string; change: FormValues }): JSX.Element {
+export function ChangeDialog(props: {
+  title: string;
+  change: FormValues;
+  isConfirmed?: true | undefined;
+}): JSX.Element {
   const close = useClose();
   return (
     <AccountDialog title={props.title} class="w-[34rem]">
-      <Change form={{ label: "", change: props.change, fields: [] }} close={close} />
+      <Change
+        form={{ label: "", change: props.change, fields: [] }}
+        isConfirmed={props.isConfirmed}
+        close={close}
+      />
     </AccountDialog>
   );
 }

@@ -11,7 +11,12 @@ import { clientZone, FormButtons, Step } from "./parts";
 
 const BUTTONS = "mt-4 flex flex-wrap gap-2";
 
-export function Change(props: { form: Form; close: (hasChanged: boolean) => void }): JSX.Element {
+/** With `isConfirmed`, the user has answered the question in advance. */
+export function Change(props: {
+  form: Form;
+  isConfirmed?: true | undefined;
+  close: (hasChanged: boolean) => void;
+}): JSX.Element {
   const { request, problem, forgetRefusal, isBusy } = useRequests();
   const [values, setValues] = createSignal(untrack(() => props.form.change));
   const [report, setReport] = createSignal<ChangeReport>();
@@ -26,7 +31,7 @@ export function Change(props: { form: Form; close: (hasChanged: boolean) => void
     });
     if (answer) setReport(answer);
   };
-  onMount(() => hasFields() || void send(values(), false));
+  onMount(() => hasFields() || void send(values(), props.isConfirmed ?? false));
   // A change that is under way cannot be cancelled, and its answer may have a token.
   const cancel = () => {
     if (isBusy()) return;

@@ -1,11 +1,13 @@
 /** The slash commands, in groups. */
-import { For, type JSX } from "solid-js";
-import { COMMAND_GROUPS } from "../../machine/commands/commandHelp";
+import { createSignal, For, untrack, type JSX } from "solid-js";
+import { findCommands } from "../../machine/commands/commandHelp";
 import { useClose } from "../parts/accountParts";
 import { Close } from "../parts/icons";
 import { Modal } from "../parts/Modal";
 
-export function CommandsDialog(): JSX.Element {
+export function CommandsDialog(props: { query?: string | undefined }): JSX.Element {
+  const [query, setQuery] = createSignal(untrack(() => props.query ?? ""));
+  const groups = () => findCommands(query());
   const close = useClose();
   return (
     <Modal label="Commands" class="w-[44rem]">
@@ -25,7 +27,16 @@ export function CommandsDialog(): JSX.Element {
           Type / in the message field to choose one. // begins a text with a slash. After a jump, commands
           about a message act on the highlighted one.
         </p>
-        <For each={COMMAND_GROUPS}>
+        <input
+          type="search"
+          class="field w-full px-3 py-2"
+          aria-label="Find a command"
+          placeholder="Find a command"
+          autocomplete="off"
+          value={query()}
+          onInput={(event) => setQuery(event.currentTarget.value)}
+        />
+        <For each={groups()} fallback={<p role="status">No command has these words.</p>}>
           {(group) => (
             <section>
               <h3 class="pb-1 text-xs font-semibold text-muted">{group.title}</h3>

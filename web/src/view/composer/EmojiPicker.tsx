@@ -22,7 +22,7 @@ export function EmojiPicker(): JSX.Element {
   const inThread = state.overlay.kind === "emoji" && state.overlay.inThread === true;
   const overlay = state.overlay;
   const message = overlay.kind === "emoji" ? overlay.message : null;
-  const [query, setQuery] = createSignal("");
+  const [query, setQuery] = createSignal((overlay.kind === "emoji" && overlay.query) || "");
   const [shown, setShown] = createSignal<Emoji | null>(null);
   const found = createMemo(() => (query().trim() === "" ? null : findEmoji(query(), FOUND_MAX)));
   const allGroups = emojiGroups(recentEmoji());
@@ -59,6 +59,7 @@ export function EmojiPicker(): JSX.Element {
           autocomplete="off"
           spellcheck={false}
           autofocus
+          value={query()}
           onInput={(event) => setQuery(event.currentTarget.value)}
           onKeyDown={(event) => {
             if (event.key === "Enter") pickFirst();

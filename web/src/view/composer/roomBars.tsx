@@ -2,7 +2,7 @@
 import { createMemo, Show, type JSX } from "solid-js";
 import { currentRoom, signedName, type Room } from "../../machine/model/state";
 import { decidesAbout } from "../../machine/people/personActions";
-import { unarchiveRoom } from "../../machine/rooms/roomStates";
+import { beginChange } from "../../machine/commands/administrationCommands";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { joinNames } from "../parts/noticeText";
@@ -19,7 +19,7 @@ export function ArchivedBar(props: { room: Room }): JSX.Element {
       <Show when={props.room.threadId === null && decidesAbout(state, props.room)}>
         <button
           class="rounded-lg bg-accent px-3 py-1.5 font-semibold text-accent-ink pointer-coarse:min-h-11"
-          onClick={() => run(unarchiveRoom, props.room.name)}
+          onClick={() => run(beginChange, "Room", { action: "unarchive_room", room: props.room.name })}
         >
           Unarchive
         </button>

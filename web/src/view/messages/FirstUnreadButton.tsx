@@ -39,14 +39,14 @@ export function FirstUnreadButton(props: {
     <Show when={isAbove()}>
       <div class="flex items-center rounded-full border border-line bg-raised text-sm font-medium shadow-float">
         <button
-          class="flex items-center gap-1.5 rounded-full py-1.5 pl-2.5 hover:underline"
+          class="flex items-center gap-1.5 rounded-full py-1.5 pl-2.5 hover:underline very-low:py-1"
           onClick={() => run(jumpToMessage, props.room.name, props.room.firstUnread ?? "")}
         >
           <Up class="size-4" />
-          First new message
+          <span class="very-low:sr-only">First new message</span>
         </button>
         <button
-          class="px-2.5 py-2 text-muted hover:text-ink"
+          class="px-2.5 py-2 text-muted hover:text-ink very-low:py-1"
           aria-label="Stay here"
           onClick={() => setSeen(props.room.firstUnread)}
         >

@@ -31,7 +31,7 @@ export function JumpButtons(props: {
   );
   return (
     <>
-      <div class="pointer-events-none absolute inset-x-0 top-3 z-20 flex flex-wrap justify-center gap-2 px-2 *:pointer-events-auto">
+      <div class="pointer-events-none absolute inset-x-0 top-3 z-20 flex flex-wrap justify-center gap-2 px-2 *:pointer-events-auto very-low:top-0 very-low:justify-start very-low:px-1">
         <FirstUnreadButton room={props.room} view={props.view} list={props.list} />
         <MentionsButton room={props.room} view={props.view} list={props.list} />
       </div>

@@ -36,19 +36,22 @@ export function JumpToNewest(props: {
     <Show when={shown()}>
       <div
         ref={bar}
-        class="absolute right-4 bottom-3 z-20 flex overflow-hidden rounded-full border border-line bg-raised text-sm font-medium shadow-float *:-outline-offset-2 *:hover:bg-hover *:pointer-coarse:min-h-11"
+        class="absolute right-4 bottom-3 z-20 flex overflow-hidden rounded-full border border-line bg-raised text-sm font-medium shadow-float *:-outline-offset-2 *:hover:bg-hover *:pointer-coarse:min-h-11 very-low:right-1 very-low:bottom-0.5"
       >
         <button
-          class="flex items-center gap-1.5 py-1.5 pr-3.5 pl-2.5"
+          class="flex items-center gap-1.5 py-1.5 pr-3.5 pl-2.5 very-low:px-1.5"
           onClick={() => run(inCurrentRoom, goToNewest)}
         >
           <Down class="size-4" />
-          <Show when={props.room.unread > 0} fallback="Jump to newest">
-            {countText(count())} new {count() === 1 ? "message" : "messages"}
-          </Show>
+          {/* In a very low window, the words would cover all messages. */}
+          <span class="very-low:sr-only">
+            <Show when={props.room.unread > 0} fallback="Jump to newest">
+              {countText(count())} new {count() === 1 ? "message" : "messages"}
+            </Show>
+          </span>
         </button>
         <Show when={props.room.unread > 0}>
-          <button class="border-l border-line px-3 text-muted" onClick={markRead}>
+          <button class="border-l border-line px-3 text-muted very-low:hidden" onClick={markRead}>
             Mark as read
           </button>
         </Show>

@@ -59,7 +59,7 @@ export function MentionsButton(props: {
   return (
     <Show when={count() > 0}>
       <button
-        class="rounded-full bg-accent px-3.5 py-1.5 text-sm font-semibold text-accent-ink shadow-float hover:opacity-90"
+        class="rounded-full bg-accent px-3.5 py-1.5 text-sm font-semibold text-accent-ink shadow-float hover:opacity-90 very-low:px-2 very-low:py-1 very-low:text-xs"
         onClick={jump}
       >
         {count() === 1 ? "1 mention" : `${count()} mentions`} of you

@@ -158,8 +158,12 @@ function roomItems(state: State, room: Room): MenuItem[] {
   if (isArchived(state, room.name)) return [];
   const changes = decidesAbout(state, room)
     ? [
-        dialogItem("Rename…", { kind: "rename_room", room: room.name, name: "" }),
-        dialogItem("Archive…", { kind: "archive_room", room: room.name }),
+        dialogItem("Rename…", { kind: "rename_room", room: room.name }),
+        dialogItem("Archive…", {
+          kind: "change",
+          title: "Room",
+          change: { action: "archive_room", room: room.name },
+        }),
       ]
     : [];
   if (isAdministrator(state.rank))

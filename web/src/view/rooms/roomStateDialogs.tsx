@@ -1,5 +1,5 @@
-/** The dialogs that rename a room, archive it, and list the archived rooms. */
-import { createSignal, For, onMount, Show, untrack, type JSX } from "solid-js";
+/** The dialogs that rename a room, and list the archived rooms. */
+import { createSignal, For, onMount, untrack, type JSX } from "solid-js";
 import { findOrAddRoom, isPrivate, signedName } from "../../machine/model/state";
 import { onRoomState } from "../../machine/rooms/roomStates";
 import { openRoom } from "../../machine/rooms/rooms";
@@ -13,10 +13,8 @@ import {
   LoadProblem,
   MAIN_BUTTON,
   Problem,
-  QUIET_BUTTON,
   useClose,
   useRequests,
-  WARNING_BUTTON,
 } from "../parts/accountParts";
 
 /** Nobody would scroll through a longer list instead of using the filter. */
@@ -24,11 +22,11 @@ const SHOWN_MAX = 100;
 
 const shown = (room: string) => sanitizeLine(signedName(room));
 
-export function RenameRoomDialog(props: { room: string; name: string }): JSX.Element {
+export function RenameRoomDialog(props: { room: string }): JSX.Element {
   const { state, run } = useChat();
   const { request, problem, forgetRefusal, isBusy } = useRequests();
   const close = useClose();
-  const [typed, setTyped] = createSignal(untrack(() => props.name || props.room.replace(/^&/, "")));
+  const [typed, setTyped] = createSignal(untrack(() => props.room.replace(/^&/, "")));
   const name = () => typed().replace(isPrivate(props.room) ? /^\s*[#&]/ : /^\s*#/, "");
   const submit = async (event: SubmitEvent) => {
     event.preventDefault();
@@ -58,7 +56,7 @@ export function RenameRoomDialog(props: { room: string; name: string }): JSX.Ele
           maxlength={state.limits.room + 1}
           aria-describedby="rename-effect rename-problem"
           value={typed()}
-          onFocus={(event) => props.name || event.currentTarget.select()}
+          onFocus={(event) => event.currentTarget.select()}
           onInput={(event) => {
             setTyped(event.currentTarget.value);
             forgetRefusal();
@@ -73,55 +71,6 @@ export function RenameRoomDialog(props: { room: string; name: string }): JSX.Ele
           Rename
         </button>
       </form>
-    </AccountDialog>
-  );
-}
-
-export function ArchiveRoomDialog(props: { room: string }): JSX.Element {
-  const { run } = useChat();
-  const { request, problem, isBusy } = useRequests();
-  const close = useClose();
-  const [webhooks, setWebhooks] = createSignal<string[]>([]);
-  let cancel!: HTMLButtonElement;
-  // Neither a double click nor a second Enter may confirm a list that the user has not read.
-  const archive = async (event: MouseEvent) => {
-    if (isBusy() || event.detail > 1) return;
-    const room = untrack(() => props.room);
-    const answer = await request("room_archived", {
-      type: "archive_room",
-      room,
-      confirm: webhooks().length > 0,
-    });
-    if (!answer) return;
-    setWebhooks(answer.webhooks);
-    cancel.focus();
-    if (!answer.archived) return;
-    close();
-    run((context) => context.showToast(`${signedName(room)} is archived.`));
-  };
-  return (
-    <AccountDialog title={`Archive ${shown(props.room)}?`}>
-      <p class="text-sm">
-        It leaves everybody's list of rooms, and nobody can write there. It can still be read and searched,
-        and you can unarchive it later.
-      </p>
-      <div role="alert" class="remote text-sm">
-        <Show when={webhooks().length > 0}>
-          <p class="mt-3 font-semibold text-warn">These apps and webhooks would stop there:</p>
-          <ul class="max-h-[30vh] list-disc overflow-y-auto pl-5 low:max-h-none">
-            <For each={webhooks()}>{(name) => <li>{sanitizeLine(name)}</li>}</For>
-          </ul>
-        </Show>
-      </div>
-      <Problem class="mt-3" text={problem()} />
-      <div class="mt-3 flex gap-2">
-        <button class={WARNING_BUTTON} onClick={archive}>
-          {webhooks().length > 0 ? "Archive anyway" : "Archive"}
-        </button>
-        <button ref={cancel} class={QUIET_BUTTON} autofocus onClick={close}>
-          Cancel
-        </button>
-      </div>
     </AccountDialog>
   );
 }

@@ -1,7 +1,7 @@
 /** Asks when to remind the user of a message. */
 import { createSignal, For, type JSX } from "solid-js";
 import { saveMessage } from "../../machine/messages/saving";
-import { parseReminderTime } from "../../text/reminderTime";
+import { parseFutureTime } from "../../text/times";
 import { useChat } from "../context";
 import { AccountDialog, MAIN_BUTTON, Problem, QUIET_BUTTON, useClose } from "../parts/accountParts";
 
@@ -30,7 +30,7 @@ export function RemindDialog(props: { id: string }): JSX.Element {
             <button
               class={QUIET_BUTTON}
               autofocus={index() === 0}
-              onClick={() => remind(parseReminderTime(when, Date.now()))}
+              onClick={() => remind(parseFutureTime(when, Date.now()))}
             >
               {label}
             </button>

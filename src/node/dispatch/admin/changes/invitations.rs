@@ -4,6 +4,7 @@ use chat_protocol::accounts::{NewTicket, TicketInfo};
 use chat_protocol::admin::ChangeReport;
 use chat_protocol::limits::{INVITATION_DAYS_MAX, INVITATION_USES_MAX};
 use chat_protocol::requests::InvitationAction;
+use chat_protocol::times::parse_days;
 use chat_protocol::{Refusal, RoomRef, counted};
 
 use super::{Admin, Attempt, Outcome, invalid, parse_number, parse_rooms, report, with_link};
@@ -21,7 +22,7 @@ fn limits(days: &str, uses: &str) -> Result<(u32, u32, String), Refusal> {
         }
     };
     let days = number(
-        days,
+        &parse_days(days).map_or(days.to_owned(), |days| days.to_string()),
         "the days",
         tickets::INVITATION_DAYS,
         INVITATION_DAYS_MAX,

@@ -13,8 +13,8 @@ mod team;
 
 use chat_protocol::accounts::{UnconfirmedNode, UserRef};
 use chat_protocol::admin::{Action, ChangeReport, Credential, FormValue, FormValues, Question};
-use chat_protocol::dates::parse_last_day;
 use chat_protocol::fact::Rank;
+use chat_protocol::times::parse_last_day;
 use chat_protocol::version::Requirement;
 use chat_protocol::{Refusal, RoomRef, Ts, Uid, UserName, request};
 
@@ -53,6 +53,15 @@ impl Admin<'_> {
     ) -> Result<ChangeReport, Refusal> {
         let action = asked.change.parse()?;
         let mut values = asked.change;
+        for value in values.0.values_mut() {
+            if let FormValue::Names(names) = value {
+                let split = names.iter().flat_map(|list| list.split(',')).map(str::trim);
+                *names = split
+                    .filter(|name| !name.is_empty())
+                    .map(str::to_owned)
+                    .collect();
+            }
+        }
         if !matches!(action, Action::Cover { .. } | Action::Uncover { .. }) {
             self.reject_external()?;
         }

@@ -4,14 +4,14 @@ use chat_protocol::accounts::NewTicket;
 use chat_protocol::admin::{Action, ChangeReport, Form};
 use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::limits::MUTE_MINUTES_MAX;
 use chat_protocol::requests::EndedInvitations;
 use chat_protocol::text::parse_reason;
+use chat_protocol::times::parse_minutes;
 use chat_protocol::{Uid, UserName, counted};
 
 use super::{
-    Admin, Attempt, Outcome, Target, invalid, line_with, parse_number, report, unchanged,
-    unconfirmed_line, with_link,
+    Admin, Attempt, Outcome, Target, invalid, line_with, report, unchanged, unconfirmed_line,
+    with_link,
 };
 use crate::accounts::facts::{Accounts, AccountsExt};
 use crate::dispatch::accounts::{
@@ -200,7 +200,8 @@ pub(super) async fn silence(
 ) -> Outcome {
     let Admin { shared, actor, .. } = attempt.admin;
     let name = &target.name;
-    let minutes = parse_number(minutes, "the minutes", 0..=MUTE_MINUTES_MAX)?;
+    let minutes = parse_minutes(minutes)
+        .ok_or_else(|| invalid("write the minutes as a number, or a time such as 2h"))?;
     let now = shared.now();
     if minutes == 0
         && !shared

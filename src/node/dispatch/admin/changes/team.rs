@@ -4,6 +4,7 @@ use chat_protocol::Refusal;
 use chat_protocol::accounts::{Access, UserRef};
 use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::times::parse_days;
 use chat_protocol::{AccessExt, FIRST_ROOM, RoomRef, counted};
 
 use super::{
@@ -58,12 +59,14 @@ pub(super) async fn set_retention(
         None => None,
     };
     retention::author(shared, actor, name.as_ref())?;
-    let days = parse_days(typed).ok_or_else(|| {
-        invalid(format!(
-            "the retention is a number of days from 1 to {}, or forever",
-            retention::DAYS_MAX
-        ))
-    })?;
+    let days = parse_days(typed)
+        .filter(|days| *days <= retention::DAYS_MAX)
+        .ok_or_else(|| {
+            invalid(format!(
+                "the retention is a number of days from 1 to {}, or forever",
+                retention::DAYS_MAX
+            ))
+        })?;
     let (before, of_chat) = shared.accounts.look(|accounts| {
         let own = accounts
             .retention
@@ -102,30 +105,6 @@ pub(super) async fn set_retention(
     }
     retention::set(shared, actor, room, Some(days), now).await?;
     Ok(report(format!("Messages {state}.{start}")))
-}
-
-/// Returns 0 for `forever`. A typed 0 is an error, because it could mean that nothing is kept.
-fn parse_days(typed: &str) -> Option<u32> {
-    let typed = typed.trim().to_lowercase();
-    let (number, unit) = typed.split_at(
-        typed
-            .find(|c: char| !c.is_ascii_digit())
-            .unwrap_or(typed.len()),
-    );
-    let unit_days = match unit.trim() {
-        "forever" if number.is_empty() => return Some(0),
-        "" | "d" | "day" | "days" => 1,
-        "w" | "week" | "weeks" => 7,
-        // The longest month and year, so that nothing is deleted sooner than the owner expects.
-        "month" | "months" => 31,
-        "y" | "year" | "years" => 366,
-        _ => return None,
-    };
-    number
-        .parse::<u32>()
-        .ok()?
-        .checked_mul(unit_days)
-        .filter(|days| (1..=retention::DAYS_MAX).contains(days))
 }
 
 pub(super) async fn open(attempt: &Attempt<'_>) -> Outcome {
@@ -265,38 +244,4 @@ format!("Nobody will be able to sign in or join with a password alone. {} withou
 })?;
     second_factor::policy(shared, actor, Some(on), None).await?;
     Ok(report(format!("Two-factor authentication is {rule}.")))
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn a_retention_is_read_in_the_units_that_people_type() {
-        let typed = [
-            "30",
-            "30 days",
-            "2w",
-            "3 Months",
-            "1 year",
-            "forever",
-            "0",
-            "3m",
-            "1.5 years",
-            "4000000000y",
-        ];
-        assert_eq!(
-            typed.map(super::parse_days),
-            [
-                Some(30),
-                Some(30),
-                Some(14),
-                Some(93),
-                Some(366),
-                Some(0),
-                None,
-                None,
-                None,
-                None
-            ]
-        );
-    }
 }

@@ -3,7 +3,8 @@
 use chat_protocol::admin::FieldKind::{Date, OneOf, Text};
 use chat_protocol::admin::{Cell, Row, Table};
 use chat_protocol::audit::{AuditRecord, Decision};
-use chat_protocol::dates::{parse_end_date, parse_time};
+use chat_protocol::dates::parse_time;
+use chat_protocol::times::parse_last_day;
 use chat_protocol::{Refusal, Ts};
 
 use crate::dispatch::admin::filter::Query;
@@ -51,7 +52,7 @@ pub(super) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
         .take("until")
         .map(day)
         .transpose()?
-        .and_then(|time| parse_end_date(&admin.format_day(time), &admin.zone));
+        .and_then(|time| parse_last_day(&admin.format_day(time), &admin.zone, time));
     let after = query
         .after
         .as_ref()

@@ -91,11 +91,17 @@ fn parse_period(
             format_time(from, zone)
         )));
     }
-    let until = match until.trim() {
+    let until = match until.trim().to_lowercase().as_str() {
         "" => group.schedule().next_handover(from),
-        // A duration, or a time of day alone, counts from the cover's start.
-        until if until.starts_with(char::is_numeric) => parse_moment(until, zone, from)?,
-        until => parse_moment(until, zone, now)?,
+        until
+            if ["now", "today", "tomorrow"]
+                .iter()
+                .any(|day| until.contains(day)) =>
+        {
+            parse_moment(until, zone, now)?
+        }
+        // A duration, a weekday, or a time of day alone counts from the cover's start.
+        until => parse_moment(until, zone, from)?,
     };
     let from = from.max(now);
     if until <= from || until.0 - from.0 > i64::from(DAYS_MAX + 1) * DAY_US {
