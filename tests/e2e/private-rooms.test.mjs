@@ -180,6 +180,7 @@ test("an administrator silences somebody, and makes the room private without the
     await command(owner, "/unmute hugo");
     await owner.getByRole("button", { name: "Let hugo write" }).click();
     await owner.getByText("hugo can write again.").waitFor();
+    await owner.getByRole("button", { name: "Done" }).click();
     await article(hugo, "even more watches").getByRole("button", { name: "Retry" }).click();
     await shows(owner, ["even more watches"]);
   });

@@ -76,10 +76,7 @@ test("typing outside the composer", async ({ browser, on_end }) => {
       await click("Close");
       await expect(composer(page)).toHaveValue("");
     }
-    await room_menu(page, "Archive…");
-    await page.getByRole("dialog").waitFor();
-    await write("a space cancels", " ");
-    assert.equal(sent_of("send", "archive_room", "ban", "app").length, 1);
+    assert.equal(sent_of("send", "archive_room", "ban", "app").length, 0);
     assert.ok(sent_of("admin_change").every(({ confirm }) => !confirm));
   });
 
@@ -94,8 +91,8 @@ test("typing outside the composer", async ({ browser, on_end }) => {
 
   await step("leaves the keyboard a way to confirm", async () => {
     await room_menu(page, "Archive…");
-    await page.getByRole("dialog").waitFor();
-    for (const key of ["x", "Shift+Tab", "Space"]) await page.keyboard.press(key);
-    await page.getByRole("button", { name: "Unarchive" }).waitFor();
+    await page.getByRole("button", { name: /^Archive \w/ }).waitFor();
+    for (const key of ["x", "Tab", "Space"]) await page.keyboard.press(key);
+    await page.getByRole("dialog").getByText(/^Archived /).waitFor();
   });
 });

@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"49b50bcb707a2f31","script":"assets/index-CSyAnj5W.js","assets":["assets/ClosedLinks-D-EujoiN.js","assets/CodeForm-BxtXenYq.js","assets/Dialogs-BQVHpTL-.js","assets/EmojiPicker-CoAfDMyV.js","assets/ListPanels-CUylOm2S.js","assets/NewPersonForm-DKg4CTLl.js","assets/SearchPanel-DsawZhb3.js","assets/SetupSteps-DGnckyRX.js","assets/ShortcutsHelp-CCcmMjFS.js","assets/Switcher-5R63kN-O.js","assets/TrialGuide-1FSlgpV2.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-B8BJMn-N.js","assets/emoji-Cm6cCwrO.js","assets/emojiNames-BDZGjkd0.js","assets/index-Btl9UnWe.css","assets/index-CSyAnj5W.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"c980d58abf240f83","script":"assets/index-CC-m6c8r.js","assets":["assets/ClosedLinks-DAtK7SE4.js","assets/CodeForm-Bt4jW4TU.js","assets/Dialogs-D8xYhu5-.js","assets/EmojiPicker-rEEWQNZO.js","assets/ListPanels-qRQaOsnX.js","assets/NewPersonForm-FdGykiTN.js","assets/SearchPanel-me_PuBfu.js","assets/SetupSteps-CLqPyZv2.js","assets/ShortcutsHelp-dWnvy7Ko.js","assets/Switcher-Cf9lEfQY.js","assets/TrialGuide-D1mDsHde.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-D5yeUTgj.js","assets/emoji-P9CVvc7x.js","assets/emojiNames-BDZGjkd0.js","assets/index-Btl9UnWe.css","assets/index-CC-m6c8r.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

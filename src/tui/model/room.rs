@@ -37,8 +37,7 @@ pub struct TuiRoom {
     pub topic: String,
     /// The number of days after which the room's messages are deleted. `None` if they are kept for good.
     pub retention: Option<u32>,
-    /// Whether the user has changed a limit with `/retain` in this room, and the room's notice about it has not arrived
-    /// yet. That notice adds no note, because the answer to the command does.
+    /// Always false. It stays for programs that set it.
     pub awaits_retention_notice: bool,
     pub membership: Membership,
     /// Whether the messages in the next response to a `join` replace all loaded messages. If false, the response has

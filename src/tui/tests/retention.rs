@@ -208,7 +208,7 @@ fn an_older_node_says_what_would_go_and_erases_only_when_confirmed() {
     let asked = alice.request("erase").unwrap();
     assert_eq!(
         (&asked["user"], &asked["confirm"]),
-        (&json!("=uidcarol"), &Value::Null)
+        (&json!("=uidcarol"), &json!(false))
     );
     let answer = json!({
         "type": "erased", "re": asked["re"], "user": "carol", "uid": "carolcarol", "former": [],

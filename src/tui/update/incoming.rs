@@ -31,7 +31,6 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
     room.membership = Membership::Joined;
     room.topic = frame.topic;
     room.retention = frame.retention;
-    room.awaits_retention_notice = false;
     room.people.replace(frame.users, frame.total);
     // This client's read marker may be ahead of the node's: the user may have read messages while offline, or the
     // previously connected node may have failed to replicate the marker.

@@ -30,9 +30,8 @@ fn limit_changed(state: &mut State, room: &str, days: u32, text: String) {
         return;
     };
     let limit = (days > 0).then_some(days);
-    let is_own = std::mem::take(&mut room.awaits_retention_notice);
     // A new limit for the whole chat also sends a notice to rooms that keep their own, shorter limit.
-    if room.retention != limit && !is_own {
+    if room.retention != limit {
         room.timeline.add_note(now, text, false);
     }
     room.retention = limit;

@@ -144,12 +144,7 @@ fn room_request_failed(
             }
             state.flash_news(error.message);
         }
-        (RoomRequest::Retention { .. }, room) => {
-            if let Some(room) = room {
-                room.awaits_retention_notice = false;
-            }
-            state.flash_news(error.message);
-        }
+        (RoomRequest::Retention { .. }, _) => state.flash_news(error.message),
         (RoomRequest::AddMember, _) => state.add_note(name, error.message),
         (RoomRequest::Around { id, .. }, room) => {
             if let Some(room) =

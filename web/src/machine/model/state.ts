@@ -195,7 +195,7 @@ export interface Counts {
 export const ALL_ROOMS = "*";
 
 /** A change to the membership of a private room. `names` are the people to add or remove. */
-export type MemberAction = { kind: "add" | "expel"; names: string[] } | { kind: "leave" };
+export type MemberAction = { kind: "add"; names: string[] } | { kind: "leave" };
 
 export interface SearchState {
   /**

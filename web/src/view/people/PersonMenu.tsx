@@ -32,9 +32,9 @@ export function usePersonItems(person: () => CurrentUser): () => MenuItem[] {
     if (room !== null)
       items.push(
         dialogItem(`Remove from ${sanitizeLine(room)}…`, {
-          kind: "members",
-          room,
-          action: { kind: "expel", names: [name] },
+          kind: "change",
+          title: "Members",
+          change: { action: "change_members", room, remove: [`=${uid}`] },
         }),
         dialogItem("Silence…", { kind: "mute", person: { name, uid }, room }),
       );

@@ -32,11 +32,7 @@ export function MembersDialog(props: { overlay: MembersOverlay }): JSX.Element {
   const room = () => findRoom(state, name);
   // Closes the dialog when the room disappears from the state, because the user has left it or was removed from it.
   createEffect(() => room() ?? run(setOverlay, { kind: "none" }));
-  const isNamed = (member: MemberInfo) => action?.kind === "expel" && hasName(member, action.names[0] ?? "");
-  const expelled = room()?.members.find(isNamed);
-  const [change, setChange] = createSignal<MemberChange | null>(
-    action?.kind === "leave" ? action : expelled ? { kind: "expel", member: expelled } : null,
-  );
+  const [change, setChange] = createSignal<MemberChange | null>(action?.kind === "leave" ? action : null);
   return (
     <AccountDialog title={titleFor(sanitizeLine(name), change())}>
       <Show when={room()} keyed>
