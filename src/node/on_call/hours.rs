@@ -140,7 +140,9 @@ fn parse_times(word: &str) -> Option<(u16, u16)> {
     };
     let (from, until) = word.split_once('-')?;
     let from = minutes(from).filter(|from| *from < DAY_MINUTES)?;
-    Some((from, minutes(until)?))
+    // Without minutes, `9-5` may mean the afternoon, and not the next morning.
+    let until = minutes(until).filter(|until| *until > from || word.contains(':'))?;
+    Some((from, until))
 }
 
 fn days_text(days: [bool; 7]) -> String {
@@ -184,7 +186,7 @@ mod tests {
     fn an_error_names_the_wrong_part() {
         for (typed, part) in [
             ("mon-fir 08:00-16:00", "mon-fir"),
-            ("mon-fri 8-16", "8-16"),
+            ("mon-fri 9-5", "9-5"),
             ("mon-fri 08:00-25:00", "25:00"),
             ("24:00-06:00", "24:00"),
             ("08:00-08:00", "whole day"),

@@ -68,7 +68,7 @@ pub(crate) fn change_if(state: &mut State, action: Action, is_confirmed: bool) -
         zone: Some(zone(state)),
     };
     let at_older_node = move |state: &mut State| older_nodes::change(state, action, is_confirmed);
-    if !state.has_current_node() {
+    if !state.requests.are_sent {
         return at_older_node(state);
     }
     state

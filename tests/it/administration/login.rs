@@ -32,6 +32,7 @@ async fn a_sign_in_by_the_terminal_client_is_enough_if_there_is_no_other_chat() 
         .args(["room", "list"])
         .env_clear()
         .env("HOME", home.path())
+        .env("XDG_STATE_HOME", home.path().join("state"))
         .output()
         .unwrap();
     assert!(

@@ -3,7 +3,7 @@
  * member can give up their membership.
  */
 import { createEffect, createSignal, For, onMount, Show, type JSX } from "solid-js";
-import { hasName, userRef, type KnownPerson } from "../../machine/people/knownPeople";
+import { userRef, type KnownPerson } from "../../machine/people/knownPeople";
 import { isManager } from "../../machine/people/personActions";
 import { requestPeople } from "../../machine/people/presence";
 import { findRoom, type Overlay, type Room } from "../../machine/model/state";
