@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 
 import { administer, credential, press } from "./support/administration.mjs";
 import { join_as, say } from "./support/browser.mjs";
-import { complaints, enter, WHILE_TOASTS_LAST } from "./support/page-checks.mjs";
+import { complaints, enter } from "./support/page-checks.mjs";
 import { article, stage } from "./support/stack.mjs";
 import { expect, QUICK, test } from "./support/test.mjs";
 
@@ -16,7 +16,6 @@ test.beforeAll(async ({ browser }) => (chat = await stage(browser)));
 test.afterAll(() => chat?.close());
 
 const limit = (page, text = /^kept for/) => page.locator("header").getByText(text, { exact: true });
-const note = (page, text) => page.getByTestId("note").filter({ hasText: text });
 
 async function choose_password(page) {
   await say(page, "/password");

@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"c980d58abf240f83","script":"assets/index-CC-m6c8r.js","assets":["assets/ClosedLinks-DAtK7SE4.js","assets/CodeForm-Bt4jW4TU.js","assets/Dialogs-D8xYhu5-.js","assets/EmojiPicker-rEEWQNZO.js","assets/ListPanels-qRQaOsnX.js","assets/NewPersonForm-FdGykiTN.js","assets/SearchPanel-me_PuBfu.js","assets/SetupSteps-CLqPyZv2.js","assets/ShortcutsHelp-dWnvy7Ko.js","assets/Switcher-Cf9lEfQY.js","assets/TrialGuide-D1mDsHde.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-D5yeUTgj.js","assets/emoji-P9CVvc7x.js","assets/emojiNames-BDZGjkd0.js","assets/index-Btl9UnWe.css","assets/index-CC-m6c8r.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"b329fbc44c4f72db","script":"assets/index-Yw5xnfH2.js","assets":["assets/ClosedLinks-CXG96w26.js","assets/CodeForm-DlKYZWpf.js","assets/Dialogs-DI2S1yL-.js","assets/EmojiPicker-CYM92W2h.js","assets/ListPanels-CDg7LIf-.js","assets/NewPersonForm-CKS3eYed.js","assets/SearchPanel-D84GUIdi.js","assets/SetupSteps-D08034PG.js","assets/ShortcutsHelp-9Vk9qJie.js","assets/Switcher-UpcsKvsM.js","assets/TrialGuide-DCANtlH8.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BnpPqf3b.js","assets/emoji-BrG8m3mt.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-Yw5xnfH2.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

@@ -40,7 +40,7 @@ pub(super) fn markdown(text: &str, links: SlackLinks) -> String {
 }
 
 fn opening_fence(line: &str) -> Option<(char, usize)> {
-    let line = line.trim_start_matches([' ', '\t', '>']);
+    let line = line.trim_start_matches([' ', '\t', '>', '-', '*']);
     let sign = line.chars().next().filter(|c| matches!(c, '`' | '~'))?;
     let info = line.trim_start_matches(sign);
     let length = line.len() - info.len();

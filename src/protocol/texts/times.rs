@@ -10,6 +10,9 @@ use crate::ids::Ts;
 
 const WEEKDAYS: &str = "monday tuesday wednesday thursday friday saturday sunday";
 
+/// Words that belong to a time, but are not understood.
+const TIME_WORDS: &str = "every next and at noon morning afternoon evening night";
+
 /// The time of day for a day that is typed without one: the start of a working day.
 const MORNING: Time = Time::constant(9, 0, 0, 0);
 
@@ -31,16 +34,32 @@ pub fn parse_minutes(typed: &str) -> Option<u32> {
     u32::try_from((seconds + 59) / 60).ok()
 }
 
-/// Splits off the minutes at the start of a text, such as `10`, `2h` or `2 hours`.
+/// Reads how long a pause lasts: `90`, `for 2 hours`, `until 18:00` or `off`, which is 0.
+pub fn parse_pause(typed: &str, zone: &TimeZone, now: Ts) -> Option<u32> {
+    let typed = typed.to_lowercase();
+    if let Some(end) = typed.strip_prefix("until ") {
+        return u32::try_from((parse_future_time(end, zone, now)?.0 - now.0 - 1) / 60_000_000 + 1)
+            .ok();
+    }
+    parse_minutes(typed.trim_start_matches("for ")).or((typed == "off").then_some(0))
+}
+
+/// Splits off the minutes at the start of a text, such as `10`, `1h 30m` or `2 hours`. Returns `None` for
+/// `5 days of spam`, which may mean five minutes too.
 pub fn split_minutes(text: &str) -> Option<(u32, &str)> {
     let (first, rest) = next_word(text);
-    let (unit, after_unit) = next_word(rest.trim_start());
-    match parse_minutes(&format!("{first} {unit}")) {
-        Some(minutes) if unit.len() > 1 && unit.chars().all(char::is_alphabetic) => {
-            Some((minutes, after_unit.trim()))
-        }
-        _ => Some((parse_minutes(first)?, rest.trim())),
+    let (second, reason) = next_word(rest.trim_start());
+    let both = format!("{first} {second}").to_lowercase();
+    if second.len() < 2 || span_seconds(&both).is_none() {
+        return Some((parse_minutes(first)?, rest.trim()));
     }
+    let minutes = parse_minutes(&both)?;
+    let is_clear = reason.is_empty()
+        || first
+            .parse()
+            .ok()
+            .is_none_or(|number: u32| number == minutes);
+    is_clear.then_some((minutes, reason.trim()))
 }
 
 /// Reads a number of days, or a length of whole days. Returns 0 for `forever`. A typed 0 is an error, because it could
@@ -79,11 +98,14 @@ pub fn parse_last_day(typed: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
 /// a time of day. Returns `None` for a time that has passed.
 pub fn parse_future_time(typed: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
     let typed = typed.trim().to_lowercase();
-    let time_in = |text: &str| parse_time_of_day(text.trim_start().trim_start_matches("at "));
+    let time_in = |text: &str| parse_clock(text.trim_start().trim_start_matches("at "));
+    // ISO 8601's forms, such as `p1d`, would be found in ordinary words.
+    let length = Some(typed.trim_start_matches("in "))
+        .filter(|length| length.starts_with(char::is_numeric) && !length.contains(':'));
     let (days, time) = if let Some(time) = time_in(&typed) {
         let today = today(zone, now)?;
         (vec![today, today.tomorrow().ok()?], time)
-    } else if let Some(seconds) = parse_seconds(typed.trim_start_matches("in ")) {
+    } else if let Some(seconds) = length.and_then(parse_seconds) {
         return Some(Ts(now.0.checked_add(seconds.checked_mul(1_000_000)?)?))
             .filter(|at| *at > now);
     } else {
@@ -94,6 +116,15 @@ pub fn parse_future_time(typed: &str, zone: &TimeZone, now: Ts) -> Option<Ts> {
     };
     let mut moments = days.into_iter().filter_map(|day| moment(day, time, zone));
     moments.find(|at| *at > now)
+}
+
+/// Reads `14:00`, `2pm` or `2:30 pm`.
+fn parse_clock(text: &str) -> Option<Time> {
+    let text = text.replace(" am", "am").replace(" pm", "pm");
+    let with_half_day = |form| Time::strptime(form, &text).ok();
+    parse_time_of_day(&text)
+        .or_else(|| with_half_day("%I%P"))
+        .or_else(|| with_half_day("%I:%M%P"))
 }
 
 /// Returns the days that a word can mean, the earliest first. Today's weekday means today, or else next week.
@@ -146,7 +177,7 @@ pub fn split_time<'a>(text: &'a str, zone: &TimeZone, now: Ts) -> Option<(Ts, &'
     (is_length || !continues_the_time(rest)).then_some((at, rest))
 }
 
-/// The end of `tomorrow at 3` or `3:30 pm` is not understood, and must not pass for the text.
+/// The end of `tomorrow at 3` or `15:30 pm` is not understood, and must not pass for the text.
 fn continues_the_time(text: &str) -> bool {
     if let ("at", hour) = next_word(text) {
         return hour.trim_start().starts_with(|c: char| c.is_ascii_digit());
@@ -164,8 +195,16 @@ pub fn split_reminder<'a>(text: &'a str, zone: &TimeZone, now: Ts) -> Option<(Ts
         let mut spaces = text.match_indices(' ');
         spaces.find_map(|(at, _)| Some((parse_future_time(&text[at..], zone, now)?, &text[..at])))
     };
-    let (at, text) = split_time(text, zone, now).or_else(time_at_end)?;
-    Some((at, text.strip_prefix("to ").unwrap_or(text)))
+    let (at, text, neighbour) = match split_time(text, zone, now) {
+        Some((at, text)) => (at, text, text.split(' ').next()?),
+        None => {
+            time_at_end().map(|(at, text)| (at, text, text.rsplit(' ').next().unwrap_or(text)))?
+        }
+    };
+    // In `at 14:00 tomorrow` and `every monday`, only a part of the time would be understood.
+    let is_cut = TIME_WORDS.split(' ').any(|word| word == neighbour)
+        || parse_future_time(neighbour, zone, now).is_some();
+    (!is_cut).then(|| (at, text.strip_prefix("to ").unwrap_or(text)))
 }
 
 #[cfg(test)]

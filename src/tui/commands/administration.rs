@@ -8,7 +8,7 @@ use chat_protocol::requests::{ExtensionBody, Page, PeopleList, team_request};
 use chat_protocol::typed_line::words_of;
 use chat_protocol::{ErrorCode, RoomRef, ServerFrame, UserName, request};
 
-use super::support::{reject, split_word};
+use super::support::{is_verb, reject, split_word};
 use crate::admin;
 use crate::dialogs::{answers, former_user, password_prompt};
 use crate::model::event::Effect;
@@ -202,6 +202,9 @@ pub(super) fn app(state: &mut State, arguments: &str) -> Outcome {
         [name, "off"] => Action::RevokeApp {
             name: name.to_owned(),
         },
+        [name, ..] if is_verb(name) => {
+            return reject("/app NAME ROOM… creates an app, and /app NAME off revokes it");
+        }
         [name, ref rooms @ ..] => Action::CreateApp {
             name: name.to_owned(),
             rooms: room_names(rooms),

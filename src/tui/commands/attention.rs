@@ -6,7 +6,7 @@ use chat_protocol::paging::choose_page;
 use chat_protocol::requests::{Group, UrgentMessage};
 
 use super::administration::named_users;
-use super::support::{reject, split_word};
+use super::support::{is_verb, reject, split_word};
 use super::target::{picked, picked_or_newest};
 use crate::admin;
 use crate::dialogs::thread_list;
@@ -127,6 +127,11 @@ pub(super) fn group(state: &mut State, arguments: &str) -> Outcome {
     let action = match people {
         "" => return show_groups(state, &name),
         "off" => Action::DeleteGroup { name },
+        _ if is_verb(&name) || is_verb(split_word(people).0) => {
+            return reject(
+                "/group NAME PERSON… sets all its people, and /group NAME off deletes it",
+            );
+        }
         people => Action::SetGroup {
             name,
             members: named_users(state, people)?,

@@ -1,7 +1,7 @@
 //! The commands `/notify`, `/dnd` and `/quiet`.
 
 use chat_protocol::notify::{NotifyLevel, TargetText};
-use chat_protocol::times::parse_minutes;
+use chat_protocol::times::parse_pause;
 use chat_protocol::typed_line::words_of;
 use chat_protocol::zones::find_zone;
 
@@ -61,12 +61,13 @@ pub(super) fn do_not_disturb(state: &mut State, arguments: &str) -> Outcome {
         state.show_flash(settings::pause_text(state));
         return Ok(Vec::new());
     }
-    if arguments.eq_ignore_ascii_case("off") {
-        return settings::set_pause(state, 0);
-    }
-    match parse_minutes(arguments).filter(|minutes| *minutes <= PAUSE_MINUTES_MAX) {
+    match parse_pause(arguments, &state.zone, state.now)
+        .filter(|minutes| *minutes <= PAUSE_MINUTES_MAX)
+    {
         Some(minutes) => settings::set_pause(state, minutes),
-        None => reject("for how long? /dnd 30m, /dnd 2h, /dnd 1d (30 days at most), or /dnd off"),
+        None => reject(
+            "for how long? /dnd 30m, /dnd until 18:00, /dnd 1d (30 days at most), or /dnd off",
+        ),
     }
 }
 

@@ -130,7 +130,7 @@ pub(super) fn private(state: &mut State, arguments: &str) -> Outcome {
 pub(super) fn silence(state: &mut State, arguments: &str) -> Outcome {
     let (user, rest) = parse_user(state, arguments)?;
     let (minutes, reason) = split_minutes(&rest)
-        .ok_or("for how many minutes? /silence NAME MINUTES REASON; 0 undoes it")?;
+        .ok_or("for how many minutes? /silence NAME 30 REASON, or 2h; 0 undoes it")?;
     let reason = reason.to_owned();
     if let room @ Some(_) = shown_private_room(state) {
         return ask(

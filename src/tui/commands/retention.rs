@@ -12,7 +12,9 @@ use crate::model::state::{RoomRequest, State};
 /// Handles `/retain [DAYS|forever] [everywhere]`.
 pub(super) fn retain(state: &mut State, arguments: &str) -> Outcome {
     let arguments = arguments.to_lowercase();
-    let for_chat = arguments.strip_suffix("everywhere");
+    let for_chat = arguments
+        .strip_suffix("everywhere")
+        .filter(|days| days.is_empty() || days.ends_with(' '));
     let days = for_chat.unwrap_or(&arguments).trim().to_owned();
     let shown = state
         .room()

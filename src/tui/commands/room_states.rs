@@ -23,19 +23,24 @@ pub(super) fn room(state: &mut State, arguments: &str) -> Outcome {
         ["archived"] => return list_archived(state),
         ["rename"] => return reject("which new name? /room rename NEW"),
         // Without its sign, the first of two words could be a part of the new name.
-        ["rename", room, name] if is_room(state, room) => Action::RenameRoom {
-            room: named_or_shown(state, &[room])?.concat(),
-            name: name.to_owned(),
-        },
+        ["rename", room, name]
+            if is_room(state, room)
+                && room_or_shown(state, None).as_deref() != Ok(room.trim_start_matches('&')) =>
+        {
+            Action::RenameRoom {
+                room: room_or_shown(state, Some(room))?,
+                name: name.to_owned(),
+            }
+        }
         ["rename", ref name @ ..] => Action::RenameRoom {
-            room: named_or_shown(state, &[])?.concat(),
+            room: room_or_shown(state, None)?,
             name: name.join(" "),
         },
         ["archive"] | ["archive", _] => Action::ArchiveRoom {
-            room: named_or_shown(state, &words[1..])?.concat(),
+            room: room_or_shown(state, words.get(1).copied())?,
         },
         ["unarchive"] | ["unarchive", _] => Action::UnarchiveRoom {
-            room: named_or_shown(state, &words[1..])?.concat(),
+            room: room_or_shown(state, words.get(1).copied())?,
         },
         _ => return reject(ROOM_USAGE),
     };
@@ -77,7 +82,12 @@ pub(super) fn rename(state: &mut State, arguments: &str) -> Outcome {
         if rest.is_empty() {
             reject(format!("which new name? /room rename {first} NEW"))
         } else {
-            room(state, &format!("rename {arguments}"))
+            let sign = if first.starts_with(['#', '&']) {
+                ""
+            } else {
+                "#"
+            };
+            room(state, &format!("rename {sign}{arguments}"))
         }
     } else {
         administration::rename(state, arguments)
@@ -92,7 +102,7 @@ pub(super) fn invite_external(state: &mut State, rooms: &[&str], terms: &[&str])
         _ => return reject("/invite ROOM… external [until 2027-03-31]"),
     };
     let action = Action::InviteExternal {
-        rooms: named_or_shown(state, rooms)?,
+        rooms: rooms_or_shown(state, rooms)?,
         until,
         days: String::new(),
         uses: String::new(),
@@ -106,13 +116,18 @@ pub(super) fn external(state: &mut State, arguments: &str) -> Outcome {
     }
     let (name, rest) = split_word(arguments);
     let user = named_user(state, name)?;
+    let person = state.directory.find(name.trim_start_matches('@'));
     let mut add = Vec::new();
     let mut remove = Vec::new();
     let mut until = String::new();
     match words_of(rest)[..] {
-        ["add", ref rooms @ ..] => add = named_or_shown(state, rooms)?,
-        ["remove", ref rooms @ ..] => remove = named_or_shown(state, rooms)?,
+        ["add", ref rooms @ ..] => add = rooms_or_shown(state, rooms)?,
+        ["remove", ref rooms @ ..] => remove = rooms_or_shown(state, rooms)?,
         ["until", ref day @ ..] if !day.is_empty() => until = day.join(" "),
+        // The same change would take an administrator's role away.
+        ["off"] if person.is_some_and(|person| !person.external) => {
+            return reject(format!("{name} is not external"));
+        }
         ["off"] => {
             return admin::change(
                 state,
@@ -139,15 +154,18 @@ fn is_room(state: &State, word: &str) -> bool {
     word.starts_with(['#', '&']) || (!word.starts_with('@') && state.knows_room(word))
 }
 
-fn named_or_shown(state: &State, names: &[&str]) -> Result<Vec<String>, &'static str> {
-    if !names.is_empty() {
-        return Ok(room_names(names));
-    }
+fn room_or_shown(state: &State, name: Option<&str>) -> Result<String, &'static str> {
     let shown = state.room().filter(|room| !room.is_conversation());
-    Ok(vec![
-        shown
-            .ok_or("go to the room first, or name it")?
-            .name
-            .clone(),
-    ])
+    let name = name.or(shown.map(|room| room.name.as_str()));
+    Ok(name
+        .ok_or("go to the room first, or name it")?
+        .trim_start_matches('#')
+        .to_owned())
+}
+
+fn rooms_or_shown(state: &State, names: &[&str]) -> Result<Vec<String>, &'static str> {
+    match names {
+        [] => Ok(vec![room_or_shown(state, None)?]),
+        names => Ok(room_names(names)),
+    }
 }

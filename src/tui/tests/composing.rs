@@ -336,7 +336,7 @@ fn enter_does_not_complete_words_and_one_undo_reverts_a_completion() {
         "it returns :ok",
         "git push origin :dev",
         "ask bo",
-        "/whois b",
+        "/ignore b",
     ];
     for typed in typed {
         alice.type_text(typed);

@@ -122,8 +122,14 @@ fn the_next_word_does_not_join_the_text_of_a_failed_direct_message() {
 }
 
 #[test]
-fn a_pattern_for_sed_or_a_misplaced_option_does_not_become_a_text() {
-    for line in ["/e s/one/two/", "/status at lunch --for 1h"] {
+fn a_guessed_form_of_a_command_does_nothing_else() {
+    for line in [
+        "/e s/one/two/",
+        "/status at lunch --for 1h",
+        "/app revoke cron",
+        "/group delete dba",
+        "/external bob off",
+    ] {
         let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "alice", "one")]);
         alice.submit(line);
         assert_eq!(alice.state.composer().text(), line);

@@ -10,7 +10,7 @@ export const EMOJI_BY_NAME: ReadonlyMap<string, string> = new Map(Object.entries
 const NAME = /:([\w+-]{1,100}):/y;
 /** A name of at most this length may be a part of an address, as `ab` in a MAC address or `100` in one of IPv6. */
 const ADDRESS_PART_CHARS_MAX = 4;
-const OPENING_FENCE = /^[ \t>]*(?:(`{3,})[^`]*|(~{3,})[^~]*)$/;
+const OPENING_FENCE = /^[ \t>*-]*(?:(`{3,})[^`]*|(~{3,})[^~]*)$/;
 /** Matches the rest of a URL, inline code, or else backticks that nothing closes. */
 const CODE_OR_URL = /:\/\/[^\s<>`]*|(`+)(?!`)(?:[^]*?[^`]\1(?!`))?/y;
 

@@ -2,13 +2,14 @@ import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { wordsOf } from "../machine/commands/commandParts";
 import { resolveSearchDates } from "./searchDates";
-import { parseMinutes, parseSeconds, splitMinutes, splitReminder } from "./times";
+import { parseMinutes, parsePause, parseSeconds, splitMinutes, splitReminder } from "./times";
 
 const cases = JSON.parse(
   readFileSync(new URL("../../../tests/cases/times.json", import.meta.url), "utf8"),
 ) as {
   seconds: [string, number | null][];
   minutes: [string, number | null][];
+  pauses: [string, number | null][];
   silences: [string, number | null, string | null][];
   reminders: [string, string?, string?][];
   lists: [string, string[]][];
@@ -23,6 +24,8 @@ afterEach(() => void vi.unstubAllEnvs());
 test.each(cases.seconds)("the length %j", (typed, seconds) => expect(parseSeconds(typed)).toBe(seconds));
 
 test.each(cases.minutes)("the minutes %j", (typed, minutes) => expect(parseMinutes(typed)).toBe(minutes));
+
+test.each(cases.pauses)("the pause %j", (typed, minutes) => expect(parsePause(typed, now())).toBe(minutes));
 
 test.each(cases.silences)("the minutes and the reason in %j", (typed, minutes, reason) =>
   expect(splitMinutes(typed) ?? [null, null]).toEqual([minutes, reason]),

@@ -49,14 +49,23 @@ export function parseMinutes(typed: string): number | null {
   return seconds === null ? null : Math.ceil(seconds / 60);
 }
 
-/** Splits off the minutes at the start of a text, such as `10`, `2h` or `2 hours`. */
+/** Reads how long a pause lasts: `90`, `for 2 hours`, `until 18:00` or `off`, which is 0. */
+export function parsePause(typed: string, nowMs: number): number | null {
+  const end = /^until /i.test(typed) ? parseFutureTime(typed.slice("until ".length), nowMs) : null;
+  if (end !== null) return Math.ceil((end - nowMs) / 60_000);
+  return /^off$/i.test(typed) ? 0 : parseMinutes(typed.replace(/^for /i, ""));
+}
+
+/**
+ * Splits off the minutes at the start of a text, such as `10`, `1h 30m` or `2 hours`. Returns null for `5 days of spam`,
+ * which may mean five minutes too.
+ */
 export function splitMinutes(typed: string): [minutes: number, text: string] | null {
-  for (const pattern of [/^(\S+\s+[a-z]{2,})(?:\s+|$)([^]*)/i, /^(\S+)\s*([^]*)/]) {
-    const [, length = "", text = ""] = pattern.exec(typed) ?? [];
-    const minutes = parseMinutes(length);
-    if (minutes !== null) return [minutes, text];
-  }
-  return null;
+  const [, first = "", rest = "", second = "", reason = ""] = /^(\S*)\s*((\S*)\s*([^]*))/.exec(typed) ?? [];
+  const isLength = second.length > 1 && parseSeconds(`${first} ${second}`) !== null;
+  const minutes = parseMinutes(isLength ? `${first} ${second}` : first);
+  const isUnclear = isLength && reason !== "" && /^\d+$/.test(first) && Number(first) !== minutes;
+  return minutes === null || isUnclear ? null : [minutes, isLength ? reason : rest];
 }
 
 /**
@@ -64,7 +73,7 @@ export function splitMinutes(typed: string): [minutes: number, text: string] | n
  * time of day. Returns null for a time that has passed.
  */
 export function parseFutureTime(typed: string, nowMs: number): number | null {
-  const text = typed.trim().toLowerCase();
+  const text = with24Hours(typed.trim().toLowerCase());
   const seconds = parseSeconds(text.replace(/^in /, ""));
   if (seconds !== null) return seconds > 0 ? nowMs + seconds * 1000 : null;
   const [whole, day = "", time = "09:00"] =
@@ -81,6 +90,14 @@ export function parseFutureTime(typed: string, nowMs: number): number | null {
   return moments.find((at) => at !== null && at > nowMs) ?? null;
 }
 
+function with24Hours(text: string): string {
+  return text.replace(
+    /(?<=^| )(0?[1-9]|1[0-2])(:\d\d)? ?([ap])m$/,
+    (_, hour: string, minutes = ":00", half: string) =>
+      `${(Number(hour) % 12) + (half === "p" ? 12 : 0)}${minutes}`,
+  );
+}
+
 /** Splits a text into the longest beginning that is a future time, and the rest. */
 export function splitTime(typed: string, nowMs: number): TimedText | null {
   const words = typed.match(/\s*\S+/g) ?? [];
@@ -95,7 +112,7 @@ export function splitTime(typed: string, nowMs: number): TimedText | null {
     const at = parseFutureTime(words.slice(0, count).join(""), nowMs);
     if (at !== null) found = { at, text: words.slice(count).join("").trim(), count };
   }
-  // Otherwise `3:30 pm` would be a time at night with the text "pm".
+  // Otherwise `15:30 pm` would be a time with the text "pm".
   const isCut = /^(at \d|[\d:]*\s*[ap]m(\s|$))/i.test(found?.text ?? "");
   return found && (!isCut || parseSeconds(lengthIn(found.count)) !== null) ? found : null;
 }
@@ -104,10 +121,18 @@ export function splitTime(typed: string, nowMs: number): TimedText | null {
 export function splitReminder(typed: string, nowMs: number): TimedText | null {
   if (!typed.startsWith("me ")) return splitTime(typed, nowMs);
   const rest = typed.slice("me ".length);
-  let found = splitTime(rest, nowMs);
-  for (const { index } of found ? [] : rest.matchAll(/ /g)) {
+  const atStart = splitTime(rest, nowMs);
+  let found = atStart;
+  for (const { index } of atStart ? [] : rest.matchAll(/ /g)) {
     const at = parseFutureTime(rest.slice(index), nowMs);
     if (at !== null) found ??= { at, text: rest.slice(0, index) };
   }
+  // In `at 14:00 tomorrow` and `every monday`, only a part of the time would be understood.
+  const neighbour = found?.text.split(" ").at(atStart ? 0 : -1) ?? "";
+  if (
+    /^(every|next|and|at|noon|morning|afternoon|evening|night)$/.test(neighbour) ||
+    parseFutureTime(neighbour, nowMs) !== null
+  )
+    return null;
   return found && { at: found.at, text: found.text.replace(/^to /, "") };
 }

@@ -32,6 +32,17 @@ fn lengths_are_read_as_in_the_web_app() {
 }
 
 #[test]
+fn pauses_are_read_as_in_the_web_app() {
+    let (zone, now) = wednesday_in_berlin();
+    for case in cases("pauses") {
+        assert_eq!(
+            json!([case[0], parse_pause(typed(&case), &zone, now)]),
+            case
+        );
+    }
+}
+
+#[test]
 fn a_reason_follows_the_minutes_as_in_the_web_app() {
     for case in cases("silences") {
         let (minutes, reason) = split_minutes(typed(&case)).unzip();

@@ -151,16 +151,17 @@ fn a_command_that_administers_only_sends_its_change() {
 
 #[test]
 fn at_an_older_node_each_change_has_an_older_request() {
+    let mut lines = Vec::new();
     for case in cases().changes {
         let mut alice = after(&case.typed, case.room.as_deref());
         alice.refuse("admin_change", "unknown_type", "no");
-        assert!(
-            !alice.take_requests().is_empty(),
-            "{}: {}",
-            case.typed,
-            alice.flash()
-        );
+        lines.push(case.typed);
+        for mut request in alice.take_requests() {
+            request.as_object_mut().unwrap().remove("re");
+            lines.push(format!("    {request}"));
+        }
     }
+    insta::assert_snapshot!(lines.join("\n"));
 }
 
 #[test]

@@ -136,7 +136,7 @@ fn no_part_of_a_time_passes_for_the_text_of_a_reminder() {
         ("1w pm the lead", Some("pm the lead")),
         ("tomorrow at 14:00 call", Some("call")),
         ("tomorrow at 3 call", None),
-        ("tomorrow 3pm call", None),
+        ("tomorrow 3pm call", Some("call")),
     ] {
         let mut alice = with_oncall_group(Vec::new());
         alice.state.me.as_mut().unwrap().member = true;

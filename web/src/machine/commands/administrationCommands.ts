@@ -1,6 +1,6 @@
 /** The slash commands that open a list of the Administration view, or begin one of its changes. The node asks the same questions for both. */
 import type { FormValues, ListName } from "../../protocol/generated";
-import { warningNote, wordsOf } from "./commandParts";
+import { isVerb, warningNote, wordsOf } from "./commandParts";
 import { hasName } from "../people/knownPeople";
 import { isAdministrator, isManager } from "../people/personActions";
 import { choosePerson, requestNamesakes } from "../people/personLookup";
@@ -113,6 +113,8 @@ export function changeApp(context: UpdateContext, _room: Room, argument: string)
   const words = wordsOf(argument);
   const [name = "", ...rooms] = words.filter((word) => word !== "--read");
   if (rooms.length === 0) return showList(context, "apps", name);
+  if (isVerb(name) && rooms.join() !== "off")
+    return warningNote("/app NAME ROOM… creates an app, and /app NAME off revokes it.");
   const kind = words.includes("--read") ? "bot" : "script";
   return beginChange(
     context,
@@ -138,6 +140,9 @@ export function changeExternal(context: UpdateContext, room: Room, argument: str
   if (/ (add|remove)$/.test(argument)) words.push(room.name);
   const isOff = /^(--)?off$/.test(words[0] ?? "");
   if (isOff && words.length > 1) return warningNote("/external NAME off takes no further words.");
+  // The same change would take an administrator's role away.
+  const person = context.state.directory.byName(user.replace(/^@/, ""));
+  if (isOff && person && !person.external) return warningNote(`${user} is not external.`);
   return beginChange(
     context,
     "External member",
@@ -159,7 +164,7 @@ export function changePerson(
   const { me, rank, connection } = context.state;
   if (!isAdministrator(rank)) return warningNote("Only administrators can do this.");
   if (!/^\S+$/.test(typed)) return warningNote(`Whom? ${usage}`);
-  if (me && hasName(me, typed)) return warningNote("That is you.");
+  if (me && hasName(me, typed) && change["action"] !== "rename_user") return warningNote("That is you.");
   if (connection.phase !== "up") return warningNote("There is no connection at the moment.");
   requestNamesakes(context, typed, (namesakes, context) => {
     // A guest may have taken the name of a banned person, who is the one to unban.

@@ -23,7 +23,11 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       ["create", "&ROOM [NAME…]", "create a private room"],
       ["who", "", "who is in the room"],
       ["whois", "NAME", "show a person's profile"],
-      ["group", "[NAME [PERSON…|off]]", "list the groups such as @oncall, or set one as an administrator"],
+      [
+        "group",
+        "[NAME [PERSON…|off]]",
+        "list the groups such as @oncall, or create or delete one as an administrator",
+      ],
       ["topic", "[TEXT]", "show or set the room's topic; - clears it"],
       ["favourite", "[ROOM]", "add a room to your favourites, or remove it"],
       ["mute", "[ROOM]", "mute or unmute a room; a muted room counts only mentions"],
@@ -31,7 +35,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       [
         "room",
         "rename NEW|archive|unarchive|archived",
-        "rename or archive this room, bring it back, or list the archived rooms",
+        "rename or archive this room (channel), bring it back, or list the archived rooms",
       ],
       ["remove", "[ROOM]", "remove an empty room"],
     ],
@@ -98,7 +102,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       ["picture", "[off]", "set or remove your profile picture"],
       ["away", "", "mark yourself away"],
       ["back", "", "mark yourself as back"],
-      ["theme", "[THEME]", "dark, light, or as the system"],
+      ["theme", "[THEME]", "dark mode, light, or as the system"],
       [
         "notify",
         "[all|mentions|none]",

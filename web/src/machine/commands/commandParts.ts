@@ -21,6 +21,11 @@ export function wordsOf(text: string): string[] {
   return text.split(/[\s,]+/).filter((word) => word !== "");
 }
 
+/** People guess forms such as `/app revoke cron`, which must not create something with the name `revoke`. */
+export function isVerb(word = ""): boolean {
+  return /^(create|new|add|set|list|delete|remove|revoke)$/.test(word);
+}
+
 export function infoNote(text: string): ComposerNote {
   return { text, tone: "info" };
 }

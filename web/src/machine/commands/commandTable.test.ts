@@ -158,6 +158,8 @@ describe("in a room with a message of the user and two of bob", () => {
     "/resolve",
     "/group nobody",
     "/e s/a/b/",
+    "/app revoke cron",
+    "/group delete dba",
     "/status lunch --for 1h",
     "/resend",
     "/theme pink",

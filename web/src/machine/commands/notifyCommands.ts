@@ -1,6 +1,6 @@
 /** The slash commands for notifications: `/notify`, `/dnd` and `/quiet`. */
 import { parseQuietHours } from "../../text/quietHours";
-import { parseMinutes } from "../../text/times";
+import { parsePause } from "../../text/times";
 import { quietHours } from "../attention/alertRules";
 import { changeNotifySetting } from "../attention/notifySettings";
 import { findRoom, type ComposerNote, type Room } from "../model/state";
@@ -112,9 +112,9 @@ export function doNotDisturb(context: UpdateContext, room: Room, argument: strin
         ? `${changes.pauseText(context.state)}. /dnd off turns it off.`
         : "Do not disturb is off. /dnd 1h turns it on for an hour.",
     );
-  const minutes = /^off$/i.test(argument) ? 0 : parseMinutes(argument);
+  const minutes = parsePause(argument, context.now);
   if (minutes === null || minutes > PAUSE_MINUTES_MAX)
-    return warningNote("For how long? /dnd 30m, /dnd 2h, /dnd 1d (30 days at most), or /dnd off");
+    return warningNote("For how long? /dnd 30m, /dnd until 18:00, /dnd 1d (30 days at most), or /dnd off");
   const hint = minutes === 0 ? "" : " /dnd off turns it off.";
   return noteOf(room, hint, (report) => changes.setPause(context, minutes, report));
 }

@@ -31,8 +31,10 @@ export function changeRoom(context: UpdateContext, current: Room, argument: stri
   const [action, ...words] = wordsOf(argument);
   const isConfirmed = action === "archive" && words.at(-1) === "confirm";
   if (isConfirmed) words.pop();
-  const namesRoom =
-    action === "rename" ? words.length > 1 && isRoom(context.state, words[0]) : words.length > 0;
+  // In #web, `/room rename web team` may mean the name "web team".
+  const isOtherRoom =
+    isRoom(context.state, words[0]) && (words[0] !== current.name || isPrivate(current.name));
+  const namesRoom = action === "rename" ? words.length > 1 && isOtherRoom : words.length > 0;
   const room = namesRoom ? roomNamed(words.shift() ?? "") : current.name;
   const name = words.join(" ");
   if (argument === "archived") setOverlay(context, { kind: "archived_rooms" });
@@ -137,7 +139,7 @@ function openCloseDialog(
 export function silence(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
   const [, name = "", rest = ""] = /^(\S+)\s*([^]*)$/.exec(argument) ?? [];
   const [minutes, reason = ""] = splitMinutes(rest) ?? [];
-  if (minutes === undefined) return warningNote("For how many minutes? /silence NAME MINUTES; 0 ends it");
+  if (minutes === undefined) return warningNote("For how many minutes? /silence NAME 30, or 2h; 0 ends it");
   if (!isManager(context.state, room))
     return changePerson(
       context,
@@ -161,7 +163,8 @@ export function unmute(context: UpdateContext, room: Room, name: string): Compos
 }
 
 export function renamePerson(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
-  if (isRoom(context.state, wordsOf(argument)[0])) return changeRoom(context, room, `rename ${argument}`);
+  if (isRoom(context.state, wordsOf(argument)[0]))
+    return changeRoom(context, room, `rename ${argument.replace(/^(?![#&])/, "#")}`);
   const [, user = "", name = "", former] = /^(\S+)\s+@?(\S+)(?:\s+(keep|free))?$/.exec(argument) ?? [];
   const change = { action: "rename_user", name, free_old_name: former === "free" };
   return changePerson(

@@ -13,7 +13,7 @@ import { onCallText } from "../people/onCall";
 import { hasName } from "../people/knownPeople";
 import { countScalars } from "../../text/countScalars";
 import { beginChange } from "./administrationCommands";
-import { infoNote, warningNote, wordsOf } from "./commandParts";
+import { infoNote, isVerb, warningNote, wordsOf } from "./commandParts";
 import { takeReusedNameWarning } from "./reusedNames";
 
 export function urgent(context: UpdateContext, room: Room, text: string, nonce: string): ComposerNote | null {
@@ -101,6 +101,8 @@ export function group(context: UpdateContext, _room: Room, argument: string): Co
       isAdministrator(context.state.rank) ? { kind: "admin", list: "groups" } : { kind: "groups" },
     );
   else if (isOff) beginChange(context, "Group", { action: "delete_group", name });
+  else if (people.length > 0 && (isVerb(name) || isVerb(people[0])))
+    return warningNote("/group NAME PERSON… sets all its people, and /group NAME off deletes it.");
   else if (people.length > 0) beginChange(context, "Group", { action: "set_group", name, members: people });
   else if (!known) return warningNote(`There is no group @${name}. /group lists them.`);
   else if (known.rotates) return infoNote(`@${name} rotates. ${onCallText(context.state, known)}.`);

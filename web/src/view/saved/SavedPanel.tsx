@@ -14,6 +14,9 @@ import { SidePanel } from "../parts/SidePanel";
 
 export function SavedPanel(): JSX.Element {
   const { state, run } = useChat();
+  // The difference of the clocks is measured anew at each connection, so 9:00 may come back a moment earlier.
+  const byOwnClock = (ts: number) =>
+    Math.round((ts / 1000 + state.connection.clockAhead) / 10_000) * 10_000_000;
   const { request, problem } = useRequests();
   const load = async (
     before: number | undefined,
@@ -51,7 +54,7 @@ export function SavedPanel(): JSX.Element {
                 class={`text-button ${entry.remind_at ? "font-semibold text-accent" : ""}`}
                 onClick={() => run(setOverlay, { kind: "remind", id: entry.id })}
               >
-                {entry.remind_at ? `Reminder: ${formatMoment(entry.remind_at)}` : "Remind me…"}
+                {entry.remind_at ? `Reminder: ${formatMoment(byOwnClock(entry.remind_at))}` : "Remind me…"}
               </button>
               <button
                 class="text-button"

@@ -136,7 +136,7 @@ async fn run(attempt: &Attempt<'_>, action: Action) -> Outcome {
     match action {
         Action::SetRole { user, role } => roles::set_role(attempt, attempt.target(&user)?, role).await,
         Action::SetExternal { user, add, remove, until } => roles::set_external(attempt, attempt.target(&user)?, &add, &remove, &until).await,
-        Action::RenameUser { user, name, free_old_name } => people::rename(attempt, attempt.target(&user)?, &name, free_old_name).await,
+        Action::RenameUser { user, name, free_old_name } => people::rename(attempt, attempt.target_or_self(&user)?, &name, free_old_name).await,
         Action::Ban { user, reason } => people::ban(attempt, attempt.target(&user)?, &reason).await,
         Action::Unban { user } => people::unban(attempt, attempt.target(&user)?).await,
         Action::Erase { user } => people::erase(attempt, attempt.target(&user)?).await,
@@ -218,6 +218,14 @@ impl Attempt<'_> {
             .look(|accounts| accounts.rank(&uid));
         self.admin.actor.require_above(rank, name.as_str())?;
         Ok(Target { uid, name, rank })
+    }
+
+    fn target_or_self(&self, user: &str) -> Result<Target, Refusal> {
+        let (uid, name) = self.admin.find_user(user)?;
+        match self.admin.actor.user.clone() {
+            Some((own, rank)) if own == uid => Ok(Target { uid, name, rank }),
+            _ => self.target(user),
+        }
     }
 
     fn find_people(&self, typed: &[String]) -> Result<Vec<(Uid, UserName)>, Refusal> {
