@@ -4,6 +4,7 @@ pub(super) mod file_rows;
 mod footer_rows;
 pub(super) mod list_rows;
 mod quote_rows;
+mod reaction_rows;
 pub(super) mod screen;
 pub(super) mod scrolling;
 mod table_layout;

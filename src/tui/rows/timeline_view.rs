@@ -2,8 +2,6 @@
 
 use std::mem::take;
 
-use chat_protocol::requests::URGENT_SIGN;
-use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Ts, Uid};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -11,7 +9,7 @@ use ratatui::text::{Line, Span};
 
 use super::quote_rows;
 use super::text_renderer::TextRenderer;
-use super::{file_rows, footer_rows};
+use super::{file_rows, footer_rows, reaction_rows};
 use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::Action;
 use crate::model::event::OutboxEntry;
@@ -24,9 +22,6 @@ use crate::text::file_lines;
 use crate::text::sanitize::{expand_tabs, pad, truncate, width};
 use crate::text::theme::Theme;
 use crate::text::wrap::wrap;
-
-/// Maximum number of names to show with a reaction.
-const REACTION_NAMES_MAX: usize = 3;
 
 /// The index of the span with the author's name in a message's row. The time comes first.
 pub const NAME_SPAN: usize = 1;
@@ -314,39 +309,29 @@ impl<'a> TimelineView<'a> {
         let found = self.room.found.as_ref() == Some(&message.id)
             || (self.is_beside_thread() && self.begins_open_thread(&message.id));
         self.push_body(Some(message.ts), writer, text, found, rows);
-        self.push_reactions(message, rows);
         let state = self.state;
         let cells = self.text_cells();
-        let mut marks = footer_rows::urgency(state, &message.id, cells);
+        let mut marks = reaction_rows::rows(state, message, cells);
+        marks.extend(footer_rows::urgency(state, &message.id, cells));
         marks.extend(footer_rows::replies(state, self.room, &message.id, cells));
         self.push_body(None, None, marks, false, rows);
     }
 
-    fn push_reactions(&self, message: &Message, rows: &mut Vec<Line<'static>>) {
-        if message.reactions.is_empty() {
-            return;
+    /// Returns the reaction whose emoji is drawn in a cell of the view, with its message.
+    pub fn reaction_at(&self, row: usize, column: usize) -> Option<(MessageId, String)> {
+        let row = self.visible_rows().into_iter().nth(row)?;
+        let MessageTarget::Post(id) = row.target? else {
+            return None;
+        };
+        let message = self.room.timeline.message(&id)?;
+        let own_rows = reaction_rows::rows(self.state, message, self.text_cells());
+        let drawn = row.line.to_string();
+        let text = reaction_rows::from_cell(&drawn, self.indent());
+        if own_rows.iter().all(|own| own.to_string() != text) {
+            return None;
         }
-        // The row below says more than the sign for older clients.
-        let is_urgent = self.state.urgent_message(&message.id).is_some();
-        let reactions = message
-            .reactions
-            .iter()
-            .filter(|(emoji, _)| !is_urgent || *emoji != URGENT_SIGN);
-        let each = reactions.filter_map(|(emoji, names)| {
-            let names = names.iter().map(String::as_str);
-            let names = names.filter(|name| !self.state.ignored.contains(name));
-            let names: Vec<&str> = names.collect();
-            let named = names.iter().take(REACTION_NAMES_MAX).copied();
-            let mut shown = format!("{emoji} {}", named.collect::<Vec<_>>().join(", "));
-            if names.len() > REACTION_NAMES_MAX {
-                shown.push_str(&format!(" +{}", names.len() - REACTION_NAMES_MAX));
-            }
-            (!names.is_empty()).then_some(shown)
-        });
-        let all = each.collect::<Vec<_>>().join("  ");
-        if !all.is_empty() {
-            self.push_line(&all, self.theme.quiet(), rows);
-        }
+        let emoji = reaction_rows::emoji_at(message, text, column.checked_sub(self.indent())?)?;
+        Some((id, emoji))
     }
 
     fn push_presence(&self, came: &[String], went: &[String], rows: &mut Vec<Line<'static>>) {
@@ -425,11 +410,6 @@ impl<'a> TimelineView<'a> {
     }
 
     /// Adds a text in the text column, and leaves the columns for time and name empty.
-    fn push_line(&self, text: &str, style: Style, rows: &mut Vec<Line<'static>>) {
-        let text_cells = self.cells.saturating_sub(self.indent());
-        self.push_body(None, None, wrap(&[(text, style)], text_cells), false, rows);
-    }
-
     /// Adds rows with time, name and text. Only the first row shows time and name.
     fn push_body(
         &self,

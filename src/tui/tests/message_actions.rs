@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use chat_client::ClientEvent;
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ClientFrame, ErrorCode, Nonce};
-use crossterm::event::KeyCode;
+use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use insta::assert_snapshot;
 
 use super::selecting::{has_row_starting, keys, sample_story, select};
@@ -149,6 +149,43 @@ fn a_reaction_can_be_chosen_by_number_or_by_name() {
     assert_eq!(alice.sent_writes(), []);
     alice.press(KeyCode::Esc);
     assert!(alice.state.panel.is_none() && alice.state.selection.is_none());
+}
+
+#[test]
+fn only_a_click_on_the_emoji_of_a_reaction_repeats_it() {
+    let mut alice = sample_story(80, 24);
+    let mut question = message(3, "carol", "👎 or not?");
+    let by_carol = |emoji: &str| (emoji.to_owned(), vec!["carol".to_owned()]);
+    question.reactions = BTreeMap::from([by_carol("👍"), by_carol("👎")]);
+    alice.receive_message(question);
+    let screen = alice.screen();
+    let mut reacted = Vec::new();
+    for (row, _) in (0..)
+        .zip(screen.lines())
+        .filter(|(_, line)| line.contains('👎'))
+    {
+        for column in crate::rows::screen::screen_regions(&alice.state).messages.x..80 {
+            let kind = MouseEventKind::Down(MouseButton::Left);
+            alice.handle_event(TuiEvent::Mouse(MouseEvent {
+                kind,
+                column,
+                row,
+                modifiers: KeyModifiers::NONE,
+            }));
+            for frame in alice.sent_writes() {
+                let ClientFrame::React { emoji, on, .. } = frame else {
+                    panic!("{frame:?}")
+                };
+                reacted.push(format!("{emoji} {on}"));
+            }
+        }
+    }
+    // An emoji is two cells wide, so the second click takes the reaction back.
+    assert_eq!(
+        reacted,
+        ["👍 true", "👍 false", "👎 true", "👎 false"],
+        "{screen}"
+    );
 }
 
 #[test]

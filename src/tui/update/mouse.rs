@@ -17,6 +17,7 @@ use crate::rooms::list::{self, ListRow};
 use crate::rows::screen;
 use crate::threads::pane;
 use crate::view::help;
+use crate::writing::sending;
 use crate::{monitor, view};
 
 /// The rows that one step of the wheel scrolls.
@@ -79,7 +80,7 @@ pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect>
     Vec::new()
 }
 
-/// Handles a click: shows the clicked room or marks the clicked message.
+/// Handles a click: shows the clicked room, repeats the clicked reaction, or marks the clicked message.
 fn handle_click(state: &mut State, mouse: &MouseEvent) -> Vec<Effect> {
     let at = Cell::new(mouse.column, mouse.row);
     flash::key_pressed(state, false);
@@ -151,6 +152,12 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
     }
     if parts.messages.contains(at) && !comes_back {
         let row = usize::from(mouse.row - parts.messages.y);
+        let column = usize::from(mouse.column - parts.messages.x);
+        let reaction = screen::timeline_view(state).and_then(|view| view.reaction_at(row, column));
+        if let Some((id, emoji)) = reaction {
+            let outcome = sending::react(state, id, emoji);
+            return state.flash_if_failed(outcome);
+        }
         let Some(root) = thread_at(state.room(), &selection::rows(state), row) else {
             return selection::click(state, row);
         };
