@@ -8,6 +8,7 @@ mod commands;
 pub(crate) mod discovery;
 mod doctor;
 mod man_and_completions;
+mod mcp;
 pub(crate) mod process;
 pub(crate) mod programs;
 pub(crate) mod scripts;

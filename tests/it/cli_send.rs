@@ -77,7 +77,7 @@ fn chat_send_warns_of_what_has_no_effect() {
 #[test]
 fn a_wrong_option_gets_a_hint_for_this_command() {
     for (line, hint) in [
-        ("send ops --json hi", "`chat send` has no option --json"),
+        ("send ops --follow hi", "`chat send` has no option --follow"),
         ("search x -staging", "--without staging"),
     ] {
         let ended = Workspace::new().run("chat", &Vec::from_iter(line.split(' ')));

@@ -96,6 +96,8 @@ async fn missing_rooms_and_rooms_not_joined_cause_different_errors() {
         "audit",
         "retention",
         "unread",
+        "unread_messages",
+        "find_writers",
         "mark_read",
         "notify",
         "seen",

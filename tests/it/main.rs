@@ -12,6 +12,7 @@ mod support;
 mod access;
 mod accounts;
 mod administration;
+mod agents;
 mod alertmanager;
 mod apps_of_people;
 mod backup;

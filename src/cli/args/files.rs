@@ -2,7 +2,9 @@
 
 use std::path::PathBuf;
 
+use crate::cli::scripts::requests::parse_message;
 use chat_node::files::FileSettings;
+use chat_protocol::MessageId;
 use chat_protocol::files::{ByteSize, FileLink};
 use clap::{ArgMatches, Args, Command, FromArgMatches};
 
@@ -64,6 +66,20 @@ pub(crate) struct SendFiles {
     /// Notify the people and groups that the text names every five minutes, until one of them acknowledges it
     #[arg(long)]
     pub urgent: bool,
+    /// Reply in the thread of this message, which is in the same room
+    #[arg(long, value_name = "LINK | ID", value_parser = parse_message)]
+    pub reply_to: Option<MessageId>,
+    /// Print the new message's id
+    #[arg(long)]
+    pub print_id: bool,
+    /// Print the new message's id and URL as JSON
+    #[arg(long = "json", id = SendFiles::JSON)]
+    pub json: bool,
+}
+
+impl SendFiles {
+    /// The id of `--json`. A variable or setting of that name is meant for `chat tail`, and must not make `send` print.
+    pub(crate) const JSON: &str = "send_json";
 }
 
 #[derive(Debug, Default, Args)]

@@ -36,6 +36,8 @@ pub(super) struct Context {
 pub(super) struct Settings {
     #[arg(long)]
     pub data: Option<PathBuf>,
+    #[arg(long)]
+    pub token_file: Option<PathBuf>,
     #[command(flatten)]
     pub person: Person,
     #[command(flatten)]

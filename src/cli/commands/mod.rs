@@ -13,6 +13,7 @@
 //! A released spelling of a command must keep its output.
 
 mod app;
+mod ask;
 mod audit_log;
 mod context;
 mod group;
@@ -24,9 +25,11 @@ mod logout;
 mod machine;
 #[cfg(test)]
 mod manual;
+mod mcp;
 mod output;
 mod page;
 mod prompt;
+mod reading;
 #[cfg(test)]
 mod reference;
 pub(super) mod released;
@@ -35,6 +38,8 @@ pub(super) mod routing;
 mod search;
 mod signon;
 mod team;
+mod thread;
+mod unread;
 mod user;
 mod whoami;
 
@@ -62,6 +67,10 @@ pub(super) enum Noun {
     Import(import::Arguments),
     Machine(machine::Arguments),
     Search(search::Arguments),
+    Unread(unread::Arguments),
+    Thread(thread::Arguments),
+    Ask(ask::Arguments),
+    Mcp(mcp::Arguments),
     #[command(alias = "pages")]
     Page(page::Arguments),
     Login(login::Arguments),
@@ -143,6 +152,10 @@ pub(super) fn run(noun: Noun, options: Options) -> Result<(), ExitError> {
             Noun::Import(arguments) => import::run(context, arguments).await,
             Noun::Machine(arguments) => machine::run(context, arguments).await,
             Noun::Search(arguments) => search::run(context, arguments).await,
+            Noun::Unread(arguments) => unread::run(context, arguments).await,
+            Noun::Thread(arguments) => thread::run(context, arguments).await,
+            Noun::Ask(arguments) => ask::run(context, arguments).await,
+            Noun::Mcp(arguments) => mcp::run(context, arguments).await,
             Noun::Page(arguments) => page::run(context, arguments).await,
             Noun::Login(arguments) => login::sign_in(context, arguments).await,
             Noun::Logout => logout::run(context).await,

@@ -182,13 +182,10 @@ fn every_verb_has_an_example_and_every_example_parses() {
             "{name}"
         );
         for example in examples(command) {
-            let line = example
-                .rsplit("| ")
-                .next()
-                .unwrap()
-                .split(" >")
-                .next()
-                .unwrap();
+            let mut line = example.rsplit("| ").next().unwrap();
+            for shell_syntax in [" >", " &&"] {
+                line = line.split(shell_syntax).next().unwrap();
+            }
             let words = line.split('\'').enumerate().flat_map(|(at, part)| {
                 if at % 2 == 1 {
                     vec![part]

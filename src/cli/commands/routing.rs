@@ -37,6 +37,12 @@ pub(in crate::cli) fn route(arguments: Vec<OsString>) -> Result<Route, ExitError
             "`chat node` starts a node; use: {advice}"
         )));
     }
+    // The exit code 0 of the help would pass for an approval in `chat ask ops "$QUESTION" --to ann && deploy`.
+    if name == "ask" && asks_for_help(&line) && line.len() > 3 {
+        return Err(usage_error(
+            "nothing was asked; `chat ask --help` alone prints the help",
+        ));
+    }
     let names_chat = has_option(&line, "--chat");
     if help::CLIENT_COMMANDS.contains(&name.as_str()) {
         resolve_chat_option(&mut line)?;

@@ -1,21 +1,23 @@
 //! `chat search`.
 
-use chat_protocol::admin::Cell;
-use chat_protocol::{RoomRef, UserName, dates, request};
-use clap::Args;
-use jiff::tz::TimeZone;
+use std::path::PathBuf;
 
-use super::{Context, ExitError, context, output};
+use chat_protocol::admin::Cell;
+use chat_protocol::{RoomRef, UserName};
+use clap::Args;
+
+use super::{Context, ExitError, output, reading};
 use crate::cli::args::Person;
 use crate::cli::discovery::chats::names;
 use crate::cli::exit_error::usage_error;
-use crate::cli::process::asking::{Ask, refused};
+use crate::cli::scripts::reading::{NOT_INDEXED, Reader, Search};
 use crate::cli::scripts::script_client::{ScriptClient, SignIn};
 use crate::cli::settings::value_parsers::room;
 
 const EXAMPLES: &str = "Examples:
   chat search certificate renewal
   chat search timeout --without staging
+  chat search 502 --ids --token-file agent.token
   chat search from:bob after:2027-01-01 --room ops";
 
 /// Search the messages that you can read, the newest first
@@ -37,6 +39,12 @@ pub(in crate::cli) struct Arguments {
     /// Your name in the chat [default: the login name]
     #[arg(long, value_parser = UserName::parse)]
     name: Option<UserName>,
+    /// Print the messages with their ids, for `chat thread` and `chat send --reply-to`
+    #[arg(long)]
+    ids: bool,
+    /// Search the rooms of the app whose token is in this file (see `chat app create --read`)
+    #[arg(long, value_name = "FILE", conflicts_with = "name")]
+    token_file: Option<PathBuf>,
 }
 
 pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitError> {
@@ -57,32 +65,36 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
             .or(usual.name.clone()),
         ca: None,
     };
-    let mut client = ScriptClient::connect("chat search", &person, SignIn::Exact).await?;
-    client.session().await?;
-    let query = dates::in_microseconds(
-        &query(&asked.words, &asked.without),
-        &TimeZone::system(),
-        context::now(),
-    );
-    let first = request::Find {
-        query,
+    if asked.token_file.is_none() && context.settings.token_file.is_some() {
+        output::advise(
+            "This searches with your own account. To search as the app, add --token-file.",
+        );
+    }
+    let sign_in = asked.token_file.map_or(SignIn::Exact, SignIn::App);
+    let script = &mut ScriptClient::connect("chat search", &person, sign_in).await?;
+    script.session().await?;
+    let search = Search {
+        query: query(&asked.words, &asked.without),
         room: asked.room,
+        excludes: !asked.without.is_empty(),
         before: None,
-        limit: None,
-        exclude: (!asked.without.is_empty()).then_some(true),
+        count: asked.lines,
     };
-    let found = client
-        .ask_pages(first, |next, all| {
-            (all.messages.len() < asked.lines).then_some(next)
-        })
-        .await?
-        .map_err(refused)?;
+    let mut reader = Reader {
+        script,
+        reads_private: true,
+        bytes_max: usize::MAX,
+    };
+    if asked.ids && !context.options.json {
+        return reading::print(reader.search(&search).await?, false, "-n COUNT");
+    }
+    let found = reader.find(&search).await?;
     if !asked.without.is_empty() && found.notes.is_none() {
         return Err(usage_error(
             "--without needs a word, and a node of version 0.6.0 or later",
         ));
     }
-    let messages = found.messages.iter().take(asked.lines);
+    let messages = found.messages.iter();
     let rows = messages.clone().map(|message| {
         [
             Cell::time(message.ts),
@@ -106,12 +118,13 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
         .zip(messages)
         .for_each(|(row, message)| row.id = Some(message.id.to_string()));
     table.notes.extend(
-        (found.more || found.messages.len() > asked.lines)
+        found
+            .more
             .then(|| "There are older results; -n COUNT shows more.".to_owned()),
     );
-    table.notes.extend((!found.indexed).then(|| {
-        "The node is still building its search index, so results may be missing.".to_owned()
-    }));
+    table
+        .notes
+        .extend((!found.indexed).then(|| NOT_INDEXED.to_owned()));
     table.notes.extend(found.notes.into_iter().flatten());
     output::table(&table, context.options.json)
 }

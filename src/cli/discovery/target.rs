@@ -52,15 +52,18 @@ pub(crate) fn choose(kind: CommandKind, named: Named<'_>) -> Result<Target, Exit
     let is_only_chat = || {
         kind == CommandKind::Administration
             && local_nodes::last_start_or_stop().is_none()
-            && (SavedIdentity::find(None, &addresses).is_member_at(&addresses)
-                || names::only_account().is_some_and(|chat| chat.addresses == addresses))
+            && SavedIdentity::find(None, &addresses).is_member_at(&addresses)
+    };
+    let is_only_account = || {
+        names::only_account()
+            .is_some_and(|chat| named.addresses.is_empty() || chat.addresses == addresses)
     };
     match local_nodes::node_data(named.data) {
         Ok(_) if is_unclear => Err(usage_error(
             "a node runs on this machine, but `chat login` or the setting `node` names another address: choose with --chat NAME or --data DIR",
         )),
         Ok(folder) => Ok(Target::Operator(folder)),
-        Err(_) if names::login_stands_in_for_node() || is_only_chat() => {
+        Err(_) if names::login_stands_in_for_node() || is_only_chat() || is_only_account() => {
             Ok(Target::Account(addresses))
         }
         Err(ExitError::Failed(why)) if kind == CommandKind::Administration => {

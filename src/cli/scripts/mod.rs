@@ -1,4 +1,5 @@
-//! The commands that are clients of a node: `chat send`, `get`, `tail`, `status` and `export`.
+//! The commands that are clients of a node: `chat send`, `get`, `tail`, `status` and `export`; and the functions that
+//! `chat unread`, `thread`, `search` and `ask` share with `chat mcp`.
 
 pub(super) mod export;
 mod export_as_operator;
@@ -6,7 +7,10 @@ pub(super) mod export_format;
 pub(super) mod export_markdown;
 pub(super) mod files;
 pub(super) mod message_format;
+pub(super) mod questions;
+pub(super) mod reading;
 mod recipient;
+pub(super) mod requests;
 pub(super) mod script_client;
 pub(super) mod send;
 pub(crate) mod send_warnings;

@@ -41,7 +41,7 @@ const UNKNOWN_SSH_KEY: &str =
     "your SSH key is not signed in here: run ssh HOST once, without a command, and sign in";
 
 /// Says how a command signs in. No command appears among the people of a room.
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) enum SignIn {
     /// As a user with the given name, or with a similar one if that is taken.
     Brief,
@@ -84,7 +84,7 @@ pub(crate) struct ScriptClient {
     /// Events that have arrived during a request.
     kept: VecDeque<ClientEvent>,
     /// The fitness of the current server.
-    fitness: Fitness,
+    pub(super) fitness: Fitness,
     /// Whether the client says so whenever it stays with a server that is not fit.
     warns: bool,
     /// Whether all addresses have failed before the first session. That is reported once, and the client goes on trying.
@@ -102,6 +102,16 @@ impl ScriptClient {
         program: &'static str,
         person: &Person,
         sign_in: SignIn,
+    ) -> Result<ScriptClient, ExitError> {
+        ScriptClient::connect_until(program, person, sign_in, stop_signal::stop_signal()?).await
+    }
+
+    /// Like [`ScriptClient::connect`], but listens for no signals. That is for a program that connects many times.
+    pub(crate) async fn connect_until(
+        program: &'static str,
+        person: &Person,
+        sign_in: SignIn,
+        stop: CancellationToken,
     ) -> Result<ScriptClient, ExitError> {
         let mut search = node_choice::choose_nodes(&person.node).await;
         let identity = match &sign_in {
@@ -135,7 +145,14 @@ impl ScriptClient {
             stays_here: search.admin,
             admin,
         };
-        ScriptClient::start(program, options, Some(Box::new(search)), identity, sign_in)
+        ScriptClient::start(
+            program,
+            options,
+            Some(Box::new(search)),
+            identity,
+            sign_in,
+            stop,
+        )
     }
 
     /// Signs in at the bridge that has started this process for an SSH session.
@@ -157,7 +174,9 @@ impl ScriptClient {
             stays_here: false,
             admin: BTreeMap::new(),
         };
-        let mut script = ScriptClient::start(program, options, None, identity, SignIn::SshKey)?;
+        let stop = stop_signal::stop_signal()?;
+        let mut script =
+            ScriptClient::start(program, options, None, identity, SignIn::SshKey, stop)?;
         script.session().await?;
         Ok(script)
     }
@@ -168,8 +187,8 @@ impl ScriptClient {
         seek: Option<Box<dyn Seek>>,
         identity: SavedIdentity,
         sign_in: SignIn,
+        stop: CancellationToken,
     ) -> Result<ScriptClient, ExitError> {
-        let stop = stop_signal::stop_signal()?;
         // Without a search, the only server is the bridge of an SSH session.
         let keyring = seek.is_some().then(|| Box::new(identity.clone()) as _);
         let (client, events) = Client::prepare(options, seek, keyring, true);
@@ -219,7 +238,7 @@ impl ScriptClient {
     }
 
     /// Waits for the first session. An unknown address or a bad key or certificate fails at once, because that is no restart.
-    pub(super) async fn outlast_restart(&mut self) -> Result<(), ExitError> {
+    pub(crate) async fn outlast_restart(&mut self) -> Result<(), ExitError> {
         let Err(error) = self.session().await else {
             return Ok(());
         };
@@ -535,7 +554,7 @@ fn is_without_account(event: &ClientEvent) -> bool {
 }
 
 /// Reads an app's token from the file given with `--token-file`.
-fn read_app_token(file: &Path) -> Result<String, ExitError> {
+pub(crate) fn read_app_token(file: &Path) -> Result<String, ExitError> {
     let place = format!("--token-file {}", file.display());
     let text = std::fs::read_to_string(file)
         .map_err(|error| usage_error(format!("{place}: cannot be read: {error}")))?;

@@ -6,24 +6,28 @@ use std::time::Duration;
 use chat_client::ClientEvent;
 use chat_markup::{signed_mentions, without_bot_mentions};
 use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::message_link::link_to;
 use chat_protocol::outgoing_text::{messages, verbatim};
 use chat_protocol::printed::printed;
 use chat_protocol::{
     ClientFrame, ErrorCode, MessageId, Nonce, RoomRef, ServerFrame, Text, account_text, request,
 };
-use tokio::time::{Instant, timeout, timeout_at};
+use serde_json::json;
+use tokio::time::timeout;
 
 use super::files::upload;
+use super::reading::printed_id;
+use super::requests::{ask_in_time, enter, find_message};
 use super::script_client::{ScriptClient, SignIn};
 use super::{recipient, send_warnings, stdin};
 use crate::cli::args::{Send, SendFiles};
 use crate::cli::process::asking::{Ask, unless_too_old};
-use crate::cli::process::exit_error::{ExitError, failure, print_notice};
+use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 
 const PROGRAM: &str = "chat send";
 
 /// The program gives up if no node has stored the message within this time, which includes any failover to other nodes.
-const SEND_TIMEOUT: Duration = Duration::from_secs(30);
+pub(super) const SEND_TIMEOUT: Duration = Duration::from_secs(30);
 
 const UNCALLED_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -61,7 +65,45 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
     if has_files {
         last_nonce = Some(upload::attach(&mut script, args, &files, options, &mut texts).await?);
     }
-    deliver(script, &args.room, texts, last_nonce, options.urgent).await
+    let outgoing = Outgoing {
+        texts,
+        last_nonce,
+        reply_to: options.reply_to.clone(),
+        is_urgent: options.urgent,
+    };
+    let mut delivered = deliver(&mut script, &args.room, outgoing, &mut print_warning).await;
+    if let Ok(id) = &delivered {
+        delivered = print_result(&mut script, id, options)
+            .await
+            .map(|()| id.clone());
+    }
+    script.client.close().await;
+    delivered.map(drop)
+}
+
+pub(crate) fn print_warning(warning: String) {
+    print_notice(PROGRAM, &warning);
+}
+
+async fn print_result(
+    script: &mut ScriptClient,
+    id: &MessageId,
+    options: &SendFiles,
+) -> Result<(), ExitError> {
+    if options.json {
+        let result = json!({"id": printed_id(id), "url": link_of(script, id).await});
+        print_output(&format!("{result}\n"))?;
+    } else if options.print_id {
+        print_output(&format!("{}\n", printed_id(id)))?;
+    }
+    Ok(())
+}
+
+/// Returns `None` if no bridge has told the nodes the web app's address.
+pub(crate) async fn link_of(script: &mut ScriptClient, id: &MessageId) -> Option<String> {
+    let team = timeout(UNCALLED_TIMEOUT, script.ask(request::Team {})).await;
+    let url = team.ok()?.ok()?.ok()?.url?;
+    Some(link_to(Some(&url.parse().ok()?), id))
 }
 
 pub(crate) async fn check_bare_name(
@@ -78,7 +120,10 @@ pub(crate) async fn check_bare_name(
 }
 
 /// Plain text often quotes other people, as the title of a commit does, so it must not command a bot. Neither must a part of a text.
-async fn guard_bots(script: &mut ScriptClient, texts: &mut [Text]) -> Result<(), ExitError> {
+pub(crate) async fn guard_bots(
+    script: &mut ScriptClient,
+    texts: &mut [Text],
+) -> Result<(), ExitError> {
     let asked = timeout(SEND_TIMEOUT, script.ask(request::Bots {})).await;
     let answer = asked.map_err(|_| failure("no node answers any more; nothing was sent"))??;
     let bots = unless_too_old(answer)?
@@ -104,76 +149,122 @@ pub(crate) fn nothing_to_send() -> ExitError {
     failure("there is nothing to send: the text is empty")
 }
 
-/// Sends the texts one after the other, and closes the connection. `last_nonce` is that of a last message with files.
-/// Only the first text can be urgent.
+/// The messages of one text.
+#[derive(Default)]
+pub(crate) struct Outgoing {
+    pub texts: Vec<Text>,
+    /// The nonce of a last message with files.
+    pub last_nonce: Option<Nonce>,
+    pub reply_to: Option<MessageId>,
+    /// Only the first text can be urgent.
+    pub is_urgent: bool,
+}
+
+/// Sends the texts one after the other, and returns the id of the first.
 pub(crate) async fn deliver(
-    mut script: ScriptClient,
+    script: &mut ScriptClient,
     room: &RoomRef,
-    texts: Vec<Text>,
-    mut last_nonce: Option<Nonce>,
-    is_urgent: bool,
-) -> Result<(), ExitError> {
+    mut outgoing: Outgoing,
+    warn: &mut dyn FnMut(String),
+) -> Result<MessageId, ExitError> {
     script.warn_of_unfit_server();
     let mut is_new = false;
-    if !room.is_direct() {
+    if let Some(id) = &outgoing.reply_to {
+        enter(script, room).await?;
+        check_is_in_room(script, room, id).await?;
+    } else if !room.is_direct() {
         let asked = timeout(SEND_TIMEOUT, script.room_exists(room)).await;
         let lost = || failure("no node answers any more; nothing was sent");
         is_new = !asked.map_err(|_| lost())??;
         script.client.join(room.clone(), Some(1)).map_err(failure)?;
     }
-    let mut course = SendProgress::default();
-    let count = texts.len();
+    let count = outgoing.texts.len();
     let mut first = None;
     let mut mentioning = Vec::new();
-    for (number, text) in (1..).zip(texts) {
+    for (number, text) in (1..).zip(outgoing.texts) {
         let has_mentions = !signed_mentions(text.as_str()).is_empty();
-        let send = ClientFrame::Send {
-            room: room.clone(),
-            text,
-            nonce: last_nonce.take_if(|_| number == count),
-            reply_to: None,
-            after: None,
-        };
-        let nonce = script.client.write(send).map_err(failure)?;
-        let stored = wait_until_stored(&mut script, room, &nonce, &mut course);
-        let in_time = timeout_at(Instant::now() + SEND_TIMEOUT, stored).await;
-        let id = in_time.map_err(|_| timeout_error(&course))??;
+        let nonce = outgoing.last_nonce.take_if(|_| number == count);
+        let id = store(script, room, text, nonce, outgoing.reply_to.as_ref()).await?;
         if has_mentions {
             mentioning.push(id.clone());
         }
         first = first.or(Some(id));
     }
+    let first = first.ok_or_else(nothing_to_send)?;
     if is_new {
         script.report_new_room(room).await;
         let name = room.to_string();
         let asked = timeout(
             UNCALLED_TIMEOUT,
-            recipient::other_meanings(&mut script, &name, true),
+            recipient::other_meanings(script, &name, true),
         )
         .await;
         for meaning in asked.into_iter().flatten().flatten() {
-            print_notice(
-                PROGRAM,
-                &format!("everybody can read that room; write {meaning}"),
-            );
+            warn(format!("everybody can read that room; write {meaning}"));
         }
     }
-    let urgency = match first.filter(|_| is_urgent) {
-        Some(id) => make_urgent(&mut script, id).await,
-        None => Ok(()),
-    };
+    let mut urgency = Ok(());
+    if outgoing.is_urgent {
+        urgency = make_urgent(script, first.clone()).await;
+    }
     // The messages are stored, so a node that is too old or too slow for this question is no failure.
-    let _ = timeout(UNCALLED_TIMEOUT, report_uncalled(&mut script, mentioning)).await;
-    script.client.close().await;
-    urgency
+    let _ = timeout(UNCALLED_TIMEOUT, report_uncalled(script, mentioning, warn)).await;
+    urgency.map(|()| first)
 }
 
-async fn report_uncalled(script: &mut ScriptClient, ids: Vec<MessageId>) -> Result<(), ExitError> {
+/// A node takes a reply to any id, because that message may still be on its way. An app that only sends cannot check.
+async fn check_is_in_room(
+    script: &mut ScriptClient,
+    room: &RoomRef,
+    id: &MessageId,
+) -> Result<(), ExitError> {
+    let asked = request::Thread {
+        room: room.clone(),
+        id: id.clone(),
+        after: None,
+    };
+    if !ask_in_time(script, asked)
+        .await?
+        .is_err_and(|refusal| refusal.code == ErrorCode::NoSuchMessage)
+    {
+        return Ok(());
+    }
+    let (other, _) = find_message(script, id).await?;
+    Err(failure(format!(
+        "not sent: that message is in {other}, and a reply goes to the same room"
+    )))
+}
+
+/// Sends one message to a room that the client has joined, and waits until a node has stored it.
+pub(super) async fn store(
+    script: &mut ScriptClient,
+    room: &RoomRef,
+    text: Text,
+    nonce: Option<Nonce>,
+    reply_to: Option<&MessageId>,
+) -> Result<MessageId, ExitError> {
+    let send = ClientFrame::Send {
+        room: room.clone(),
+        text,
+        nonce,
+        reply_to: reply_to.cloned(),
+        after: None,
+    };
+    let nonce = script.client.write(send).map_err(failure)?;
+    let mut course = SendProgress::default();
+    let stored = wait_until_stored(script, room, &nonce, &mut course);
+    let in_time = timeout(SEND_TIMEOUT, stored).await;
+    in_time.map_err(|_| timeout_error(&course))?
+}
+
+async fn report_uncalled(
+    script: &mut ScriptClient,
+    ids: Vec<MessageId>,
+    warn: &mut dyn FnMut(String),
+) -> Result<(), ExitError> {
     for id in ids {
         if let Ok(uncalled) = script.ask(request::Uncalled { id }).await? {
-            for word in uncalled.words {
-                print_notice(PROGRAM, &word.text);
-            }
+            uncalled.words.into_iter().for_each(|word| warn(word.text));
         }
     }
     Ok(())

@@ -15,7 +15,7 @@ use tokio::time::timeout;
 use crate::cli::args::{Send, SendFiles};
 
 /// People put these into a text by mistake, and the message then lacks something.
-const OPTIONS: [&str; 4] = ["--urgent", "--file", "--plain", "--markdown"];
+const OPTIONS: [&str; 5] = ["--urgent", "--reply-to", "--file", "--plain", "--markdown"];
 
 /// The time that a program gets to close a pipe into which it writes nothing, as cron does.
 const CLOSING_TIME: Duration = Duration::from_millis(50);
@@ -58,7 +58,7 @@ pub(super) async fn unread_input(args: &Send, options: &SendFiles) -> Option<Str
             "sending the text {text} to {}, and not standard input. To send that to {text}, use --room '{text}'",
             args.room
         ),
-        None => "standard input is not sent; attach it with --file - --file-name NAME, or end this warning with </dev/null".to_owned(),
+        None => "standard input is not sent. If it is not meant for the chat, add </dev/null; to attach it, --file - --file-name NAME".to_owned(),
     })
 }
 

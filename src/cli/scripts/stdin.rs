@@ -36,7 +36,7 @@ fn read_bytes(bytes_max: u64) -> Result<Vec<u8>, ExitError> {
     read.map_err(|error| failure(format!("standard input cannot be read: {error}")))?;
     if bytes.len() as u64 > bytes_max {
         return Err(failure(format!(
-            "standard input has more than {bytes_max} bytes: nothing was sent"
+            "standard input has more than {bytes_max} bytes: nothing was sent; attach it as a file"
         )));
     }
     Ok(bytes)

@@ -11,7 +11,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use super::ignored_settings::Server;
-use crate::cli::args::ExportFiles;
+use crate::cli::args::{ExportFiles, SendFiles};
 use clap::builder::ValueParser;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::parser::ValueSource;
@@ -34,7 +34,7 @@ const HIDDEN_IN_HELP: [&str; 7] = [
 ];
 
 /// Options that count only on the command line. A script that has its own `$CHAT_FILE` must not upload that file.
-pub(super) const ONLY_TYPED: [&str; 15] = [
+pub(super) const ONLY_TYPED: [&str; 17] = [
     "chats",
     "save-as",
     "download",
@@ -47,7 +47,9 @@ pub(super) const ONLY_TYPED: [&str; 15] = [
     "forward",
     "output",
     "practice",
+    "print-id",
     "replace",
+    "reply-to",
     "stdin",
     "stdout",
 ];
@@ -125,7 +127,9 @@ impl ConfigLayers {
             let settings = config_file::read_settings(&path, self.program)?;
             self.warn_of_readable_password(&path, &settings);
             let settings = settings.into_iter().filter_map(|setting| {
-                let mut options = command.get_arguments();
+                let mut options = command
+                    .get_arguments()
+                    .filter(|arg| arg.get_id() != SendFiles::JSON);
                 let arg = options.find(|arg| arg.get_long() == Some(setting.key.as_str()))?;
                 let values = setting.values.into_iter().map(OsString::from).collect();
                 Some(LayerValue {
@@ -332,8 +336,9 @@ impl ConfigLayers {
 
     fn variable_of(&self, arg: &Arg) -> Option<String> {
         let long = arg.get_long().filter(|long| !ONLY_TYPED.contains(long));
-        let long = long
-            .filter(|_| ![ExportFiles::DATA, ExportFiles::ALL].contains(&arg.get_id().as_str()));
+        let long = long.filter(|_| {
+            ![ExportFiles::DATA, ExportFiles::ALL, SendFiles::JSON].contains(&arg.get_id().as_str())
+        });
         long.map(|long| self.variable_name(long))
     }
 

@@ -74,6 +74,7 @@ impl CommandLine<'_> {
                 }
                 Some(suggest_command(&said(ContextKind::InvalidSubcommand)))
             }
+            ErrorKind::UnknownArgument if arg == "-" && self.subcommand == Some("send") => Some("give a text or standard input; for both, attach the input with --file - --file-name NAME".to_owned()),
             ErrorKind::UnknownArgument if arg.starts_with('-') => self.suggest_option(&arg),
             ErrorKind::UnknownArgument => self.unexpected_word(&arg),
             ErrorKind::MissingRequiredArgument if arg.contains("--room") && word(1) != "app" => {

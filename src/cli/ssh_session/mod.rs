@@ -112,7 +112,14 @@ async fn serve(start: Start) -> Result<(), ExitError> {
             if texts.is_empty() {
                 return Err(send::nothing_to_send());
             }
-            send::deliver(script, &room, texts, None, false).await
+            let outgoing = send::Outgoing {
+                texts,
+                ..Default::default()
+            };
+            let delivered =
+                send::deliver(&mut script, &room, outgoing, &mut send::print_warning).await;
+            script.client.close().await;
+            delivered.map(drop)
         }
         Task::Tail {
             room,

@@ -20,7 +20,7 @@ use super::unread::{self, MessageFilter, ThreadAction};
 use super::urgent::{self, acknowledging, monitoring};
 use super::{
     Actor, RequestContext, RequestError, accounts, audit, bots, groups, health, message_links,
-    node_status, pins, room_list, rooms, search, threads, trial, uncalled,
+    node_status, pins, questions, room_list, rooms, search, threads, trial, uncalled,
 };
 use crate::session::{CodeExchange, Handling, NodeSession, PendingReply, Reply, Rights};
 use crate::shared::Shared;
@@ -87,6 +87,7 @@ async fn run_handler(
 
             Unread(request) => unread::counts(context()?, request.room, request.after, request.folded, filter(request.words, request.ignore)?).await?,
             Mentions(request) => unread::mentions(context()?, request.before, filter(request.words, request.ignore)?).await?,
+            UnreadMessages(request) => unread::messages(context()?, request, filter(None, None)?).await?,
             MarkUnread(request) => unread::mark_unread(context()?, &request.room, request.id).await?,
             MarkRead(request) => unread::mark_read(context()?, request.room).await?,
             ReadUpTo(request) => unread::read_up_to(context()?, &request.room, request.id, request.folded == Some(true)).await?,
@@ -107,6 +108,8 @@ async fn run_handler(
             Saved(request) => saved::page(context()?, request.before).await?,
             OfflineCopy(request) => offline_copy::page(context()?, request).await?,
             LinkedMessage(request) => message_links::read(context()?, request.id).await?,
+            Reactions(request) => questions::reactions(context()?, request).await?,
+            FindWriters(request) => questions::writers(context()?, &request)?,
             Locate(request) => message_links::locate(context()?, request.id).await?,
             MessageAt(request) => message_links::message_at(context()?, &request.room, request.ts, request.deleted == Some(true)).await?,
             Find(request) => search::wide(context()?, request).await?,

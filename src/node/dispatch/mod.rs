@@ -24,6 +24,7 @@ mod pages;
 mod pins;
 mod priority;
 mod published_changes;
+mod questions;
 mod reads;
 mod room_list;
 mod rooms;

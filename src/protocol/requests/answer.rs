@@ -161,6 +161,14 @@ extension_frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         next: Option<Ts>,
     },
+    UnreadMessages {
+        entries: Vec<super::UnreadMessage>,
+        /// The number of unread messages in each room that has an entry.
+        rooms: BTreeMap<String, u32>,
+        /// The unread messages in all pages, and the mentions among them.
+        count: u32,
+        mentions: u32,
+    },
     /// Answers `notify` and `notify_target`, and follows each change.
     Notify(Box<NotifySettings>),
     /// Answers `team` and `set_team`, and follows each change.
@@ -373,6 +381,10 @@ extension_frames! {
     LinkedMessage {
         message: Box<Message>,
     },
+    /// Answers `reactions`, the earliest first.
+    Reactions { reactions: Vec<super::Reaction> },
+    /// Answers `find_writers`.
+    Writers { people: Vec<NamedUser> },
     OfflineCopy(super::offline_copy::CopyPage),
     /// The owner has turned offline copies on or off.
     OfflineCopyChanged {},

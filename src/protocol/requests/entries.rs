@@ -4,10 +4,29 @@ use std::ops::Not;
 
 use serde::{Deserialize, Serialize};
 
+use crate::server::Message;
 use crate::{MessageId, Ts, Uid};
 
 /// The reaction that pins a message.
 pub const PIN: &str = "📌";
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+pub struct UnreadMessage {
+    pub message: Message,
+    /// Whether the message notifies the user, as each one in a conversation does.
+    pub mention: bool,
+    /// The first message of a reply's thread.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub thread: Option<MessageId>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct Reaction {
+    pub emoji: String,
+    pub user: NamedUser,
+}
 
 /// A user's unread counts in one room.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

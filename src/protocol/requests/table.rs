@@ -113,6 +113,10 @@ requests! {
         #[derive(Default)]
         "unread" Unread { room: Option<RoomRef>, after: Option<String>, words: Option<Vec<String>>, ignore: Option<Vec<UserRef>>, folded: Option<bool> }
             -> Unread, paged by after => Person, Other, NoRoom, Forward;
+        /// Lists the unread messages themselves: first the mentions, then the newest of each room. `skip` passes over
+        /// the first ones. With `only_public`, it leaves out private rooms and conversations.
+        "unread_messages" UnreadMessages { room: Option<RoomRef>, only_public: Option<bool>, skip: Option<u32> }
+            -> UnreadMessages => Person, Other, NoRoom, Forward;
         /// Makes a message and all later ones unread, until the next `read`.
         "mark_unread" MarkUnread { room: RoomRef, id: MessageId } -> Done => Person, Other, Joined(room), Forward;
         /// Marks everything as read, in one room or in all.
@@ -231,7 +235,7 @@ requests! {
         "acknowledge" Acknowledge { id: Option<MessageId> } -> UrgentMessages => Person, Other, NoRoom, Forward;
         /// Searches all that the user may read, and finds the longer forms of words too. With `exclude`, a minus leaves out what follows it.
         "find" Find { query: String, room: Option<RoomRef>, before: Option<Ts>, limit: Option<u32>, exclude: Option<bool> }
-            -> Found, paged by before => Person, Other, NoRoom, Forward;
+            -> Found, paged by before => AppReads, Other, NoRoom, Forward;
         /// Asks for the user's preferences, and replaces those that it names. `favourite` and `muted` are of `room`.
         #[derive(Default)]
         "preferences" Preferences {
@@ -256,6 +260,10 @@ requests! {
         /// Reads one message of any room that the user may read, for the preview of its link.
         "linked_message" LinkedMessage { id: MessageId }
             -> LinkedMessage => AppReads, Other, NoRoom, Forward;
+        /// Lists the reactions to a message by these users and by the sender, with their accounts. Imported ones and those of banned people are left out.
+        "reactions" Reactions { id: MessageId, users: Vec<UserRef> } -> Reactions => AppReads, Other, NoRoom, Forward;
+        /// Finds those of these users who have an account, and can write in the room. Apps are left out.
+        "find_writers" FindWriters { room: RoomRef, users: Vec<UserRef> } -> Writers => AppReads, Other, Names(room), Forward;
         /// Reads the pins and newest messages of these rooms, and the saved messages; with `have` and `since`, their changes.
         /// With `threads`, replies have limits of their own.
         "offline_copy" OfflineCopy { rooms: Vec<String>, have: Option<Vec<String>>, since: Option<VersionVector>, after: Option<String>, threads: Option<bool> }

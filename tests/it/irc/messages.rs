@@ -152,6 +152,33 @@ async fn replies_edits_reactions_and_deletions_suit_each_client() {
 }
 
 #[tokio::test]
+async fn an_irc_client_approves_a_question_by_a_reaction() {
+    let chat = start_chat();
+    let _carol = chat.member("carol").await;
+    let mut carol = chat.irc_member("carol", PASSWORD, ALL).await;
+    carol.ask("JOIN #ops").await;
+    let ask = [
+        "ask",
+        "ops",
+        "Restart db2?",
+        "--to",
+        "carol",
+        "--node",
+        &chat.node.address(),
+    ];
+    let asking = chat.space.command("chat", &ask).spawn().unwrap();
+    let question = carol.line("Restart db2?").await;
+    let id = tag(&question, "msgid").unwrap();
+    carol
+        .ask(&format!("@+reply={id};+draft/react=👍 TAGMSG #ops"))
+        .await;
+    assert_eq!(
+        asking.wait_with_output().unwrap().stdout,
+        b"Approved by carol.\n"
+    );
+}
+
+#[tokio::test]
 async fn an_irc_client_replies_reacts_types_and_deletes() {
     let chat = start_chat();
     let mut carol = chat.member("carol").await;

@@ -330,3 +330,26 @@ async fn an_unused_code_ends_when_it_is_undone_or_the_person_goes_to_an_account(
         assert_contains(&chat.try_run(ending).await.err, &[repeated]);
     }
 }
+
+#[tokio::test]
+async fn an_imported_reaction_answers_no_question() {
+    let chat = Move::start().await;
+    let mut bob = chat.member("bob").await;
+    chat.import(&export(), &[]).await;
+    chat.run(&["claim", "bberg", "--by", "bob"]).await;
+    let id = open(&mut bob, "ops").await["messages"][0]["id"].clone();
+    accepted(
+        &mut bob,
+        json!({"type": "react", "room": "ops", "id": id, "emoji": "🎉", "on": true}),
+    )
+    .await;
+    let answers = accepted(
+        &mut bob,
+        json!({"type": "reactions", "id": id, "users": ["bob"]}),
+    )
+    .await;
+    assert_eq!(
+        answers["reactions"],
+        json!([{"emoji": "🎉", "user": {"name": "bob", "uid": bob.uid()}}])
+    );
+}

@@ -687,7 +687,15 @@ unread: Array<MessageId>,
 /**
  * The `before` of the next page; absent on the last page.
  */
-next?: Ts, } | { "type": "notify" } & NotifySettings | { "type": "team" } & TeamInfo | { "type": "team_invitation" } & TeamInvitation | { "type": "directory", people: Array<Person>, 
+next?: Ts, } | { "type": "unread_messages", entries: Array<UnreadMessage>, 
+/**
+ * The number of unread messages in each room that has an entry.
+ */
+rooms: { [key in string]: number }, 
+/**
+ * The unread messages in all pages, and the mentions among them.
+ */
+count: number, mentions: number, } | { "type": "notify" } & NotifySettings | { "type": "team" } & TeamInfo | { "type": "team_invitation" } & TeamInvitation | { "type": "directory", people: Array<Person>, 
 /**
  * The ids of the apps that send, or once sent, to rooms that the user may see.
  */
@@ -775,7 +783,7 @@ setup?: FactorSetup, } | { "type": "users", people: Array<Person>, apps: Array<N
 /**
  * Older events are left out.
  */
-after: Ts, since: VersionVector, more: boolean, } | { "type": "app_turn", state: TurnState, } | { "type": "app_conversations", users: Array<Uid>, next?: string, } | { "type": "roles", administrators: Array<Uid>, owners: Array<Uid>, } | { "type": "bots", names: Array<string>, } | { "type": "linked_message", message: Message, } | { "type": "offline_copy" } & CopyPage | { "type": "offline_copy_changed", } | { "type": "history_changed", } | { "type": "restored" } & Restore | { "type": "serves_backup" } & BackupCoverage | { "type": "located", room: string, id: MessageId, 
+after: Ts, since: VersionVector, more: boolean, } | { "type": "app_turn", state: TurnState, } | { "type": "app_conversations", users: Array<Uid>, next?: string, } | { "type": "roles", administrators: Array<Uid>, owners: Array<Uid>, } | { "type": "bots", names: Array<string>, } | { "type": "linked_message", message: Message, } | { "type": "reactions", reactions: Array<Reaction>, } | { "type": "writers", people: Array<NamedUser>, } | { "type": "offline_copy" } & CopyPage | { "type": "offline_copy_changed", } | { "type": "history_changed", } | { "type": "restored" } & Restore | { "type": "serves_backup" } & BackupCoverage | { "type": "located", room: string, id: MessageId, 
 /**
  * The link to the message; absent if no bridge has told the nodes the web app's address.
  */
@@ -784,7 +792,7 @@ url?: string, };
 /**
  * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
  */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "unsubscribe", room: RoomRef, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, folded?: boolean, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, only_urgent?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "become_owner", ticket: Hidden, } | { "type": "trial", step: TrialStep, node?: string, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, status_until?: Ts, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "broadcast_reply", id: MessageId, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, continued?: boolean, } | { "type": "unpageable", room: RoomRef, names: Array<string>, } | { "type": "open_alerts", room: RoomRef, group: AlertKey, } | { "type": "record_alerts", room: RoomRef, group: AlertKey, message: Nonce, alerts: Array<Firing>, on: boolean, } | { "type": "end_alerts", room: RoomRef, group: AlertKey, message: Nonce, text: string, nonce: Nonce, continued: boolean, replace?: Replacement, } | { "type": "alive", } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, exclude?: boolean, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "linked_message", id: MessageId, } | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, threads?: boolean, } | { "type": "message_at", room: RoomRef, ts: Ts, deleted?: boolean, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "app_turn", connection: Nonce, state: TurnState, done: VersionVector, deliveries: Array<AppDelivery>, } | { "type": "app_conversations", after?: string, } | { "type": "find_roles", users: Array<UserRef>, } | { "type": "bots", } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
+export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "unsubscribe", room: RoomRef, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, folded?: boolean, } | { "type": "unread_messages", room?: RoomRef, only_public?: boolean, skip?: number, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, only_urgent?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "become_owner", ticket: Hidden, } | { "type": "trial", step: TrialStep, node?: string, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, status_until?: Ts, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "broadcast_reply", id: MessageId, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, continued?: boolean, } | { "type": "unpageable", room: RoomRef, names: Array<string>, } | { "type": "open_alerts", room: RoomRef, group: AlertKey, } | { "type": "record_alerts", room: RoomRef, group: AlertKey, message: Nonce, alerts: Array<Firing>, on: boolean, } | { "type": "end_alerts", room: RoomRef, group: AlertKey, message: Nonce, text: string, nonce: Nonce, continued: boolean, replace?: Replacement, } | { "type": "alive", } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, exclude?: boolean, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "linked_message", id: MessageId, } | { "type": "reactions", id: MessageId, users: Array<UserRef>, } | { "type": "find_writers", room: RoomRef, users: Array<UserRef>, } | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, threads?: boolean, } | { "type": "message_at", room: RoomRef, ts: Ts, deleted?: boolean, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "app_turn", connection: Nonce, state: TurnState, done: VersionVector, deliveries: Array<AppDelivery>, } | { "type": "app_conversations", after?: string, } | { "type": "find_roles", users: Array<UserRef>, } | { "type": "bots", } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
 
 export type ExternalInvitation = { ticket: TicketInfo, rooms: Array<string>, until?: Ts, };
 
@@ -1410,6 +1418,8 @@ export type Rank = "guest" | "member" | "administrator" | "owner";
  */
 export type Re = number | string;
 
+export type Reaction = { emoji: string, user: NamedUser, };
+
 export type ReadMoved = { room: string, since: VersionVector, };
 
 export type Renamed = { uid: Uid, from: string, to: string, };
@@ -1923,6 +1933,16 @@ export type UnconfirmedNode = { name: string,
  */
 down_s: number, };
 
+export type UnreadMessage = { message: Message, 
+/**
+ * Whether the message notifies the user, as each one in a conversation does.
+ */
+mention: boolean, 
+/**
+ * The first message of a reply's thread.
+ */
+thread?: MessageId, };
+
 export type Urgency = "open" | "acknowledged" | "resolved" | "unanswered";
 
 /**
@@ -2086,6 +2106,7 @@ export type AnswerTypes = {
   find: "found";
   find_roles: "roles";
   find_users: "users";
+  find_writers: "writers";
   fitness: "fitness";
   follow_thread: "thread_state";
   followed_threads: "followed_threads";
@@ -2127,6 +2148,7 @@ export type AnswerTypes = {
   quit: "disconnect";
   rank: "ok" | "ticket";
   react: "ok";
+  reactions: "reactions";
   read: "ok";
   read_message: "done";
   read_thread: "thread_state";
@@ -2168,6 +2190,7 @@ export type AnswerTypes = {
   unpageable: "unpageable";
   unpin: "done";
   unread: "unread";
+  unread_messages: "unread_messages";
   unsubscribe: "ok";
   urgent: "urgent_messages";
   urgent_messages: "urgent_messages";
@@ -2196,6 +2219,7 @@ const isEndedInvitations = check.objectOf({ team_link: check.boolean, others: ch
 const isFirstUnread = check.objectOf({ id: check.text, ts: check.number });
 const isNamedUser = check.objectOf({ name: check.text, uid: check.text });
 const isRoomUnread = check.objectOf({ room: check.text, membership: check.text, count: check.number, mentions: check.number, in_threads: check.optional(check.number), has_folded: check.optional(check.boolean), first: check.optional(isFirstUnread), last: check.number, people: check.optional(check.arrayOf(isNamedUser)) });
+const isUnreadMessage = check.objectOf({ message: isMessage, mention: check.boolean, thread: check.optional(check.text) });
 const isIgnoredUser = check.objectOf({ name: check.text, uid: check.text, by_name: check.optional(check.boolean) });
 const isTargetInfo = check.objectOf({ id: check.text, kind: check.text, name: check.text, text: check.text, only_urgent: check.optional(check.boolean), this_device: check.optional(check.boolean), unconfirmed: check.optional(check.boolean), confirmed_at: check.optional(check.number), problem: check.optional(check.text) });
 const isTestResult = check.objectOf({ id: check.text, ok: check.boolean, answer: check.text, has_button: check.optional(check.boolean) });
@@ -2236,6 +2260,7 @@ const isAppRoom = check.objectOf({ room: check.text, id: check.text, former: che
 const isEventPosition = check.objectOf({ origin: check.text, seq: check.number });
 const isAppDelivery = check.objectOf({ position: isEventPosition, id: check.text, attempts: check.number, confirmed: check.boolean });
 const isAppEvent = check.objectOf({ id: check.text, kind: check.text, ts: check.number, uid: check.text, room_id: check.text, message: isMessage, thread: check.optional(check.number), emoji: check.optional(check.text), thread_uid: check.optional(check.text), position: check.optional(isEventPosition), deliveries: check.optional(check.arrayOf(isAppDelivery)) });
+const isReaction = check.objectOf({ emoji: check.text, user: isNamedUser });
 const isSavedMark = check.objectOf({ id: check.text, saved_at: check.number });
 const isCopyScope = check.objectOf({ key: check.text, from: check.number, saved: check.arrayOf(isSavedMark), retention: check.optional(check.number) });
 const isCopiedThreads = check.objectOf({ replies: check.recordOf(check.number), roots: check.recordOf(check.text), broadcasts: check.arrayOf(check.text) });
@@ -2305,6 +2330,7 @@ export const FRAME_CHECKS = {
   mentioned: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
   called: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
   mentions: check.objectOf({ messages: check.arrayOf(isMessage), unread: check.arrayOf(check.text), next: check.optional(check.number), re: check.optional(isRe) }),
+  unread_messages: check.objectOf({ entries: check.arrayOf(isUnreadMessage), rooms: check.recordOf(check.number), count: check.number, mentions: check.number, re: check.optional(isRe) }),
   notify: check.objectOf({ words: check.arrayOf(check.text), ignore: check.arrayOf(isIgnoredUser), stored: check.boolean, levels: check.recordOf(check.text), paused_until: check.optional(check.number), quiet: check.optional(check.text), zone: check.optional(check.text), kinds: check.arrayOf(check.text), key: check.optional(check.text), targets: check.arrayOf(isTargetInfo), target: check.optional(check.text), tests: check.optional(check.arrayOf(isTestResult)), re: check.optional(isRe) }),
   team: check.objectOf({ name: check.optional(check.text), rooms: check.arrayOf(check.text), welcome: check.optional(check.boolean), exposed: check.optional(check.boolean), url: check.optional(check.text), trial: check.optional(isTrial), re: check.optional(isRe) }),
   team_invitation: check.objectOf({ ticket: check.optional(check.text), url: check.optional(check.text), expires: check.optional(check.number), re: check.optional(isRe) }),
@@ -2354,6 +2380,8 @@ export const FRAME_CHECKS = {
   roles: check.objectOf({ administrators: check.arrayOf(check.text), owners: check.arrayOf(check.text), re: check.optional(isRe) }),
   bots: check.objectOf({ names: check.arrayOf(check.text), re: check.optional(isRe) }),
   linked_message: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
+  reactions: check.objectOf({ reactions: check.arrayOf(isReaction), re: check.optional(isRe) }),
+  writers: check.objectOf({ people: check.arrayOf(isNamedUser), re: check.optional(isRe) }),
   offline_copy: check.objectOf({ persist: check.boolean, rooms: check.arrayOf(isCopiedRoom), since: isVersionVector, next: check.optional(check.text), restore: check.optional(isRestore), erased: check.optional(check.arrayOf(check.text)), re: check.optional(isRe) }),
   offline_copy_changed: check.objectOf({ re: check.optional(isRe) }),
   history_changed: check.objectOf({ re: check.optional(isRe) }),

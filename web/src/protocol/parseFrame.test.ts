@@ -19,7 +19,8 @@ test("`parseFrame` rejects missing fields and wrong types, and accepts unknown f
       for (const wrong of [null, {}, [[]], [{}], 1e999]) {
         const isMap =
           ["since", "read", "reactions", "roots", "levels", "kept"].includes(name) ||
-          frame.type === "receipts";
+          frame.type === "receipts" ||
+          (frame.type === "unread_messages" && name === "rooms");
         const vector = isMap && JSON.stringify(wrong) === "{}";
         if (!vector) expect(parseFrame({ ...frame, [name]: wrong }), `${name} of ${line}`).toBeNull();
       }

@@ -63,6 +63,14 @@ pub(in crate::dispatch) struct Counted {
     pub has_folded: bool,
     pub first: Option<FirstUnread>,
     pub last: Ts,
+    /// The counted messages, if the counter lists them.
+    pub listed: Option<Vec<Listed>>,
+}
+
+pub(in crate::dispatch) struct Listed {
+    pub id: MessageId,
+    pub ts: Ts,
+    pub is_mention: bool,
 }
 
 /// How far a user has read one room of the log.
@@ -114,11 +122,7 @@ impl Counter<'_> {
     /// Counts in the user's rooms and conversations, in the rooms that the user has left, and in those with a mention.
     pub(super) fn count_all(&self) -> Result<Vec<Counted>, StoreError> {
         let mut all = Vec::new();
-        for room in self
-            .rooms_of_concern(Ts(self.shared.now().0 - OUTSIDE_MENTION_US))?
-            .into_iter()
-            .chain(self.direct_conversations()?)
-        {
+        for room in self.rooms_to_count()? {
             let counted = self.count(room)?;
             if counted.membership != Membership::Outside || counted.count > 0 || counted.has_folded
             {
@@ -126,6 +130,12 @@ impl Counter<'_> {
             }
         }
         Ok(all)
+    }
+
+    pub(super) fn rooms_to_count(&self) -> Result<Vec<RoomKey>, StoreError> {
+        let mut rooms = self.rooms_of_concern(Ts(self.shared.now().0 - OUTSIDE_MENTION_US))?;
+        rooms.extend(self.direct_conversations()?);
+        Ok(rooms)
     }
 
     /// Returns the rooms in which the user is or was, and those that may have mentioned the user from this time on. No
@@ -176,8 +186,18 @@ impl Counter<'_> {
     }
 
     pub fn count(&self, room: RoomKey) -> Result<Counted, StoreError> {
-        let stored_rooms = self.shared.people().stored_rooms(&room, self.uid);
+        self.count_into(Counted::nothing(room))
+    }
+
+    /// Returns the messages that [`Counter::count`] counts.
+    pub(super) fn list(&self, room: RoomKey) -> Result<Vec<Listed>, StoreError> {
         let mut counted = Counted::nothing(room);
+        counted.listed = Some(Vec::new());
+        Ok(self.count_into(counted)?.listed.unwrap_or_default())
+    }
+
+    fn count_into(&self, mut counted: Counted) -> Result<Counted, StoreError> {
+        let stored_rooms = self.shared.people().stored_rooms(&counted.room, self.uid);
         for stored in stored_rooms {
             let state = self.read_state(&counted.room, stored)?;
             counted.membership = state.membership;
@@ -508,12 +528,20 @@ impl Counted {
             has_folded: false,
             first: None,
             last: Ts(0),
+            listed: None,
         }
     }
 
     fn add(&mut self, message: &ScannedMessage<'_>, is_mention: bool) -> Result<(), StoreError> {
         self.count = UNREAD_MAX.min(self.count + 1);
         self.mentions = UNREAD_MAX.min(self.mentions + u32::from(is_mention));
+        if let Some(listed) = &mut self.listed {
+            listed.push(Listed {
+                id: message.id()?,
+                ts: message.ts,
+                is_mention,
+            });
+        }
         if self
             .first
             .as_ref()

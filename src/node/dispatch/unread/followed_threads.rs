@@ -272,15 +272,16 @@ impl Counter<'_> {
         .collect()
     }
 
-    /// Counts the replies that are unread only in their threads.
-    pub(super) fn count_held_replies(&self) -> Result<u32, StoreError> {
-        let mut count = 0;
+    /// Returns the replies that are unread only in their threads.
+    pub(super) fn held_replies(&self) -> Result<Vec<(RoomKey, ThreadMessage)>, StoreError> {
+        let mut held = Vec::new();
         for thread in self.held_threads()? {
             let state = self.read_state(&thread.room, thread.room.clone())?;
             let own = self.own_thread(thread)?;
-            let unread = self.unread_replies(&own, &state)?.into_iter();
-            count += unread.filter(|reply| own.marks.holds(reply.ts)).count() as u32;
+            let mut unread = self.unread_replies(&own, &state)?;
+            unread.retain(|reply| own.marks.holds(reply.ts));
+            held.extend(unread.into_iter().map(|reply| (state.room.clone(), reply)));
         }
-        Ok(count)
+        Ok(held)
     }
 }

@@ -3,7 +3,8 @@
 //! - `filter` says whose messages a user sees, and which of them notify the user.
 //! - `counter` counts in one room, and `folding` says which replies count there.
 //! - `following` says who follows a thread, `thread_lists` finds a user's threads, and `followed_threads` has the requests about that.
-//! - `marks` has the requests that mark messages as unread or read, and `mentions` the list of mentions.
+//! - `marks` has the requests that mark messages as unread or read, `mentions` the list of mentions, and
+//!   `messages` that of all unread messages.
 //!
 //! No count is stored: each request reads the log, and only the rooms that concern the user.
 
@@ -14,6 +15,7 @@ mod followed_threads;
 mod following;
 mod marks;
 mod mentions;
+mod messages;
 mod thread_lists;
 
 use std::sync::Arc;
@@ -31,6 +33,7 @@ pub(super) use self::followed_threads::{ThreadAction, change_thread, followed_th
 pub(crate) use self::following::{ReplyEffect, reply_effect};
 pub(super) use self::marks::{clear_mark, mark_read, mark_unread, read_message, read_up_to};
 pub(super) use self::mentions::mentions;
+pub(super) use self::messages::messages;
 use super::pages::{self, Page};
 use super::{RequestContext, RequestError};
 use crate::shared::Shared;
@@ -109,7 +112,7 @@ pub(crate) fn count_mentions(
         .iter()
         .map(|counted| counted.mentions)
         .sum();
-    Ok(in_rooms + counter.count_held_replies()?)
+    Ok(in_rooms + counter.held_replies()?.len() as u32)
 }
 
 /// Returns whether the user has read the message in its thread, or alone.

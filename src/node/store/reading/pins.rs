@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use chat_protocol::limits::HISTORY_MAX;
-use chat_protocol::{MessageId, RoomKey, Ts, Uid, UserName, UserNameExt};
+use chat_protocol::{MessageId, OriginExt, RoomKey, Ts, Uid, UserName, UserNameExt};
 
 use super::pages::Page;
 use super::reader::Reader;
@@ -68,6 +68,24 @@ impl Reader {
                 row.get(0)
             })?;
         Ok(ts.map(Ts))
+    }
+
+    /// Returns who has reacted to a message with what, the earliest first. Imported reactions are left out.
+    pub(crate) fn own_reactions(&self, id: &MessageId) -> Result<Vec<(Uid, String)>, StoreError> {
+        let mut select = self.conn().prepare_cached(
+            "SELECT by, emoji, oid FROM reactions WHERE uid = ?1 AND nonce = ?2 AND active ORDER BY ts",
+        )?;
+        let uid = id.uid();
+        let nonce = id.nonce();
+        let mut rows = select.query((uid.as_str(), nonce.as_str()))?;
+        let mut reactions = Vec::new();
+        while let Some(row) = rows.next()? {
+            if !self.origin(row.get(2)?)?.is_of_import() {
+                let by = Uid::parse(&row.get::<_, String>(0)?);
+                reactions.push((by.map_err(StoreError::damaged("a user's id"))?, row.get(1)?));
+            }
+        }
+        Ok(reactions)
     }
 
     /// Returns the users who have given the message this reaction, each with their name at that time.

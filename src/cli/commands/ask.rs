@@ -1,0 +1,136 @@
+//! `chat ask`.
+
+use std::time::Duration;
+
+use chat_protocol::text::clean_to_edit;
+use chat_protocol::times::parse_seconds;
+use chat_protocol::{MessageId, RoomRef};
+use clap::Args;
+use serde_json::json;
+use tokio::time::Instant;
+
+use super::reading::AppToken;
+use super::{Context, ExitError};
+use crate::cli::exit_error::{failure, print_notice, print_output};
+use crate::cli::scripts::message_format::escape_json;
+use crate::cli::scripts::questions::{Kind, Outcome, Question, Verdict};
+use crate::cli::scripts::requests::parse_message;
+use crate::cli::settings::value_parsers::room;
+
+const PROGRAM: &str = "chat ask";
+
+/// A year. A longer timeout is a typo.
+const TIMEOUT_SECONDS_MAX: i64 = 366 * 86_400;
+
+const EXAMPLES: &str = "Examples:
+  chat ask ops 'Restart db2?' --to oncall && restart
+  chat ask ops 'Which version goes out?' --to ann,bo --text --timeout 10m
+  chat ask --resume k7q2m4zt5a3c.ask-1-3f9a01c47e5b-8JQ2M4ZT5A3C && restart";
+
+/// Ask people for approval, and wait for their answer
+///
+/// The exit code is 0 only after a 👍 by somebody in --to. It is 1 after a 👎, which wins, after the timeout, or if the question
+/// is edited or deleted. Your own account, apps, guests and banned people cannot answer.
+#[derive(Debug, Args)]
+#[command(after_help = EXAMPLES)]
+pub(in crate::cli) struct Arguments {
+    /// The room; `@name` asks that person directly
+    #[arg(value_parser = room, required_unless_present = "resume")]
+    room: Option<RoomRef>,
+    /// The question, in Markdown
+    #[arg(required_unless_present = "resume")]
+    question: Option<String>,
+    /// The people and groups who may answer. A group means its members at the time of asking
+    #[arg(long, value_name = "NAME,…", value_delimiter = ',')]
+    to: Vec<String>,
+    /// Wait for a reply in the thread, and print it. This is no approval: the exit code is 0 also for a "no"
+    #[arg(long)]
+    text: bool,
+    /// How long to wait, such as 90s or 30m
+    #[arg(long, value_name = "DURATION", default_value = "1h", value_parser = timeout)]
+    timeout: Duration,
+    /// Wait again for your own question, whose answer may have come meanwhile. An approval counts only once
+    #[arg(long, value_name = "LINK | ID", value_parser = parse_message, conflicts_with_all = ["room", "question"])]
+    resume: Option<MessageId>,
+    #[command(flatten)]
+    app: AppToken,
+}
+
+pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitError> {
+    let script = &mut asked.app.connect(PROGRAM, context).await?;
+    let kind = if asked.text {
+        Kind::Text
+    } else {
+        Kind::Approval
+    };
+    let mut warn = |warning: String| print_notice(PROGRAM, &warning);
+    let question = match (&asked.resume, &asked.room, &asked.question) {
+        (Some(id), ..) => Question::resume(script, id, &asked.to).await?,
+        (None, Some(room), Some(text)) => {
+            Question::post(script, room, text, &asked.to, kind, &mut warn).await?
+        }
+        (None, ..) => unreachable!("the parser requires both without --resume"),
+    };
+    // Otherwise any reply would give the exit code of an approval.
+    if question.kind != kind {
+        return Err(failure(
+            "resume a question as it was asked: with --text, or without",
+        ));
+    }
+    let link = question.link(script).await;
+    warn(format!("waiting for {}: {link}", question.names()));
+    let outcome = question
+        .wait(script, Instant::now() + asked.timeout)
+        .await?;
+    print_output(&if context.options.json {
+        to_json(&question, &outcome)
+    } else {
+        to_text(&outcome)
+    })?;
+    match outcome.verdict {
+        Verdict::Approved => Ok(()),
+        Verdict::Replied => {
+            warn(outcome.summary());
+            Ok(())
+        }
+        Verdict::Refused => Err(ExitError::Quietly),
+        Verdict::Unanswered => {
+            question.report_timeout(script).await;
+            let text = if asked.text { " --text" } else { "" };
+            Err(failure(format!(
+                "no answer in time; to wait again, run: chat ask{text} --resume {}",
+                question.id
+            )))
+        }
+    }
+}
+
+/// The answer to `--text` stands alone, so that a script can use it.
+fn to_text(outcome: &Outcome) -> String {
+    if let (Verdict::Replied, Some(first)) = (outcome.verdict, outcome.replies.first()) {
+        return clean_to_edit(first.text.as_deref().unwrap_or_default()) + "\n";
+    }
+    outcome.transcript()
+}
+
+fn to_json(question: &Question, outcome: &Outcome) -> String {
+    let answer = match outcome.verdict {
+        Verdict::Approved => "approved",
+        Verdict::Refused => "refused",
+        Verdict::Replied => "replied",
+        Verdict::Unanswered => "timeout",
+    };
+    let replies = outcome
+        .replies
+        .iter()
+        .map(|reply| json!({"from": reply.from, "text": reply.text}));
+    let result = json!({"id": question.id, "answer": answer, "by": outcome.by, "replies": Vec::from_iter(replies)});
+    escape_json(&result.to_string()) + "\n"
+}
+
+fn timeout(typed: &str) -> Result<Duration, String> {
+    let seconds =
+        parse_seconds(typed).filter(|seconds| (1..=TIMEOUT_SECONDS_MAX).contains(seconds));
+    let seconds = seconds.ok_or("write a time with its unit, such as 90s, 30m or 2h")?;
+    Ok(Duration::from_secs(seconds.unsigned_abs()))
+}

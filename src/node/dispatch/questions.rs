@@ -1,0 +1,69 @@
+//! The requests `find_writers` and `reactions`, with which a script learns who can answer its question, and who has.
+//! A message's own `reactions` cannot decide that: they have only names, and a name can pass to somebody else.
+
+use std::collections::BTreeSet;
+
+use chat_protocol::accounts::UserRef;
+use chat_protocol::limits::HISTORY_MAX;
+use chat_protocol::requests::Reaction;
+use chat_protocol::{Refusal, Uid, answer, request};
+
+use super::message_links::readable_message;
+use super::{RequestContext, RequestError};
+
+pub(super) fn writers(
+    context: &RequestContext,
+    asked: &request::FindWriters,
+) -> Result<answer::Writers, RequestError> {
+    let shared = &context.shared;
+    let room = shared.access().find_room(&asked.room, &context.user.uid)?;
+    let mut people = members(context, &asked.users)?;
+    people.retain(|uid| {
+        shared.access().may_see(&room, uid) && shared.access().check_may_write(uid, &room).is_ok()
+    });
+    Ok(answer::Writers {
+        people: people.iter().map(|uid| shared.named_user(uid)).collect(),
+    })
+}
+
+pub(super) async fn reactions(
+    context: &RequestContext,
+    asked: request::Reactions,
+) -> Result<answer::Reactions, RequestError> {
+    let shared = &context.shared;
+    readable_message(context, &asked.id).await?;
+    let all = shared
+        .store
+        .read(move |reader| reader.own_reactions(&asked.id))
+        .await?;
+    let mut people = members(context, &asked.users)?;
+    people.insert(context.user.uid.clone());
+    let reactions = all.into_iter().filter(|(uid, _)| people.contains(uid));
+    let reactions = reactions.map(|(uid, emoji)| Reaction {
+        emoji,
+        user: shared.named_user(&uid),
+    });
+    Ok(answer::Reactions {
+        reactions: reactions.collect(),
+    })
+}
+
+/// Leaves out unknown users, guests, apps and banned people.
+fn members(context: &RequestContext, users: &[UserRef]) -> Result<BTreeSet<Uid>, Refusal> {
+    if users.len() > HISTORY_MAX {
+        return Err(Refusal::field(
+            "users",
+            format!("has more than {HISTORY_MAX} users"),
+        ));
+    }
+    let known = users
+        .iter()
+        .filter_map(|user| context.find_known_user(user).ok());
+    let mut people = BTreeSet::from_iter(known.map(|(uid, _)| uid));
+    context.shared.accounts.look(|accounts| {
+        people.retain(|uid| {
+            accounts.is_member(uid) && !accounts.is_app(uid) && !accounts.is_removed(uid)
+        });
+    });
+    Ok(people)
+}

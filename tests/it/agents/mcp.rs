@@ -1,0 +1,147 @@
+//! What `chat mcp` lets an agent do. `tests/e2e/mcp.test.mjs` replays the requests of the official clients.
+
+use super::*;
+use crate::people_support::room_with;
+
+impl Team {
+    /// Runs `chat mcp` until it has answered these lines.
+    fn mcp(&self, options: &[&str], input: &str) -> Vec<Value> {
+        let output = self
+            .chat
+            .space
+            .run_with("chat", &[&["mcp"], options].concat(), input);
+        let output = output.assert_success();
+        output
+            .lines()
+            .map(|line| serde_json::from_str(line).unwrap())
+            .collect()
+    }
+
+    fn call(&self, options: &[&str], tool: &str, arguments: &Value) -> Value {
+        let params = json!({"name": tool, "arguments": arguments});
+        let request = json!({"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": params});
+        self.mcp(options, &format!("{request}\n")).remove(0)
+    }
+}
+
+fn result_text(response: &Value) -> &str {
+    text(&response["result"]["content"][0]["text"])
+}
+
+#[tokio::test]
+async fn a_persons_agent_only_reads_and_an_apps_agent_also_writes() {
+    let team = Team::start().await;
+    let token = team.chat.space.path("deploy");
+    let list = r#"{"jsonrpc":"2.0","id":1,"method":"tools/list"}"#;
+    for (options, expected) in [
+        (&[][..], "unread read search"),
+        (
+            &["--token-file", path_str(&token)],
+            "read search send ask wait",
+        ),
+    ] {
+        let response = team.mcp(options, list).remove(0);
+        let tools = response["result"]["tools"].as_array().unwrap();
+        assert_eq!(
+            Vec::from_iter(tools.iter().map(|tool| text(&tool["name"]))).join(" "),
+            expected
+        );
+        assert!(response.to_string().len() < 4000);
+    }
+    let refused = team.call(&[], "send", &json!({"room": "ops", "text": "hello"}));
+    assert_eq!(refused["error"]["code"], -32602);
+}
+
+#[tokio::test]
+async fn private_rooms_and_direct_messages_are_read_only_with_the_option() {
+    let mut team = Team::start().await;
+    room_with(&mut team.bo, &["ann"]).await;
+    team.bo.join("&leads").await;
+    team.ann.join("&leads").await;
+    for (room, as_ann_calls_it) in [("&leads", "&leads"), ("@ann", "@bo")] {
+        let id = post(&mut team.bo, room, "pelican salaries", None).await;
+        for (tool, arguments) in [
+            ("unread", json!({})),
+            ("unread", json!({"room": as_ann_calls_it})),
+            ("search", json!({"query": "pelican"})),
+            (
+                "search",
+                json!({"query": "pelican", "room": as_ann_calls_it}),
+            ),
+            ("read", json!({"room": as_ann_calls_it})),
+            ("read", json!({"message": id})),
+        ] {
+            let reads = |options: &[&str]| {
+                result_text(&team.call(options, tool, &arguments)).contains("salaries")
+            };
+            assert_eq!(
+                (reads(&[]), reads(&["--private"])),
+                (false, true),
+                "{tool} {arguments}"
+            );
+        }
+    }
+}
+
+#[tokio::test]
+async fn the_cursors_of_a_long_room_and_of_its_unread_messages_lead_through_each_message_once() {
+    let mut team = Team::start().await;
+    for n in 0..120 {
+        post(
+            &mut team.bo,
+            "ops",
+            &format!("entry {n}. {}", "x".repeat(500)),
+            None,
+        )
+        .await;
+    }
+    for tool in ["read", "unread"] {
+        let mut arguments = json!({"room": "ops"});
+        let mut all = String::new();
+        loop {
+            let response = team.call(&[], tool, &arguments);
+            let page = result_text(&response);
+            assert!(page.len() < 20_200);
+            all += page;
+            let Some((_, rest)) = page.split_once("with the cursor ") else {
+                break;
+            };
+            arguments["cursor"] = rest.lines().next().unwrap().parse().unwrap();
+        }
+        assert!(
+            (0..120).all(|n| all.matches(&format!("entry {n}.")).count() == 1),
+            "{tool}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_malformed_or_overlong_line_gets_an_error_and_the_server_goes_on() {
+    let team = Team::start().await;
+    let overlong = format!(
+        r#"{{"id":1,"method":"ping","params":"{}"}}"#,
+        "x".repeat(3 << 20)
+    );
+    let lines = [
+        "{not json",
+        &overlong,
+        "[]",
+        r#"{"id":2,"method":"prompts/list"}"#,
+        r#"{"id":3,"method":"ping"}"#,
+    ];
+    let responses = team.mcp(&[], &lines.join("\n"));
+    let codes = Vec::from_iter(
+        responses
+            .iter()
+            .map(|response| response["error"]["code"].as_i64()),
+    );
+    assert_eq!(
+        codes,
+        [Some(-32700), Some(-32600), Some(-32600), Some(-32601), None]
+    );
+    let misspelt = team.call(&[], "read", &json!({"channel": "ops"}));
+    assert!(
+        misspelt["result"]["isError"] == true && result_text(&misspelt).contains("room"),
+        "{misspelt}"
+    );
+}

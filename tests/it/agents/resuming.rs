@@ -1,0 +1,99 @@
+//! `chat ask --resume` finds a late answer to the sender's own question, once.
+
+use super::*;
+
+/// Returns the id of a question to bo and cy that has timed out.
+async fn unanswered(team: &mut Team) -> String {
+    let asking = team.ask(&["--to", "bo,cy", "--timeout", "1s"]).await;
+    let id = asking.id();
+    assert_fails(&asking.finish(), &format!("chat ask --resume {id}"));
+    id
+}
+
+#[tokio::test]
+async fn a_late_thumbs_up_approves_once_even_if_the_outcome_is_deleted() {
+    let mut team = Team::start().await;
+    let id = unanswered(&mut team).await;
+    react(&mut team.bo, &id, "👍").await;
+    let resume = [
+        "ask",
+        "--resume",
+        &format!("https://chat.example.org/#message={id}"),
+    ];
+    assert_eq!(
+        team.run_as_app(&resume).assert_success(),
+        "Approved by bo.\n"
+    );
+    assert_fails(&team.run_as_app(&resume), "counts only once");
+
+    let outcome = team.thread(&id).await.pop().unwrap();
+    accepted(
+        &mut team.ann,
+        json!({"type": "delete", "room": "ops", "id": outcome["id"]}),
+    )
+    .await;
+    assert_fails(&team.run_as_app(&resume), "counts only once");
+}
+
+#[tokio::test]
+async fn of_several_runs_that_wait_for_one_question_at_most_one_succeeds() {
+    let mut team = Team::start().await;
+    let id = unanswered(&mut team).await;
+    react(&mut team.bo, &id, "👍").await;
+    let runs = [(); 4].map(|()| team.start_as("deploy", &["ask", "--resume", &id]));
+    let codes = runs.map(|run| finish(run).code);
+    assert!(
+        codes.iter().filter(|code| **code == Some(0)).count() <= 1,
+        "{codes:?}"
+    );
+}
+
+#[tokio::test]
+async fn a_thumbs_down_wins_and_taking_it_back_approves_nothing() {
+    let mut team = Team::start().await;
+    let id = unanswered(&mut team).await;
+    react(&mut team.bo, &id, "👍").await;
+    react(&mut team.cy, &id, "👎🏻").await;
+    let ended = team.run_as_app(&["ask", "--resume", &id]);
+    assert_eq!(
+        (ended.code, ended.out.as_str()),
+        (Some(1), "Refused by cy.\n")
+    );
+
+    let undo = json!({"type": "react", "room": "ops", "id": id, "emoji": "👎🏻", "on": false});
+    accepted(&mut team.cy, undo).await;
+    assert_fails(
+        &team.run_as_app(&["ask", "--resume", &id]),
+        "counts only once",
+    );
+}
+
+#[tokio::test]
+async fn the_thumbs_up_of_somebody_who_was_banned_since_does_not_count() {
+    let mut team = Team::start().await;
+    let id = unanswered(&mut team).await;
+    react(&mut team.cy, &id, "👍").await;
+    accepted(&mut team.ann, json!({"type": "ban", "user": "cy"})).await;
+    let ended = team.run_as_app(&["ask", "--resume", &id, "--timeout", "1s"]);
+    assert_eq!(ended.code, Some(1), "{ended:?}");
+    assert!(!ended.out.contains("Approved"), "{ended:?}");
+}
+
+#[tokio::test]
+async fn only_the_senders_own_question_can_be_resumed() {
+    let mut team = Team::start().await;
+    let question = unanswered(&mut team).await;
+    let ordinary = team
+        .run_as_app(&["send", "ops", "@bo deployed", "--print-id"])
+        .assert_success();
+    let ordinary = ordinary.trim_end();
+    for id in [&question, ordinary] {
+        react(&mut team.bo, id, "👍").await;
+    }
+    let reason = "not a question that this sender has asked";
+    assert_fails(&team.run_as_ann(&["ask", "--resume", &question]), reason);
+    assert_fails(
+        &team.run_as_app(&["ask", "--resume", ordinary, "--to", "bo"]),
+        reason,
+    );
+}
