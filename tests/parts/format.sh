@@ -11,9 +11,11 @@ step "./test: lints"
 # The parts share their variables, which shellcheck cannot follow.
 shellcheck --shell=bash --exclude=SC2034,SC2154 test .ci/run tests/parts/*.sh tests/parts/lib/*.sh tests/monitors/*.sh
 
-files=(bench/compare-chats bench/compare)
+typed_files=(bench/compare-chats bench/compare)
+# The types of this client come from a library that only `./test mcp` installs.
+files=("${typed_files[@]}" tests/e2e/ready-made/mcp_client.py)
 python_packages python ruff==0.17.8 mypy==2.5.0
 step "Python: lints, format and types"
 "$target/python/bin/ruff" check --no-cache "${files[@]}"
 "$target/python/bin/ruff" format --check --no-cache "${files[@]}"
-"$target/python/bin/mypy" --strict --cache-dir "$target/mypy" "${files[@]}"
+"$target/python/bin/mypy" --strict --cache-dir "$target/mypy" "${typed_files[@]}"
