@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"b329fbc44c4f72db","script":"assets/index-Yw5xnfH2.js","assets":["assets/ClosedLinks-CXG96w26.js","assets/CodeForm-DlKYZWpf.js","assets/Dialogs-DI2S1yL-.js","assets/EmojiPicker-CYM92W2h.js","assets/ListPanels-CDg7LIf-.js","assets/NewPersonForm-CKS3eYed.js","assets/SearchPanel-D84GUIdi.js","assets/SetupSteps-D08034PG.js","assets/ShortcutsHelp-9Vk9qJie.js","assets/Switcher-UpcsKvsM.js","assets/TrialGuide-DCANtlH8.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BnpPqf3b.js","assets/emoji-BrG8m3mt.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-Yw5xnfH2.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"8bab7f8e975c4de6","script":"assets/index-BqBYGmyd.js","assets":["assets/ClosedLinks-ButVggyE.js","assets/CodeForm-CGHrHi2-.js","assets/Dialogs-BCtvDTvg.js","assets/EmojiPicker-B3dvo793.js","assets/ListPanels-B6cIcXKz.js","assets/NewPersonForm-DpKgXR_k.js","assets/SearchPanel-YMyI8ksd.js","assets/SetupSteps-Rgt5UX20.js","assets/ShortcutsHelp-DCp-MI6x.js","assets/Switcher-BAgW-AmS.js","assets/TrialGuide-B6reiVGO.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-CBtx0KQl.js","assets/emoji-tfYJdXCC.js","assets/emojiNames-z3O-URvv.js","assets/index-BqBYGmyd.js","assets/index-Btl9UnWe.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

@@ -79,9 +79,16 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
     }
     let link = question.link(script).await;
     warn(format!("waiting for {}: {link}", question.names()));
-    let outcome = question
-        .wait(script, Instant::now() + asked.timeout)
-        .await?;
+    let resume = format!(
+        "to wait again, replace the room and the question with --resume {}",
+        question.id
+    );
+    let waited = question.wait(script, Instant::now() + asked.timeout).await;
+    if waited.is_err() && script.take_interruption() {
+        question.report_end_of_waiting(script).await;
+        return Err(failure(format!("interrupted; {resume}")));
+    }
+    let outcome = waited?;
     print_output(&if context.options.json {
         to_json(&question, &outcome)
     } else {
@@ -95,12 +102,8 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
         }
         Verdict::Refused => Err(ExitError::Quietly),
         Verdict::Unanswered => {
-            question.report_timeout(script).await;
-            let text = if asked.text { " --text" } else { "" };
-            Err(failure(format!(
-                "no answer in time; to wait again, run: chat ask{text} --resume {}",
-                question.id
-            )))
+            question.report_end_of_waiting(script).await;
+            Err(failure(format!("no answer in time; {resume}")))
         }
     }
 }

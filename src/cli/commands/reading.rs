@@ -11,7 +11,7 @@ use crate::cli::scripts::message_format::escape_json;
 use crate::cli::scripts::reading::{LISTING_BYTES_MAX, Listing, Reader};
 use crate::cli::scripts::script_client::{ScriptClient, SignIn};
 
-#[derive(Debug, Args)]
+#[derive(Debug, Default, Args)]
 pub(super) struct AppToken {
     /// Act as the app whose token is in this file (see `chat app create --read`) [default: $CHAT_TOKEN_FILE]
     #[arg(long, value_name = "FILE")]

@@ -38,10 +38,13 @@ pub(in crate::cli) fn route(arguments: Vec<OsString>) -> Result<Route, ExitError
         )));
     }
     // The exit code 0 of the help would pass for an approval in `chat ask ops "$QUESTION" --to ann && deploy`.
-    if name == "ask" && asks_for_help(&line) && line.len() > 3 {
-        return Err(usage_error(
-            "nothing was asked; `chat ask --help` alone prints the help",
-        ));
+    if name == "ask" && line.len() > 3 {
+        return tree(&line).map_err(|error| match error {
+            ExitError::Usage(help) if help.exit_code() == 0 => {
+                usage_error("nothing was asked: a question that begins with - needs -- before it, and --help stands alone")
+            }
+            other => other,
+        });
     }
     let names_chat = has_option(&line, "--chat");
     if help::CLIENT_COMMANDS.contains(&name.as_str()) {

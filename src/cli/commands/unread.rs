@@ -27,21 +27,20 @@ pub(in crate::cli) struct Arguments {
     count: bool,
     #[command(flatten)]
     length: Length,
-    #[command(flatten)]
-    app: AppToken,
 }
 
 pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitError> {
-    if matches!(asked.app.sign_in(context)?, SignIn::App(_)) {
+    let usual = AppToken::default();
+    if matches!(usual.sign_in(context)?, SignIn::App(_)) {
         return Err(usage_error(
-            "an app has no unread messages, and a token file is set; `chat tail ROOM` prints a room's newest ones",
+            "an app has no unread messages, and CHAT_TOKEN_FILE is set; `chat tail ROOM` prints a room's newest ones",
         ));
     }
-    let mut script = asked.app.connect("chat unread", context).await?;
+    let mut script = usual.connect("chat unread", context).await?;
     let mut reader = asked.length.reader(&mut script);
     if !asked.count {
         return reading::print(
-            reader.unread(asked.room.as_ref(), 0).await?,
+            reader.unread(asked.room.as_ref(), None).await?,
             context.options.json,
             "--all",
         );

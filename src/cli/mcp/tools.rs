@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use chat_common::timers::Timer;
 use chat_protocol::text::clean;
-use chat_protocol::{MessageId, RoomRef, Ts};
+use chat_protocol::{MessageId, RoomRef, Ts, request};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::time::Instant;
@@ -15,8 +15,10 @@ use tokio_util::sync::CancellationToken;
 use crate::cli::args::Person;
 use crate::cli::exit_error::{ExitError, failure};
 use crate::cli::scripts::questions::{Kind, Question, Verdict};
-use crate::cli::scripts::reading::{LISTING_BYTES_MAX, Listing, Reader, Search, printed_id};
-use crate::cli::scripts::requests::{find_message, parse_message};
+use crate::cli::scripts::reading::{
+    LISTING_BYTES_MAX, Listing, Reader, Search, is_public, printed_id,
+};
+use crate::cli::scripts::requests::{fetch, find_message, parse_message};
 use crate::cli::scripts::script_client::{ScriptClient, SignIn};
 use crate::cli::scripts::send;
 use crate::cli::settings::value_parsers;
@@ -30,6 +32,7 @@ const WAIT: Timer = Timer("mcp-wait", Duration::from_secs(25));
 
 const ROOM_MESSAGES: usize = 50;
 const SEARCH_RESULTS: usize = 20;
+const LISTED_ROOMS_MAX: usize = 200;
 
 /// A text of this many messages is a mistake of the agent.
 const SENT_MESSAGES_MAX: usize = 5;
@@ -50,7 +53,7 @@ enum Call {
     Read { room: Option<String>, message: Option<String>, cursor: Option<i64> },
     Search { query: String, room: Option<String>, cursor: Option<i64> },
     Send { room: Option<String>, text: String, reply_to: Option<String> },
-    Ask { room: String, question: String, #[serde(default)] to: Vec<String>, #[serde(default)] text: bool },
+    Ask { room: String, question: String, #[serde(default)] to: Vec<String>, #[serde(default)] wants_reply: bool },
     Wait { id: String },
 }
 
@@ -99,7 +102,9 @@ impl<'a> Tools<'a> {
             .unwrap_or(json!({}));
         let result = match Call::deserialize(json!({"name": name, "arguments": arguments})) {
             Ok(call) => self.run(call).await,
-            Err(why) => Err(failure(why)),
+            Err(why) => Err(failure(format!(
+                "The arguments do not fit the tool's schema: {why}"
+            ))),
         };
         let is_error = result.is_err();
         let text = result.unwrap_or_else(|error| match error {
@@ -123,9 +128,7 @@ impl<'a> Tools<'a> {
         };
         let listing = match call {
             Call::Unread { room, cursor } => {
-                reader
-                    .unread(parse_room(room)?.as_ref(), cursor.unwrap_or(0))
-                    .await?
+                reader.unread(parse_room(room)?.as_ref(), cursor).await?
             }
             Call::Read {
                 room,
@@ -134,7 +137,7 @@ impl<'a> Tools<'a> {
             } => match (parse_id(message)?, parse_room(room)?) {
                 (Some(id), _) => reader.thread(&id, cursor.map(Ts)).await?,
                 (None, Some(room)) => reader.room(&room, cursor.map(Ts), ROOM_MESSAGES).await?,
-                (None, None) => return Err(failure("Give a room or a message.")),
+                (None, None) => return self.list_rooms(script).await,
             },
             Call::Search {
                 query,
@@ -159,9 +162,13 @@ impl<'a> Tools<'a> {
                 room,
                 question,
                 to,
-                text,
+                wants_reply,
             } => {
-                let kind = if text { Kind::Text } else { Kind::Approval };
+                let kind = if wants_reply {
+                    Kind::Text
+                } else {
+                    Kind::Approval
+                };
                 let room = value_parsers::room(&room).map_err(failure)?;
                 let mut warnings = String::new();
                 let mut warn = |warning: String| warnings += &own_line(&warning);
@@ -178,6 +185,30 @@ impl<'a> Tools<'a> {
             }
         };
         Ok(self.to_text(listing))
+    }
+
+    async fn list_rooms(&self, script: &mut ScriptClient) -> Result<String, ExitError> {
+        let mut rooms: Vec<String> = if matches!(self.sign_in, SignIn::App(_)) {
+            let own = fetch(script, request::AppRooms {}).await?.rooms;
+            own.into_iter().map(|listed| listed.room).collect()
+        } else {
+            let all = fetch(script, request::Rooms {}).await?.rooms;
+            all.into_iter().map(|listed| listed.room).collect()
+        };
+        rooms.retain(|room| self.reads_private || is_public(room));
+        let mut note = String::new();
+        if rooms.len() > LISTED_ROOMS_MAX {
+            note = own_line(&format!(
+                "{} more are left out; search covers them too",
+                rooms.len() - LISTED_ROOMS_MAX
+            ));
+            rooms.truncate(LISTED_ROOMS_MAX);
+        }
+        Ok(String::from_iter(
+            rooms
+                .iter()
+                .map(|room| format!("## {}\n", clean(room, false))),
+        ) + &note)
     }
 
     async fn wait(

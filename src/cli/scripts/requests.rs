@@ -9,6 +9,7 @@ use chat_protocol::server::Message;
 use chat_protocol::{ErrorCode, MessageId, Refusal, RoomRef, request};
 use tokio::time::{sleep, timeout};
 
+use super::reading::is_public;
 use super::script_client::ScriptClient;
 use crate::cli::process::asking::{Ask, Asked};
 use crate::cli::process::exit_error::{ExitError, failure};
@@ -48,7 +49,7 @@ pub(super) async fn ask_in_time<R: TypedRequest + Clone>(
     answer.map_err(|_| failure("no node answers any more"))?
 }
 
-pub(super) async fn fetch<R: TypedRequest + Clone>(
+pub(crate) async fn fetch<R: TypedRequest + Clone>(
     script: &mut ScriptClient,
     request: R,
 ) -> Result<R::Answer, ExitError> {
@@ -82,7 +83,12 @@ pub(super) async fn enter(script: &mut ScriptClient, room: &RoomRef) -> Result<(
     }
     let exists = timeout(ANSWER_TIMEOUT, script.room_exists(room)).await;
     if !exists.map_err(|_| failure("no node answers any more"))?? {
-        let meant = script.suggest_room(room).await;
+        // An agent must not learn the names of private rooms.
+        let similar = script
+            .similar_room(room)
+            .await
+            .filter(|name| is_public(name));
+        let meant = similar.map_or(String::new(), |name| format!("; did you mean {name}?"));
         return Err(failure(format!("there is no room {room}{meant}")));
     }
     script.client.join(room.clone(), Some(1)).map_err(failure)

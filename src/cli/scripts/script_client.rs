@@ -262,6 +262,15 @@ impl ScriptClient {
             .map(drop)
     }
 
+    /// Returns whether a signal has arrived. If so, the client can be used again, for a last message.
+    pub(crate) fn take_interruption(&mut self) -> bool {
+        let is_interrupted = self.stop.is_cancelled();
+        if is_interrupted {
+            self.stop = CancellationToken::new();
+        }
+        is_interrupted
+    }
+
     async fn next_any_event(&mut self) -> Result<AnyEvent, ExitError> {
         let event = tokio::select! {
             event = self.events.recv() => event,
@@ -477,7 +486,7 @@ impl ScriptClient {
         similar.map_or(String::new(), |name| format!("; did you mean {name}?"))
     }
 
-    async fn similar_room(&mut self, room: &RoomRef) -> Option<String> {
+    pub(super) async fn similar_room(&mut self, room: &RoomRef) -> Option<String> {
         let answer = timeout(LIST_TIMEOUT, self.ask(request::Rooms {})).await;
         let rooms = answer.ok()?.ok()?.ok()?.rooms;
         let typed = room.to_string();

@@ -257,7 +257,7 @@ pub(super) async fn store(
     in_time.map_err(|_| timeout_error(&course))?
 }
 
-async fn report_uncalled(
+pub(super) async fn report_uncalled(
     script: &mut ScriptClient,
     ids: Vec<MessageId>,
     warn: &mut dyn FnMut(String),

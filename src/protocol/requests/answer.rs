@@ -165,6 +165,8 @@ extension_frames! {
         entries: Vec<super::UnreadMessage>,
         /// The number of unread messages in each room that has an entry.
         rooms: BTreeMap<String, u32>,
+        /// In these rooms, the node has stopped counting at its limit. Of the newer messages, it lists only the mentions.
+        incomplete: Vec<String>,
         /// The unread messages in all pages, and the mentions among them.
         count: u32,
         mentions: u32,

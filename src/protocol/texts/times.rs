@@ -44,22 +44,16 @@ pub fn parse_pause(typed: &str, zone: &TimeZone, now: Ts) -> Option<u32> {
     parse_minutes(typed.trim_start_matches("for ")).or((typed == "off").then_some(0))
 }
 
-/// Splits off the minutes at the start of a text, such as `10`, `1h 30m` or `2 hours`. Returns `None` for
-/// `5 days of spam`, which may mean five minutes too.
+/// Splits off the minutes at the start of a text, such as `10`, `1h 30m` or `2 hours`. In `5 days of spam`, the days
+/// belong to the text.
 pub fn split_minutes(text: &str) -> Option<(u32, &str)> {
     let (first, rest) = next_word(text);
     let (second, reason) = next_word(rest.trim_start());
     let both = format!("{first} {second}").to_lowercase();
-    if second.len() < 2 || span_seconds(&both).is_none() {
+    if second.len() < 2 || span_seconds(&both).is_none() || reason.trim().starts_with("of ") {
         return Some((parse_minutes(first)?, rest.trim()));
     }
-    let minutes = parse_minutes(&both)?;
-    let is_clear = reason.is_empty()
-        || first
-            .parse()
-            .ok()
-            .is_none_or(|number: u32| number == minutes);
-    is_clear.then_some((minutes, reason.trim()))
+    Some((parse_minutes(&both)?, reason.trim()))
 }
 
 /// Reads a number of days, or a length of whole days. Returns 0 for `forever`. A typed 0 is an error, because it could

@@ -127,7 +127,7 @@ pub(super) fn group(state: &mut State, arguments: &str) -> Outcome {
     let action = match people {
         "" => return show_groups(state, &name),
         "off" => Action::DeleteGroup { name },
-        _ if is_verb(&name) || is_verb(split_word(people).0) => {
+        _ if is_verb(split_word(arguments).0) || is_verb(split_word(people).0) => {
             return reject(
                 "/group NAME PERSON… sets all its people, and /group NAME off deletes it",
             );

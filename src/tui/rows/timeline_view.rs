@@ -409,7 +409,6 @@ impl<'a> TimelineView<'a> {
         !self.room.timeline.unfolded.contains(id) && self.room.found.as_ref() != Some(id)
     }
 
-    /// Adds a text in the text column, and leaves the columns for time and name empty.
     /// Adds rows with time, name and text. Only the first row shows time and name.
     fn push_body(
         &self,

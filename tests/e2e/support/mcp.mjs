@@ -60,7 +60,7 @@ export async function call_every_tool(on_end, connect) {
 async function catch_up({ tools, call }) {
   assert.deepEqual(tools, ["unread", "read", "search"]);
   const unread = await call("unread", {});
-  assert.match(unread, /## ops · 1 unread\n.* bo \(mention\): @ann checkout returns 502/);
+  assert.match(unread, /## ops · 1 unread\n.* bo \(for you\): @ann checkout returns 502/);
   assert.match(await call("read", { message: first_id(unread) }), /## ops · thread .*\n.* bo.*: @ann checkout returns 502/);
   assert.equal(first_id(await call("search", { query: "checkout" })), first_id(unread));
   assert.equal(await call("unread", { room: "ops" }), unread, "reading marks nothing as read");
@@ -78,6 +78,7 @@ async function ask_in_vain({ call, ann }) {
 
 async function reply({ tools, call, ann }) {
   assert.deepEqual(tools, ["read", "search", "send", "ask", "wait"]);
+  assert.equal(await call("read", {}), "## ops\n");
   assert.match(await call("read", { room: "ops" }), /bo.*: @ann checkout returns 502\n.* robot.*: @ann Restart db2\?/);
   const reply_to = first_id(await call("search", { query: "checkout from:bo" }));
   const sent = await call("send", { text: "The pool is empty.", reply_to });
@@ -103,7 +104,7 @@ async function get_approvals({ call, ann }, earlier_question) {
 }
 
 const history = async (person) => (await person.expect({ type: "history", room: "ops" })).messages;
-const find = (person, text) => until(text, async () => (await history(person)).find((message) => message.text === text));
+const find = (person, text) => until(text, async () => (await history(person)).find((message) => message.text.startsWith(text)));
 const first_id = (text) => text.match(MESSAGE_ID)?.[0] ?? assert.fail(`there is no id in: ${text}`);
 
 /** Numbers the ids in the order in which results show them, so that a replay can put its own ids into the requests. */

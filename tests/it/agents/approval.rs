@@ -1,5 +1,8 @@
 //! Only a 👍 by an asked person, for the text that was asked, lets `chat ask` succeed.
 
+use std::io::{BufRead, BufReader};
+use std::process::Command;
+
 use super::*;
 use crate::people_support::sign_in;
 
@@ -11,7 +14,10 @@ async fn a_thumbs_up_of_any_skin_tone_approves_and_the_thread_says_who_gave_it()
     let mut team = Team::start().await;
     let asking = team.ask(&["--to", "bo,cy"]).await;
     let id = asking.id();
-    assert_eq!(asking.message["text"], "@bo @cy Restart db2?");
+    assert_eq!(
+        asking.message["text"],
+        "@bo @cy Restart db2?\n\n_To approve or refuse, choose one of the two reactions._"
+    );
     let has_both =
         |frame: &Value| frame["reactions"] == json!({"👍": ["deploy"], "👎": ["deploy"]});
     team.cy
@@ -73,7 +79,7 @@ async fn a_yes_in_words_and_the_thumbs_of_others_end_in_the_timeout() {
         ended.err.contains("guest, helper cannot answer"),
         "{ended:?}"
     );
-    assert!(text(&team.thread(&id).await[2]["text"]).starts_with("No answer in time"));
+    assert!(text(&team.thread(&id).await[2]["text"]).starts_with("The script has stopped waiting"));
 }
 
 #[tokio::test]
@@ -177,17 +183,41 @@ async fn a_question_that_cannot_be_answered_is_not_posted() {
         &finish(team.start_as("blind", &["ask", "ops", "Restart?", "--to", "bo"])),
         "--read",
     );
-    // A question that asks for the help must not end with the help's exit code.
-    assert_eq!(
-        team.run_as_app(&["ask", "ops", "--help", "--to", "bo"])
-            .code,
-        Some(2)
-    );
+    // The help's exit code is 0, and a question may look like a request for it.
+    for question in ["--help", "-hotfix db2?", "\u{1b}\u{7}"] {
+        assert_eq!(
+            team.run_as_app(&["ask", "ops", question, "--to", "bo"])
+                .code,
+            Some(2)
+        );
+    }
     let received = team.bo.drain_frames().await;
     assert!(
         received.iter().all(|frame| frame["type"] != "new_message"),
         "{received:?}"
     );
+}
+
+#[tokio::test]
+async fn a_signal_ends_the_wait_and_the_thread_says_so() {
+    let mut team = Team::start().await;
+    let mut asking = team.ask(&["--to", "bo"]).await;
+    let id = asking.id();
+    let mut notices = BufReader::new(asking.program.stderr.take().unwrap()).lines();
+    assert!(notices.next().unwrap().unwrap().contains("waiting for bo"));
+    Command::new("kill")
+        .arg(asking.program.id().to_string())
+        .status()
+        .unwrap();
+    assert!(
+        notices
+            .next()
+            .unwrap()
+            .unwrap()
+            .ends_with(&format!("--resume {id}"))
+    );
+    assert_eq!(asking.finish().code, Some(1));
+    assert!(text(&team.thread(&id).await[1]["text"]).starts_with("The script has stopped waiting"));
 }
 
 #[tokio::test]
@@ -225,8 +255,5 @@ async fn the_answer_arrives_once_although_the_node_is_killed() {
     react(&mut bo, &id, "👍").await;
     assert_eq!(asking.finish().assert_success(), "Approved by bo.\n");
     let thread = accepted(&mut bo, json!({"type": "thread", "room": "ops", "id": id})).await;
-    assert_eq!(
-        crate::support::texts(&thread),
-        ["@bo Restart db2?", "Approved by bo."]
-    );
+    assert_eq!(crate::support::texts(&thread)[1..], ["Approved by bo."]);
 }

@@ -24,6 +24,11 @@ impl Team {
     }
 }
 
+fn cursor_of(result: &str) -> Option<i64> {
+    let (_, rest) = result.split_once("with the cursor ")?;
+    rest.lines().next()?.parse().ok()
+}
+
 fn result_text(response: &Value) -> &str {
     text(&response["result"]["content"][0]["text"])
 }
@@ -84,6 +89,51 @@ async fn private_rooms_and_direct_messages_are_read_only_with_the_option() {
 }
 
 #[tokio::test]
+async fn the_names_of_private_rooms_are_neither_listed_nor_suggested() {
+    let mut team = Team::start().await;
+    room_with(&mut team.ann, &[]).await;
+    for (options, has_private) in [(&[][..], false), (&["--private"], true)] {
+        let rooms = team.call(options, "read", &json!({}));
+        assert!(result_text(&rooms).contains("## ops\n"), "{rooms}");
+        assert_eq!(
+            result_text(&rooms).contains("leads"),
+            has_private,
+            "{rooms}"
+        );
+    }
+    assert!(!result_text(&team.call(&[], "read", &json!({"room": "lead"}))).contains("leads"));
+}
+
+#[tokio::test]
+async fn the_cursor_of_unread_skips_nothing_after_another_room_was_read() {
+    let mut team = Team::start().await;
+    for n in 0..40 {
+        for room in ["ops", "hiring"] {
+            post(
+                &mut team.bo,
+                room,
+                &format!("{room} {n}. {}", "x".repeat(400)),
+                None,
+            )
+            .await;
+        }
+    }
+    let first = team.call(&[], "unread", &json!({}));
+    accepted(
+        &mut team.ann,
+        json!({"type": "mark_read", "room": "hiring"}),
+    )
+    .await;
+    let rest = team.call(
+        &[],
+        "unread",
+        &json!({"cursor": cursor_of(result_text(&first))}),
+    );
+    let both = [result_text(&first), result_text(&rest)].concat();
+    assert!((0..40).all(|n| both.contains(&format!("ops {n}."))));
+}
+
+#[tokio::test]
 async fn the_cursors_of_a_long_room_and_of_its_unread_messages_lead_through_each_message_once() {
     let mut team = Team::start().await;
     for n in 0..120 {
@@ -103,10 +153,8 @@ async fn the_cursors_of_a_long_room_and_of_its_unread_messages_lead_through_each
             let page = result_text(&response);
             assert!(page.len() < 20_200);
             all += page;
-            let Some((_, rest)) = page.split_once("with the cursor ") else {
-                break;
-            };
-            arguments["cursor"] = rest.lines().next().unwrap().parse().unwrap();
+            let Some(cursor) = cursor_of(page) else { break };
+            arguments["cursor"] = json!(cursor);
         }
         assert!(
             (0..120).all(|n| all.matches(&format!("entry {n}.")).count() == 1),

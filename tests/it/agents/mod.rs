@@ -96,7 +96,7 @@ impl Team {
 impl Asking {
     async fn new(program: Child, asked: &mut Client) -> Asking {
         let is_question =
-            |frame: &Value| frame["type"] == "new_message" && text(&frame["text"]).ends_with('?');
+            |frame: &Value| frame["type"] == "new_message" && text(&frame["text"]).contains("db2?");
         let message = asked.next_where("the question", is_question).await;
         Asking { program, message }
     }

@@ -30,7 +30,7 @@ async fn unread_lists_mentions_first_and_replies_below_their_thread_and_marks_no
     let expected = [
         "## ops · 2 unread",
         "thread of bo: checkout fails",
-        "  cy (mention): @ann is it the disk?",
+        "  cy (for you): @ann is it the disk?",
         "    | ## hiring",
         "cy: lunch?",
         "## hiring · 1 unread",
@@ -112,6 +112,18 @@ async fn a_long_listing_says_what_it_leaves_out_and_all_prints_it() {
             (250, "")
         );
     }
+}
+
+#[tokio::test]
+async fn the_node_names_a_room_that_has_more_unread_messages_than_it_counts() {
+    let builder = ChatBuilder::default().member("ann", &["ops"]);
+    let (node, [mut ann]) = builder.start_in_process().await;
+    crate::support::fill(&node.node, "ops", 0..1100).await;
+    let unread = accepted(&mut ann, json!({"type": "unread_messages"})).await;
+    assert_eq!(
+        (&unread["count"], &unread["incomplete"]),
+        (&json!(1000), &json!(["ops"]))
+    );
 }
 
 #[tokio::test]

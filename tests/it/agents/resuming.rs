@@ -6,7 +6,7 @@ use super::*;
 async fn unanswered(team: &mut Team) -> String {
     let asking = team.ask(&["--to", "bo,cy", "--timeout", "1s"]).await;
     let id = asking.id();
-    assert_fails(&asking.finish(), &format!("chat ask --resume {id}"));
+    assert_fails(&asking.finish(), &format!("--resume {id}"));
     id
 }
 
@@ -96,4 +96,20 @@ async fn only_the_senders_own_question_can_be_resumed() {
         &team.run_as_app(&["ask", "--resume", ordinary, "--to", "bo"]),
         reason,
     );
+}
+
+#[tokio::test]
+async fn a_node_that_has_just_started_alone_does_not_repeat_an_approval() {
+    let space = Workspace::new();
+    let first = space.node("n1", &[]);
+    let second = space.node("n2", &["--join", &first.peer_address()]);
+    let mut team = Team::start_with(ChatBuilder::default().running_node(space, first)).await;
+    let id = unanswered(&mut team).await;
+    react(&mut team.bo, &id, "👍").await;
+    second.kill();
+    team.chat.node.signal("-KILL");
+
+    let second = team.chat.space.node("n2", &[]);
+    let ended = team.run_as_app(&["ask", "--resume", &id, "--node", &second.address()]);
+    assert_fails(&ended, "cannot tell whether the approval was used");
 }

@@ -167,7 +167,7 @@ async fn an_irc_client_approves_a_question_by_a_reaction() {
         &chat.node.address(),
     ];
     let asking = chat.space.command("chat", &ask).spawn().unwrap();
-    let question = carol.line("Restart db2?").await;
+    let question = carol.line("draft/multiline #ops").await;
     let id = tag(&question, "msgid").unwrap();
     carol
         .ask(&format!("@+reply={id};+draft/react=👍 TAGMSG #ops"))

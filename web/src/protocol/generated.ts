@@ -693,6 +693,10 @@ next?: Ts, } | { "type": "unread_messages", entries: Array<UnreadMessage>,
  */
 rooms: { [key in string]: number }, 
 /**
+ * In these rooms, the node has stopped counting at its limit. Of the newer messages, it lists only the mentions.
+ */
+incomplete: Array<string>, 
+/**
  * The unread messages in all pages, and the mentions among them.
  */
 count: number, mentions: number, } | { "type": "notify" } & NotifySettings | { "type": "team" } & TeamInfo | { "type": "team_invitation" } & TeamInvitation | { "type": "directory", people: Array<Person>, 
@@ -2330,7 +2334,7 @@ export const FRAME_CHECKS = {
   mentioned: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
   called: check.objectOf({ message: isMessage, re: check.optional(isRe) }),
   mentions: check.objectOf({ messages: check.arrayOf(isMessage), unread: check.arrayOf(check.text), next: check.optional(check.number), re: check.optional(isRe) }),
-  unread_messages: check.objectOf({ entries: check.arrayOf(isUnreadMessage), rooms: check.recordOf(check.number), count: check.number, mentions: check.number, re: check.optional(isRe) }),
+  unread_messages: check.objectOf({ entries: check.arrayOf(isUnreadMessage), rooms: check.recordOf(check.number), incomplete: check.arrayOf(check.text), count: check.number, mentions: check.number, re: check.optional(isRe) }),
   notify: check.objectOf({ words: check.arrayOf(check.text), ignore: check.arrayOf(isIgnoredUser), stored: check.boolean, levels: check.recordOf(check.text), paused_until: check.optional(check.number), quiet: check.optional(check.text), zone: check.optional(check.text), kinds: check.arrayOf(check.text), key: check.optional(check.text), targets: check.arrayOf(isTargetInfo), target: check.optional(check.text), tests: check.optional(check.arrayOf(isTestResult)), re: check.optional(isRe) }),
   team: check.objectOf({ name: check.optional(check.text), rooms: check.arrayOf(check.text), welcome: check.optional(check.boolean), exposed: check.optional(check.boolean), url: check.optional(check.text), trial: check.optional(isTrial), re: check.optional(isRe) }),
   team_invitation: check.objectOf({ ticket: check.optional(check.text), url: check.optional(check.text), expires: check.optional(check.number), re: check.optional(isRe) }),

@@ -57,15 +57,15 @@ export function parsePause(typed: string, nowMs: number): number | null {
 }
 
 /**
- * Splits off the minutes at the start of a text, such as `10`, `1h 30m` or `2 hours`. Returns null for `5 days of spam`,
- * which may mean five minutes too.
+ * Splits off the minutes at the start of a text, such as `10`, `1h 30m` or `2 hours`. In `5 days of spam`, the days
+ * belong to the text.
  */
 export function splitMinutes(typed: string): [minutes: number, text: string] | null {
   const [, first = "", rest = "", second = "", reason = ""] = /^(\S*)\s*((\S*)\s*([^]*))/.exec(typed) ?? [];
-  const isLength = second.length > 1 && parseSeconds(`${first} ${second}`) !== null;
+  const isLength =
+    second.length > 1 && parseSeconds(`${first} ${second}`) !== null && !reason.startsWith("of ");
   const minutes = parseMinutes(isLength ? `${first} ${second}` : first);
-  const isUnclear = isLength && reason !== "" && /^\d+$/.test(first) && Number(first) !== minutes;
-  return minutes === null || isUnclear ? null : [minutes, isLength ? reason : rest];
+  return minutes === null ? null : [minutes, isLength ? reason : rest];
 }
 
 /**

@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::outgoing_text::messages;
+use chat_protocol::printed::printed;
 use chat_protocol::requests::NamedUser;
 use chat_protocol::{ClientFrame, ErrorCode, MessageId, RoomRef, Text, Uid, request};
 
@@ -61,12 +62,13 @@ impl Question {
             }
             (to, _) => to.to_vec(),
         };
+        let text = &printed(text);
         if text.trim().is_empty() {
             return Err(usage_error("the question is empty"));
         }
         enter(script, room).await?;
         let people = who_can_answer(script, room, &to, warn).await?;
-        let text = addressed(&people, text)?;
+        let text = addressed(&people, text, kind)?;
         let nonce = QuestionNonce::create(kind, &ids(&people));
         let id = send::store(script, room, text, Some(nonce), None).await?;
         let question = Question {
@@ -79,6 +81,7 @@ impl Question {
         if kind == Kind::Approval {
             question.offer_answers(script, true)?;
         }
+        send::report_uncalled(script, vec![question.id.clone()], warn).await?;
         Ok(question)
     }
 
@@ -209,7 +212,7 @@ async fn who_can_answer(
         people.extend(writers);
     }
     let why = format!(
-        "{} cannot answer: only another person with an account, who can write in {room}, can",
+        "{} cannot answer: check the spelling, and name other people who have an account and can write in {room}",
         unable.join(", ")
     );
     if people.is_empty() {
@@ -221,18 +224,18 @@ async fn who_can_answer(
 }
 
 /// An answer counts for one message, so all of the question has to be in it.
-fn addressed(people: &[NamedUser], question: &str) -> Result<Text, ExitError> {
+fn addressed(people: &[NamedUser], question: &str, kind: Kind) -> Result<Text, ExitError> {
     let mentions =
         Vec::from_iter(people.iter().map(|person| format!("@{}", person.name))).join(" ");
+    let question = question.trim();
     // A block of Markdown, such as code, has to begin a line.
-    let separator = if question.trim().contains('\n') {
-        '\n'
-    } else {
-        ' '
+    let separator = if question.contains('\n') { '\n' } else { ' ' };
+    let how_to_answer = match kind {
+        Kind::Approval => "To approve or refuse, choose one of the two reactions.",
+        Kind::Text => "To answer, reply in the thread.",
     };
     match <[Text; 1]>::try_from(messages(&format!(
-        "{mentions}{separator}{}",
-        question.trim()
+        "{mentions}{separator}{question}\n\n_{how_to_answer}_"
     ))) {
         Ok([text]) => Ok(text),
         Err(_) => Err(failure(

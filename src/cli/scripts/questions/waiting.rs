@@ -26,6 +26,9 @@ const READ_INTERVAL: Duration = Duration::from_millis(500);
 /// The time for a reply that decides nothing, and for the last reading of a thread.
 const NOTE_TIMEOUT: Duration = Duration::from_secs(3);
 
+/// A node that has just started or lost its peers reports that within this time.
+const CUT_OFF_NOTICED: Duration = Duration::from_secs(3);
+
 pub(crate) struct Outcome {
     pub verdict: Verdict,
     /// The names of the people who have given this answer.
@@ -64,6 +67,9 @@ impl Question {
                 sleep(READ_INTERVAL).await;
             }
         }
+        if outcome.verdict == Verdict::Approved && self.may_be_used {
+            outcome = self.read_again_in_majority(script).await?;
+        }
         match outcome.verdict {
             Verdict::Approved | Verdict::Refused => self.report_decision(script, &outcome).await?,
             Verdict::Replied => self.note(script, "read", &outcome.summary()).await,
@@ -73,10 +79,24 @@ impl Question {
     }
 
     /// Tells the asked people that an answer would come too late, unless the sender resumes.
-    pub(crate) async fn report_timeout(&self, script: &mut ScriptClient) {
-        let text =
-            "No answer in time. Nothing waits for one now, but a resumed run would still take it.";
+    pub(crate) async fn report_end_of_waiting(&self, script: &mut ScriptClient) {
+        let text = "The script has stopped waiting. An answer now counts only if it is resumed.";
         self.note(script, "late", text).await;
+    }
+
+    /// Another run may have used the approval at a node that this one does not reach.
+    async fn read_again_in_majority(
+        &self,
+        script: &mut ScriptClient,
+    ) -> Result<Outcome, ExitError> {
+        sleep(CUT_OFF_NOTICED).await;
+        match timeout(send::SEND_TIMEOUT, self.read_answer(script)).await {
+            Ok(Err(error)) => Err(error),
+            Ok(Ok(Some(outcome))) if script.fitness == Fitness::Fit => Ok(outcome),
+            _ => Err(failure(
+                "while other nodes are missing, this one cannot tell whether the approval was used; ask again, or resume later",
+            )),
+        }
     }
 
     /// Returns `None` if this node cannot tell.
@@ -125,11 +145,6 @@ impl Question {
             (Kind::Text, Some(first)) => (Verdict::Replied, vec![first.from.clone()]),
             (Kind::Text, None) => (Verdict::Unanswered, Vec::new()),
         };
-        if verdict == Verdict::Approved && self.may_be_used && script.fitness == Fitness::Isolated {
-            return Err(failure(
-                "this node is cut off, so it cannot tell whether the approval was used already; ask again, or resume later",
-            ));
-        }
         Ok(Some(Outcome {
             verdict,
             by,
@@ -180,6 +195,8 @@ impl Question {
             failure("no node answers any more, so the answer was not used; ask again")
         })??;
         if thread.is_empty() || self.decisions(&thread).any(|nonce| *nonce != own) {
+            let text = "Several runs have waited for this answer. At most one of them has used it.";
+            self.note(script, "race", text).await;
             return Err(failure(USED));
         }
         Ok(())

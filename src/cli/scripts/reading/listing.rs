@@ -56,12 +56,12 @@ impl Listing {
             Some(_) => "  ".to_owned(),
             None => format!("[{}] ", printed_id(&message.id)),
         };
+        let answered = entry
+            .answered()
+            .map(|id| format!(" (reply to {})", printed_id(id)));
         let notes = [
-            (entry.is_mention, " (mention)"),
-            (
-                entry.thread.is_none() && message.reply_to.is_some(),
-                " (reply)",
-            ),
+            (entry.is_mention, " (for you)"),
+            (answered.is_some(), answered.as_deref().unwrap_or_default()),
             (message.edited.is_some(), " (edited)"),
             (message.deleted, " (deleted)"),
         ];
@@ -130,6 +130,14 @@ impl Entry {
         }
     }
 
+    /// Returns the message that this one answers, unless the listing shows that by its order.
+    fn answered(&self) -> Option<&MessageId> {
+        self.message
+            .reply_to
+            .as_ref()
+            .filter(|_| self.thread.is_none())
+    }
+
     fn to_json(&self) -> Value {
         let message = &self.message;
         json!({
@@ -160,6 +168,7 @@ pub(super) fn count_fitting(entries: &[Entry], bytes_max: usize) -> usize {
         } else {
             0
         };
+        bytes += entry.answered().map_or(0, |id| printed_id(id).len());
         if bytes > bytes_max && at > 0 && entries[at - 1].message.ts != message.ts {
             return at;
         }

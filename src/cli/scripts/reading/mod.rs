@@ -166,13 +166,17 @@ impl Reader<'_> {
     }
 
     fn check_readable(&self, room: &str) -> Result<(), ExitError> {
-        if self.reads_private || matches!(RoomRef::parse(room), Ok(RoomRef::Room(_))) {
+        if self.reads_private || is_public(room) {
             return Ok(());
         }
         Err(failure(
             "that is in a private room or conversation, which `chat mcp` reads only with --private",
         ))
     }
+}
+
+pub(crate) fn is_public(room: &str) -> bool {
+    matches!(RoomRef::parse(room), Ok(RoomRef::Room(_)))
 }
 
 pub(crate) const NOT_INDEXED: &str =

@@ -12,6 +12,9 @@ use crate::cli::scripts::requests::{ask_in_time, fetch};
 /// Each takes a request. Further threads are listed by their ids alone.
 const THREAD_STARTS_MAX: usize = 30;
 
+/// A cursor is the number of unread messages times this, plus the number of the listed ones.
+const CURSOR_FACTOR: usize = 1_000_000;
+
 impl Reader<'_> {
     pub(crate) async fn unread_page(
         &mut self,
@@ -26,12 +29,28 @@ impl Reader<'_> {
         fetch(self.script, request).await
     }
 
-    /// Leaves out the `skip` most important messages, which an earlier listing has had.
+    /// Returns how many messages an earlier listing has had. Those that were read meanwhile may be among them.
+    async fn listed_before(
+        &mut self,
+        room: Option<&RoomRef>,
+        cursor: usize,
+    ) -> Result<usize, ExitError> {
+        let total = self.unread_page(room, u32::MAX as usize).await?.count as usize;
+        let read_meanwhile = (cursor / CURSOR_FACTOR).saturating_sub(total);
+        Ok((cursor % CURSOR_FACTOR).saturating_sub(read_meanwhile))
+    }
+
+    /// With the cursor of an earlier listing, it goes on after that one.
     pub(crate) async fn unread(
         &mut self,
         room: Option<&RoomRef>,
-        skip: usize,
+        cursor: Option<usize>,
     ) -> Result<Listing, ExitError> {
+        let skip = match cursor {
+            Some(cursor) => self.listed_before(room, cursor).await?,
+            None => 0,
+        };
+        let mut listing = Listing::default();
         let mut entries: Vec<Entry> = Vec::new();
         let mut counts = BTreeMap::new();
         let total = loop {
@@ -48,17 +67,22 @@ impl Reader<'_> {
                 || skip + entries.len() >= total
                 || count_fitting(&entries, self.bytes_max) < entries.len()
             {
+                let note = |room| {
+                    format!(
+                        "In {room}, counting has stopped at its limit. Read the room for its newest messages."
+                    )
+                };
+                listing.notes.extend(page.incomplete.into_iter().map(note));
                 break total;
             }
         };
         entries.truncate(count_fitting(&entries, self.bytes_max));
-        let mut listing = Listing::default();
         let listed = skip + entries.len();
         if listed < total {
-            let what = counted(total - listed, "older unread message");
+            let what = counted(total - listed, "unread message");
             listing.rest = Some(Rest {
                 what,
-                cursor: listed as i64,
+                cursor: (total * CURSOR_FACTOR + listed) as i64,
             });
         }
         listing

@@ -61,6 +61,8 @@ pub(in crate::dispatch) struct Counted {
     pub in_threads: u32,
     /// Whether replies were left to their threads.
     pub has_folded: bool,
+    /// Whether the counter has stopped at its limit, after which it finds only mentions.
+    pub is_incomplete: bool,
     pub first: Option<FirstUnread>,
     pub last: Ts,
     /// The counted messages, if the counter lists them.
@@ -189,11 +191,11 @@ impl Counter<'_> {
         self.count_into(Counted::nothing(room))
     }
 
-    /// Returns the messages that [`Counter::count`] counts.
-    pub(super) fn list(&self, room: RoomKey) -> Result<Vec<Listed>, StoreError> {
+    /// Like [`Counter::count`], and lists the counted messages.
+    pub(super) fn list(&self, room: RoomKey) -> Result<Counted, StoreError> {
         let mut counted = Counted::nothing(room);
         counted.listed = Some(Vec::new());
-        Ok(self.count_into(counted)?.listed.unwrap_or_default())
+        self.count_into(counted)
     }
 
     fn count_into(&self, mut counted: Counted) -> Result<Counted, StoreError> {
@@ -473,6 +475,7 @@ impl Counter<'_> {
                 Ok(ControlFlow::Continue(()))
             })?;
         }
+        counted.is_incomplete |= end != NEVER;
         // Before the membership and beyond the limit, the mention index finds the mentions with `@`.
         let before = uncovered.max(state.outside_since)..from;
         if state.counts_mentions && !before.is_empty() {
@@ -526,6 +529,7 @@ impl Counted {
             mentions: 0,
             in_threads: 0,
             has_folded: false,
+            is_incomplete: false,
             first: None,
             last: Ts(0),
             listed: None,

@@ -25,10 +25,10 @@ pub(in crate::dispatch) async fn messages(
     let only_public = asked.only_public == Some(true);
     let skip = asked.skip.unwrap_or(0) as usize;
     let read = move |counter: &Counter<'_>| {
-        let by_room = list(counter, room, only_public)?;
-        Ok((page(counter, &by_room, skip)?, by_room))
+        let (by_room, incomplete) = list(counter, room, only_public)?;
+        Ok((page(counter, &by_room, skip)?, by_room, incomplete))
     };
-    let ((found, by_room), _) = with_counter(context, filter, read).await?;
+    let ((found, by_room, incomplete), _) = with_counter(context, filter, read).await?;
     let mut entries = Vec::new();
     let mut rooms = BTreeMap::new();
     for (room, mut entry) in found {
@@ -43,17 +43,21 @@ pub(in crate::dispatch) async fn messages(
     Ok(answer::UnreadMessages {
         entries,
         rooms,
+        incomplete: incomplete
+            .iter()
+            .map(|room| context.room_label(room))
+            .collect(),
         count: all.clone().count() as u32,
         mentions: all.filter(|listed| listed.is_mention).count() as u32,
     })
 }
 
-/// A muted room has only its mentions, unless it is the `named` one.
+/// A muted room has only its mentions, unless it is the `named` one. Also returns the rooms that have more than the counter takes.
 fn list(
     counter: &Counter<'_>,
     named: Option<RoomKey>,
     only_public: bool,
-) -> Result<ByRoom, StoreError> {
+) -> Result<(ByRoom, Vec<RoomKey>), StoreError> {
     let shared = counter.shared;
     let muted = shared
         .notifier
@@ -67,9 +71,15 @@ fn list(
         |room: &RoomKey| matches!(room, RoomKey::Room(name) if !shared.access().is_private(name));
     rooms.retain(|room| !only_public || is_public(room));
     let mut by_room = ByRoom::new();
+    let mut incomplete = Vec::new();
     for room in rooms {
-        let mut unread = counter.list(room.clone())?;
-        unread.retain(|listed| listed.is_mention || named.is_some() || !muted.contains(&room));
+        let counted = counter.list(room.clone())?;
+        let mut unread = counted.listed.unwrap_or_default();
+        if named.is_none() && muted.contains(&room) {
+            unread.retain(|listed| listed.is_mention);
+        } else if counted.is_incomplete {
+            incomplete.push(room.clone());
+        }
         by_room.insert(room, unread);
     }
     for (room, reply) in counter.held_replies()? {
@@ -86,7 +96,7 @@ fn list(
     for unread in by_room.values_mut() {
         unread.sort_by_key(|listed| Reverse(listed.ts));
     }
-    Ok(by_room)
+    Ok((by_room, incomplete))
 }
 
 /// The rooms take turns, so that a busy one does not hide the others from a reader who stops early.

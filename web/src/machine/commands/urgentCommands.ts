@@ -101,7 +101,7 @@ export function group(context: UpdateContext, _room: Room, argument: string): Co
       isAdministrator(context.state.rank) ? { kind: "admin", list: "groups" } : { kind: "groups" },
     );
   else if (isOff) beginChange(context, "Group", { action: "delete_group", name });
-  else if (people.length > 0 && (isVerb(name) || isVerb(people[0])))
+  else if (people.length > 0 && wordsOf(argument).slice(0, 2).some(isVerb))
     return warningNote("/group NAME PERSON… sets all its people, and /group NAME off deletes it.");
   else if (people.length > 0) beginChange(context, "Group", { action: "set_group", name, members: people });
   else if (!known) return warningNote(`There is no group @${name}. /group lists them.`);

@@ -30,7 +30,8 @@ pub(super) async fn rename(
     if new == *old {
         return Ok(unchanged(format!("{old} has that name already")));
     }
-    let keeps = !frees_old_name && target.rank > Rank::Guest;
+    let is_own = actor.uid() == Some(&target.uid);
+    let keeps = !frees_old_name && !is_own && target.rank > Rank::Guest;
     names::rename(shared, actor, new.clone(), Some(&target.user()), keeps).await?;
     Ok(report(format!(
         "Renamed {old} to {new}. The old name {}.",
