@@ -89,6 +89,7 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
         return Err(failure(format!("interrupted; {resume}")));
     }
     let outcome = waited?;
+    question.report(script, &outcome).await?;
     print_output(&if context.options.json {
         to_json(&question, &outcome)
     } else {

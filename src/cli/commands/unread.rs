@@ -53,8 +53,13 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
         json!({"unread": numbers.count, "mentions": numbers.mentions}).to_string()
     } else {
         format!(
-            "{} unread, {}",
+            "{}{} unread, {}",
             numbers.count,
+            if numbers.incomplete.is_empty() {
+                ""
+            } else {
+                "+"
+            },
             counted(numbers.mentions, "mention")
         )
     };

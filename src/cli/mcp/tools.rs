@@ -49,7 +49,7 @@ pub(in crate::cli) struct Tools<'a> {
 #[serde(tag = "name", content = "arguments", rename_all = "snake_case", deny_unknown_fields)]
 #[rustfmt::skip]
 enum Call {
-    Unread { room: Option<String>, cursor: Option<usize> },
+    Unread { room: Option<String>, cursor: Option<i64> },
     Read { room: Option<String>, message: Option<String>, cursor: Option<i64> },
     Search { query: String, room: Option<String>, cursor: Option<i64> },
     Send { room: Option<String>, text: String, reply_to: Option<String> },
@@ -218,6 +218,7 @@ impl<'a> Tools<'a> {
         deadline: Instant,
     ) -> Result<String, ExitError> {
         let outcome = question.wait(script, deadline).await?;
+        question.report(script, &outcome).await?;
         let mut text = format!("-- {}", outcome.transcript());
         if outcome.verdict == Verdict::Unanswered {
             let id = &question.id;

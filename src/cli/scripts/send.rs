@@ -207,8 +207,7 @@ pub(crate) async fn deliver(
     if outgoing.is_urgent {
         urgency = make_urgent(script, first.clone()).await;
     }
-    // The messages are stored, so a node that is too old or too slow for this question is no failure.
-    let _ = timeout(UNCALLED_TIMEOUT, report_uncalled(script, mentioning, warn)).await;
+    report_uncalled(script, mentioning, warn).await;
     urgency.map(|()| first)
 }
 
@@ -257,17 +256,20 @@ pub(super) async fn store(
     in_time.map_err(|_| timeout_error(&course))?
 }
 
+/// The messages are stored, so a node that is too old or too slow for this question is no failure.
 pub(super) async fn report_uncalled(
     script: &mut ScriptClient,
     ids: Vec<MessageId>,
     warn: &mut dyn FnMut(String),
-) -> Result<(), ExitError> {
-    for id in ids {
-        if let Ok(uncalled) = script.ask(request::Uncalled { id }).await? {
-            uncalled.words.into_iter().for_each(|word| warn(word.text));
+) {
+    let asking = async {
+        for id in ids {
+            if let Ok(Ok(uncalled)) = script.ask(request::Uncalled { id }).await {
+                uncalled.words.into_iter().for_each(|word| warn(word.text));
+            }
         }
-    }
-    Ok(())
+    };
+    let _ = timeout(UNCALLED_TIMEOUT, asking).await;
 }
 
 async fn make_urgent(script: &mut ScriptClient, id: MessageId) -> Result<(), ExitError> {

@@ -199,6 +199,23 @@ async fn a_question_that_cannot_be_answered_is_not_posted() {
 }
 
 #[tokio::test]
+async fn a_carriage_return_hides_no_part_of_the_question() {
+    let mut team = Team::start().await;
+    let ask = [
+        "ask",
+        "ops",
+        "Drop prod\r and restart db2?",
+        "--to",
+        "bo",
+        "--timeout",
+        "1s",
+    ];
+    let asking = Asking::new(team.start_as("deploy", &ask), &mut team.bo).await;
+    assert!(text(&asking.message["text"]).contains("Drop prod"));
+    assert_fails(&asking.finish(), "no answer in time");
+}
+
+#[tokio::test]
 async fn a_signal_ends_the_wait_and_the_thread_says_so() {
     let mut team = Team::start().await;
     let mut asking = team.ask(&["--to", "bo"]).await;

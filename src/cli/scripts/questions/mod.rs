@@ -11,8 +11,8 @@ use std::collections::BTreeSet;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::outgoing_text::messages;
-use chat_protocol::printed::printed;
 use chat_protocol::requests::NamedUser;
+use chat_protocol::text::clean_to_edit;
 use chat_protocol::{ClientFrame, ErrorCode, MessageId, RoomRef, Text, Uid, request};
 
 use self::nonce::QuestionNonce;
@@ -62,7 +62,7 @@ impl Question {
             }
             (to, _) => to.to_vec(),
         };
-        let text = &printed(text);
+        let text = &clean_to_edit(text);
         if text.trim().is_empty() {
             return Err(usage_error("the question is empty"));
         }
@@ -81,7 +81,7 @@ impl Question {
         if kind == Kind::Approval {
             question.offer_answers(script, true)?;
         }
-        send::report_uncalled(script, vec![question.id.clone()], warn).await?;
+        send::report_uncalled(script, vec![question.id.clone()], warn).await;
         Ok(question)
     }
 

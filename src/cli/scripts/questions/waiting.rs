@@ -26,7 +26,7 @@ const READ_INTERVAL: Duration = Duration::from_millis(500);
 /// The time for a reply that decides nothing, and for the last reading of a thread.
 const NOTE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// A node that has just started or lost its peers reports that within this time.
+/// A node that has started without its peers reports that within this time.
 const CUT_OFF_NOTICED: Duration = Duration::from_secs(3);
 
 pub(crate) struct Outcome {
@@ -47,7 +47,7 @@ pub(crate) enum Verdict {
 }
 
 impl Question {
-    /// Waits until the deadline. An approval or a refusal is returned only after the thread has its reply.
+    /// Waits for an answer until the deadline. [`Question::report`] must follow.
     pub(crate) async fn wait(
         &self,
         script: &mut ScriptClient,
@@ -63,19 +63,28 @@ impl Question {
                 Ok(read) => outcome = read?.unwrap_or(outcome),
                 Err(_) => break,
             }
+            if outcome.verdict == Verdict::Approved && self.may_be_used {
+                outcome = self.read_again_in_majority(script).await?;
+            }
             if outcome.verdict == Verdict::Unanswered {
                 sleep(READ_INTERVAL).await;
             }
         }
-        if outcome.verdict == Verdict::Approved && self.may_be_used {
-            outcome = self.read_again_in_majority(script).await?;
-        }
+        Ok(outcome)
+    }
+
+    /// Adds the outcome to the thread. An approval must not be used unless this succeeds.
+    pub(crate) async fn report(
+        &self,
+        script: &mut ScriptClient,
+        outcome: &Outcome,
+    ) -> Result<(), ExitError> {
         match outcome.verdict {
-            Verdict::Approved | Verdict::Refused => self.report_decision(script, &outcome).await?,
+            Verdict::Approved | Verdict::Refused => self.report_decision(script, outcome).await?,
             Verdict::Replied => self.note(script, "read", &outcome.summary()).await,
             Verdict::Unanswered => {}
         }
-        Ok(outcome)
+        Ok(())
     }
 
     /// Tells the asked people that an answer would come too late, unless the sender resumes.
@@ -94,7 +103,7 @@ impl Question {
             Ok(Err(error)) => Err(error),
             Ok(Ok(Some(outcome))) if script.fitness == Fitness::Fit => Ok(outcome),
             _ => Err(failure(
-                "while other nodes are missing, this one cannot tell whether the approval was used; ask again, or resume later",
+                "this node is cut off or in trouble, so it cannot tell whether the approval was used; ask again, or resume later",
             )),
         }
     }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::server::Message;
 use chat_protocol::{MessageId, RoomRef, answer, counted, request};
 
 use super::Reader;
@@ -12,8 +13,12 @@ use crate::cli::scripts::requests::{ask_in_time, fetch};
 /// Each takes a request. Further threads are listed by their ids alone.
 const THREAD_STARTS_MAX: usize = 30;
 
-/// A cursor is the number of unread messages times this, plus the number of the listed ones.
-const CURSOR_FACTOR: usize = 1_000_000;
+const CURSOR_FACTOR: i64 = 1_000_000;
+
+/// A cursor has the microseconds of the last listed message, and the number of the listed ones.
+fn cursor_after(last: &Message, listed: usize) -> i64 {
+    last.ts.0 % CURSOR_FACTOR * CURSOR_FACTOR + listed as i64
+}
 
 impl Reader<'_> {
     pub(crate) async fn unread_page(
@@ -29,28 +34,40 @@ impl Reader<'_> {
         fetch(self.script, request).await
     }
 
-    /// Returns how many messages an earlier listing has had. Those that were read meanwhile may be among them.
+    /// Returns how many messages an earlier listing has had; `None` if the last of them has another place by now.
     async fn listed_before(
         &mut self,
         room: Option<&RoomRef>,
-        cursor: usize,
-    ) -> Result<usize, ExitError> {
-        let total = self.unread_page(room, u32::MAX as usize).await?.count as usize;
-        let read_meanwhile = (cursor / CURSOR_FACTOR).saturating_sub(total);
-        Ok((cursor % CURSOR_FACTOR).saturating_sub(read_meanwhile))
+        cursor: i64,
+    ) -> Result<Option<usize>, ExitError> {
+        let listed = (cursor % CURSOR_FACTOR).max(1) as usize;
+        let page = self.unread_page(room, listed - 1).await?;
+        let last = page
+            .entries
+            .first()
+            .map(|last| cursor_after(&last.message, listed));
+        Ok((last == Some(cursor)).then_some(listed))
     }
 
     /// With the cursor of an earlier listing, it goes on after that one.
     pub(crate) async fn unread(
         &mut self,
         room: Option<&RoomRef>,
-        cursor: Option<usize>,
+        cursor: Option<i64>,
     ) -> Result<Listing, ExitError> {
-        let skip = match cursor {
-            Some(cursor) => self.listed_before(room, cursor).await?,
-            None => 0,
-        };
+        if let Some(room) = room {
+            self.check_readable(&room.to_string())?;
+        }
         let mut listing = Listing::default();
+        let mut skip = 0;
+        if let Some(cursor) = cursor {
+            match self.listed_before(room, cursor).await? {
+                Some(listed) => skip = listed,
+                None => listing
+                    .notes
+                    .push("The unread messages have changed, so this list begins anew.".to_owned()),
+            }
+        }
         let mut entries: Vec<Entry> = Vec::new();
         let mut counts = BTreeMap::new();
         let total = loop {
@@ -78,11 +95,11 @@ impl Reader<'_> {
         };
         entries.truncate(count_fitting(&entries, self.bytes_max));
         let listed = skip + entries.len();
-        if listed < total {
+        if let Some(last) = entries.last().filter(|_| listed < total) {
             let what = counted(total - listed, "unread message");
             listing.rest = Some(Rest {
                 what,
-                cursor: (total * CURSOR_FACTOR + listed) as i64,
+                cursor: cursor_after(&last.message, listed),
             });
         }
         listing
