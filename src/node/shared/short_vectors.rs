@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
 use chat_protocol::VersionVector;
+use chat_protocol::version::WITH_EARLY_RETIREMENT;
 
 use super::Shared;
 use crate::store::{HeldLogs, Retirement};
@@ -14,7 +15,9 @@ impl Shared {
         // Facts and the entry for retired logs came in the same release.
         let is_allowed = || self.replicator().nodes_without_facts().is_empty();
         let retirement = self.store.retirement(self.now(), is_allowed);
-        if self.health.all_retire_early.load(Relaxed) {
+        if self.accounts.gate.required() >= WITH_EARLY_RETIREMENT {
+            retirement.early_for_good()
+        } else if self.health.all_retire_early.load(Relaxed) {
             retirement.early()
         } else {
             retirement

@@ -14,8 +14,8 @@ use super::day_index::DayIndex;
 /// Up to this many logs, no client sees the entry, and a read marker has a row for each log.
 pub(super) const FEW_LOGS: usize = 16;
 
-/// Nodes before version 0.6.0 understand the entry only with nearly this many logs. Such a node may still join or open the
-/// data, so with fewer logs the entry is never stored.
+/// Nodes before version 0.6.0 understand the entry only with nearly this many logs. While such a node can still join or
+/// open the data, the entry is not stored with fewer logs.
 const STORED_FROM_LOGS: usize = 128;
 
 /// A node understands the entry if it has more than this many logs. It is lower, because the node that has made the entry
@@ -70,6 +70,13 @@ impl Retirement {
             .as_ref()
             .is_some_and(|index| index.log_count() > FEW_LOGS);
         self
+    }
+
+    /// Like [`Retirement::early`], and read markers get the entry too. No node before 0.6.0 can read those.
+    pub(crate) fn early_for_good(self) -> Retirement {
+        let mut early = self.early();
+        early.is_stored = early.is_active;
+        early
     }
 
     /// Makes a client's read marker name each log, unless the entry can be stored.
