@@ -7,11 +7,12 @@ use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Origin, RoomKey, Seq, Ts, VersionVector};
 use rusqlite::{OptionalExtension, Row};
 
-use super::current_message::MESSAGE_JOINS;
+use super::current_message::{MESSAGE_JOINS, message_at};
 use super::reader::Reader;
 use crate::store::HeldLogs;
 use crate::store::UnreadLogs;
 use crate::store::error::StoreError;
+use crate::store::tables::event_rows::StoredPosition;
 use crate::store::tables::event_rows::kind::MESSAGE;
 use crate::store::writing::merge;
 
@@ -54,6 +55,25 @@ impl Reader {
         visit: impl FnMut(&ScannedMessage<'_>) -> Result<ControlFlow<()>, StoreError>,
     ) -> Result<(), StoreError> {
         self.scan(room, time, "DESC", visit)
+    }
+
+    /// Reads the whole of a message that a scan has visited. That is cheaper than finding it by its id.
+    pub(crate) fn scanned_message(
+        &self,
+        ts: Ts,
+        origin: &Origin,
+        seq: Seq,
+    ) -> Result<Message, StoreError> {
+        let oid = self
+            .interner()
+            .oid(self.conn(), origin)?
+            .ok_or(StoreError::NoSuchMessage)?;
+        let position = StoredPosition {
+            ts: ts.0,
+            oid,
+            seq: seq as i64,
+        };
+        message_at(self.conn(), self.interner(), position)
     }
 
     fn scan(

@@ -27,6 +27,9 @@ use crate::store::{Broadcasts, Reader, SavedOutline, StoreError, imported_events
 /// A page is full at this size, which takes 4 s at 64 kbit/s. Live messages wait behind it.
 const PAGE_BYTES: usize = 32 * 1024;
 
+/// A whole room begins only in a page with this much space, because a room that is cut is read again for the next page.
+const WHOLE_ROOM_BYTES_MIN: usize = PAGE_BYTES * 2 / 3;
+
 /// A key lasts a week at most. That also removes messages which the chat has lost without noticing, as when its disk
 /// was set back to a snapshot.
 const KEY_LIFE_US: i64 = 7 * 86_400_000_000;
@@ -198,7 +201,7 @@ impl Snapshot<'_> {
                 Some(since) => self.changes(&stored, since)?,
                 None => None,
             };
-            if bytes + changes.as_deref().map_or(1, size_of_all) > PAGE_BYTES {
+            if bytes + changes.as_deref().map_or(WHOLE_ROOM_BYTES_MIN, size_of_all) > PAGE_BYTES {
                 return Ok((rooms, Some(Cursor { room: label, sent })));
             }
             let is_reset = changes.is_none() && sent.is_none();

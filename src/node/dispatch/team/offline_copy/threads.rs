@@ -32,11 +32,13 @@ pub(super) fn newest(
         let own_max = own.len() + NEWEST_MAX;
         let replies_max = replies.len() + REPLIES_MAX;
         reader.scan_backward(room, Ts(0)..Ts(i64::MAX), |message| {
-            let id = message.id()?;
-            if message.reply_to.is_none() || is_broadcast(&id) {
-                own.push((message.ts, id));
+            let place = (message.ts, message.origin.clone(), message.seq);
+            if message.reply_to.is_none()
+                || (!broadcasts.is_empty() && is_broadcast(&message.id()?))
+            {
+                own.push(place);
             } else if replies.len() < replies_max {
-                replies.push((message.ts, id));
+                replies.push(place);
             }
             Ok(if own.len() > own_max {
                 ControlFlow::Break(())
@@ -47,9 +49,13 @@ pub(super) fn newest(
     }
     keep_newest(&mut own, NEWEST_MAX + 1);
     keep_newest(&mut replies, REPLIES_MAX);
-    let from = own.get(NEWEST_MAX).map_or(Ts(0), |(ts, _)| Ts(ts.0 + 1));
-    let kept = own.into_iter().chain(replies).filter(|(ts, _)| *ts >= from);
-    Ok((read_all(reader, kept.map(|(_, id)| id))?, from))
+    let from = own.get(NEWEST_MAX).map_or(Ts(0), |(ts, ..)| Ts(ts.0 + 1));
+    let kept = own
+        .into_iter()
+        .chain(replies)
+        .filter(|(ts, ..)| *ts >= from);
+    let messages = kept.map(|(ts, origin, seq)| reader.scanned_message(ts, &origin, seq));
+    Ok((messages.collect::<Result<_, _>>()?, from))
 }
 
 /// Adds the first message of each reply's thread, and the newest replies in the threads of the pins.
@@ -111,7 +117,8 @@ pub(super) fn describe(
     Ok(Some(threads).filter(|threads| !threads.replies.is_empty()))
 }
 
-fn keep_newest(messages: &mut Vec<(Ts, MessageId)>, count: usize) {
+/// The entries are ordered by their time.
+fn keep_newest(messages: &mut Vec<impl Ord>, count: usize) {
     messages.sort_by(|one, other| other.cmp(one));
     messages.truncate(count);
 }
