@@ -25,8 +25,10 @@ pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> PendingReply
         Ok(decoded) => decoded,
         Err(rejected) => return PendingReply::Released(handle_rejected(session, line, rejected)),
     };
+    session.background_read = None;
     if priority::can_wait(session, &request) {
-        priority::defer(start(session, re, request, line))
+        let reply = start(session, re, request, line);
+        priority::defer(session, reply)
     } else {
         start(session, re, request, line)
     }

@@ -61,6 +61,7 @@ pub(crate) use incoming::{
 };
 pub(super) use login::sign_in;
 pub(crate) use node_status::pong_frame;
+pub(crate) use priority::look_ahead;
 use rooms::room_removal;
 pub(super) use rooms::{leave_room, resume};
 pub(super) use unread::{

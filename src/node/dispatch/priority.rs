@@ -4,10 +4,13 @@ use chat_protocol::ClientFrame;
 use chat_protocol::requests::{AnyRequest, ExtensionRequest, Rate};
 
 use crate::session::{Handling, NodeSession, PendingReply, Rights};
-use crate::store::in_background;
+use crate::store::{Hurry, in_background};
 
 /// A client first joins the room that it shows, and those with waiting messages.
 const FIRST_JOINS: usize = 3;
+
+/// A client has two requests in flight, so its write is among the next lines. Each of them is parsed once more.
+const LOOK_AHEAD_LINES: usize = 8;
 
 /// Requests of apps do not wait, because most of them lead up to an alert.
 pub(super) fn can_wait(session: &NodeSession, request: &AnyRequest) -> bool {
@@ -19,20 +22,37 @@ pub(super) fn can_wait(session: &NodeSession, request: &AnyRequest) -> bool {
     };
     match request {
         AnyRequest::Released(ClientFrame::Join { .. }) => user.rooms().len() >= FIRST_JOINS,
-        AnyRequest::Released(ClientFrame::Account(_))
-        | AnyRequest::Extension(ExtensionRequest::Acknowledge(_) | ExtensionRequest::Urgent(_)) => {
-            false
-        }
-        other => other.rule().rate != Rate::Write,
+        AnyRequest::Released(ClientFrame::Account(_)) => false,
+        other => !is_write(other),
     }
 }
 
-pub(super) fn defer(reply: PendingReply) -> PendingReply {
+fn is_write(request: &AnyRequest) -> bool {
+    let is_about_page = matches!(
+        request,
+        AnyRequest::Extension(ExtensionRequest::Acknowledge(_) | ExtensionRequest::Urgent(_))
+    );
+    is_about_page || request.rule().rate == Rate::Write
+}
+
+pub(super) fn defer(session: &mut NodeSession, reply: PendingReply) -> PendingReply {
+    let mut hurry = || session.background_read.insert(Hurry::default()).clone();
     match reply {
         PendingReply::Released(Handling::Alone(work)) => {
-            PendingReply::Released(Handling::Alone(in_background(work)))
+            PendingReply::Released(Handling::Alone(in_background(work, hurry())))
         }
-        PendingReply::Extension(work) => PendingReply::Extension(in_background(work)),
+        PendingReply::Extension(work) => PendingReply::Extension(in_background(work, hurry())),
         reply @ PendingReply::Released(_) => reply,
+    }
+}
+
+/// Hurries the session's background read if a write is among the lines that wait behind it.
+pub(crate) fn look_ahead<'a>(session: &mut NodeSession, lines: impl Iterator<Item = &'a str>) {
+    let mut requests = lines
+        .take(LOOK_AHEAD_LINES)
+        .filter_map(|line| AnyRequest::decode(line).ok());
+    let has_write = |_: &mut Hurry| requests.any(|(_, request)| is_write(&request));
+    if let Some(hurry) = session.background_read.take_if(has_write) {
+        hurry.begin();
     }
 }

@@ -74,6 +74,8 @@ pub struct NodeSession {
     pub(crate) wants_pongs: bool,
     /// The node's fitness as the client knows it; `None` unless the client has asked.
     pub(crate) told_fitness: Option<Fitness>,
+    /// Set if the latest request is a background read that has not been hurried.
+    pub(crate) background_read: Option<crate::store::Hurry>,
     /// Whether the session may enter private rooms. Older web bridges do not support them.
     knows_private_rooms: bool,
     /// The client's description of its program and its machine. The list of the user's devices shows this text.
@@ -145,6 +147,7 @@ impl NodeSession {
             wants_short_read: false,
             wants_pongs: false,
             told_fitness: None,
+            background_read: None,
             knows_private_rooms: true,
             device_name: Box::default(),
             accounts_checked: 0,

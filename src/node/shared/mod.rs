@@ -136,7 +136,7 @@ pub struct Shared {
     pub(super) sign_in_pauses: Mutex<SignInPauses>,
     pub(super) first_passwords: Mutex<FirstPasswords>,
     /// Lets only some of the store's readers count unread messages, so that joins and history never wait for counts.
-    pub(super) counting: Arc<tokio::sync::Semaphore>,
+    pub(super) counting: crate::store::ReadPlaces,
     /// Held while somebody uses a ticket, or creates an app or a conversation. Otherwise two concurrent requests could
     /// both redeem a single-use ticket, or create the same thing twice.
     pub redeeming: tokio::sync::Mutex<()>,
@@ -220,7 +220,7 @@ impl Shared {
             failed_sign_ins: Mutex::default(),
             sign_in_pauses: Mutex::default(),
             first_passwords: Mutex::default(),
-            counting: Arc::new(tokio::sync::Semaphore::new(COUNTS_AT_ONCE)),
+            counting: crate::store::ReadPlaces::new(COUNTS_AT_ONCE),
             redeeming: tokio::sync::Mutex::default(),
             catch_up_failed: Mutex::new(None),
             next_session: AtomicU64::new(1),

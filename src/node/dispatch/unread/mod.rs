@@ -174,7 +174,7 @@ pub(super) async fn with_counter<T: Send + 'static>(
     filter: MessageFilter,
     work: impl FnOnce(&Counter<'_>) -> Result<T, StoreError> + Send + 'static,
 ) -> Result<(T, Arc<VersionVector>), StoreError> {
-    let permit = Arc::clone(&context.shared.counting).acquire_owned().await;
+    let permit = context.shared.counting.take().await;
     let held = Arc::new(context.shared.store.held());
     let logs = context.shared.held_logs(Arc::clone(&held));
     let own = context.clone();

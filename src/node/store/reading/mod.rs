@@ -1,6 +1,7 @@
 //! Queries on a snapshot of the log: pages of history, and what a client has missed.
 
 pub(super) mod attachments;
+pub(super) mod background;
 mod by_time;
 pub(super) mod current_message;
 mod despite_damage;

@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use chat_common::lock::lock;
-use futures_util::future::BoxFuture;
 use tokio::sync::Semaphore;
 
+use super::background::{ReadPlaces, is_in_background};
 use super::reader::Reader;
 use crate::store::disk::damage::Damage;
 use crate::store::error::StoreError;
@@ -19,15 +19,6 @@ use crate::store::tables::schema;
 /// Maximum number of concurrent reads. A higher limit would not help: reads are short, and all use the same disk.
 const READERS_MAX: usize = 4;
 
-tokio::task_local! {
-    static IN_BACKGROUND: ();
-}
-
-/// Lets other reads go before those of `work`.
-pub(crate) fn in_background<T: 'static>(work: BoxFuture<'static, T>) -> BoxFuture<'static, T> {
-    Box::pin(IN_BACKGROUND.scope((), work))
-}
-
 type AnyValue = Box<dyn Any + Send>;
 type AnyRead = Box<dyn FnOnce(&Reader) -> Result<AnyValue, StoreError> + Send>;
 
@@ -35,7 +26,7 @@ type AnyRead = Box<dyn FnOnce(&Reader) -> Result<AnyValue, StoreError> + Send>;
 pub(crate) struct ReaderPool {
     path: PathBuf,
     permits: Arc<Semaphore>,
-    background_places: Arc<Semaphore>,
+    background_places: ReadPlaces,
     idle: Mutex<Vec<Reader>>,
     damage: Arc<Damage>,
 }
@@ -45,7 +36,7 @@ impl ReaderPool {
         ReaderPool {
             path: path.to_owned(),
             permits: Arc::new(Semaphore::new(READERS_MAX)),
-            background_places: Arc::new(Semaphore::new(READERS_MAX)),
+            background_places: ReadPlaces::new(READERS_MAX),
             idle: Mutex::new(Vec::new()),
             damage,
         }
@@ -63,10 +54,10 @@ impl ReaderPool {
     }
 
     async fn read_any(self: &Arc<ReaderPool>, work: AnyRead) -> Result<AnyValue, StoreError> {
-        let place = match IN_BACKGROUND.try_get() {
-            Ok(()) => self.background_places.clone().acquire_owned().await.ok(),
-            Err(_) => None,
-        };
+        let mut place = None;
+        if is_in_background() {
+            place = Some(self.background_places.take().await);
+        }
         let permit = self.permits.clone().acquire_owned().await;
         let permit = permit.map_err(|_| StoreError::Closed)?;
         #[cfg(test)]
@@ -120,13 +111,16 @@ mod tests {
     use futures_util::future::join_all;
 
     use super::*;
+    use crate::store::{Hurry, in_background};
 
-    #[tokio::test]
-    async fn background_reads_neither_hold_up_others_nor_starve() {
+    /// Returns the order in which reads run that wait for one connection. Urgent ones have the letter U, and background
+    /// reads b, or h if they are hurried after all have begun to wait.
+    async fn order_of(kinds: &str) -> String {
         let file = tempfile::NamedTempFile::new().unwrap();
         let pool = Arc::new(ReaderPool::new(file.path(), Arc::default()));
         pool.permits.forget_permits(READERS_MAX);
         let order = Arc::new(Mutex::new(String::new()));
+        let hurry = Hurry::default();
         let read = |kind| {
             let pool = Arc::clone(&pool);
             let order = Arc::clone(&order);
@@ -134,13 +128,29 @@ mod tests {
                 lock(&order).push(kind);
                 Ok(())
             };
-            async move { pool.read(note).await.unwrap() }.boxed()
+            let read = async move { pool.read(note).await.unwrap() }.boxed();
+            match kind {
+                'U' => read,
+                'h' => in_background(read, hurry.clone()),
+                _ => in_background(read, Hurry::default()),
+            }
         };
-        let background = (0..10).map(|_| in_background(read('b')));
-        let mut all = join_all(background.chain([read('U'), read('U')]));
+        let mut all = join_all(kinds.chars().map(read));
+        assert!((&mut all).now_or_never().is_none());
+        hurry.begin();
         assert!((&mut all).now_or_never().is_none());
         pool.permits.add_permits(1);
         all.await;
-        assert_eq!(*lock(&order), "bbbbUUbbbbbb");
+        lock(&order).clone()
+    }
+
+    #[tokio::test]
+    async fn background_reads_neither_hold_up_others_nor_starve() {
+        assert_eq!(order_of("bbbbbbbbbbUU").await, "bbbbUUbbbbbb");
+    }
+
+    #[tokio::test]
+    async fn a_hurried_read_passes_the_queue_of_background_reads() {
+        assert_eq!(order_of("bbbbbbbbbbh").await, "bbbbhbbbbbb");
     }
 }

@@ -41,9 +41,10 @@ use indexer::{Index, Step};
 use pacing::{Backlog, Retry};
 pub use query::Query;
 pub(crate) use query::WideSyntax;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
+use tokio::sync::{OwnedSemaphorePermit, watch};
 
 use super::error::StoreError;
+use super::reading::background::ReadPlaces;
 use super::reading::pages::Page;
 use super::reading::reader::Reader;
 use super::tables::schema;
@@ -135,7 +136,7 @@ struct SearchState {
     failure: Mutex<Option<SearchFailure>>,
     signals: Mutex<Signals>,
     signalled: Condvar,
-    permits: Arc<Semaphore>,
+    places: ReadPlaces,
 }
 
 /// Signals to the indexing thread.
@@ -169,7 +170,7 @@ impl SearchService {
             failure: Mutex::default(),
             signals: Mutex::default(),
             signalled: Condvar::new(),
-            permits: Arc::new(Semaphore::new(SEARCHES_MAX)),
+            places: ReadPlaces::new(SEARCHES_MAX),
         });
         let running = Arc::clone(&state);
         let thread = std::thread::Builder::new()
@@ -216,9 +217,8 @@ impl SearchService {
     }
 
     /// Waits until fewer than [`SEARCHES_MAX`] searches run. The search must keep the returned permit until it ends.
-    pub(super) async fn permit(&self) -> Option<OwnedSemaphorePermit> {
-        let permits = Arc::clone(&self.state.permits);
-        permits.acquire_owned().await.ok()
+    pub(super) async fn permit(&self) -> OwnedSemaphorePermit {
+        self.state.places.take().await
     }
 
     /// Runs a search. It opens the index for itself, because the indexing thread may have replaced the file since the

@@ -219,6 +219,8 @@ impl BridgeLink {
                 }
                 Poll::Pending => {
                     if !bridged.responses.has_room() {
+                        let waiting = bridged.queued_frames.iter().map(|json| &**json);
+                        dispatch::look_ahead(&mut bridged.session, waiting);
                         return;
                     }
                     let Some(json) = bridged.queued_frames.pop_front() else {

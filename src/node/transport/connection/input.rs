@@ -16,7 +16,7 @@ const TLS_HANDSHAKE: u8 = 0x16;
 /// handled, so that an idle client needs no memory for it.
 pub struct InputBuffer {
     lines: LineBuffer,
-    /// The bytes of the latest read.
+    /// The bytes of the latest reads.
     unhandled: Vec<u8>,
     /// How many bytes of `unhandled` have gone into `lines`.
     taken: usize,
@@ -36,6 +36,17 @@ impl InputBuffer {
     /// Returns whether there are bytes that [`InputBuffer::next`] has not read yet.
     pub fn has_unhandled(&self) -> bool {
         self.taken < self.unhandled.len()
+    }
+
+    /// Returns how many bytes have arrived since all were last handled.
+    pub fn size(&self) -> usize {
+        self.unhandled.len()
+    }
+
+    /// Returns the lines that [`InputBuffer::next`] has not read yet. The last one may be incomplete.
+    pub fn waiting_lines(&self) -> impl Iterator<Item = &str> {
+        let lines = self.unhandled[self.taken..].split(|byte| *byte == b'\n');
+        lines.filter_map(|line| str::from_utf8(line).ok())
     }
 
     pub fn clear(&mut self) {

@@ -6,6 +6,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::task::Poll;
 
+use chat_protocol::limits::LINE_BYTES_MAX;
 use chat_protocol::limits::{Limits, PROTOCOL_VERSION};
 use chat_protocol::server::{CloseReason, Connect};
 use tokio::net::TcpStream;
@@ -150,6 +151,9 @@ impl Connection {
         }
         self.tell_fitness();
         self.process_lines();
+        if self.is_behind_background_read() {
+            dispatch::look_ahead(&mut self.session, self.input.waiting_lines());
+        }
         let drained = self.fill_output();
         self.flush();
         self.advance_phase();
@@ -275,7 +279,8 @@ impl Connection {
         }
         let room = self.has_capacity();
         let open = self.phase == ConnectionPhase::Open;
-        let reads = open && room && self.responses.has_room() && !self.input.has_unhandled();
+        let wants_lines = self.responses.has_room() && !self.input.has_unhandled();
+        let reads = open && room && (wants_lines || self.watches_for_write());
         let deadline = self.next_deadline();
         let time = async {
             match deadline {
@@ -300,6 +305,17 @@ impl Connection {
             () = super::fitness::changed(&self.shared, self.session.told_fitness), if self.session.told_fitness.is_some() => Wakeup::OtherWork,
             () = time => Wakeup::Deadline,
         }
+    }
+
+    fn is_behind_background_read(&self) -> bool {
+        matches!(self.mode, Mode::Json)
+            && self.session.background_read.is_some()
+            && !self.responses.has_room()
+    }
+
+    /// Returns whether the connection reads lines that it cannot take yet, because a write among them hurries its read.
+    fn watches_for_write(&self) -> bool {
+        self.is_behind_background_read() && self.input.size() < LINE_BYTES_MAX
     }
 
     pub(super) fn has_capacity(&self) -> bool {

@@ -125,9 +125,7 @@ async fn the_sign_in_deadline_is_cleared_before_a_client_counts_as_only_listenin
 async fn after_keep_alive_a_client_gets_pongs_while_its_count_and_its_ping_wait() {
     let folder = tempfile::tempdir().unwrap();
     let (node, alice, bob) = room_of_two(folder.path()).await;
-    let counting = Arc::clone(&node.shared.counting);
-    let all = counting.available_permits().try_into().unwrap();
-    let other_counts = counting.acquire_many(all).await.unwrap();
+    let other_counts = node.shared.counting.occupy();
     let mut client = BufReader::new(TcpStream::connect(node.shared.listen).await.unwrap());
     let requests = r#"{"type":"keep_alive","re":1}
         {"type":"user_join","re":2,"name":"carol"}
@@ -153,5 +151,46 @@ async fn after_keep_alive_a_client_gets_pongs_while_its_count_and_its_ping_wait(
     }
     assert_eq!([answer, next().await], ["unread 3", "pong 4"]);
     drop((lines, alice, bob));
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_message_takes_its_sessions_count_past_all_other_counts() {
+    let folder = tempfile::tempdir().unwrap();
+    let (node, alice, bob) = room_of_two(folder.path()).await;
+    let other_counts = node.shared.counting.occupy();
+    let (input, mut output) = TcpStream::connect(node.shared.listen)
+        .await
+        .unwrap()
+        .into_split();
+    let mut lines = BufReader::new(input).lines();
+    let mut next_answer = async || loop {
+        let line = tokio::time::timeout(std::time::Duration::from_secs(30), lines.next_line());
+        let frame: serde_json::Value =
+            serde_json::from_str(&line.await.unwrap().unwrap().unwrap()).unwrap();
+        if frame["re"].is_number() {
+            return frame["type"].as_str().unwrap().to_owned();
+        }
+    };
+    let requests = r#"{"type":"user_join","re":1,"name":"carol"}
+        {"type":"join","re":2,"room":"lobby"}
+        {"type":"unread","re":3}
+        {"type":"unread","re":4}
+    "#;
+    output.write_all(requests.as_bytes()).await.unwrap();
+    assert_eq!(
+        [next_answer().await, next_answer().await],
+        ["session", "room"]
+    );
+
+    let message = concat!(
+        r#"{"type":"send","re":5,"room":"lobby","text":"on it"}"#,
+        "\n"
+    );
+    output.write_all(message.as_bytes()).await.unwrap();
+    for expected in ["unread", "unread", "sent"] {
+        assert_eq!(next_answer().await, expected);
+    }
+    drop((other_counts, output, alice, bob));
     node.stop().await;
 }
