@@ -37,7 +37,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::rows",
-        "table_layout text_renderer list_rows quote_rows footer_rows file_rows timeline_view viewport scrolling screen",
+        "table_layout text_renderer list_rows quote_rows reaction_rows footer_rows file_rows timeline_view viewport scrolling screen",
     ),
     (
         "tui::reading",
