@@ -3,8 +3,8 @@
 use chat_protocol::ClientFrame;
 use chat_protocol::requests::{AnyRequest, ExtensionRequest, Rate};
 
-use crate::session::{Handling, NodeSession, PendingReply, Rights};
-use crate::store::{Hurry, in_background};
+use crate::session::{BackgroundRead, Handling, NodeSession, PendingReply, Rights};
+use crate::store::in_background;
 
 /// A client first joins the room that it shows, and those with waiting messages.
 const FIRST_JOINS: usize = 3;
@@ -36,7 +36,10 @@ fn is_write(request: &AnyRequest) -> bool {
 }
 
 pub(super) fn defer(session: &mut NodeSession, reply: PendingReply) -> PendingReply {
-    let mut hurry = || session.background_read.insert(Hurry::default()).clone();
+    let mut hurry = || {
+        let read = session.background_read.insert(BackgroundRead::default());
+        read.hurry.clone()
+    };
     match reply {
         PendingReply::Released(Handling::Alone(work)) => {
             PendingReply::Released(Handling::Alone(in_background(work, hurry())))
@@ -48,11 +51,14 @@ pub(super) fn defer(session: &mut NodeSession, reply: PendingReply) -> PendingRe
 
 /// Hurries the session's background read if a write is among the lines that wait behind it.
 pub(crate) fn look_ahead<'a>(session: &mut NodeSession, lines: impl Iterator<Item = &'a str>) {
-    let mut requests = lines
-        .take(LOOK_AHEAD_LINES)
-        .filter_map(|line| AnyRequest::decode(line).ok());
-    let has_write = |_: &mut Hurry| requests.any(|(_, request)| is_write(&request));
-    if let Some(hurry) = session.background_read.take_if(has_write) {
-        hurry.begin();
+    let has_write_behind = |read: &mut BackgroundRead| {
+        let mut new_lines = lines.take(LOOK_AHEAD_LINES).skip(read.lines_seen);
+        new_lines.any(|line| {
+            read.lines_seen += 1;
+            AnyRequest::decode(line).is_ok_and(|(_, request)| is_write(&request))
+        })
+    };
+    if let Some(read) = session.background_read.take_if(has_write_behind) {
+        read.hurry.begin();
     }
 }

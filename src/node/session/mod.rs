@@ -75,7 +75,7 @@ pub struct NodeSession {
     /// The node's fitness as the client knows it; `None` unless the client has asked.
     pub(crate) told_fitness: Option<Fitness>,
     /// Set if the latest request is a background read that has not been hurried.
-    pub(crate) background_read: Option<crate::store::Hurry>,
+    pub(crate) background_read: Option<BackgroundRead>,
     /// Whether the session may enter private rooms. Older web bridges do not support them.
     knows_private_rooms: bool,
     /// The client's description of its program and its machine. The list of the user's devices shows this text.
@@ -88,6 +88,13 @@ pub struct NodeSession {
     /// Set from `one_time_code` until the request that takes the code has started.
     pub(crate) code_exchange: Option<Arc<CodeExchange>>,
     state: SessionState,
+}
+
+#[derive(Default)]
+pub(crate) struct BackgroundRead {
+    pub hurry: crate::store::Hurry,
+    /// So many of the lines behind it are known to be no writes.
+    pub lines_seen: usize,
 }
 
 enum SessionState {

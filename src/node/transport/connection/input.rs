@@ -43,10 +43,10 @@ impl InputBuffer {
         self.unhandled.len()
     }
 
-    /// Returns the lines that [`InputBuffer::next`] has not read yet. The last one may be incomplete.
+    /// Returns the complete lines that [`InputBuffer::next`] has not read yet.
     pub fn waiting_lines(&self) -> impl Iterator<Item = &str> {
-        let lines = self.unhandled[self.taken..].split(|byte| *byte == b'\n');
-        lines.filter_map(|line| str::from_utf8(line).ok())
+        let lines = self.unhandled[self.taken..].split_inclusive(|byte| *byte == b'\n');
+        lines.filter_map(|line| str::from_utf8(line.strip_suffix(b"\n")?).ok())
     }
 
     pub fn clear(&mut self) {
