@@ -1,4 +1,4 @@
-//! What `chat mcp` lets an agent do. `tests/e2e/mcp.test.mjs` replays the requests of the official clients.
+//! Tests an agent's access by `chat mcp`. `tests/e2e/mcp.test.mjs` replays the requests of the official clients.
 
 use super::*;
 use crate::people_support::room_with;

@@ -11,7 +11,7 @@ use super::Kind;
 /// The random end of a ULID.
 const RANDOM_CHARS: usize = 12;
 
-/// What a question's nonce, `KIND-COUNT-CHECKSUM-RANDOM`, says about it.
+/// The parts of a question's nonce, which is `KIND-COUNT-CHECKSUM-RANDOM`.
 #[derive(Debug, PartialEq)]
 pub(super) struct QuestionNonce {
     pub kind: Kind,

@@ -33,7 +33,7 @@ pub(crate) struct Outcome {
     pub verdict: Verdict,
     /// The names of the people who have given this answer.
     pub by: Vec<String>,
-    /// What the asked people have written in the thread.
+    /// The asked people's messages in the thread.
     pub replies: Vec<Message>,
 }
 

@@ -30,7 +30,7 @@ pub(crate) struct Listing {
     day: Option<Date>,
 }
 
-/// What a listing has left out.
+/// The messages that a listing has left out.
 pub(crate) struct Rest {
     /// Such as `Later replies`.
     pub what: String,
