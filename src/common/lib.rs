@@ -20,5 +20,6 @@ pub mod socket_path;
 pub mod spawn;
 pub mod starttls;
 pub mod text_file;
+pub mod ticks;
 pub mod timers;
 pub mod token_chat;

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use chat_common::dial;
 use chat_common::packet_size::probe_bytes;
 use chat_common::starttls::{self, cluster_fingerprint};
+use chat_common::ticks;
 use chat_protocol::BridgeReadyExt;
 use chat_protocol::accounts::Access;
 use chat_protocol::bridge::NO_NODE_FRAME;
@@ -25,7 +26,7 @@ use chat_protocol::server::Connect;
 use chat_protocol::version::VERSION_MARK;
 use chat_protocol::{ErrorCode, Re, Refusal, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
-use tokio::time::{MissedTickBehavior, interval, timeout};
+use tokio::time::timeout;
 
 use super::Gateway;
 use super::announcements::Announcements;
@@ -89,8 +90,7 @@ pub async fn run(gateway: &Gateway, secret: &Secret) {
 }
 
 async fn tick(switchboard: &Switchboard) {
-    let mut ticks = interval(TICK);
-    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut ticks = ticks::every(TICK);
     loop {
         ticks.tick().await;
         switchboard.lock().tick(Instant::now());
@@ -158,7 +158,7 @@ async fn keep_linked(gateway: &Gateway, secret: &Secret) {
 async fn fitter_node(gateway: &Gateway, secret: &Secret, linked: &str) -> (String, OpenLink) {
     let mut best_at = Instant::now();
     loop {
-        tokio::time::sleep(TICK).await;
+        ticks::pause(TICK).await;
         let Some(fitness) = gateway.nodes.fitness(linked) else {
             best_at = Instant::now();
             continue;
@@ -511,8 +511,7 @@ async fn write(
     mut to: Writer,
     mut announcements: Announcements,
 ) -> io::Result<()> {
-    let mut pings = interval(Duration::from_millis(LINK_PING_EVERY_MS));
-    pings.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut pings = ticks::every(Duration::from_millis(LINK_PING_EVERY_MS));
     let mut number = 0u32;
     loop {
         // The loop runs at least once per ping interval, so the node soon learns when the web bridge has renewed its

@@ -10,10 +10,11 @@ use std::time::Duration;
 use chat_client::query;
 use chat_common::dial::is_loopback;
 use chat_common::lock::lock;
+use chat_common::ticks;
 use chat_protocol::health::Fitness;
 use chat_protocol::stats::Stats;
 use tokio::sync::watch;
-use tokio::time::{sleep, timeout};
+use tokio::time::{sleep, timeout_at};
 
 use super::Gateway;
 use super::switchboard::LinkState;
@@ -161,8 +162,10 @@ pub async fn discover_nodes(gateway: &Gateway, reached: impl Fn() -> Vec<(String
             }
         }
         // Asks again after a while, because a node that has just started may not know all others yet.
-        let _ = timeout(DISCOVERY_INTERVAL, link.changed()).await;
-        sleep(SETTLE_DELAY).await;
+        let next = ticks::after(DISCOVERY_INTERVAL);
+        if timeout_at(next, link.changed()).await.is_ok() {
+            sleep(SETTLE_DELAY).await;
+        }
     }
 }
 

@@ -201,7 +201,10 @@ fn process_usage() -> (u64, u64) {
     };
     let mut system = lock(system);
     let pid = Pid::from_u32(std::process::id());
-    let what = ProcessRefreshKind::nothing().with_memory().with_cpu();
+    let what = ProcessRefreshKind::nothing()
+        .without_tasks()
+        .with_memory()
+        .with_cpu();
     system.refresh_processes_specifics(ProcessesToUpdate::Some(&[pid]), false, what);
     let process = system.process(pid);
     process.map_or((0, 0), |p| (p.memory(), p.accumulated_cpu_time()))

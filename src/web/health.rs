@@ -9,6 +9,7 @@ use axum::extract::{RawQuery, State};
 use axum::http::{Response, StatusCode};
 use chat_common::dial;
 use chat_common::lock::lock;
+use chat_common::ticks;
 use chat_gateway::switchboard::LinkState;
 use chat_protocol::ServerFrame;
 use chat_protocol::health::{AlarmCount, AlarmLevel, Fitness};
@@ -238,8 +239,9 @@ pub async fn probe_all(app: Arc<App>) {
 
 async fn probe_loop(app: &App, address: &str) {
     let mut connected = None;
+    let mut ticks = ticks::every(PROBE_EVERY);
     loop {
-        let began = Instant::now();
+        ticks.tick().await;
         let asking = timeout(PROBE_TIMEOUT, probe_once(address, connected.take()));
         let (probe, answer) = asking.await.ok().flatten().unzip();
         app.health.record(address, answer.as_ref());
@@ -247,7 +249,6 @@ async fn probe_loop(app: &App, address: &str) {
             .nodes
             .set_fitness(address, answer.map(|answer| answer.fitness));
         connected = probe.filter(|probe| probe.connected_at.elapsed() < CONNECTION_AGE_MAX);
-        tokio::time::sleep_until(began + PROBE_EVERY).await;
     }
 }
 

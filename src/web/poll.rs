@@ -15,10 +15,11 @@ use axum::http::{HeaderMap, HeaderName, Response, Uri, header};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use chat_common::lock::lock;
+use chat_common::ticks;
 use chat_gateway::switchboard::BrowserSession;
 use chat_gateway::switchboard::outbox::Polled;
 use chat_protocol::ErrorCode;
-use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
+use tokio::time::{Instant, sleep_until};
 
 use super::app::App;
 use super::http_error::HttpError;
@@ -117,8 +118,7 @@ async fn wait_for_frames(app: &App, session: &PollSession, asked: &PollQuery) ->
 
 /// Removes the sessions that no client polls any more. Never returns.
 pub async fn sweep_expired(app: Arc<App>) {
-    let mut ticks = interval(SWEEP_EVERY);
-    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut ticks = ticks::every(SWEEP_EVERY);
     loop {
         ticks.tick().await;
         // Drops the expired sessions after `polls` is unlocked, because closing a session takes the switchboard's lock.

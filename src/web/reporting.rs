@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use chat_common::host::host_name;
 use chat_common::lock::lock;
+use chat_common::ticks;
 use chat_common::{crashes, output};
 use chat_gateway::Certificate;
 use chat_gateway::switchboard;
@@ -104,7 +105,7 @@ pub async fn run(app: Arc<App>) {
     let mut link = app.gateway.switchboard.link.subscribe();
     loop {
         exchange(&app, false).await;
-        let _ = timeout(REPORT_EVERY, link.changed()).await;
+        let _ = tokio::time::timeout_at(ticks::after(REPORT_EVERY), link.changed()).await;
     }
 }
 

@@ -12,6 +12,7 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, Response, StatusCod
 use axum::response::IntoResponse;
 use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::address_proof::PROOF_HEADER;
+use chat_common::ticks;
 use chat_gateway::switchboard::outbox::{BrowserOutbox, Frame, encode_frame};
 use chat_gateway::switchboard::{BrowserSession, LinkState, RequestError};
 use chat_protocol::limits::LINE_BYTES_MAX;
@@ -21,7 +22,7 @@ use futures_util::{SinkExt, StreamExt};
 use hyper::upgrade::{OnUpgrade, Upgraded};
 use hyper_util::rt::TokioIo;
 use tokio::io::AsyncWriteExt;
-use tokio::time::{Instant, interval_at, sleep, timeout};
+use tokio::time::{interval_at, sleep, timeout};
 use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::handshake::derive_accept_key;
 use tokio_tungstenite::tungstenite::protocol::frame::CloseFrame;
@@ -217,7 +218,7 @@ async fn exchange_frames(
 ) -> Option<CloseCode> {
     let outbox = &session.outbox;
     let ping_every = app.tuning.ping_every;
-    let mut pings = interval_at(Instant::now() + ping_every, ping_every);
+    let mut pings = interval_at(ticks::after(ping_every), ping_every);
     let mut until_hello = Some(Box::pin(sleep(app.tuning.hello)));
     let mut held_up = None;
     loop {

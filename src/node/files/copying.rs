@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use chat_common::lock::lock;
+use chat_common::ticks;
 use chat_protocol::files::FileKey;
 use chat_protocol::files::peer::{FileFrame, PART_BYTES_MAX};
 use chat_protocol::peer::Incarnation;
@@ -24,7 +25,6 @@ use super::part_size::PartSize;
 use super::peers::{PARTS_IN_FLIGHT, Received};
 use super::reading::read_at;
 use super::tidying::WithoutMessage;
-use crate::support::ticks;
 
 /// A request to all peers ends after this much silence. Nodes up to version 0.2.0 never answer.
 const SILENCE_MAX: Duration = Duration::from_secs(2);

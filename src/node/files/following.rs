@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::{Relaxed, SeqCst};
 use std::time::{Duration, Instant};
 
+use chat_common::ticks;
 use chat_protocol::files::FileMessage;
 use chat_protocol::{Origin, Seq, VersionVector};
 use tokio::time::sleep;
@@ -14,7 +15,6 @@ use tokio::time::sleep;
 use super::Files;
 use super::tidying::{SweepRules, WithoutMessage};
 use crate::store::{Reader, StoreError};
-use crate::support::ticks;
 
 /// Time between two looks for new events, while there are some.
 const FOLLOW_INTERVAL: Duration = Duration::from_millis(500);

@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use chat_common::lock::lock;
 use chat_common::private_file;
+use chat_common::ticks;
 use chat_protocol::health::{Alarm, AlarmKind, AppNews, NodeFrame};
 
 use crate::shared::Shared;
-use crate::support::ticks;
 
 /// The file in the data folder. It matters for minutes only, so it is in no backup.
 const FILE_NAME: &str = "app-events.json";

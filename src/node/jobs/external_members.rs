@@ -4,10 +4,10 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::ticks;
 use chat_protocol::Uid;
 
 use crate::shared::Shared;
-use crate::support::ticks;
 
 const CHECK_EVERY: Duration = Duration::from_secs(2);
 

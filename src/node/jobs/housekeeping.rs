@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 
 use chat_common::host::clock_id;
 use chat_common::spawn::SpawnBoxed;
+use chat_common::ticks;
 use chat_protocol::RoomName;
 use chat_protocol::requests::on_demand::CROWDED_ABOVE;
 
 use crate::online::presence::Notice;
 use crate::rooms::ChannelKey;
 use crate::shared::Shared;
-use crate::support::ticks;
 
 /// The interval of the periodic work. Large rooms get a presence update at every second tick.
 const TICK: Duration = Duration::from_millis(500);

@@ -5,12 +5,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::ticks;
 use chat_protocol::RoomName;
 use chat_protocol::requests::on_demand::WHOLE_LIST_MAX;
 
 use crate::shared::Shared;
 use crate::store::{Reader, imported_events};
-use crate::support::ticks;
 
 /// How often the node compares the names of the open rooms with the previous ones, if anything was stored. One comparison
 /// covers all the ways in which rooms come and go: by requests, from other nodes, by imports and by decisions.

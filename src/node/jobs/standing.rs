@@ -4,9 +4,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::ticks;
+
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
-use crate::support::ticks;
 
 /// An end date takes effect at most this late.
 const CLOCK_INTERVAL: Duration = Duration::from_millis(250);

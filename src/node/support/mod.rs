@@ -7,6 +7,5 @@ pub(super) mod peer_channel;
 #[cfg(test)]
 #[path = "../../../tests/cases/sample_size.rs"]
 pub(super) mod sample_size;
-pub(super) mod ticks;
 pub(super) mod version_gate;
 pub(super) mod warning_limiter;

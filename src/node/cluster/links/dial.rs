@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use chat_common::dial;
 use chat_common::spawn::SpawnBoxed;
+use chat_common::ticks;
 use chat_protocol::Origin;
 use tokio::time::{Instant, timeout, timeout_at};
 use tracing::Instrument;
@@ -18,7 +19,6 @@ use super::LinksState;
 use super::handshake::{self, LinkDirection, LinkError};
 use super::link;
 use crate::replicator::PeerSearch;
-use crate::support::ticks;
 
 /// Pause after a successful attempt, before this node may dial the same address again. Each failure in a row doubles
 /// the pause, so the first failure causes a pause of 200 ms.

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
+use chat_common::ticks;
 use chat_protocol::peer::{Hello, PeerFrame};
 use chat_protocol::stats::NodeFigures;
 use chat_protocol::{Event, Origin};
@@ -33,7 +34,6 @@ use crate::cluster::replication::{Effect, LinkId, Moment, Replication};
 use crate::replicator::direct_frames::DirectLink;
 use crate::replicator::{NodeHandle, PeerLink};
 use crate::store::Clock;
-use crate::support::ticks;
 
 mod fact_frames;
 mod log_reads;

@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use async_nats::Subscriber;
 use chat_common::lock::lock;
+use chat_common::ticks;
 use chat_protocol::peer::{Hello, PEER_PROTOCOL_WITH_FACTS, PeerFrame};
 use chat_protocol::presence::PresenceChanges;
 use chat_protocol::soft::SoftRow;
@@ -38,7 +39,6 @@ use crate::cluster::replication::{LinkId, Moment};
 use crate::replicator::direct_frames::DirectLink;
 use crate::replicator::{PeerLink, Typist};
 use crate::store::Clock;
-use crate::support::ticks;
 
 mod direct;
 mod frames;

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use chat_common::ticks;
 use chat_protocol::TicketIdExt;
 use chat_protocol::fact::TicketId;
 use chat_protocol::health::{Alarm, AlarmKind};
@@ -12,7 +13,6 @@ use crate::accounts::facts::{Accounts, AppStop, Ticket, is_same_issuer};
 use crate::dispatch::short_id;
 use crate::on_call::empty_groups;
 use crate::shared::Shared;
-use crate::support::ticks;
 
 /// Maximum alarms of each kind, because a member may have made many apps.
 const ALARMS_MAX: usize = 10;

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
+use chat_common::ticks;
 use chat_protocol::health::{Fitness, NodeFrame, NodeReport, Presence};
 use tokio::time::timeout_at;
 
 use crate::shared::Shared;
 use crate::store::DiskState;
-use crate::support::ticks;
 
 const JUDGE_EVERY: Duration = Duration::from_millis(250);
 

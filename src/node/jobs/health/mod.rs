@@ -13,6 +13,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
+use chat_common::ticks;
 use chat_protocol::Ts;
 use chat_protocol::health::{NodeFrame, NodeReport};
 use chat_protocol::version::WITH_EARLY_RETIREMENT;
@@ -22,7 +23,6 @@ use super::supervision::start_job;
 use crate::health::HealthWatch;
 use crate::shared::Shared;
 use crate::stats;
-use crate::support::ticks;
 
 const TICK: Duration = Duration::from_secs(1);
 

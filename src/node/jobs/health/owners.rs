@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use chat_common::backoff::Backoff;
 use chat_common::lock::lock;
+use chat_common::ticks;
 use chat_markup::compose::{Document, Styled};
 use chat_protocol::fact::Rank;
 use chat_protocol::health::units::duration;
@@ -21,7 +22,6 @@ use crate::job_order::Order;
 use crate::notify::{Content, Excerpt};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
-use crate::support::ticks;
 
 /// A message explains this many alarms, and lists this many ends. Both fit into its 4,000 characters.
 const EXPLAINED_MAX: usize = 3;

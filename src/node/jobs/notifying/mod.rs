@@ -19,6 +19,7 @@ use std::time::Duration;
 
 use chat_common::crashes::keep_running;
 use chat_common::spawn::SpawnBoxed;
+use chat_common::ticks;
 use chat_protocol::Uid;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
@@ -30,7 +31,6 @@ use super::supervision::start_job;
 use crate::clock::AGREEMENT_US;
 use crate::notify::{QuietTime, Schedule};
 use crate::shared::Shared;
-use crate::support::ticks;
 
 /// The job rests this long after each round, so that a busy node handles many messages in one.
 const REST: Duration = Duration::from_millis(25);

@@ -3,13 +3,13 @@
 
 use std::sync::Arc;
 
+use chat_common::ticks;
 use chat_protocol::register::{MarkName, Register};
 use chat_protocol::{Refusal, RoomKey};
 
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::store::Reader;
-use crate::support::ticks;
 
 /// Never returns.
 pub(super) async fn run(shared: Arc<Shared>) {

@@ -7,6 +7,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_common::ticks;
 use chat_protocol::fact::extensions::PageCause;
 use chat_protocol::fact::on_call::{Expectation, OverdueHeartbeat};
 use chat_protocol::health::units::duration;
@@ -26,7 +27,6 @@ use crate::shared::catching_up::Need;
 use crate::shared::own_messages::nonce_of;
 use crate::shared::urgent::Addressees;
 use crate::shared::urgent::forgotten_alerts;
-use crate::support::ticks;
 
 /// After a pause of this length, the process has stood still, and may have missed beats.
 const FROZEN: Duration = Duration::from_secs(10);

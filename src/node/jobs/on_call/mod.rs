@@ -10,6 +10,7 @@ mod reachability;
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_common::ticks;
 use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::{RoomKey, Ts};
 
@@ -17,7 +18,6 @@ use self::reachability::Reachability;
 use crate::on_call::{Duty, Roster, Schedule};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
-use crate::support::ticks;
 
 /// This node's part in one group's handovers.
 #[derive(Default)]

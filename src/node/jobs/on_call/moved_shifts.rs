@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
 use std::sync::Arc;
 
+use chat_common::ticks;
 use chat_protocol::time_units::DAY_US;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 
@@ -15,7 +16,6 @@ use crate::on_call::comparison::{MovedShifts, moved_shifts};
 use crate::on_call::{Roster, format_time};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
-use crate::support::ticks;
 
 /// A starting node looks at the changes of this last time, in case it has stopped before it told of one.
 const RECHECKED_US: i64 = DAY_US;

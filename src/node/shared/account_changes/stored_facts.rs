@@ -4,6 +4,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::ticks;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::{ChangeErasure, ChangeExt, Uid};
@@ -11,7 +12,6 @@ use chat_protocol::{ChangeErasure, ChangeExt, Uid};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::store::StoreError;
-use crate::support::ticks;
 
 /// Time between two searches for hashes that have become useless with time, or that the disk could not erase.
 const TIDY_INTERVAL: Duration = Duration::from_secs(600);

@@ -5,6 +5,7 @@ use std::sync::MutexGuard;
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
+use chat_common::ticks;
 use chat_common::timers::Timer;
 use chat_protocol::health::Backlog;
 use chat_protocol::{Origin, Ts, VersionVector};
@@ -12,7 +13,6 @@ use chat_protocol::{Origin, Ts, VersionVector};
 use super::progress::{Announcement, OwnState, PeerLink, Progress};
 use crate::shared::Shared;
 use crate::support::injected_faults::{InjectedFault, is_injected};
-use crate::support::ticks;
 
 /// Time between two checks of a job that waits.
 const POLL: Duration = Duration::from_millis(250);

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
+use chat_common::ticks;
 use chat_protocol::health::{NodeFrame, PagingNews};
 use chat_protocol::requests::{ExtensionBody, Urgency};
 use chat_protocol::time_units::DAY_US;
@@ -26,7 +27,6 @@ use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::shared::urgent::{LISTED_MAX, UrgentState};
 use crate::store::StoreError;
-use crate::support::ticks;
 
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 

@@ -6,26 +6,26 @@ use std::time::Duration;
 
 use tokio::time::{Instant, Interval, MissedTickBehavior, Sleep, interval_at, sleep_until};
 
-pub(crate) const IDLE: Duration = Duration::from_secs(1);
+pub const IDLE: Duration = Duration::from_secs(1);
 
 /// A timer fires at the multiples of the first of these that divides its time.
 const GRIDS_MS: [u128; 4] = [1000, 500, 250, 50];
 static GRID_START: LazyLock<std::time::Instant> = LazyLock::new(std::time::Instant::now);
 
 /// Ticks at once, and then with this period. Skips the ticks that the job has missed.
-pub(crate) fn every(period: Duration) -> Interval {
+pub fn every(period: Duration) -> Interval {
     let mut ticks = interval_at(round_down(Instant::now(), period), period);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
     ticks
 }
 
 /// Sleeps for this time, or up to one step of its grid less.
-pub(crate) fn pause(time: Duration) -> Sleep {
+pub fn pause(time: Duration) -> Sleep {
     sleep_until(after(time))
 }
 
 /// Returns when a [`pause`] would end.
-pub(crate) fn after(time: Duration) -> Instant {
+pub fn after(time: Duration) -> Instant {
     round_down(Instant::now() + time, time)
 }
 
