@@ -6,7 +6,7 @@ use std::borrow::Borrow;
 use std::fmt;
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 
 use super::error::{ErrorCode, Refusal};
 use super::limits::{NONCE_BYTES_MAX, SINCE_ORIGINS_MAX};
@@ -37,8 +37,8 @@ pub type Seq = u64;
 macro_rules! text_id {
     ($(#[$doc:meta])* $name:ident, $parse:expr) => {
         $(#[$doc])*
-        #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-        #[serde(try_from = "String", into = "String")]
+        #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize)]
+        #[serde(try_from = "String")]
         #[cfg_attr(test, derive(ts_rs::TS), ts(type = "string"))]
         pub struct $name(Arc<str>);
 
@@ -51,6 +51,12 @@ macro_rules! text_id {
 
             pub fn as_str(&self) -> &str {
                 &self.0
+            }
+        }
+
+        impl Serialize for $name {
+            fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+                to.serialize_str(&self.0)
             }
         }
 
@@ -168,7 +174,7 @@ impl OriginExt for Origin {
 impl MessageId {
     /// Returns the id of the message that `uid` sent with `nonce`.
     pub fn new(uid: &Uid, nonce: &Nonce) -> MessageId {
-        MessageId(format!("{uid}.{nonce}").into())
+        MessageId([uid.as_str(), nonce.as_str()].join(".").into())
     }
 
     /// Returns the id of the message's author.

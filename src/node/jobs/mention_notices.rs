@@ -63,8 +63,10 @@ pub(crate) fn start(shared: Arc<Shared>) -> (MentionQueue, impl Future<Output = 
     let mut recent = RecentMentions::since(shared.now());
     let task = async move {
         while let Some(Some(next)) = shared.stop.run_until_cancelled(waiting.recv()).await {
-            notify_added_people(&shared, &next, &mut recent);
-            deliver(&shared, next).await;
+            let text = next.message.text.as_deref().unwrap_or_default();
+            let named = shared.people_named_in(text, next.message.ts);
+            notify_added_people(&shared, &next, &named, &mut recent);
+            deliver(&shared, next, named).await;
             if waiting.is_empty() && has_overflowed.swap(false, Ordering::Relaxed) {
                 let everybody = shared.watchers.all();
                 shared.tell_watchers(&everybody, ExtensionBody::ThreadsChanged { state: None });
@@ -96,7 +98,8 @@ fn candidate(committed: &Committed) -> Option<Candidate> {
     })
 }
 
-async fn deliver(shared: &Arc<Shared>, candidate: Candidate) {
+/// `named` are the people whom the message mentions with `@`.
+async fn deliver(shared: &Arc<Shared>, candidate: Candidate, named: BTreeSet<Uid>) {
     let Candidate {
         room,
         message,
@@ -110,12 +113,17 @@ async fn deliver(shared: &Arc<Shared>, candidate: Candidate) {
         tracing::warn!(%error, "cannot notify the followers of a thread");
     }
     if let RoomKey::Room(name) = room {
-        notify_in_room(shared, name, message, is_new).await;
+        notify_in_room(shared, name, message, named, is_new).await;
     }
 }
 
 /// Alerts the clients of the people whom an edit adds, whether they are in the room or not.
-fn notify_added_people(shared: &Shared, candidate: &Candidate, recent: &mut RecentMentions) {
+fn notify_added_people(
+    shared: &Shared,
+    candidate: &Candidate,
+    named: &BTreeSet<Uid>,
+    recent: &mut RecentMentions,
+) {
     let Candidate {
         room,
         message,
@@ -126,8 +134,7 @@ fn notify_added_people(shared: &Shared, candidate: &Candidate, recent: &mut Rece
         return;
     }
     if *is_new {
-        let named = shared.people_named_in(message.text.as_deref().unwrap_or_default(), message.ts);
-        return recent.record(&message.id, message.ts, named, shared.now());
+        return recent.record(&message.id, message.ts, named.clone(), shared.now());
     }
     for uid in shared.people_added_by_edit(message, recent) {
         if shared.can_be_notified(&uid, room) && !ignores(shared, &uid, &message.uid) {
@@ -228,9 +235,15 @@ async fn notify_followers(
     Ok(())
 }
 
-async fn notify_in_room(shared: &Shared, room: RoomName, message: Message, is_new: bool) {
+async fn notify_in_room(
+    shared: &Shared,
+    room: RoomName,
+    message: Message,
+    named: BTreeSet<Uid>,
+    is_new: bool,
+) {
     let key = RoomKey::Room(room.clone());
-    let mut notified = absent_and_notified(shared, &room, &message);
+    let mut notified = absent_and_notified(shared, &room, &message, named);
     if !is_new {
         notified.extend(shared.watchers.mentioned_in(&room));
         for uid in &notified {
@@ -256,11 +269,16 @@ async fn notify_in_room(shared: &Shared, room: RoomName, message: Message, is_ne
 }
 
 /// Returns the watchers whom the message notifies, and who may see the room but have a session outside of it.
-fn absent_and_notified(shared: &Shared, room: &RoomName, message: &Message) -> BTreeSet<Uid> {
+fn absent_and_notified(
+    shared: &Shared,
+    room: &RoomName,
+    message: &Message,
+    named: BTreeSet<Uid>,
+) -> BTreeSet<Uid> {
     let mut notified = if room.is_of_conversation() {
         shared.access().private_members(room).into_iter().collect()
     } else {
-        shared.people_named_in(message.text.as_deref().unwrap_or_default(), message.ts)
+        named
     };
     let key = RoomKey::Room(room.clone());
     notified.retain(|uid| {

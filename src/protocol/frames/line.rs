@@ -2,7 +2,7 @@
 //! module does no I/O: the caller passes in the bytes.
 
 use crate::error::{ErrorCode, Refusal};
-use crate::telnet::Telnet;
+use crate::telnet::{IAC, Telnet};
 
 pub use crate::telnet::TIMING_MARK_ANSWER;
 
@@ -53,8 +53,9 @@ impl LineBuffer {
     /// input is used up.
     pub fn next(&mut self, input: &mut &[u8]) -> Option<Line> {
         self.has_begun |= !input.is_empty();
-        while let Some((&byte, rest)) = input.split_first() {
-            *input = rest;
+        loop {
+            self.take_plain_text(input);
+            let byte = *input.split_off_first()?;
             let Some(byte) = self.telnet.next_data(byte) else {
                 continue;
             };
@@ -67,12 +68,23 @@ impl LineBuffer {
                 _ => false,
             };
             if !ends {
-                self.push(byte);
+                self.push(&[byte]);
             } else if let Some(line) = self.finish() {
                 return Some(line);
             }
         }
-        None
+    }
+
+    /// Takes the bytes up to the first one that may end the line or belong to a telnet command.
+    fn take_plain_text(&mut self, input: &mut &[u8]) {
+        if self.telnet.is_within_command() {
+            return;
+        }
+        let is_plain = |byte: &&u8| !matches!(**byte, b'\n' | b'\r' | b'\0' | IAC);
+        let (text, rest) = input.split_at(input.iter().take_while(is_plain).count());
+        self.after_cr &= text.is_empty();
+        self.push(text);
+        *input = rest;
     }
 
     /// Returns whether the buffer holds neither a partial line nor any telnet state.
@@ -91,12 +103,11 @@ impl LineBuffer {
         self.telnet.take_answers()
     }
 
-    fn push(&mut self, byte: u8) {
+    fn push(&mut self, bytes: &[u8]) {
         // The buffer allows one byte beyond the limit, so that a line of maximum length can still end with `\r`.
-        if self.line.len() > self.bytes_max as usize {
-            self.too_long = true;
-        } else if !self.too_long {
-            self.line.push(byte);
+        self.too_long |= self.line.len() + bytes.len() > self.bytes_max as usize + 1;
+        if !self.too_long {
+            self.line.extend_from_slice(bytes);
         }
     }
 

@@ -19,7 +19,7 @@ const WILL: u8 = 251;
 const WONT: u8 = 252;
 const DO: u8 = 253;
 const DONT: u8 = 254;
-const IAC: u8 = 255;
+pub(crate) const IAC: u8 = 255;
 
 /// The commands "end of file", "suspend" and "abort", which a client sends when the user presses certain keys.
 const KEYS: std::ops::RangeInclusive<u8> = 236..=238;
@@ -96,6 +96,10 @@ impl Telnet {
         };
         self.step = next;
         data
+    }
+
+    pub(crate) fn is_within_command(&self) -> bool {
+        self.step != Step::Data
     }
 
     /// Returns whether the parser has no state, as at the start of a connection.

@@ -163,6 +163,10 @@ pub(crate) fn escape_length(text: &str) -> Option<usize> {
 /// Makes untrusted text safe for a terminal or a log: removes escape sequences, control characters, and marks that
 /// change the text direction. Line ends become spaces unless `lines` is set; a tab becomes a space.
 pub fn clean(text: &str, lines: bool) -> String {
+    let is_kept = |byte: u8| matches!(byte, b' '..=b'~') || (lines && byte == b'\n');
+    if text.bytes().all(is_kept) {
+        return text.to_owned();
+    }
     let mut shown = String::with_capacity(text.len());
     let text = without_sequences(text);
     let mut chars = text.chars().peekable();

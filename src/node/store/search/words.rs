@@ -18,6 +18,22 @@ const TAG_PREFIX: char = '\u{e000}';
 /// Splits a text into words, in order. A word is a run of letters and digits with case and accents folded away, a
 /// single character of a writing system without spaces (such as Chinese), or an emoji.
 pub(super) fn words(text: &str) -> Vec<String> {
+    if text.is_ascii() {
+        ascii_words(text)
+    } else {
+        unicode_words(text)
+    }
+}
+
+/// Needs no Unicode tables, and so is several times faster.
+fn ascii_words(text: &str) -> Vec<String> {
+    text.split(|c: char| !c.is_ascii_alphanumeric())
+        .filter(|word| !word.is_empty())
+        .map(|word| word[..word.len().min(WORD_CHARS_MAX)].to_ascii_lowercase())
+        .collect()
+}
+
+fn unicode_words(text: &str) -> Vec<String> {
     let mut words = Vec::new();
     let mut word = String::new();
     let mut chars = 0;
@@ -161,6 +177,11 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn ascii_texts_have_the_same_words_by_both_rules(text in "([\\x00-\\x7f]{0,8}[A-Za-z0-9]{0,70}){0,4}") {
+            prop_assert_eq!(ascii_words(&text), unicode_words(&text));
+        }
+
         #[test]
         fn the_search_index_does_not_split_extracted_words_any_further(text in "\\PC{0,40}|.{0,40}") {
             for word in words(&text) {
