@@ -71,6 +71,13 @@ pub(crate) fn read_message(
     Ok(message)
 }
 
+/// Returns the winning edit's text from a row of [`MESSAGE_COLUMNS`], or else the original.
+pub(super) fn current_text<'a>(row: &'a Row<'_>) -> Result<&'a str, StoreError> {
+    let edited: Option<i64> = row.get(11)?;
+    let text = row.get_ref(if edited.is_some() { 12 } else { 7 })?;
+    text.as_str().map_err(StoreError::damaged("a message"))
+}
+
 fn read_without_reactions(
     conn: &Connection,
     names: &Interner,
@@ -108,7 +115,7 @@ fn read_without_reactions(
         nonce,
     };
     if !message.deleted {
-        message.text = Some(shown_text(column(if edited.is_some() { 12 } else { 7 })?));
+        message.text = Some(shown_text(current_text(row)?));
         message.edited = edited.map(Ts);
     }
     Ok(message)

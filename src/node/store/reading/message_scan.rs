@@ -1,5 +1,5 @@
-//! Runs through many messages of a room without building each as a [`Message`], for the counts of unread messages and
-//! for the list of mentions.
+//! Runs through many messages of a room without building each as a [`Message`], for the counts of unread messages, the
+//! list of mentions, and the choice of an offline copy's messages.
 
 use std::ops::{ControlFlow, Range};
 
@@ -7,12 +7,11 @@ use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Origin, RoomKey, Seq, Ts, VersionVector};
 use rusqlite::{OptionalExtension, Row};
 
-use super::current_message::{MESSAGE_JOINS, message_at};
+use super::current_message::{MESSAGE_COLUMNS, MESSAGE_JOINS, current_text, read_message};
 use super::reader::Reader;
 use crate::store::HeldLogs;
 use crate::store::UnreadLogs;
 use crate::store::error::StoreError;
-use crate::store::tables::event_rows::StoredPosition;
 use crate::store::tables::event_rows::kind::MESSAGE;
 use crate::store::writing::merge;
 
@@ -27,6 +26,7 @@ pub(crate) struct ScannedMessage<'a> {
     nonce: &'a str,
     pub text: &'a str,
     pub reply_to: Option<&'a str>,
+    row: &'a Row<'a>,
 }
 
 impl ScannedMessage<'_> {
@@ -57,23 +57,12 @@ impl Reader {
         self.scan(room, time, "DESC", visit)
     }
 
-    /// Reads the whole of a message that a scan has visited. That is cheaper than finding it by its id.
-    pub(crate) fn scanned_message(
+    /// Returns the whole of the message that a scan is visiting, without another search for it.
+    pub(crate) fn whole_message(
         &self,
-        ts: Ts,
-        origin: &Origin,
-        seq: Seq,
+        scanned: &ScannedMessage<'_>,
     ) -> Result<Message, StoreError> {
-        let oid = self
-            .interner()
-            .oid(self.conn(), origin)?
-            .ok_or(StoreError::NoSuchMessage)?;
-        let position = StoredPosition {
-            ts: ts.0,
-            oid,
-            seq: seq as i64,
-        };
-        message_at(self.conn(), self.interner(), position)
+        read_message(self.conn(), self.interner(), scanned.row)
     }
 
     fn scan(
@@ -84,7 +73,7 @@ impl Reader {
         mut visit: impl FnMut(&ScannedMessage<'_>) -> Result<ControlFlow<()>, StoreError>,
     ) -> Result<(), StoreError> {
         let mut select = self.conn().prepare_cached(&format!(
-            "SELECT t.ts, t.oid, t.seq, e.uid, e.name, e.nonce, coalesce(x.text, e.text), e.target
+            "SELECT {MESSAGE_COLUMNS}
              FROM timeline t CROSS JOIN events e ON e.oid = t.oid AND e.seq = t.seq {MESSAGE_JOINS}
              WHERE t.rid = ?1 AND t.ts >= ?2 AND t.ts < ?3 AND c.deleted IS NOT 1 ORDER BY t.ts {order}"
         ))?;
@@ -94,11 +83,12 @@ impl Reader {
                 ts: Ts(row.get(0)?),
                 origin: self.origin(row.get(1)?)?,
                 seq: row.get::<_, i64>(2)? as Seq,
-                uid: text(row, 3)?,
-                name: text(row, 4)?,
-                nonce: text(row, 5)?,
-                text: text(row, 6)?,
-                reply_to: row.get_ref(7)?.as_str().ok(),
+                uid: text(row, 4)?,
+                name: text(row, 5)?,
+                nonce: text(row, 6)?,
+                text: current_text(row)?,
+                reply_to: row.get_ref(8)?.as_str().ok(),
+                row,
             };
             if visit(&message)?.is_break() {
                 break;

@@ -1,6 +1,7 @@
 //! Chooses the replies for an offline copy. They have limits of their own, so that a busy thread displaces neither the room's
 //! messages nor the corrections of a pinned runbook.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
@@ -32,13 +33,12 @@ pub(super) fn newest(
         let own_max = own.len() + NEWEST_MAX;
         let replies_max = replies.len() + REPLIES_MAX;
         reader.scan_backward(room, Ts(0)..Ts(i64::MAX), |message| {
-            let place = (message.ts, message.origin.clone(), message.seq);
             if message.reply_to.is_none()
                 || (!broadcasts.is_empty() && is_broadcast(&message.id()?))
             {
-                own.push(place);
+                own.push(reader.whole_message(message)?);
             } else if replies.len() < replies_max {
-                replies.push(place);
+                replies.push(reader.whole_message(message)?);
             }
             Ok(if own.len() > own_max {
                 ControlFlow::Break(())
@@ -47,15 +47,14 @@ pub(super) fn newest(
             })
         })?;
     }
-    keep_newest(&mut own, NEWEST_MAX + 1);
-    keep_newest(&mut replies, REPLIES_MAX);
-    let from = own.get(NEWEST_MAX).map_or(Ts(0), |(ts, ..)| Ts(ts.0 + 1));
-    let kept = own
-        .into_iter()
-        .chain(replies)
-        .filter(|(ts, ..)| *ts >= from);
-    let messages = kept.map(|(ts, origin, seq)| reader.scanned_message(ts, &origin, seq));
-    Ok((messages.collect::<Result<_, _>>()?, from))
+    for messages in [&mut own, &mut replies] {
+        messages.sort_by_key(|message| Reverse((message.ts, message.origin.clone(), message.seq)));
+    }
+    let from = own.get(NEWEST_MAX).map_or(Ts(0), |left| Ts(left.ts.0 + 1));
+    let newest_replies = replies.into_iter().take(REPLIES_MAX);
+    own.extend(newest_replies);
+    own.retain(|message| message.ts >= from);
+    Ok((own, from))
 }
 
 /// Adds the first message of each reply's thread, and the newest replies in the threads of the pins.
@@ -79,7 +78,8 @@ pub(super) fn add_context(
     for thread in pinned.values() {
         replies.extend(reader.newest_replies(thread, REPLIES_MAX)?);
     }
-    keep_newest(&mut replies, PIN_REPLIES_MAX);
+    replies.sort_by(|one, other| other.cmp(one));
+    replies.truncate(PIN_REPLIES_MAX);
     wanted.extend(replies.into_iter().map(|(_, id)| id));
     for message in messages.iter() {
         wanted.remove(&message.id);
@@ -115,12 +115,6 @@ pub(super) fn describe(
         }
     }
     Ok(Some(threads).filter(|threads| !threads.replies.is_empty()))
-}
-
-/// The entries are ordered by their time.
-fn keep_newest(messages: &mut Vec<impl Ord>, count: usize) {
-    messages.sort_by(|one, other| other.cmp(one));
-    messages.truncate(count);
 }
 
 fn read_all(
