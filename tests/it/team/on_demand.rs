@@ -90,6 +90,34 @@ async fn whole_lists_have_each_entry_once_and_bounded_ones_have_what_is_the_user
 }
 
 #[tokio::test]
+async fn a_bounded_list_of_500_rooms_is_whole_however_many_are_archived_or_removed() {
+    let node = TestNode::start().await;
+    let mut olga = ranked(&node, "olga", "owner").await;
+    olga.join("lobby").await;
+    let room = |at| SoftRow::Room {
+        room: RoomName::parse(&format!("room{at}")).unwrap(),
+    };
+    let store = &node.node.shared().store;
+    store
+        .merge_soft((0..502).map(room).collect())
+        .await
+        .unwrap();
+    accepted(&mut olga, json!({"type": "remove_room", "room": "room1"})).await;
+    accepted(
+        &mut olga,
+        json!({"type": "archive_room", "room": "room2", "confirm": true}),
+    )
+    .await;
+    let bounded = json!({"type": "browse_rooms", "counts": "none", "bounded": true});
+    let (of_501, is_partial) = list(&mut olga, bounded.clone()).await;
+    assert_eq!((of_501.len(), is_partial), (100, true));
+
+    accepted(&mut olga, json!({"type": "remove_room", "room": "room3"})).await;
+    let (of_500, is_partial) = list(&mut olga, bounded).await;
+    assert_eq!((of_500.len(), is_partial), (500, false));
+}
+
+#[tokio::test]
 async fn a_prefix_finds_the_present_names_of_people_and_rooms() {
     let (node, mut olga) = large_chat().await;
     let _guest = node.user_in("gil.muller", "lobby").await;

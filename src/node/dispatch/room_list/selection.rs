@@ -33,6 +33,7 @@ pub(super) fn select(counter: &Counter<'_>, wanted: &Wanted) -> Result<Selection
             "",
             PAGE_ITEMS_MAX,
         ),
+        Wanted::Bounded if is_surely_partial(counter)? => (Bound::Unbounded, "", PARTIAL_LIST_MAX),
         Wanted::Bounded => (Bound::Unbounded, "", WHOLE_LIST_MAX),
         Wanted::Prefix(prefix) => (
             Bound::Included(prefix.clone()),
@@ -68,6 +69,18 @@ pub(super) fn select(counter: &Counter<'_>, wanted: &Wanted) -> Result<Selection
     Ok(Selection { rooms, end })
 }
 
+/// Returns whether a bounded list has to be partial, without reading the topics and times of the rooms that it leaves out.
+/// It does not count the removed rooms, although some of them are listed.
+fn is_surely_partial(counter: &Counter<'_>) -> Result<bool, StoreError> {
+    let mut names =
+        names_in_order(counter, &mut Bound::Unbounded, "", 2 * WHOLE_LIST_MAX)?.unwrap_or_default();
+    if names.len() <= WHOLE_LIST_MAX {
+        return Ok(false);
+    }
+    names.retain(|name| is_listed(counter, &RoomKey::Room(name.clone())));
+    counter.reader.has_more_rooms_than(WHOLE_LIST_MAX, names)
+}
+
 /// Returns the first `limit` open rooms that the user sees under their name in the log.
 fn in_order(
     counter: &Counter<'_>,
@@ -75,27 +88,42 @@ fn in_order(
     prefix: &str,
     limit: usize,
 ) -> Result<Vec<RoomSummary>, StoreError> {
-    let shared = counter.shared;
     let mut rooms = Vec::new();
-    while rooms.len() < limit && !shared.access().is_external(counter.uid) {
-        let mut names = shared.room_index.names(
-            counter.reader,
-            start.as_ref().map(String::as_str),
-            limit - rooms.len(),
-        )?;
-        names.retain(|name| name.as_str().starts_with(prefix));
-        let Some(last) = names.last() else { break };
-        start = Bound::Excluded(last.to_string());
-        shared.accounts.look(|accounts| {
-            names.retain(|name| {
-                !accounts.rooms.is_private(name) && accounts.room_names.name_of(name) == name
-            })
-        });
+    while rooms.len() < limit
+        && let Some(names) = names_in_order(counter, &mut start, prefix, limit - rooms.len())?
+    {
         for name in names {
             rooms.extend(summary(counter, &RoomKey::Room(name))?);
         }
     }
     Ok(rooms)
+}
+
+/// Moves `start` past the next `limit` names of the log, and returns those of open rooms that are not renamed. Returns
+/// `None` at the end.
+fn names_in_order(
+    counter: &Counter<'_>,
+    start: &mut Bound<String>,
+    prefix: &str,
+    limit: usize,
+) -> Result<Option<Vec<RoomName>>, StoreError> {
+    let shared = counter.shared;
+    if shared.access().is_external(counter.uid) {
+        return Ok(None);
+    }
+    let from = start.as_ref().map(String::as_str);
+    let mut names = shared.room_index.names(counter.reader, from, limit)?;
+    names.retain(|name| name.as_str().starts_with(prefix));
+    let Some(last) = names.last() else {
+        return Ok(None);
+    };
+    *start = Bound::Excluded(last.to_string());
+    shared.accounts.look(|accounts| {
+        names.retain(|name| {
+            !accounts.rooms.is_private(name) && accounts.room_names.name_of(name) == name
+        })
+    });
+    Ok(Some(names))
 }
 
 /// Returns the user's private rooms, the renamed rooms, and all rooms of an external member.
@@ -112,12 +140,15 @@ fn out_of_order(counter: &Counter<'_>) -> BTreeSet<RoomKey> {
     })
 }
 
+fn is_listed(counter: &Counter<'_>, room: &RoomKey) -> bool {
+    let access = counter.shared.access();
+    let is_shown = |name| !access.is_shown_elsewhere(name) && !access.is_archived(name);
+    room_name(room).is_some_and(is_shown) && access.may_see(room, counter.uid)
+}
+
 fn summary(counter: &Counter<'_>, room: &RoomKey) -> Result<Option<RoomSummary>, StoreError> {
     let shared = counter.shared;
-    let is_listed = room_name(room).is_some_and(|name| {
-        !shared.access().is_shown_elsewhere(name) && !shared.access().is_archived(name)
-    });
-    if is_listed && shared.access().may_see(room, counter.uid) {
+    if is_listed(counter, room) {
         counter
             .reader
             .room_summary(room, || online_count(&shared.people(), room) > 0)

@@ -53,6 +53,31 @@ impl Reader {
         Ok(names)
     }
 
+    /// Returns whether more than `count` of these rooms have been joined, and are not removed.
+    pub(crate) fn has_more_rooms_than(
+        &self,
+        count: usize,
+        names: Vec<RoomName>,
+    ) -> Result<bool, StoreError> {
+        let removed = self.removed_rooms()?;
+        let mut select = self
+            .conn()
+            .prepare_cached("SELECT 1 FROM soft_rooms WHERE rid = ?1")?;
+        let mut found = 0;
+        for name in names {
+            if let Some(rid) = self.rid(&RoomKey::Room(name))?
+                && !removed.contains(&rid)
+                && select.exists([rid])?
+            {
+                found += 1;
+            }
+            if found > count {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
     /// Returns the rooms that have no events and are not removed.
     pub fn unused_rooms(&self) -> Result<Vec<RoomName>, StoreError> {
         let removed = self.removed_rooms()?;
