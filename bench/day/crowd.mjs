@@ -27,13 +27,9 @@ export class Crowd {
    *
    * @param {import("./history.mjs").History} history
    * @param {Machine[]} machines
-   * @param {{ count?: number, terminal_share?: number, is_released?: boolean }} [options]
+   * @param {{ count?: number, terminal_share?: number }} [options]
    */
-  constructor(
-    { team, accounts },
-    machines,
-    { count = team.people.length, terminal_share = 0, is_released = false } = {},
-  ) {
+  constructor({ team, accounts }, machines, { count = team.people.length, terminal_share = 0 } = {}) {
     const { web, terminal } = CLIENT_CLASSES;
     /** @type {Client[]} */
     this.clients = range(count).map((at) => {
@@ -44,7 +40,6 @@ export class Crowd {
         rooms,
         random: new Random(at),
         tally: this.tally,
-        is_released,
       };
       const is_terminal = Math.floor((at + 1) * terminal_share) > Math.floor(at * terminal_share);
       return is_terminal

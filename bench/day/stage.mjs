@@ -30,7 +30,7 @@ export function on_stage({ version, history }, work) {
     if (!(await has_indexed(node, history.accounts[MONITOR], now_s() + SETTLING_MAX_S)))
       throw new Error(`the node is still busy ${SETTLING_MAX_S} s after its start`);
     const crowd = (options) => {
-      const made = new Crowd(history, [{ node, bridge }], { ...options, is_released: version.is_released });
+      const made = new Crowd(history, [{ node, bridge }], options);
       servers.endings.push(() => made.close());
       return made;
     };

@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"8bab7f8e975c4de6","script":"assets/index-BqBYGmyd.js","assets":["assets/ClosedLinks-ButVggyE.js","assets/CodeForm-CGHrHi2-.js","assets/Dialogs-BCtvDTvg.js","assets/EmojiPicker-B3dvo793.js","assets/ListPanels-B6cIcXKz.js","assets/NewPersonForm-DpKgXR_k.js","assets/SearchPanel-YMyI8ksd.js","assets/SetupSteps-Rgt5UX20.js","assets/ShortcutsHelp-DCp-MI6x.js","assets/Switcher-BAgW-AmS.js","assets/TrialGuide-B6reiVGO.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-CBtx0KQl.js","assets/emoji-tfYJdXCC.js","assets/emojiNames-z3O-URvv.js","assets/index-BqBYGmyd.js","assets/index-Btl9UnWe.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"00530b0ae0185b4c","script":"assets/index-CK5Beyi3.js","assets":["assets/ClosedLinks-CgAy85oj.js","assets/CodeForm-Di-g13Vp.js","assets/Dialogs-Dffb3dKV.js","assets/EmojiPicker-YeflZM3l.js","assets/ListPanels-D1Jy8cHk.js","assets/NewPersonForm-C-J-SA9k.js","assets/SearchPanel-CwRIjNrI.js","assets/SetupSteps-CtxJIMmU.js","assets/ShortcutsHelp-DRz6s5uU.js","assets/Switcher-BbNQgfki.js","assets/TrialGuide-CVNWi6sm.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BDURX75f.js","assets/emoji-CWCIbyvT.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-CK5Beyi3.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

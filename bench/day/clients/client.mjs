@@ -40,6 +40,8 @@ export class Client extends Session {
   origin = "";
   has_counts = false;
   has_directory = false;
+  /** In a large chat, the list of rooms is partial. */
+  lacks_rooms = false;
   /** The message that `edit` and `delete` change. */
   last_sent_id = "";
   /** @type {Set<string> | null} In a large chat, the people of whose changes the node tells the client. */
@@ -259,7 +261,9 @@ export class Client extends Session {
 
   list_rooms() {
     if (!this.is_asking("browse_rooms"))
-      this.ask_pages({ type: "browse_rooms", counts: "none", bounded: true });
+      this.ask_pages({ type: "browse_rooms", counts: "none", bounded: true }, (page) => {
+        if (page) this.lacks_rooms = page.partial === true;
+      });
   }
 
   /** @param {string} [name] Without it, the node counts in all rooms. */
@@ -458,7 +462,7 @@ export class Client extends Session {
     room.may_have_unread_replies ||= message.is_reply;
     this.note_summary(room, message);
     if (message.uid === this.account.uid) return;
-    if (message.is_reply && !this.is_released && !this.is_named_in(frame.text)) return;
+    if (message.is_reply && !this.is_named_in(frame.text)) return;
     room.unread++;
     room.first_unread_ts = Math.min(room.first_unread_ts, message.ts);
     if (message.is_mention) room.mentions++;
@@ -473,7 +477,7 @@ export class Client extends Session {
     const is_count_changed =
       deleted || (text !== undefined && this.may_edit_change_count(room, message, text));
     if (room.unread > 0 && is_count_changed) this.recount(room.name);
-    if (deleted && !this.is_released) this.recount_threads(room.name);
+    if (deleted) this.recount_threads(room.name);
     // Nobody acts on a deleted message.
     if (deleted && message) room.messages.splice(room.messages.indexOf(message), 1);
     if (deleted && message && room === this.shown && this.needs_summary_after_deleting(message))

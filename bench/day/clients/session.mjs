@@ -9,7 +9,6 @@
  * @property {import("../texts.mjs").Random} random
  * @property {Tally} tally
  * @property {(frame: Frame) => void} [record] Gets each request.
- * @property {boolean} [is_released] Whether the client behaves as in version 0.5.0, which has no queue.
  */
 
 const TICK_MS = 500;
@@ -58,8 +57,7 @@ export class Session {
    * @param {SessionOptions} options
    * @param {import("./transports.mjs").Transport} transport
    */
-  constructor({ address, account, random, tally, record, is_released = false }, transport) {
-    this.is_released = is_released;
+  constructor({ address, account, random, tally, record }, transport) {
     this.address = address;
     this.account = account;
     this.random = random;
@@ -142,8 +140,7 @@ export class Session {
 
   /** @type {Session["ask"]} For requests that the client sends by itself. */
   ask_later(frame, on_answer = () => {}) {
-    if (this.is_released) this.ask(frame, on_answer);
-    else this.background.push({ frame, on_answer });
+    this.background.push({ frame, on_answer });
   }
 
   /** @param {number} now */

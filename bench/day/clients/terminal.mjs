@@ -45,7 +45,7 @@ export class Terminal extends Client {
   on_first_counts() {
     this.ask_directory(() => this.ask_later({ type: "notify" }));
     this.ask_later({ type: "team" });
-    this.list_rooms();
+    if (this.sessions === 1 || !this.lacks_rooms) this.list_rooms();
     this.ask_attention_state();
   }
 

@@ -15,7 +15,7 @@ const LIMITS = {
 const FIRST_MESSAGES = 20;
 const CROWDED_ABOVE = 500;
 
-const LIST_WITHIN_MS = 10_000;
+const LIST_WITHIN_MS = { whole: 10_000, partial: 300_000 };
 const RETURN_WITHIN_MS = { visible: 3000, hidden: 10_000 };
 const WAIT_MS = { sign_in: 25_000, answer: 8000, behind_count: 30_000 };
 
@@ -37,12 +37,12 @@ export class WebApp extends Client {
   /** @param {boolean} is_resumed */
   on_session(is_resumed) {
     const now = performance.now();
-    this.list_at = is_resumed ? now + this.random.next() * LIST_WITHIN_MS : Infinity;
+    const list_within_ms = LIST_WITHIN_MS[this.lacks_rooms ? "partial" : "whole"];
+    this.list_at = is_resumed ? now + this.random.next() * list_within_ms : Infinity;
     const has_write = (room) => [...this.outbox.keys()].some((write) => write.room === room.name);
     this.join(this.shown, FIRST_MESSAGES);
     this.count();
-    for (const room of this.others())
-      if (this.is_released || has_write(room)) this.join(room, FIRST_MESSAGES);
+    for (const room of this.others()) if (has_write(room)) this.join(room, FIRST_MESSAGES);
     this.ask_directory();
     this.ask_later({ type: "notify" });
     this.ask_later({ type: "team" });
@@ -52,7 +52,7 @@ export class WebApp extends Client {
   }
 
   is_settled() {
-    return super.is_settled() && this.list_at === Infinity;
+    return super.is_settled() && (this.list_at === Infinity || this.lacks_rooms);
   }
 
   on_first_counts() {
@@ -88,8 +88,7 @@ export class WebApp extends Client {
   }
 
   note_summary(room, message) {
-    message.has_summary =
-      room === this.shown && !(message.is_reply && (this.is_released || message.uid === this.account.uid));
+    message.has_summary = room === this.shown && !(message.is_reply && message.uid === this.account.uid);
     room.are_summaries_due ||= !message.has_summary;
   }
 

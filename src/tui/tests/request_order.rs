@@ -55,6 +55,16 @@ fn after_a_reconnect_nothing_starts_before_the_waiting_message_is_confirmed() {
 }
 
 #[test]
+fn a_reconnect_does_not_list_the_rooms_of_a_large_chat() {
+    let mut wire = disconnected();
+    wire.alice.state.directory.on_demand.lacks_rooms = true;
+    wire.connect();
+    let asked = wire.settle();
+    assert!(asked.iter().any(|it| it == "unread"), "{asked:?}");
+    assert!(asked.iter().all(|it| it != "browse_rooms"), "{asked:?}");
+}
+
+#[test]
 fn opening_a_room_and_writing_there_pass_the_queue() {
     let mut wire = signed_in();
     while wire.step() != "unread" {}

@@ -206,7 +206,9 @@ fn apply(
 ) -> Vec<Effect> {
     if !state.has_current_node() {
         state.counting.source = CountSource::Node;
-        state.lists_rooms = true;
+        // In a large chat, a reconnect needs the list only to learn which name a partner has lost.
+        let has_lost_name = entries.iter().any(|(it, _)| it.room.starts_with("@="));
+        state.lists_rooms |= has_lost_name || !state.directory.on_demand.lacks_rooms;
         directory::request(state);
         crate::people::team::request(state);
         state.attention.is_due = true;

@@ -151,6 +151,25 @@ describe("after a restart", () => {
     expect(only("browse_rooms", wait(client, 1))).toHaveLength(1);
   });
 
+  test("a large chat's other rooms are listed minutes later, or when the user looks for one", () => {
+    const client = started();
+    client.state.onDemand.lacksRooms = true;
+    client.random = 0.5;
+    lose(client);
+    expect(only("browse_rooms", [...client.connect(), ...wait(client, 60)])).toEqual([]);
+    client.run(setOverlay, { kind: "switcher" });
+    expect(only("browse_rooms", client.takeSent())).toHaveLength(1);
+  });
+
+  test("they are listed at once if the partner of a closed conversation has lost their name", () => {
+    const client = started();
+    client.state.onDemand.lacksRooms = true;
+    client.random = 0.5;
+    lose(client);
+    client.node.counts.push(entry("@=uidbob"));
+    expect(only("browse_rooms", client.connect())).toHaveLength(1);
+  });
+
   test("the open room stays unread until its count has come", () => {
     const client = started();
     lose(client);

@@ -137,11 +137,17 @@ function onPage(context: UpdateContext, request: CountRequest, page: Frame<"unre
     joinInTurn(context);
     if (request.id >= state.counts.membershipsFrom) followMemberships(context, rooms);
     else recount(state, ALL_ROOMS);
+    if (rooms.some(({ room }) => hasPartnerLostName(state, room))) relistRooms(context);
     checkUnlisted(context, new Set(rooms.map(({ room }) => room)), page.since);
   }
   for (const [entry, since] of entries) applyEntry(context, entry, since, request.id);
   if (request.scope === ALL_ROOMS) state.counts.loadedAtReconnect = null;
   showFirstOwnRoom(context);
+}
+
+/** Returns whether that is news. The list of rooms then tells the name, so that the user is warned before writing to it. */
+function hasPartnerLostName({ formerConversations }: State, room: string): boolean {
+  return room.startsWith("@=") && !formerConversations.some((known) => known.room === room);
 }
 
 /** Moves a direct conversation whose partner has taken another name. */

@@ -21,6 +21,9 @@ import { requestPreferences } from "../attention/preferences";
 import { requestUrgentMessages } from "../attention/urgent";
 import { requestUnreadThreads } from "../threads/following";
 
+/** After a failover in a large chat, the list of other rooms waits this long at most, or until the user looks at it. */
+const LARGE_LIST_SPREAD_MS = 300_000;
+
 const SIGNED_OUT_NOTICE = "You were signed out on this device. What you wrote is still here.";
 
 export function changeName(context: UpdateContext, text: string): void {
@@ -109,7 +112,8 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
   state.counts.notBefore = 0;
   const canListWait = state.hasRoomList && !state.needsConversations && state.counts.source === "node";
   state.isListPolled = false;
-  relistRooms(context, canListWait ? LONG_SPREAD_MS : 0);
+  const listWithinMs = state.onDemand.lacksRooms ? LARGE_LIST_SPREAD_MS : LONG_SPREAD_MS;
+  relistRooms(context, canListWait ? listWithinMs : 0);
   refreshIfOtherNode(context, frame.node);
   if (isSignInResponse) {
     state.connection.phase = "up";
