@@ -14,14 +14,22 @@ const RETURN_MAX_S = 180;
 export function reconnect(subject) {
   return on_stage(subject, async ({ servers, node, bridge, crowd }) => {
     const tabs = crowd();
+    const of_node = new Meter(node);
     await tabs.arrive({ is_visible: true });
+    const first = {
+      "a first connection: the node's time, ms": (1000 * of_node.cpu_s()) / tabs.clients.length,
+    };
     const cut = () => tabs.clients.forEach((tab) => tab.end_connection("waiting"));
     cut();
     const same = await measure("the same node", tabs, node, bridge);
     cut();
     await Promise.all([bridge.stop(), node.stop()]);
     const other = await servers.start_node("n2", { copy_of: node.data });
-    return { ...same, ...(await measure("another node", tabs, other, await servers.start_bridge(other))) };
+    return {
+      ...first,
+      ...same,
+      ...(await measure("another node", tabs, other, await servers.start_bridge(other))),
+    };
   });
 }
 
