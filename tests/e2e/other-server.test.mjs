@@ -170,7 +170,7 @@ test("a proxy's page, or a bridge that refuses the host, leaves the copy under a
     await page.reload();
     await Promise.all([page.getByText(`status ${status}`).waitFor(), article(page, RUNBOOK).waitFor()]);
   }
-  const [opened] = await Promise.all([page.context().waitForEvent("page"), page.getByRole("link", { name: "Open that page" }).click()]);
+  const [opened] = await Promise.all([page.context().waitForEvent("page"), page.getByRole("link", { name: "Open that website" }).click()]);
   await opened.getByText("Back soon").waitFor();
   await have_copies(true);
 });

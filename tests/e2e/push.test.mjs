@@ -29,7 +29,7 @@ async function ann_and_bob(browser, on_end, { more_args = [], waits = WAITS, dev
   return { ...team, service, bob, page, context: page.context() };
 }
 
-const is_pushing = (dialog) => dialog.getByText("Also while this page is closed").waitFor();
+const is_pushing = (dialog) => dialog.getByText("Also while the web app is closed").waitFor();
 
 const turn_on = (page) =>
   in_settings(page, async (dialog) => {
@@ -230,7 +230,7 @@ test("the web app and the worker replace a lost subscription, and say when they 
   assert.equal(service.subscriptions.length, 3, "the page keeps the worker's subscription");
   await opened.evaluate(() => void (PushManager.prototype.subscribe = () => Promise.reject(new Error("No service."))));
   await lose_and_return(opened);
-  const notice = opened.getByText("You get no notifications while this page is closed. No service.");
+  const notice = opened.getByText("You get no notifications while the web app is closed. No service.");
   await notice.waitFor();
   await opened.getByRole("button", { name: "No, thanks" }).click();
   await notice.waitFor({ state: "detached" });

@@ -29,6 +29,6 @@ test("after an upgrade the web app reloads by itself, keeps its draft and its un
 
   // The reload has brought the old version again.
   await page.keyboard.press("Control+k");
-  await page.getByText("The page may be out of date").waitFor();
-  await page.getByText("This page is out of date. Reload it.").waitFor();
+  await page.getByText("The web app may be out of date").waitFor();
+  await page.getByText("The web app is out of date. Reload it.").waitFor();
 });

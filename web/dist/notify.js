@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"00530b0ae0185b4c","script":"assets/index-CK5Beyi3.js","assets":["assets/ClosedLinks-CgAy85oj.js","assets/CodeForm-Di-g13Vp.js","assets/Dialogs-Dffb3dKV.js","assets/EmojiPicker-YeflZM3l.js","assets/ListPanels-D1Jy8cHk.js","assets/NewPersonForm-C-J-SA9k.js","assets/SearchPanel-CwRIjNrI.js","assets/SetupSteps-CtxJIMmU.js","assets/ShortcutsHelp-DRz6s5uU.js","assets/Switcher-BbNQgfki.js","assets/TrialGuide-CVNWi6sm.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BDURX75f.js","assets/emoji-CWCIbyvT.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-CK5Beyi3.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"dc547e4ae1a289c6","script":"assets/index-Oz__488K.js","assets":["assets/ClosedLinks-BuqWFwY3.js","assets/CodeForm-Dmo1cWIi.js","assets/Dialogs-B5_9e2zd.js","assets/EmojiPicker-2BJ-05NH.js","assets/ListPanels-BdJI5jc6.js","assets/NewPersonForm-DBEAAYct.js","assets/SearchPanel-C3IF26o9.js","assets/SetupSteps-DGKU7j0p.js","assets/ShortcutsHelp-BRD4nmi3.js","assets/Switcher-Drhm0o-Q.js","assets/TrialGuide-BDY2Tkvz.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-aNoEj9wC.js","assets/emoji-D2CO0qR9.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-Oz__488K.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

@@ -63,7 +63,7 @@ pub(crate) struct SendFiles {
     /// Keep the metadata of images, such as where a photo was taken
     #[arg(long)]
     pub original: bool,
-    /// Notify the people and groups that the text names every five minutes, until one of them acknowledges it
+    /// Page the people and groups that the text names, until one of them acknowledges it
     #[arg(long)]
     pub urgent: bool,
     /// Reply in the thread of this message, which is in the same room

@@ -99,7 +99,7 @@ pub struct Export {
     /// Only messages from this day on, such as 2026-11-01
     #[arg(long, value_name = "DATE", value_parser = date)]
     pub since: Option<Ts>,
-    /// JSON lines as in the protocol, or a page to read
+    /// JSON lines as in the protocol, or a document to read
     #[arg(long, value_enum, default_value_t = ExportFormat::Json)]
     pub format: ExportFormat,
     #[command(flatten)]

@@ -148,7 +148,7 @@ impl BridgeArgs {
         }
         if shared.starts_with("https:") && !own.starts_with("https:") {
             return Err(usage_error(format!(
-                "--own-name {name}: an https page cannot use http"
+                "--own-name {name}: a web app on https cannot use http"
             )));
         }
         Ok(Some(own))

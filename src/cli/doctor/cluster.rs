@@ -133,7 +133,7 @@ fn bridges(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<Finding> 
         return vec![Finding::warning(Topic::Address, text, fix)];
     }
     let text = format!(
-        "{}, but no public address: invitations have no link, and the page was not checked",
+        "{}, but no public address: invitations have no link, and the web app was not checked",
         counted(bridges.len(), "bridge")
     );
     let fix = "start the bridge with --https HOST, or behind a proxy with --public-url URL";

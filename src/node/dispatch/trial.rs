@@ -14,7 +14,7 @@ const RUNBOOK: &str = "**Runbook: the database is down** (a sample)\n\
     3. Point the shop at db2.";
 
 const LAST_STEP: &str = "The runbook is pinned. Now **stop everything** with Ctrl+C where you started the chat. \
-    Then reload the page, or start the terminal client again: `/pins` still shows it.";
+    Then reload the web app, or start the terminal client again: `/pins` still shows it.";
 
 pub(super) async fn run_step(
     shared: &Shared,

@@ -381,8 +381,8 @@ fn subject_and_text(content: &Content, shown: Shown<'_>) -> (String, String) {
     parts.extend(ack_link);
     parts.push("To stop these mails, type /notify in the chat.\n".to_owned());
     let subject = match all.len() {
-        1 if content.is_urgent() => "An urgent message in the chat".to_owned(),
-        count if content.is_urgent() => format!("{count} urgent messages in the chat"),
+        1 if content.is_urgent() => "A page in the chat".to_owned(),
+        count if content.is_urgent() => format!("{count} pages in the chat"),
         1 => "An unread message in the chat".to_owned(),
         count => format!("{count} unread messages in the chat"),
     };

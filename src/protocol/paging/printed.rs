@@ -55,7 +55,7 @@ impl PrintedUrgent {
             words => vec![self.choose(words, &waiting)?],
         };
         if chosen.is_empty() {
-            return Err("no urgent message waits for you".to_owned());
+            return Err("no page waits for you".to_owned());
         }
         let requests = chosen.into_iter().map(|message| {
             let id = Some(message.id.clone());
@@ -77,7 +77,7 @@ impl PrintedUrgent {
         let own = Vec::from_iter(self.known.iter().filter(is_own));
         let chosen = if words.trim().is_empty() {
             let newest = own.into_iter().max_by_key(|message| message.since);
-            newest.ok_or("you have no open urgent message")?
+            newest.ok_or("you have no open page")?
         } else {
             self.choose(words, &own)?
         };

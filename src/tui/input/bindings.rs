@@ -71,7 +71,7 @@ const FEATURE_BINDINGS: &[(HelpSection, &str, &[Key], FeatureAction, &str)] = &[
     (HelpSection::Selecting, "message-link", &[plain(KeyCode::Char('c'))], FeatureAction::CopyLink, "copy a link to it"),
     (HelpSection::Selecting, "message-unread", &[plain(KeyCode::Char('u'))], FeatureAction::MarkUnread, "mark as unread from here on"),
     (HelpSection::Reading, "show-threads", &[alt(KeyCode::Char('l'))], FeatureAction::Threads, "the threads that you follow"),
-    (HelpSection::Reading, "acknowledge-urgent", &[alt(KeyCode::Char('y'))], FeatureAction::AcknowledgeShown, "acknowledge the urgent message that is shown"),
+    (HelpSection::Reading, "acknowledge-urgent", &[alt(KeyCode::Char('y'))], FeatureAction::AcknowledgeShown, "acknowledge the page that is shown"),
     (HelpSection::Selecting, "message-follow", &[plain(KeyCode::Char('f'))], FeatureAction::Follow, "follow or unfollow its thread"),
     (HelpSection::Selecting, "message-acknowledge", &[plain(KeyCode::Char('a'))], FeatureAction::Acknowledge, "acknowledge it, if it is urgent"),
     (HelpSection::Selecting, "message-later", &[plain(KeyCode::Char('b'))], FeatureAction::SaveForLater, "save it for later, or unsave it"),

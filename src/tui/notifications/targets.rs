@@ -56,7 +56,7 @@ pub fn set_only_urgent(state: &mut State, number: &str, on: bool) -> Outcome {
             .iter()
             .find(|target| Some(&target.id) == settings.target.as_ref())?;
         Some(match (target.only_urgent, on) {
-            (true, _) => format!("{} gets only urgent messages", title(target)),
+            (true, _) => format!("{} gets only pages", title(target)),
             (false, false) => format!("{} gets all your notifications", title(target)),
             (false, true) => "not changed: this setting needs a node of version 0.6.0".to_owned(),
         })
@@ -145,7 +145,7 @@ pub fn lines(state: &State) -> Vec<String> {
                 None => what_it_gets(target).to_owned(),
             };
             let only = if target.only_urgent {
-                "; only urgent messages"
+                "; only pages"
             } else {
                 ""
             };

@@ -160,9 +160,9 @@ fn bare_names_text(on: bool) -> &'static str {
 
 fn urgent_text(on: bool) -> &'static str {
     if on {
-        "urgent messages notify you in quiet hours and pauses too"
+        "pages notify you in quiet hours and pauses too"
     } else {
-        "urgent messages are silent in quiet hours and pauses"
+        "pages are silent in quiet hours and pauses"
     }
 }
 

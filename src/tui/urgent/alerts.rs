@@ -117,12 +117,9 @@ fn acknowledge_among(state: &mut State, id: Option<MessageId>, others: usize) ->
         }
         (.., Some(_)) => return Err("this message does not wait for you".to_owned()),
         (.., None) if state.me.is_none() => {
-            return Err(
-                "no server has answered yet; select the urgent message to acknowledge it"
-                    .to_owned(),
-            );
+            return Err("no server has answered yet; select the page to acknowledge it".to_owned());
         }
-        (.., None) => return Err("no urgent message waits for you".to_owned()),
+        (.., None) => return Err("no page waits for you".to_owned()),
     };
     let named = match others {
         0 => name,
@@ -167,7 +164,7 @@ pub fn resolve(state: &mut State, id: Option<MessageId>) -> Outcome {
     state.check_v0_4_requests()?;
     let newest = state.own_waiting_pages().last();
     let id = id.or(newest.map(|urgent| urgent.id.clone()));
-    let id = id.ok_or("you have no open urgent message")?;
+    let id = id.ok_or("you have no open page")?;
     let on = Some(false);
     state
         .ask_node(request::Urgent {

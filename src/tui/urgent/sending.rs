@@ -12,7 +12,7 @@ pub fn send(state: &mut State, text: &str) -> Outcome {
     sending::parse(text)?;
     let is_conversation = state.room().is_some_and(|room| room.is_conversation());
     if !is_conversation && chat_markup::signed_mentions(text).is_empty() {
-        return Err("an urgent message must mention a person or a group with @".to_owned());
+        return Err("a page must mention a person or a group with @".to_owned());
     }
     let effects = attaching::send(state, text, state.links.answered.clone())?;
     outbox::follow_last_with(state, FollowUpKind::Urgent);

@@ -93,7 +93,7 @@ test("a missing part reloads the web app only once, and then the user is asked t
   browser.fire("vite:preloadError");
   await browser.pass();
   expect(reloads()).toBe(1);
-  expect(chat.state.toasts).toMatchObject([{ text: "This page is out of date. Reload it." }]);
+  expect(chat.state.toasts).toMatchObject([{ text: "The web app is out of date. Reload it." }]);
 });
 
 test("a missing part does not reload the web app until a draft that the storage refuses is gone", async () => {
@@ -103,7 +103,7 @@ test("a missing part does not reload the web app until a draft that the storage 
   chat.run(changeDraft, "only here");
   browser.fire("vite:preloadError");
   chat.run(onPartLoadFailed);
-  expect(chat.state.toasts[0]?.text).toContain("The page may be out of date");
+  expect(chat.state.toasts[0]?.text).toContain("The web app may be out of date");
   await browser.pass(10_000);
   expect(reloads()).toBe(0);
   chat.run(changeDraft, "");

@@ -35,7 +35,7 @@ export function reloadAfterUpgrades({ state, run }: Chat): void {
   };
   const reload = () => {
     if (isFirstReload([version, ...otherBridges()].join(" "))) location.reload();
-    else run((context) => context.showToast("This page is out of date. Reload it.", "warn"));
+    else run((context) => context.showToast("The web app is out of date. Reload it.", "warn"));
   };
   // The new address has another storage.
   const hasNothingUnsent = () => state.outbox.length === 0 && loadSavedState().drafts.size === 0;

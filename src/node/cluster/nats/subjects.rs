@@ -1,4 +1,4 @@
-//! The names of the subjects. `docs/SCALE.md` lists them for operators.
+//! The names of the subjects. `docs/reference/NETWORK.md` lists them for operators.
 //!
 //! The word `main` in all of them is the name of a *cell*: a group of nodes that all store the same rooms. There is only
 //! this one cell; the word keeps the place for more.

@@ -49,11 +49,9 @@ pub(in crate::dispatch) async fn acknowledge(
             .collect();
     }
     if own.is_empty() {
-        return Err(Refusal::new(
-            ErrorCode::NoSuchMessage,
-            "you have no urgent message to acknowledge",
-        )
-        .into());
+        return Err(
+            Refusal::new(ErrorCode::NoSuchMessage, "you have no page to acknowledge").into(),
+        );
     }
     acknowledge_as(&context.shared, &context.user.uid, &own).await?;
     answer(context, own).await

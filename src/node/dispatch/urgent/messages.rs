@@ -119,7 +119,7 @@ async fn begin(
     };
     match people.len() {
         0 => Err(forbidden(
-            "an urgent message has to mention somebody else who can read it, such as @ann, or a group that has such a member",
+            "a page has to mention somebody else who can read it, such as @ann, or a group that has such a member",
         )),
         1..=PEOPLE_MAX => {
             shared
@@ -127,7 +127,7 @@ async fn begin(
                 .await
         }
         _ => Err(forbidden(&format!(
-            "an urgent message can mention {PEOPLE_MAX} people at most"
+            "a page can mention {PEOPLE_MAX} people at most"
         ))),
     }
 }
@@ -165,9 +165,7 @@ async fn check_limits(shared: &Arc<Shared>, uid: &Uid) -> Result<(), Refusal> {
         PERSON_PER_HOUR_MAX
     };
     if recent.len() >= limit {
-        return Err(forbidden(&format!(
-            "the limit is {limit} urgent messages in an hour"
-        )));
+        return Err(forbidden(&format!("the limit is {limit} pages in an hour")));
     }
     recent.retain(|urgent| !urgent.is_resolved());
     if recent.len() >= APP_OPEN_MAX {

@@ -161,10 +161,7 @@ impl TextMode {
         let own = self.user.as_ref().map(|user| &user.uid);
         for (message, alert) in self.printed_urgent.update(messages, |uid| Some(uid) == own) {
             out.extend((alert == UrgentAlert::Notify).then_some(b'\x07'));
-            write_notice(
-                out,
-                "/ack acknowledges the urgent message that was printed last",
-            );
+            write_notice(out, "/ack acknowledges the page that was printed last");
             write_notice(out, &message.line());
         }
     }

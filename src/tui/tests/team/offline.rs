@@ -258,7 +258,7 @@ fn after_a_restart_mentions_are_recognized_and_can_be_acknowledged() {
     let mut alice = restarted(&before);
     assert!(alice.state.is_named_in(&urgent, true));
     alice.alt(KeyCode::Char('y'));
-    assert!(alice.screen().contains("select the urgent message"));
+    assert!(alice.screen().contains("select the page"));
     alice.alt(KeyCode::Char('m'));
     alice.press(KeyCode::Char('a'));
     assert!(alice.state.is_acknowledging(&urgent.id));

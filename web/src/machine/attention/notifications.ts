@@ -183,7 +183,7 @@ function explainUnavailable(context: UpdateContext): void {
   const { notify } = context.state;
   if (notify === "blocked")
     context.showToast(
-      "The browser blocks notifications for this page. Its settings for this site can allow them.",
+      "The browser blocks notifications for the chat. Its settings for this site can allow them.",
       "warn",
     );
   else if (notify === "unavailable")

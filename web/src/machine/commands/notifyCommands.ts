@@ -85,7 +85,7 @@ function setNotifySwitch(
   const on = word === "" ? (isNames ? bareNames : urgentWhenQuiet) : word === "on";
   const text = isNames
     ? `Your name without @ ${on ? "notifies" : "does not notify"} you within a sentence.`
-    : `Urgent messages ${on ? "notify" : "do not notify"} you in quiet hours and pauses.`;
+    : `Pages ${on ? "notify" : "do not notify"} you in quiet hours and pauses.`;
   if (word === "") return infoNote(text);
   if (word !== "on" && word !== "off") return warningNote(`/notify ${setting} on, or off`);
   setNotifyPreference(context, isNames ? "bare_names" : "urgent_when_quiet", on, text);

@@ -127,7 +127,7 @@ function openCloseDialog(
   choice: { names?: string[] },
 ): ComposerNote | null {
   if (isPrivate(room.name))
-    return warningNote(`${room.name} is private already. /leave closes it on this page.`);
+    return warningNote(`${room.name} is private already. /leave closes it on this device.`);
   if (room.name === DEFAULT_ROOM) return warningNote("Everybody starts in the lobby, so it stays public.");
   if (!canClose(context.state, room))
     return warningNote("Only administrators can make a room private. /leave leaves it.");

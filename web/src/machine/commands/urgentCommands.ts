@@ -63,7 +63,7 @@ export function acknowledge(
       return warningNote(`This page does not wait for you: ${pageName(choice.page)}`);
     meant = [choice.page];
   }
-  if (meant.length === 0) return warningNote("No urgent message is waiting for you.");
+  if (meant.length === 0) return warningNote("No page is waiting for you.");
   const shown = room.draft.targets?.pages;
   const seen = meant.filter((page) => !waiting.includes(page) || (shown?.includes(page.id) ?? true));
   if (seen.length === 0)
@@ -86,7 +86,7 @@ export function resolve(context: UpdateContext, _room: Room, argument: string): 
     if (!("page" in choice)) return warningNote(refusalText(choice));
     page = choice.page;
   }
-  if (!page) return warningNote("You have no open urgent message.");
+  if (!page) return warningNote("You have no open page.");
   requestWithToast(context, { type: "urgent", id: page.id, on: false }, `Resolved: ${pageName(page)}`);
   return null;
 }

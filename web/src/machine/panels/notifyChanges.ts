@@ -98,7 +98,7 @@ export function setTargetText(
 export function setOnlyUrgent(context: UpdateContext, target: TargetInfo, on: boolean, report: Report): void {
   const describe = ({ targets }: Frame<"notify">): string =>
     targets.some(({ id, only_urgent }) => id === target.id && only_urgent) === on
-      ? `${targetName(target)} gets ${on ? "only urgent messages" : "all your notifications"}.`
+      ? `${targetName(target)} gets ${on ? "only pages" : "all your notifications"}.`
       : "Not changed: this setting needs a node of version 0.6.0.";
   request(context, { type: "notify_target", id: target.id, only_urgent: on }, describe, report);
 }

@@ -35,7 +35,7 @@ export function onPartLoadFailed(context: UpdateContext): void {
   closePanel(context.state);
   context.state.overlay = { kind: "none" };
   const isUp = context.state.connection.phase === "up";
-  const advice = isUp ? "The page may be out of date: reload it." : "Is there a connection?";
+  const advice = isUp ? "The web app may be out of date: reload it." : "Is there a connection?";
   context.showToast(`This part of the app could not be loaded. ${advice}`, "warn");
 }
 

@@ -113,7 +113,7 @@ export function ask<R extends ClientFrame, T extends AnswerType<R>>(
       resolve(
         answer.type === type || answer.type === "error"
           ? (answer as Frame<T> | Frame<"error">)
-          : problem("The server's answer cannot be read. Please reload the page."),
+          : problem("The server's answer cannot be read. Please reload the web app."),
       );
     run(requestAnswer, frame, onAnswer);
   });

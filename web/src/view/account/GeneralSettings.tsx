@@ -60,7 +60,7 @@ function DeviceSettings(): JSX.Element {
       <Option
         id="sound"
         label="Sound"
-        hint="For new messages that you do not see. Urgent ones always make a sound."
+        hint="For new messages that you do not see. Pages always make a sound."
         isOn={state.sound}
         toggle={() => run(toggleSound)}
       />

@@ -89,7 +89,7 @@ function Levels(): JSX.Element {
         />
         <Option
           id="urgent-when-quiet"
-          label="Urgent messages at any time"
+          label="Pages at any time"
           hint="They notify you even while notifications are paused"
           isOn={state.attention.urgentWhenQuiet}
           toggle={() => run(setNotifyPreference, "urgent_when_quiet", !state.attention.urgentWhenQuiet)}

@@ -88,7 +88,7 @@ function isWorthOffering(state: State): boolean {
 function offerText(state: State): string {
   const problem = state.alerts.push?.problem;
   if (problem !== undefined)
-    return `You get no notifications while this page is closed. ${sanitizeLine(problem)}`;
+    return `You get no notifications while the web app is closed. ${sanitizeLine(problem)}`;
   if (needsHomeScreen()) return "For notifications on an iPhone or iPad, add this chat to the Home Screen.";
   const when = canPush(state) ? ", even when the app is closed" : "";
   return `Get notified of mentions and direct messages${when}?`;

@@ -167,7 +167,7 @@ function Target(props: { id: string; number: number; report: Report }): JSX.Elem
           checked={target().only_urgent === true}
           onChange={(event) => setOnlyUrgent(event.currentTarget)}
         />
-        Only urgent messages
+        Only pages
       </label>
     </li>
   );

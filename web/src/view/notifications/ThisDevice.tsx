@@ -54,12 +54,12 @@ function isPushing({ alerts }: State): boolean {
 }
 
 function hint(state: State): string {
-  const whileOpen = "Only while this page is open";
+  const whileOpen = "Only while the web app is open";
   if (state.notify === "blocked") return "Blocked. The browser's settings for this site can allow them.";
   if (state.notify === "unavailable")
     return "This browser does not offer them here. They may work over https.";
   if (state.notify === "off") return "For mentions, replies and direct messages";
-  if (isPushing(state)) return "Also while this page is closed";
+  if (isPushing(state)) return "Also while the web app is closed";
   if (isNodeTooOld(state)) return `${whileOpen}: the server needs an upgrade for more`;
   return state.isMember ? whileOpen : `${whileOpen}, until you set a password`;
 }

@@ -129,7 +129,7 @@ export function formatEnd(ts: number): string {
 export function insecureText(): string {
   return location.protocol === "https:"
     ? "The server of this chat does not know passwords yet: it needs an upgrade."
-    : "Passwords need https: on this connection, others could read them. Open this page with https:// to choose one. On a private network, the operator can use tailscale serve, --tls-cert or --encrypted-network.";
+    : "Passwords need https: on this connection, others could read them. Open the chat with https:// to choose one. On a private network, the operator can use tailscale serve, --tls-cert or --encrypted-network.";
 }
 
 /** The rule for new passwords, or the reason why the server refused one. */

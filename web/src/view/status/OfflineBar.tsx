@@ -26,8 +26,8 @@ export function OfflineBar(): JSX.Element {
           <Match when={state.connection.phase === "ended"}>
             {/* An administrator has removed the user, so a button to try again would not help. */}
             <p class="remote first-letter:uppercase">
-              {sanitizeLine(state.connection.endReason)}. You can still read and copy what is on this page. To
-              come back, ask an administrator to let you in again, and then reload the page.
+              {sanitizeLine(state.connection.endReason)}. You can still read and copy what is loaded. To come
+              back, ask an administrator to let you in again, and then reload the web app.
             </p>
           </Match>
           <Match when={isOtherServer(obstacle())}>
@@ -48,7 +48,7 @@ export function OfflineBar(): JSX.Element {
               {causeOf(obstacle())}{" "}
               <Show when={obstacle()?.kind === "error_page"}>
                 <a class="underline" href={SERVER_PAGE} target="_blank">
-                  Open that page
+                  Open that website
                 </a>
               </Show>
             </span>
@@ -89,7 +89,7 @@ function causeOf(obstacle: Obstacle | null): string {
     case "not_ready":
       return `The server says: ${sanitizeLine(obstacle.message)}`;
     case "error_page":
-      return `The chat's address answers with another page (status ${obstacle.status}).`;
+      return `The chat's address answers with another website (status ${obstacle.status}).`;
     case undefined:
       return "";
   }

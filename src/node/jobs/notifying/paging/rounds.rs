@@ -285,15 +285,15 @@ fn alarm(
         let people = urgent_state.people().into_iter();
         let names = Vec::from_iter(people.map(|uid| shared.named_user(uid).name));
         format!(
-            "an urgent message of {} in {} for {}",
+            "a page of {} in {} for {}",
             urgent_state.author,
             shared.access().room_label(&urgent.room, &urgent.id.uid()),
             names.join(", ")
         )
     } else if shared.is_public(&urgent.room) {
-        "an urgent message".to_owned()
+        "a page".to_owned()
     } else {
-        "an urgent message for people in a private room or conversation".to_owned()
+        "a page for people in a private room or conversation".to_owned()
     };
     Some(shared.nobody_paged(&urgent.id, &urgent.room, &which, why))
 }

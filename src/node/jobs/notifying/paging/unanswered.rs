@@ -93,15 +93,12 @@ async fn report_unanswered(shared: &Shared, urgent_state: &UrgentState) -> Resul
     };
     match room {
         RoomKey::Room(name) if !name.is_of_conversation() => {
-            let text =
-                format!("Nobody has acknowledged this urgent message within an hour{doubt}.");
+            let text = format!("Nobody has acknowledged this page within an hour{doubt}.");
             shared.reply_once(room, id, UNANSWERED, &text).await
         }
         _ => {
             let link = shared.link_to(id);
-            let text = format!(
-                "Nobody has acknowledged your urgent message within an hour{doubt}: {link}"
-            );
+            let text = format!("Nobody has acknowledged your page within an hour{doubt}: {link}");
             shared
                 .tell_member(&id.uid(), &format!("unanswered {id}"), &text)
                 .await
