@@ -1,5 +1,5 @@
 // Tests the web app behind nginx, which serves it at the path `/chat/` of a site. The configuration of nginx comes from
-// docs/HTTPS.md.
+// docs/reference/NETWORK.md.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -14,9 +14,9 @@ let chat;
 let nginx;
 let url;
 
-/** Returns the first nginx configuration under this heading of docs/HTTPS.md. */
+/** Returns the first nginx configuration under this heading of docs/reference/NETWORK.md. */
 function configuration(heading) {
-  const section = readFileSync(`${root}/docs/HTTPS.md`, "utf8").split(`\n## ${heading}\n`)[1];
+  const section = readFileSync(`${root}/docs/reference/NETWORK.md`, "utf8").split(`\n## ${heading}\n`)[1];
   return section.split("```nginx\n")[1].split("```")[0];
 }
 

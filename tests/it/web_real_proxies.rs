@@ -1,4 +1,4 @@
-//! Tests nginx, HAProxy and Caddy in front of a web bridge, with the configurations of `docs/HTTPS.md`.
+//! Tests nginx, HAProxy and Caddy in front of a web bridge, with the manual's configurations.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
@@ -20,7 +20,10 @@ use crate::files::{address_in, content, curl};
 use crate::support::{DEADLINE, TestNode, reusable_address};
 use crate::web_support::{Response, bridge_with_options, read_response};
 
-const PROXIES_DOC: &str = include_str!("../../docs/HTTPS.md");
+const PROXIES_DOC: &str = concat!(
+    include_str!("../../docs/HTTPS.md"),
+    include_str!("../../docs/reference/NETWORK.md")
+);
 
 /// The time after which the proxies in these tests close a silent connection.
 const IDLE_MAX: Duration = Duration::from_secs(4);
@@ -49,7 +52,7 @@ impl Kind {
         }
     }
 
-    /// Returns this proxy's configuration from the section of docs/HTTPS.md with this heading.
+    /// Returns this proxy's configuration from the section of the manual with this heading.
     fn config_block(self, heading: &str) -> &'static str {
         let section = PROXIES_DOC
             .split(&format!("\n## {heading}\n"))
@@ -60,7 +63,7 @@ impl Kind {
         block.unwrap().split("```").next().unwrap()
     }
 
-    /// Returns a complete configuration file for the proxy. Its main part is the example in docs/HTTPS.md, with `at`
+    /// Returns a complete configuration file for the proxy. Its main part is the example in the manual, with `at`
     /// as the listen address and `bridge` as the upstream address. The surrounding settings shorten the timeouts.
     fn configuration(
         self,

@@ -1,5 +1,6 @@
 //! Generates the reference of all commands and settings. `CHAT_BLESS=1 cargo test --lib reference` writes it.
 
+use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::path::Path;
 
@@ -11,6 +12,12 @@ use crate::cli::{Program, clap_definition};
 
 /// The text above this line is written by hand.
 const MARK: &str = "<!-- The rest is generated: CHAT_BLESS=1 cargo test --lib reference -->\n";
+
+/// The options of the commands that read and write, which the top of COMMANDS.md explains.
+const COMMON: [&str; 5] = ["chat", "node", "ca", "name", "token-file"];
+
+/// In these commands, `--name` means something else.
+const WITH_OWN_NAME: [&str; 2] = ["login", "set"];
 
 fn check_page(name: &str, generated: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -55,9 +62,12 @@ fn describe(option: &Arg) -> String {
     text.replace('|', "\\|")
 }
 
+fn is_listed(option: &Arg) -> bool {
+    !["help", "version"].contains(&option.get_id().as_str())
+}
+
 fn options_table<'a>(options: impl Iterator<Item = &'a Arg>) -> String {
-    let options = options.filter(|it| !["help", "version"].contains(&it.get_id().as_str()));
-    let rows = String::from_iter(options.map(|it| {
+    let rows = String::from_iter(options.filter(|it| is_listed(it)).map(|it| {
         format!(
             "| `{}` | {} |\n",
             it.to_string().replace('|', "\\|"),
@@ -69,6 +79,31 @@ fn options_table<'a>(options: impl Iterator<Item = &'a Arg>) -> String {
     } else {
         format!("\n| argument | meaning |\n|---|---|\n{rows}")
     }
+}
+
+/// Lists the command's arguments. It only names those that the top of the page explains.
+fn arguments(command: &Command) -> String {
+    let is_own = |option: &&Arg| {
+        !option.is_global_set()
+            && !option.is_hide_set()
+            && !["config", "log"].contains(&option.get_id().as_str())
+    };
+    let is_common = |option: &&Arg| {
+        !WITH_OWN_NAME.contains(&command.get_name())
+            && option.get_long().is_some_and(|name| COMMON.contains(&name))
+    };
+    let (common, special): (Vec<_>, Vec<_>) =
+        command.get_arguments().filter(is_own).partition(is_common);
+    let mut text = options_table(special.into_iter());
+    let names = Vec::from_iter(
+        common
+            .iter()
+            .filter_map(|it| Some(format!("`--{}`", it.get_long()?))),
+    );
+    if !names.is_empty() {
+        write!(text, "\nCommon options: {}.\n", names.join(", ")).unwrap();
+    }
+    text
 }
 
 fn examples(command: &Command) -> Vec<String> {
@@ -128,11 +163,7 @@ fn the_reference_has_every_command() {
                 )
                 .unwrap();
             } else {
-                page += &options_table(command.get_arguments().filter(|it| {
-                    !it.is_global_set()
-                        && !it.is_hide_set()
-                        && !["config", "log"].contains(&it.get_id().as_str())
-                }))
+                page += &arguments(command);
             }
         }
     }
@@ -146,28 +177,36 @@ fn the_reference_has_every_command() {
 #[test]
 fn the_reference_has_every_setting() {
     let mut page = String::new();
-    for program in Program::ALL {
+    let mut explained = BTreeSet::new();
+    // `chat up` comes after the node and the bridge, whose options it shares.
+    for program in [Program::Node, Program::Web, Program::Chat, Program::Tui] {
         let mut whole = clap_definition(program);
         whole.build();
         let (name, command) = whole
             .find_subcommand("up")
             .map_or((program.table(), &whole), |up| ("up", up));
         write!(page, "\n## chat {name}\n\nIn the configuration file, these are keys of `[{}]`.\n\n| option | variable | meaning |\n|---|---|---|\n", program.table()).unwrap();
-        for option in command
-            .get_arguments()
-            .filter(|it| !["help", "version"].contains(&it.get_id().as_str()))
-        {
-            let variable = option
-                .get_env()
-                .map(|it| format!("`{}`", it.display()))
-                .unwrap_or_default();
+        let mut shared = Vec::new();
+        for option in command.get_arguments().filter(|it| is_listed(it)) {
+            let long = option.get_long().unwrap_or_default();
+            let variable = option.get_env().map(|it| it.display().to_string());
+            let is_new = explained.insert((long.to_owned(), describe(option)));
+            let usual = format!("CHAT_{}", long.to_uppercase().replace('-', "_"));
+            if !is_new && program == Program::Chat && variable.as_ref() == Some(&usual) {
+                shared.push(format!("`--{long}`"));
+                continue;
+            }
             writeln!(
                 page,
-                "| `{}` | {variable} | {} |",
+                "| `{}` | {} | {} |",
                 option.to_string().replace('|', "\\|"),
+                variable.map(|it| format!("`{it}`")).unwrap_or_default(),
                 describe(option)
             )
             .unwrap();
+        }
+        if !shared.is_empty() {
+            write!(page, "\nIt also takes these options of the node and the bridge, with variables such as `CHAT_PUBLIC_URL`: {}.\n", shared.join(", ")).unwrap();
         }
     }
     check_page("SETTINGS.md", &page);

@@ -13,7 +13,7 @@ export const alertmanager = {
   async start({ room }, { victims, survivor, team }) {
     const [hook] = /https:\S+/.exec(await victims[0].type("chat webhook prometheus --room alerts"));
     const home = folder(room);
-    const [, manual] = /```yaml\n([^`]+)```/.exec(readFileSync("docs/GUARANTEES.md", "utf8"));
+    const [, manual] = /```yaml\n([^`]+)```/.exec(readFileSync("docs/WEBHOOKS.md", "utf8"));
     writeFileSync(`${home}/settings.yml`, manual.replace(/https:[^"]+/, hook));
     const program = start(room, [
       "prometheus-alertmanager",

@@ -1,4 +1,4 @@
-// Runs programs that have Slack's address built in, unmodified, by the recipe in docs/BOTS.md. `./test bots` starts it in
+// Runs programs that have Slack's address built in, unmodified, by the recipe in docs/reference/SLACK-API.md. `./test bots` starts it in
 // network and mount namespaces that have nothing but loopback.
 
 import assert from "node:assert/strict";
@@ -33,7 +33,7 @@ async function behind_proxy(on_end) {
   const tls = ["--tls-cert", path("chat.pem"), "--tls-key", path("key.pem"), "--public-url", "https://chat.example.org/"];
   await chat.server("chat-web", "127.0.0.2:443", ["--node", chat.nodes[0].listen, ...tls]);
 
-  const recipe = readFileSync(`${root}/docs/BOTS.md`, "utf8").split("### If Slack's address is built in")[1];
+  const recipe = readFileSync(`${root}/docs/reference/SLACK-API.md`, "utf8").split("### If Slack's address is built in")[1];
   const [commands, settings] = [...recipe.matchAll(/```\w+\n(.*?)```/gs)].map((match) => match[1]);
   write("hosts", "127.0.0.1 localhost\n127.0.0.2 chat.example.org\n");
   for (const [own, usual] of [["hosts", "/etc/hosts"], ["chat.pem", "/etc/ssl/certs/ca-certificates.crt"], ["", "/etc/haproxy"]])
