@@ -1,4 +1,4 @@
-# what CI runs: `lints`, `licences`, `web`, `rust-all`, `examples`, `e2e`, `browsers`, `clusters` and `api` (as root)
+# what CI runs: `lints`, `licences`, `web`, `rust-all`, `examples`, `readme`, `e2e`, `browsers`, `clusters` and `api` (as root)
 need_root
 export CHAT_THOROUGH=1
 
@@ -14,6 +14,7 @@ part examples
 
 # These checks take the time in which the remaining tests wait. They lock the target folder, so those tests must not call cargo.
 build_programs
+part readme
 find_fault_program
 check_rust() {
   part clippy
