@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"dc547e4ae1a289c6","script":"assets/index-Oz__488K.js","assets":["assets/ClosedLinks-BuqWFwY3.js","assets/CodeForm-Dmo1cWIi.js","assets/Dialogs-B5_9e2zd.js","assets/EmojiPicker-2BJ-05NH.js","assets/ListPanels-BdJI5jc6.js","assets/NewPersonForm-DBEAAYct.js","assets/SearchPanel-C3IF26o9.js","assets/SetupSteps-DGKU7j0p.js","assets/ShortcutsHelp-BRD4nmi3.js","assets/Switcher-Drhm0o-Q.js","assets/TrialGuide-BDY2Tkvz.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-aNoEj9wC.js","assets/emoji-D2CO0qR9.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-Oz__488K.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"575d90de8f45ba08","script":"assets/index-BTzgE_U-.js","assets":["assets/ClosedLinks-BzytPm5K.js","assets/CodeForm-BCPtE-4v.js","assets/Dialogs-DbLT9bPv.js","assets/EmojiPicker-BICU5nt5.js","assets/ListPanels-BeQ8eSnA.js","assets/NewPersonForm-Dctn-5ca.js","assets/SearchPanel-CHn19Luz.js","assets/SetupSteps-BmEzTkC5.js","assets/ShortcutsHelp-Bz2UYqJ5.js","assets/Switcher-Bp1gP_QJ.js","assets/TrialGuide-CYIcWT86.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-CunEcP0o.js","assets/emoji-C53SyEML.js","assets/emojiNames-z3O-URvv.js","assets/index-BTzgE_U-.js","assets/index-Btl9UnWe.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

@@ -37,6 +37,8 @@ pub(crate) struct Directory {
 pub(crate) struct OnDemand {
     pub lacks_people: bool,
     pub lacks_rooms: bool,
+    /// The conversations of the last list of rooms whose partners have lost their names.
+    pub nameless_conversations: HashSet<String>,
     /// The people of whose changes the node tells this session.
     pub watched: HashSet<Uid>,
     /// The word for which the client has last asked.

@@ -207,8 +207,11 @@ fn apply(
     if !state.has_current_node() {
         state.counting.source = CountSource::Node;
         // In a large chat, a reconnect needs the list only to learn which name a partner has lost.
-        let has_lost_name = entries.iter().any(|(it, _)| it.room.starts_with("@="));
-        state.lists_rooms |= has_lost_name || !state.directory.on_demand.lacks_rooms;
+        let on_demand = &state.directory.on_demand;
+        let has_lost_name = entries.iter().any(|(it, _)| {
+            it.room.starts_with("@=") && !on_demand.nameless_conversations.contains(&it.room)
+        });
+        state.lists_rooms |= has_lost_name || !on_demand.lacks_rooms;
         directory::request(state);
         crate::people::team::request(state);
         state.attention.is_due = true;

@@ -94,7 +94,11 @@ impl State {
         let unpaged = |state: &mut State| state.ask_unpaged_rooms(same);
         let keep = move |state: &mut State, all: answer::RoomsPage| {
             if !is_shown {
-                state.directory.on_demand.lacks_rooms = all.partial == Some(true);
+                let on_demand = &mut state.directory.on_demand;
+                on_demand.lacks_rooms = all.partial == Some(true);
+                let labels = all.rooms.iter().map(|info| &info.room);
+                on_demand.nameless_conversations =
+                    labels.filter(|it| it.starts_with("@=")).cloned().collect();
             }
             state.requests.room_list = Some(RoomList {
                 purpose,

@@ -316,7 +316,7 @@ export interface State {
   otherRooms: { name: string; topic: string; total: number }[];
   /** The names of the user's conversations of three or more. The list of rooms has them like private rooms. */
   groups: string[];
-  /** The direct conversations in the last list of rooms whose partners have lost their names to other users. */
+  /** The direct conversations in the last list of rooms whose partners have lost their names. */
   formerConversations: RoomInfo[];
   /** The uids of the conversation partners whose loss of their name the web app has already reported to the user. */
   reportedPartners: string[];

@@ -308,7 +308,7 @@ export function onRooms(context: UpdateContext, entries: RoomInfo[]): void {
   if (hasOpened) saveJoined(context);
   state.needsConversations = false;
   state.hasRoomList = true;
-  state.formerConversations = entries.filter((entry) => entry.user);
+  state.formerConversations = entries.filter((entry) => entry.user ?? entry.room.startsWith("@="));
   const listed = new Set([...state.rooms.map((room) => room.name), ...state.groups]);
   noteInUse(state, (name) => !listed.has(name) && entries.some(({ room }) => room === name));
   state.otherRooms = entries
