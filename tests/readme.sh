@@ -10,7 +10,7 @@ ip link set lo up
 
 terminal() { tmux -S "$HOME/tmux" "$@"; }
 shows() { terminal capture-pane -p | grep -q "$1"; }
-has_third_node() { [[ $(chat status 2>&1) == *n3*up ]]; }
+has_third_node() { chat status 2>/dev/null | grep -q '^n3 .* up$' && chat status --wait &>/dev/null; }
 
 wait_until() {
   for _ in $(seq 300); do
@@ -50,10 +50,17 @@ sed -n '/^```console$/,/^```$/p' "$readme" | grep -v '^```' >printed
 mapfile -t commands < <(sed -n 's/^\$ //p' printed)
 for command in "${commands[@]}"; do
   echo "\$ $command" >>actual
-  if [[ $command == 'chat ask '* ]]; then approve & fi
+  case $command in
+    'chat ask '*)
+      approve &
+      command="timeout 120 $command"
+      ;;
+    # A person would not be faster than the replication.
+    'kill '*) chat status --wait &>/dev/null ;;
+  esac
   eval "$command" >>actual 2>&1
   if [[ $command == 'chat node '* ]]; then wait_until has_third_node; fi
 done
-# The shell reports the killed job at some later command.
-sed -i '/ Killed /d' actual
+# The shell reports the killed job at some later command, and alarms depend on this machine's disk and load.
+sed -i '/ Killed /d; /^chat: alarms: /d' actual
 [ ${#commands[@]} -gt 0 ] && diff <(without_times_and_ids <printed) <(without_times_and_ids <actual)
