@@ -33,7 +33,7 @@ approve() {
   answer '👎 deploy' '/react 👍'
 }
 
-without_times_and_ids() { sed -E 's/[0-9-]{10} [0-9:]{5}/TIME/; s/[a-z0-9]+\.ask-\S+/ID/'; }
+without_times_and_ids() { sed -E 's/([0-9-]{10} )?[0-9]{2}:[0-9]{2} /TIME /; s/[a-z0-9]+\.ask-\S+/ID/'; }
 
 chat up >trial.log 2>&1 &
 trial=$!
