@@ -46,6 +46,7 @@ answer 'new password' 'correct horse battery'
 answer 'once more' 'correct horse battery'
 wait_until shows 'you are owner now'
 
+# shellcheck disable=SC2016
 sed -n '/^```console$/,/^```$/p' "$readme" | grep -v '^```' >printed
 mapfile -t commands < <(sed -n 's/^\$ //p' printed)
 for command in "${commands[@]}"; do
