@@ -9,7 +9,7 @@ npm --prefix web run --silent check
 need shellcheck
 step "./test: lints"
 # The parts share their variables, which shellcheck cannot follow.
-shellcheck --shell=bash --exclude=SC2034,SC2154 test .ci/run tests/parts/*.sh tests/parts/lib/*.sh tests/monitors/*.sh
+shellcheck --shell=bash --exclude=SC2034,SC2154 test .ci/run tests/parts/*.sh tests/parts/lib/*.sh tests/monitors/*.sh tests/readme.sh
 
 typed_files=(bench/compare-chats bench/compare)
 # The types of this client come from a library that only `./test mcp` installs.
