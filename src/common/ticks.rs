@@ -1,5 +1,6 @@
 //! Timers for periodic jobs. They fire together, because to wake a sleeping thread costs more than most of these jobs do.
 //! A job without work sleeps for whole seconds, so an idle node wakes once a second.
+//! A bridge's timers use the same steps.
 
 use std::sync::LazyLock;
 use std::time::Duration;

@@ -145,7 +145,7 @@ function onPage(context: UpdateContext, request: CountRequest, page: Frame<"unre
   showFirstOwnRoom(context);
 }
 
-/** Returns whether that is news. The list of rooms then tells the name, so that the user is warned before writing to it. */
+/** Returns whether the partner has lost their name since the last list of rooms. A new list tells which name it was. */
 function hasPartnerLostName({ formerConversations }: State, room: string): boolean {
   return room.startsWith("@=") && !formerConversations.some((known) => known.room === room);
 }
