@@ -111,5 +111,6 @@ test("commands use the account of the terminal client's --name only with --chat"
   await tmux.open([program("chat-tui"), team.url, "--name", "ann", "--save-as", "work"]).shows("promote db2");
   const env = team.env({ CHAT_NODE: team.url });
   await expect.poll(() => run_chat(["whoami"], env)).toContain("ann with --chat");
+  expect(() => run_chat(["page", "list"], env)).toThrow("add --chat work to be ann");
   expect(run_chat(["search", "promote", "--chat", "work", "--node", team.url], env)).toContain("promote db2");
 });

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use chat_client::bridge_stream::is_bridge;
 use chat_client::extensions::{AnyCommand, AnyEvent};
 use chat_client::keyring::Keyring;
 use chat_client::{Client, ClientEvent, ClientExt, Command, HandleExt, Options};
@@ -217,6 +218,11 @@ async fn open_session(
     identity: &SavedIdentity,
     command: Command,
 ) -> Result<Box<Session>, ExitError> {
+    let scheme_advice = if search.start_nodes.iter().any(|node| is_bridge(node)) {
+        ""
+    } else {
+        "; if you mean the web app's address, begin it with https:// or http://"
+    };
     let options = Options {
         nodes: search.start_nodes.clone(),
         name: identity.name.clone(),
@@ -266,7 +272,7 @@ async fn open_session(
             AnyEvent::Released(ClientEvent::Offline { reason, retry_in })
                 if !retry_in.is_zero() =>
             {
-                return Err(failure(format!("cannot connect: {reason}")));
+                return Err(failure(format!("cannot connect: {reason}{scheme_advice}")));
             }
             AnyEvent::Released(ClientEvent::Closed { reason }) => return Err(failure(reason)),
             AnyEvent::Released(_) | AnyEvent::Token(..) | AnyEvent::Distrusted => {}

@@ -67,19 +67,10 @@ async fn describe_account(addresses: &[String], login: Option<UserName>) -> [Cel
     let account = match saved.token_at(&nodes).and(saved.name_in_token()) {
         Some(name) if saved.is_member_at(&nodes) => name.to_string(),
         Some(name) => format!("{name} (guest)"),
-        None => format!("not signed in{}", other_account(&nodes).unwrap_or_default()),
+        None => match names::with_account_at(&nodes) {
+            Some(chat) => format!("not signed in; {} with --chat {}", chat.user, chat.name),
+            None => "not signed in".to_owned(),
+        },
     };
     [search.start_nodes.join(", "), account].map(Cell::Text)
-}
-
-/// The terminal client may have signed in with `--name`. Only `--chat` picks up such an account.
-fn other_account(nodes: &[String]) -> Option<String> {
-    let chat = names::all()
-        .into_iter()
-        .map(|chat| chat.name)
-        .find(|chat| {
-            chat.addresses.iter().any(|address| nodes.contains(address))
-                && SavedIdentity::find(Some(chat.user.clone()), nodes).is_member_at(nodes)
-        })?;
-    Some(format!("; {} with --chat {}", chat.user, chat.name))
 }

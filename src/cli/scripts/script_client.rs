@@ -24,6 +24,7 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use crate::cli::args::Person;
+use crate::cli::discovery::chats::names;
 use crate::cli::discovery::identity::{SavedIdentity, token_user};
 use crate::cli::discovery::{address_prompt, local_nodes, node_choice};
 use crate::cli::process::asking::Ask;
@@ -126,7 +127,7 @@ impl ScriptClient {
         if sign_in == SignIn::Member
             && (identity.token.is_none() || identity.is_signed_out_at(&search.start_nodes))
         {
-            return Err(failure(NOT_SIGNED_IN));
+            return Err(not_signed_in(&search.cluster_nodes()));
         }
         search.identity = Some(identity.clone());
         let admin = match sign_in {
@@ -539,6 +540,16 @@ fn is_stand_in(user: &str, asked: &UserName) -> bool {
         .strip_prefix(asked.as_str())
         .and_then(|rest| rest.strip_prefix('-'));
     number.is_some_and(|number| number.parse::<u32>().is_ok())
+}
+
+fn not_signed_in(nodes: &[String]) -> ExitError {
+    match names::with_account_at(nodes) {
+        Some(chat) => failure(format!(
+            "{NOT_SIGNED_IN}, or add --chat {} to be {}",
+            chat.name, chat.user
+        )),
+        None => failure(NOT_SIGNED_IN),
+    }
 }
 
 fn name_taken(name: &UserName) -> ExitError {

@@ -41,6 +41,15 @@ async fn a_sign_in_by_the_terminal_client_is_enough_if_there_is_no_other_chat() 
     );
 }
 
+#[test]
+fn a_login_that_reaches_no_node_says_how_to_name_the_web_app() {
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let address = silent.local_addr().unwrap().to_string();
+    Workspace::new()
+        .run_with("chat", &["login", &address, "--name", "olga"], PASSWORD)
+        .assert_error(1, &["cannot connect", "begin it with https://"]);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn an_owner_manages_the_chat_from_a_laptop_until_logout() {
     let team = Team::start().await;

@@ -129,6 +129,15 @@ pub(crate) fn only_account() -> Option<ChatName> {
     })
 }
 
+/// Returns a named chat with a saved account at these nodes. If the terminal client has signed in with `--name`, commands
+/// use that account only with `--chat`.
+pub(crate) fn with_account_at(nodes: &[String]) -> Option<ChatName> {
+    all().into_iter().map(|chat| chat.name).find(|chat| {
+        chat.addresses.iter().any(|address| nodes.contains(address))
+            && SavedIdentity::find(Some(chat.user.clone()), nodes).is_member_at(nodes)
+    })
+}
+
 /// Like [`logged_in`], but also returns a chat that commands use only with `--chat`.
 pub(crate) fn last_login() -> Option<ChatName> {
     logged_in().or_else(|| named_in(LOGIN_BESIDE_NODE_FILE))
