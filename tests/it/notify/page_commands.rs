@@ -85,3 +85,12 @@ async fn resolve_takes_the_authors_page_with_these_words_and_no_page_of_others()
     page(&team, "resolve ShopDown").assert_error(1, &["author"]);
     assert_eq!(team.states().await, ["open", "open", "resolved", "open"]);
 }
+
+#[tokio::test]
+async fn ack_says_why_it_leaves_the_page_of_somebody_else() {
+    let mut team = two_pages().await;
+    let sent = team.ann.say("ops", "@bo backup is late").await;
+    accepted(&mut team.ann, json!({"type": "urgent", "id": sent["id"]})).await;
+    page(&team, "ack backup").assert_error(1, &["for you or for one of your groups"]);
+    assert_eq!(team.states().await, ["open", "open", "open"]);
+}

@@ -49,9 +49,13 @@ pub(in crate::dispatch) async fn acknowledge(
             .collect();
     }
     if own.is_empty() {
-        return Err(
-            Refusal::new(ErrorCode::NoSuchMessage, "you have no page to acknowledge").into(),
-        );
+        let why = match id {
+            Some(_) => {
+                "you can acknowledge only a page of the last day that is for you or for one of your groups"
+            }
+            None => "you have no page to acknowledge",
+        };
+        return Err(Refusal::new(ErrorCode::NoSuchMessage, why).into());
     }
     acknowledge_as(&context.shared, &context.user.uid, &own).await?;
     answer(context, own).await
