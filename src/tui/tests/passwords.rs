@@ -208,6 +208,19 @@ fn an_invitation_brings_somebody_into_a_closed_chat() {
     assert!(dora.take_effects().contains(&use_ticket(Some(PASSWORD))));
 }
 
+#[test]
+fn a_guest_with_an_invitation_hears_why_their_own_name_is_refused() {
+    let mut alice = secure_client();
+    alice.state.ticket = TicketCode::parse("K7QF2M4Z").ok();
+    let taken = Refusal::new(ErrorCode::NameTaken, "the name alice is taken");
+    name_refused(&mut alice, taken);
+    let screen = alice.screen();
+    assert!(
+        screen.contains("makes a new account") && screen.contains("/password"),
+        "{screen}"
+    );
+}
+
 /// Returns alice's client after the node has answered `/code` with a link.
 fn client_with_link(columns: u16, rows: u16) -> TestClient {
     let mut alice = TestClient::in_lobby(columns, rows, Vec::new()).holding(&["ticket"]);

@@ -263,9 +263,20 @@ fn name_refused(state: &mut State, name: &UserName, error: ErrorFrame) -> Vec<Ef
         state.link = ConnectionState::NeedsName;
         return effects;
     }
+    let is_own_guest_name = state
+        .me
+        .as_ref()
+        .is_some_and(|me| !me.member && me.name == name.as_str());
+    let why = if error.code == ErrorCode::NameTaken && state.ticket.is_some() && is_own_guest_name {
+        format!(
+            "An invitation makes a new account, which needs another name than your guest account {name}. To keep that name, start again and type /password."
+        )
+    } else {
+        error.message
+    };
     let suggested = error.suggestion.as_deref().map(UserName::parse);
     let name = suggested.and_then(Result::ok).unwrap_or(name.clone());
-    state.ask_name(name.as_str(), error.message);
+    state.ask_name(name.as_str(), why);
     state.link = ConnectionState::NeedsName;
     effects
 }
