@@ -37,7 +37,11 @@ pub(super) fn table(table: &Table, as_json: bool) -> Result<(), ExitError> {
     table_with_times(table, as_json, local_time)
 }
 
+/// Only a terminal gets the weekdays, because they would shift the fields that a script reads.
 pub(super) fn table_with_weekdays(table: &Table, as_json: bool) -> Result<(), ExitError> {
+    if !std::io::stdout().is_terminal() {
+        return table_with_times(table, as_json, local_time);
+    }
     table_with_times(table, as_json, |time| {
         time.format(&TimeZone::system(), "%a %Y-%m-%d %H:%M")
     })

@@ -89,6 +89,19 @@ async fn the_shifts_are_in_the_rotations_zone_and_a_wrong_command_changes_nothin
 }
 
 #[tokio::test]
+async fn a_pipe_gets_the_fields_of_a_shift_where_version_0_6_0_had_them() {
+    let team = Team::start(300_000).await;
+    team.run("group rotate oncall ann bo --zone UTC");
+    let shifts = team.run("group shifts oncall");
+    let first = Vec::from_iter(shifts.lines().nth(1).unwrap().split_whitespace());
+    assert_eq!(
+        [first[0], first[5], first[6]],
+        ["ann", "oncall", "now"],
+        "{shifts}"
+    );
+}
+
+#[tokio::test]
 async fn a_day_before_a_shift_without_a_phone_that_person_and_the_owner_hear_of_it() {
     let mut team = Team::start(300_000).await;
     let mut cy = member(&team.chat.node, "cy").await;

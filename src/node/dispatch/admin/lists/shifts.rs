@@ -11,13 +11,14 @@ use crate::dispatch::admin::on_call::{Rotating, parse_moment, parse_zone};
 use crate::dispatch::admin::{Admin, invalid};
 use crate::on_call::{Basis, Duty, NEVER, Reach};
 
+/// New columns go last, because scripts read the earlier ones by their position.
 const COLUMNS: &[(&str, &str)] = &[
     ("who", "Who"),
     ("from", "From"),
     ("until", "Until"),
     ("group", "Group"),
-    ("then", "Then"),
     ("note", "Note"),
+    ("then", "Then"),
     ("device_confirmed", "Device test"),
 ];
 
@@ -173,8 +174,8 @@ fn row(admin: &Admin<'_>, group: &Rotating, duty: &Duty) -> Row {
             Cell::time(duty.from),
             Cell::time((duty.until < NEVER).then_some(duty.until)),
             Cell::text(&group.name),
-            people_cell(admin, &then),
             note,
+            people_cell(admin, &then),
             device_cell(admin, &duty.people),
         ],
     }
