@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use chat_client::bridge_stream::is_bridge;
 use chat_client::extensions::{AnyCommand, AnyEvent};
 use chat_client::keyring::Keyring;
 use chat_client::{Client, ClientEvent, ClientExt, Command, HandleExt, Options};
@@ -67,7 +66,7 @@ pub(super) async fn sign_in(context: &Context, asked: Arguments) -> Result<(), E
 
     let command = credentials(&url, asked.code, asked.name, &identity).await?;
     let opened = stop_signal()?
-        .run_until_cancelled(open_session(search, &identity, command))
+        .run_until_cancelled(open_session(&url, search, &identity, command))
         .await;
     let session = opened.ok_or_else(|| failure("cancelled"))??;
     // Before the server answered, the saved token was only a guess.
@@ -214,15 +213,11 @@ async fn credentials(
 }
 
 async fn open_session(
+    typed_url: &str,
     search: node_choice::NodeSearch,
     identity: &SavedIdentity,
     command: Command,
 ) -> Result<Box<Session>, ExitError> {
-    let scheme_advice = if search.start_nodes.iter().any(|node| is_bridge(node)) {
-        ""
-    } else {
-        "; if you mean the web app's address, begin it with https:// or http://"
-    };
     let options = Options {
         nodes: search.start_nodes.clone(),
         name: identity.name.clone(),
@@ -272,7 +267,12 @@ async fn open_session(
             AnyEvent::Released(ClientEvent::Offline { reason, retry_in })
                 if !retry_in.is_zero() =>
             {
-                return Err(failure(format!("cannot connect: {reason}{scheme_advice}")));
+                let advice = if typed_url.contains("://") {
+                    ""
+                } else {
+                    "; if you mean the web app's address, begin it with https:// or http://"
+                };
+                return Err(failure(format!("cannot connect: {reason}{advice}")));
             }
             AnyEvent::Released(ClientEvent::Closed { reason }) => return Err(failure(reason)),
             AnyEvent::Released(_) | AnyEvent::Token(..) | AnyEvent::Distrusted => {}

@@ -87,10 +87,10 @@ async fn resolve_takes_the_authors_page_with_these_words_and_no_page_of_others()
 }
 
 #[tokio::test]
-async fn ack_says_why_it_leaves_the_page_of_somebody_else() {
+async fn ack_tells_the_author_of_a_page_to_resolve_it() {
     let mut team = two_pages().await;
     let sent = team.ann.say("ops", "@bo backup is late").await;
     accepted(&mut team.ann, json!({"type": "urgent", "id": sent["id"]})).await;
-    page(&team, "ack backup").assert_error(1, &["for you or for one of your groups"]);
+    page(&team, "ack backup").assert_error(1, &["to stop your own page, resolve it"]);
     assert_eq!(team.states().await, ["open", "open", "open"]);
 }

@@ -51,7 +51,7 @@ pub(in crate::dispatch) async fn acknowledge(
     if own.is_empty() {
         let why = match id {
             Some(_) => {
-                "you can acknowledge only a page of the last day that is for you or for one of your groups"
+                "you can acknowledge only a page that somebody else has sent to you or your group in the last day; to stop your own page, resolve it"
             }
             None => "you have no page to acknowledge",
         };
