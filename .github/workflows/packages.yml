@@ -1,4 +1,4 @@
-# Builds the packages for a tag such as v0.5.0, and attaches them to a draft of the release.
+# Builds the packages for a tag such as v0.7.0, and attaches them to a draft of the release.
 name: Packages
 
 on:
