@@ -169,7 +169,7 @@ impl Context {
     pub(super) async fn list(&self, list: ListName, filter: String) -> Result<(), ExitError> {
         let table = self.table(list, filter, usize::MAX).await?;
         if list == ListName::Shifts {
-            output::table_with_weekdays(&table, self.options.json)
+            output::shifts(table, self.options.json)
         } else {
             output::table(&table, self.options.json)
         }

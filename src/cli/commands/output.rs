@@ -37,14 +37,22 @@ pub(super) fn table(table: &Table, as_json: bool) -> Result<(), ExitError> {
     table_with_times(table, as_json, local_time)
 }
 
-/// Only a terminal gets the weekdays, because they would shift the fields that a script reads.
-pub(super) fn table_with_weekdays(table: &Table, as_json: bool) -> Result<(), ExitError> {
-    if !std::io::stdout().is_terminal() {
-        return table_with_times(table, as_json, local_time);
+/// A person sees weekdays, and each group's present shift first. Scripts find fields and rows by their position, so they
+/// get no weekdays, and one group after the other.
+pub(super) fn shifts(mut table: Table, as_json: bool) -> Result<(), ExitError> {
+    if std::io::stdout().is_terminal() && !as_json {
+        return table_with_times(&table, as_json, |time| {
+            time.format(&TimeZone::system(), "%a %Y-%m-%d %H:%M")
+        });
     }
-    table_with_times(table, as_json, |time| {
-        time.format(&TimeZone::system(), "%a %Y-%m-%d %H:%M")
-    })
+    let group = table
+        .columns
+        .iter()
+        .position(|column| column.key == "group");
+    table
+        .rows
+        .sort_by_cached_key(|row| Some(text(row.cells.get(group?)?, local_time)));
+    table_with_times(&table, as_json, local_time)
 }
 
 fn table_with_times(

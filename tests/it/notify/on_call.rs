@@ -102,6 +102,18 @@ async fn a_pipe_gets_the_fields_of_a_shift_where_version_0_6_0_had_them() {
 }
 
 #[tokio::test]
+async fn a_script_gets_the_shifts_of_one_group_after_the_other() {
+    let team = Team::start(300_000).await;
+    team.run("group rotate oncall ann bo --zone UTC");
+    team.run("group rotate dba bo ann --zone UTC");
+    let shifts: Vec<Value> = serde_json::from_str(&team.run("group shifts --json")).unwrap();
+    let mut groups = Vec::from_iter(shifts.iter().map(|shift| &shift["group"]));
+    groups.dedup();
+    assert_eq!(groups, ["dba", "oncall"]);
+    assert_eq!([&shifts[0]["who"], &shifts[1]["who"]], ["bo", "ann"]);
+}
+
+#[tokio::test]
 async fn a_day_before_a_shift_without_a_phone_that_person_and_the_owner_hear_of_it() {
     let mut team = Team::start(300_000).await;
     let mut cy = member(&team.chat.node, "cy").await;
