@@ -107,6 +107,16 @@ fn a_configuration_can_be_checked_without_starting_anything() {
 }
 
 #[test]
+fn an_error_about_the_former_secret_names_its_own_option() {
+    let space = Workspace::new();
+    let missing = space.path("missing");
+    let options = ["--check-config", "--former-secret-file", path_str(&missing)];
+    space
+        .run("chat-node", &options)
+        .assert_error(2, &["--former-secret-file", "cannot be read"]);
+}
+
+#[test]
 fn checking_a_configuration_finds_a_port_that_is_given_twice() {
     let space = Workspace::new();
     let local = "127.0.0.1:7000";

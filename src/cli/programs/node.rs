@@ -217,7 +217,7 @@ fn node_configs(args: &NodeArgs) -> Result<Vec<Config>, ExitError> {
         .next();
     let mut secret = secret::find(args.secret_file.as_deref(), far.as_deref())?;
     if let Some(file) = &args.former_secret_file {
-        secret = secret.replacing(secret::find(Some(file), None)?);
+        secret = secret.replacing(secret::read_former(file)?);
     }
     let has_mesh = args.nats.is_empty() || args.peer.is_some() || !args.join.is_empty();
     if !args.ports.is_empty() {

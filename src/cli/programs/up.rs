@@ -49,7 +49,7 @@ pub(crate) async fn run(
 ) -> Result<(), ExitError> {
     let mut secret = secret::find(None, None)?;
     if let Some(file) = &newer.up_secret.former_secret_file {
-        secret = secret.replacing(secret::find(Some(file), None)?);
+        secret = secret.replacing(secret::read_former(file)?);
     }
     let setup = BridgeSetup::check(
         args.web,

@@ -25,7 +25,7 @@ pub const SECRET_VARIABLE: &str = "CHAT_SECRET_KEY";
 /// When the secret is too short, cannot be read or created, or is missing although other machines take part.
 pub(crate) fn find(file: Option<&Path>, far: Option<&str>) -> Result<Secret, ExitError> {
     if let Some(path) = file {
-        return read(path);
+        return read("--secret-file", path);
     }
     if let Some(given) = std::env::var_os(SECRET_VARIABLE).filter(|value| !value.is_empty()) {
         let variable = format!("${SECRET_VARIABLE}");
@@ -99,8 +99,16 @@ pub(crate) fn write_new(path: &Path, secret: &[u8]) -> Result<(), ExitError> {
     written.map_err(|error| failure(format!("{}: {error}", path.display())))
 }
 
-fn read(path: &Path) -> Result<Secret, ExitError> {
-    let place = format!("--secret-file {}", path.display());
+/// Reads the secret that the cluster had before a rotation.
+///
+/// # Errors
+/// When the secret is too short or cannot be read.
+pub(crate) fn read_former(path: &Path) -> Result<Secret, ExitError> {
+    read("--former-secret-file", path)
+}
+
+fn read(option: &str, path: &Path) -> Result<Secret, ExitError> {
+    let place = format!("{option} {}", path.display());
     let bytes = std::fs::read(path)
         .map_err(|error| usage_error(format!("{place}: cannot be read: {error}")))?;
     let secret = parse(&bytes, &place).map_err(usage_error)?;
