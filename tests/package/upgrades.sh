@@ -5,7 +5,7 @@
 # because building each earlier one would take hours.
 
 # Each release that had a package, as VERSION:COMMIT.
-releases=(0.2.0:c1fc695 0.3.0:d7f6e0a 0.4.0:2d137d5 0.5.0:65b78a2 0.6.0:b8bf983)
+releases=(0.2.0:c1fc695 0.3.0:d7f6e0a 0.4.0:2d137d5 0.5.0:65b78a2 0.6.0:b8bf983 0.7.0:9c48b49)
 
 settings=/etc/chat/config.toml
 
