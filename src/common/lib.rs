@@ -7,6 +7,7 @@ pub mod debounce;
 mod deprecated_aliases;
 pub mod dial;
 pub mod host;
+pub mod json_text;
 pub mod listen;
 pub mod lock;
 pub mod nearest_word;

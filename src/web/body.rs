@@ -1,10 +1,13 @@
 //! Reads the body of a `POST`. The body may be compressed, begin with a byte order mark, or be a form.
+//!
+//! U+FFFD replaces a character that cannot be decoded, because one flaw in a text must not cost the whole message.
 
 use std::io::Read;
 use std::time::Duration;
 
 use axum::body::{Body, to_bytes};
 use axum::http::{HeaderMap, StatusCode, header};
+use chat_common::json_text;
 use chat_protocol::ErrorCode;
 use flate2::read::{DeflateDecoder, MultiGzDecoder, ZlibDecoder};
 use serde_json::{Map, Value};
@@ -39,7 +42,7 @@ pub async fn read(
     if is_form(headers, &text) {
         form_to_json(&text)
     } else {
-        Ok(text)
+        Ok(json_text::repair(text.as_bytes()))
     }
 }
 
@@ -52,7 +55,7 @@ pub(super) fn text(
     headers: &HeaderMap,
     bytes: Vec<u8>,
 ) -> Result<String, HttpError> {
-    let text = decode_text(decompressed(bytes_max, headers, bytes)?)?;
+    let text = decode_text(bytes_max, decompressed(bytes_max, headers, bytes)?)?;
     if media_type(headers) == "multipart/form-data" && !is_json(&text) {
         let message =
             "multipart forms are not supported: send JSON, or a URL-encoded form (curl -d, not -F)";
@@ -167,36 +170,47 @@ fn encoding_mismatch(coding: &str) -> HttpError {
 
 /// Returns the text without its byte order mark. Besides UTF-8, it accepts UTF-16 with a byte order mark, which the
 /// Windows shell writes.
-fn decode_text(bytes: Vec<u8>) -> Result<String, HttpError> {
-    let wide = |read: fn([u8; 2]) -> u16| {
-        let (units, rest) = bytes[2..].as_chunks::<2>();
-        let units = units.iter().copied().map(read);
-        let text: Result<String, _> = char::decode_utf16(units).collect();
-        text.ok().filter(|text| rest.is_empty() && !text.is_empty())
+fn decode_text(bytes_max: usize, bytes: Vec<u8>) -> Result<String, HttpError> {
+    let mut text = match &bytes[..] {
+        [0xff, 0xfe, rest @ ..] => decode_utf16(rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => decode_utf16(rest, u16::from_be_bytes),
+        _ => String::from_utf8(bytes)
+            .or_else(|error| replace_invalid_utf8(bytes_max, error.as_bytes()))?,
     };
-    let text = match bytes[..] {
-        [0xff, 0xfe, ..] => wide(u16::from_le_bytes),
-        [0xfe, 0xff, ..] => wide(u16::from_be_bytes),
-        _ => String::from_utf8(bytes).ok(),
-    };
-    let mut text = text.ok_or_else(|| HttpError::new(ErrorCode::NotUtf8, "a body is UTF-8"))?;
     if text.starts_with('\u{feff}') {
         text.remove(0);
     }
     Ok(text)
 }
 
+fn decode_utf16(bytes: &[u8], read: fn([u8; 2]) -> u16) -> String {
+    let (units, _) = bytes.as_chunks::<2>();
+    let chars = char::decode_utf16(units.iter().copied().map(read));
+    chars
+        .map(|decoded| decoded.unwrap_or(char::REPLACEMENT_CHARACTER))
+        .collect()
+}
+
+/// # Errors
+/// If the bytes are binary data, as when a compressed body lacks its header.
+fn replace_invalid_utf8(bytes_max: usize, bytes: &[u8]) -> Result<String, HttpError> {
+    if bytes.contains(&0) && !bytes.starts_with(b"{") {
+        return Err(HttpError::new(
+            ErrorCode::NotUtf8,
+            "the body is binary data; send text in UTF-8",
+        ));
+    }
+    let text = String::from_utf8_lossy(bytes);
+    if text.len() > bytes_max {
+        return Err(too_long(bytes_max, " in UTF-8"));
+    }
+    Ok(text.into_owned())
+}
+
 /// Converts a form such as `name=cron&room=ops&text=backup+done` to a JSON object.
 fn form_to_json(form: &str) -> Result<String, HttpError> {
     let mut fields = Map::new();
-    let said_so = form.to_ascii_lowercase().contains("%ef%bf%bd") || form.contains('\u{fffd}');
     for (key, value) in form_urlencoded::parse(form.trim_end_matches(['\r', '\n']).as_bytes()) {
-        // The parser replaces invalid UTF-8 by U+FFFD. So U+FFFD indicates invalid input, unless the form already
-        // contained that character.
-        if value.contains('\u{fffd}') && !said_so {
-            let message = format!("\"{key}\" is not UTF-8");
-            return Err(HttpError::new(ErrorCode::NotUtf8, message));
-        }
         let value = match (&*key, &*value) {
             ("plain", "true" | "1" | "on" | "yes") => Value::Bool(true),
             ("plain", "false" | "0" | "off" | "no" | "") => Value::Bool(false),
@@ -310,10 +324,21 @@ mod tests {
         for body in [marked.into_bytes(), little, big] {
             assert_eq!(take(&[], body).await.as_deref(), Ok(CALL));
         }
-        for bad in [&[0xff, 0xfe][..], &[0xff, 0xfe, b'{'], &[b'{', 0xe4, b'}']] {
-            let read = take(&[], bad.to_vec()).await;
-            assert_eq!(read, Err(StatusCode::BAD_REQUEST), "{bad:?}");
+    }
+
+    #[tokio::test]
+    async fn a_flawed_character_is_replaced_but_binary_data_is_refused() {
+        for (body, text) in [
+            (&b"{\"text\":\"caf\xe9\"}"[..], "{\"text\":\"caf\u{fffd}\"}"),
+            (br#"{"text":"cut \ud83d"}"#, r#"{"text":"cut \ufffd"}"#),
+            (b"\xff\xfea\0\x3d\xd8", "a\u{fffd}"),
+        ] {
+            assert_eq!(take(&[], body.to_vec()).await.as_deref(), Ok(text));
         }
+        let binary = take(&[], gzip(CALL.as_bytes())).await;
+        assert_eq!(binary, Err(StatusCode::BAD_REQUEST));
+        let grown = take(&[], vec![0xe9; LINE_BYTES_MAX / 3 + 1]).await;
+        assert_eq!(grown, Err(StatusCode::PAYLOAD_TOO_LARGE));
     }
 
     #[tokio::test]
@@ -331,7 +356,6 @@ mod tests {
         // `curl -d` uses the `Content-Type` of a form even for JSON.
         assert_eq!(read(CALL).await.as_deref(), Ok(CALL));
         assert_eq!(read("text=a&text=b").await, Err(StatusCode::BAD_REQUEST));
-        assert_eq!(read("text=%ff").await, Err(StatusCode::BAD_REQUEST));
-        assert!(read("text=%EF%BF%BD").await.is_ok());
+        assert_eq!(read("text=%ff").await.unwrap(), "{\"text\":\"\u{fffd}\"}");
     }
 }

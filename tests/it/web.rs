@@ -324,7 +324,7 @@ async fn malformed_or_unauthorized_http_requests_are_refused() {
         "POST /send HTTP/1.1\r\nHost: {}\r\nConnection: close\r\nContent-Length: 2\r\n\r\n",
         bridge.address
     );
-    let not_utf8 = send_raw(bridge.address, &[bytes.as_bytes(), &[0xff, 0xfe]].concat()).await;
+    let not_utf8 = send_raw(bridge.address, &[bytes.as_bytes(), &[0xff, 0x00]].concat()).await;
     assert_eq!(not_utf8.error(), (400, "not_utf8".to_owned()));
 
     assert_eq!(

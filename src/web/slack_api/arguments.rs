@@ -5,6 +5,7 @@ use std::time::Duration;
 use axum::body::{Body, to_bytes};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, header};
+use chat_common::json_text;
 use chat_protocol::{Ts, Uid};
 use multer::Multipart;
 use serde_json::{Map, Value};
@@ -41,8 +42,8 @@ impl Arguments {
                 let mut form = Multipart::new(Body::from(bytes).into_data_stream(), boundary);
                 while let Some(field) = form.next_field().await.map_err(bad_form)? {
                     let name = field.name().unwrap_or_default().to_owned();
-                    let value = String::from_utf8(field.bytes().await.map_err(bad_form)?.into());
-                    all.insert(name, value.map_err(bad_form)?.into());
+                    let value = field.bytes().await.map_err(bad_form)?;
+                    all.insert(name, String::from_utf8_lossy(&value).into());
                 }
             }
             None => match body::read(BODY_BYTES_MAX, &head.headers, body, deadline)
@@ -128,7 +129,7 @@ impl Arguments {
     pub(super) fn list(&self, name: &str) -> Result<Vec<Value>, ApiError> {
         let list = self
             .text(name)
-            .map(|text| serde_json::from_str(&text))
+            .map(|text| serde_json::from_str(&json_text::repair(text.as_bytes())))
             .transpose();
         let list = list
             .map_err(|error| ApiError::invalid(format!("{name} is not a JSON array: {error}")))?;
