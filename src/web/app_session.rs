@@ -11,7 +11,7 @@ use tokio::time::{Instant, sleep};
 
 use super::app::App;
 use super::http_error::HttpError;
-use super::send::{ask_first, open_session};
+use super::send::{ask, open_session};
 use super::trusted_proxies::Caller;
 use crate::send::{by_token, encode};
 
@@ -43,9 +43,7 @@ impl AppSession {
         app.check_proxy(caller)?;
         let session = open_session(app, caller)?;
         let join = by_token(bare_token(token), None, presence == Presence::Hidden);
-        let answer = ask_first(&session, &encode(join))
-            .await
-            .map_err(as_passing)?;
+        let answer = ask(&session, &encode(join)).await?;
         let user = decode_answer(&answer)?;
         Ok(AppSession {
             session,
@@ -74,9 +72,9 @@ impl AppSession {
         let line = encode(request);
         let deadline = Instant::now() + RATE_WAIT_MAX;
         loop {
-            let answer = ask_first(&self.session, &line)
+            let answer = ask(&self.session, &line)
                 .await
-                .map_err(|error| as_passing(error).refusal())?;
+                .map_err(|error| error.refusal())?;
             let refusal = match decode_answer(&answer) {
                 Err(refusal) if refusal.code == ErrorCode::RateLimited && may_wait => refusal,
                 answer => return answer,
@@ -108,21 +106,11 @@ pub fn bare_token(token: &str) -> &str {
 
 /// Returns the names of the bots that quoted text must not mention. A node of version 0.4.0 names none.
 pub async fn bot_names(session: &BrowserSession) -> Result<Vec<String>, Refusal> {
-    let answer = ask_first(session, &encode(request::Bots {}))
+    let answer = ask(session, &encode(request::Bots {}))
         .await
-        .map_err(|error| as_passing(error).refusal())?;
+        .map_err(|error| error.refusal())?;
     match decode_answer::<answer::Bots>(&answer) {
         Err(refusal) if refusal.code == ErrorCode::UnknownType => Ok(Vec::new()),
         answer => Ok(answer?.names),
-    }
-}
-
-/// A session that has ended, as when the bridge stops, has the code of a wrong token. At that, a sender would give up.
-fn as_passing(ended: HttpError) -> HttpError {
-    match ended.refusal().code {
-        ErrorCode::BadToken => {
-            HttpError::new(ErrorCode::Unavailable, "the session has ended; try again")
-        }
-        _ => ended,
     }
 }

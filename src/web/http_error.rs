@@ -11,8 +11,8 @@ use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use serde::Deserialize;
 
-/// The delay after which a webhook's sender should retry a request that a node could not handle.
-const HOOK_RETRY_AFTER: Duration = Duration::from_secs(5);
+/// The `Retry-After` of status 503, if the error names no delay.
+const RETRY_AFTER: Duration = Duration::from_secs(5);
 
 /// The error response to an HTTP request.
 #[derive(Debug)]
@@ -76,13 +76,12 @@ impl HttpError {
 }
 
 impl HttpError {
-    /// Returns the error as plain text, for webhook senders, which expect Slack-style responses. A temporary error gets
-    /// status 503 with `Retry-After`, because most senders retry only on 503. A rate limit keeps its 429.
+    /// Returns the error as plain text, for webhook senders, which expect Slack-style responses. Most of them retry only
+    /// after a 5xx, so a limit on connections gets 503. The app's rate limit keeps its 429.
     pub fn into_text_response(mut self) -> Response<Body> {
         let Refusal { code, message, .. } = self.refusal();
-        if code.is_passing() && code != ErrorCode::RateLimited {
+        if code == ErrorCode::TooManyConnections {
             self.status = StatusCode::SERVICE_UNAVAILABLE;
-            self.retry_after = self.retry_after.or(Some(HOOK_RETRY_AFTER));
         }
         let status = self.status;
         let mut response = self.into_response();
@@ -111,7 +110,8 @@ impl From<Refusal> for HttpError {
 impl IntoResponse for HttpError {
     fn into_response(self) -> Response<Body> {
         let mut response = json_response(self.status, self.frame);
-        if let Some(after) = self.retry_after {
+        let is_unavailable = self.status == StatusCode::SERVICE_UNAVAILABLE;
+        if let Some(after) = self.retry_after.or(is_unavailable.then_some(RETRY_AFTER)) {
             // The header takes whole seconds. Rounding up keeps clients from retrying too early.
             let seconds = after.as_millis().div_ceil(1000).max(1).to_string();
             if let Ok(value) = HeaderValue::from_str(&seconds) {
@@ -159,8 +159,7 @@ pub fn status_for(code: ErrorCode) -> StatusCode {
         }
         ErrorCode::NameTaken => StatusCode::CONFLICT,
         ErrorCode::RateLimited | ErrorCode::TooManyConnections => StatusCode::TOO_MANY_REQUESTS,
-        ErrorCode::Unavailable => StatusCode::SERVICE_UNAVAILABLE,
-        ErrorCode::Internal => StatusCode::INTERNAL_SERVER_ERROR,
+        ErrorCode::Unavailable | ErrorCode::Internal => StatusCode::SERVICE_UNAVAILABLE,
     }
 }
 
@@ -187,6 +186,25 @@ mod tests {
             error.frame,
             r#"{"type":"error","code":"line_too_long","message":"64 KiB at most"}"#
         );
+    }
+
+    #[test]
+    fn a_passing_fault_asks_for_a_retry() {
+        for (code, as_frame, as_text) in [
+            (ErrorCode::Unavailable, 503, 503),
+            (ErrorCode::Internal, 503, 503),
+            (ErrorCode::TooManyConnections, 429, 503),
+            (ErrorCode::RateLimited, 429, 429),
+            (ErrorCode::BadToken, 401, 401),
+        ] {
+            let frame = HttpError::new(code, "why").into_response();
+            let text = HttpError::new(code, "why").into_text_response();
+            for (response, status) in [(frame, as_frame), (text, as_text)] {
+                assert_eq!(response.status(), status, "{code:?}");
+                let has_delay = response.headers().contains_key(header::RETRY_AFTER);
+                assert_eq!(has_delay, status == 503, "{code:?}");
+            }
+        }
     }
 
     /// Checks that the table of statuses in `docs/PROTOCOL.md` lists every error code under the right HTTP status.

@@ -21,7 +21,7 @@ use super::app::App;
 use super::app_session::bot_names;
 use super::http_error::HttpError;
 use super::send::{
-    ask_first, by_token, encode, error_to_result, joining, open_session, relay, sign_in_briefly,
+    ask, by_token, encode, error_to_result, joining, open_session, relay, sign_in_briefly,
 };
 use super::trusted_proxies::{AddressSource, Caller};
 
@@ -155,7 +155,7 @@ async fn open_user(
     let name = &UserName::parse(said)?;
     if let Some(token) = call.token.as_ref().filter(|token| !token.is_empty()) {
         let join = by_token(token, Some(name.clone()), true);
-        return error_to_result(ask_first(session, &encode(join)).await?);
+        return error_to_result(ask(session, &encode(join)).await?);
     }
     // If a proxy hides the client's address, many machines appear to share the proxy's address. So such requests bypass
     // the cache, and each gets a new user.
@@ -184,7 +184,7 @@ async fn open_user(
         admin: None,
         brief: true,
     };
-    let answer = ask_first(session, &encode(join)).await?;
+    let answer = ask(session, &encode(join)).await?;
     if let Ok(ServerFrame::Error(error)) = ServerFrame::decode(&answer)
         && (error.code == ErrorCode::BadPassword || error.member)
     {

@@ -109,7 +109,8 @@ async fn handle_frames(
     if let Some(bearer) = poll::session_bearer(headers) {
         match app.polls.get(bearer, Instant::now()) {
             Ok(polled) => {
-                let answers = ask_all(&polled.session, &asked).await?;
+                let answers = ask_all(&polled.session, &asked).await;
+                let answers = answers.map_err(|_| session_gone())?;
                 if asked.iter().any(|(_, kind)| kind == "quit") {
                     app.polls.remove(bearer);
                 }
@@ -133,9 +134,7 @@ async fn handle_frames(
         // Without signing in, a client can look up a ticket but cannot create one.
         "ping" | "stats" | "team" | "ticket" => {
             let session = open_session(app, caller)?;
-            let answers = ask_all(&session, &asked).await;
-            let answers = answers.map_err(|ended| rejection_reason(&session, ended))?;
-            answers_of(many, answers)
+            answers_of(many, ask_all(&session, &asked).await?)
         }
         "" if !many => send_one_shot(app, caller, app_token, text).await,
         _ => {
@@ -182,7 +181,7 @@ pub fn open_session(app: &App, caller: &Caller) -> Result<BrowserSession, HttpEr
         .gateway
         .switchboard
         .open(caller.address, secure, caller.browser);
-    session.ok_or_else(|| HttpError::new(ErrorCode::TooManyConnections, message))
+    session.ok_or_else(|| HttpError::new(ErrorCode::Unavailable, message))
 }
 
 /// Opens a poll session with frames of which the last is `user_join`. Returns its bearer token and the answers.
@@ -194,14 +193,14 @@ async fn open_poll_session(
     let session = open_session(app, caller)?;
     let mut answers = Vec::new();
     for (frame, _) in opening {
-        let answer = ask_first(&session, frame).await?;
+        let answer = ask(&session, frame).await?;
         answers.push(error_to_result(answer).map_err(|error| explained(&session, error))?);
     }
     let message = "the bridge has too many poll sessions; try again later";
     let bearer = app
         .polls
         .insert(session)
-        .ok_or_else(|| HttpError::new(ErrorCode::TooManyConnections, message))?;
+        .ok_or_else(|| HttpError::new(ErrorCode::Unavailable, message))?;
     if let Some(joined) = answers.last_mut() {
         *joined = add_field(joined, "poll", &format!("\"{bearer}\""));
     }
@@ -232,11 +231,11 @@ async fn ask_all(
         let asking = some.iter().map(async |(frame, kind)| match kind.as_str() {
             "typing" => match session.send_unanswered(frame) {
                 Ok(()) => Ok(None),
-                Err(why) => missing_response(why).map(Some),
+                Err(why) => missing_response(session, why).map(Some),
             },
             "quit" => match session.send_unanswered(frame) {
                 Ok(()) => Ok(Some(quit_frame())),
-                Err(why) => missing_response(why).map(Some),
+                Err(why) => missing_response(session, why).map(Some),
             },
             _ => ask(session, frame).await.map(Some),
         });
@@ -248,23 +247,20 @@ async fn ask_all(
 }
 
 /// Sends one frame and returns its answer, which may be an `error`.
-async fn ask(session: &BrowserSession, frame: &str) -> Result<String, HttpError> {
+///
+/// # Errors
+/// If the session has ended.
+pub async fn ask(session: &BrowserSession, frame: &str) -> Result<String, HttpError> {
     match timeout(RESPONSE_TIMEOUT, session.ask(frame)).await {
         Ok(Ok(answer)) => Ok(answer.to_string()),
-        Ok(Err(why)) => missing_response(why),
+        Ok(Err(why)) => missing_response(session, why),
         Err(_) => Ok(unavailable_frame().to_string()),
     }
 }
 
-/// Sends the first frame of a session. If the node rejects the whole session, returns the node's reason as the error.
-pub async fn ask_first(session: &BrowserSession, frame: &str) -> Result<String, HttpError> {
-    let answer = ask(session, frame).await;
-    answer.map_err(|ended| rejection_reason(session, ended))
-}
-
 /// Signs in with a token, as a user that others do not see online. Returns the answer, which may be an `error`.
 pub async fn sign_in_briefly(session: &BrowserSession, token: &str) -> Result<String, HttpError> {
-    ask_first(session, &encode(by_token(token, None, true))).await
+    ask(session, &encode(by_token(token, None, true))).await
 }
 
 pub fn by_token(token: &str, name: Option<UserName>, brief: bool) -> request::UserJoin {
@@ -302,20 +298,22 @@ pub fn error_to_result(answer: String) -> Result<String, HttpError> {
     HttpError::from_error_frame(&answer).map_or(Ok(answer), Err)
 }
 
-/// Returns why a session ended right after it was opened: the node's reason if the node gave one, else the fallback
-/// error `ended`.
-fn rejection_reason(session: &BrowserSession, ended: HttpError) -> HttpError {
+/// Returns why a session has ended: the node's reason if the node gave one. Otherwise a bridge or a node has stopped,
+/// and the request may succeed in another session.
+fn reason_for_end(session: &BrowserSession) -> HttpError {
     let said = session.outbox.poll(0).frames;
     let why = said
         .iter()
         .find_map(|frame| HttpError::from_error_frame(frame));
-    why.unwrap_or(ended)
+    why.unwrap_or_else(|| {
+        HttpError::new(ErrorCode::Unavailable, "the session has ended; try again")
+    })
 }
 
 /// Returns an `error` frame in place of a missing answer. If the session has ended, the whole request fails.
-fn missing_response(why: RequestError) -> Result<String, HttpError> {
+fn missing_response(session: &BrowserSession, why: RequestError) -> Result<String, HttpError> {
     let refusal = match why {
-        RequestError::Ended => return Err(session_gone()),
+        RequestError::Ended => return Err(reason_for_end(session)),
         RequestError::Busy => Refusal {
             retry_after_ms: Some(BUSY_RETRY_MS),
             ..Refusal::new(

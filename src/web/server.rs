@@ -153,6 +153,9 @@ async fn respond(
 ) -> Result<Response, Infallible> {
     match prepare_request(&app, peer, &mut request) {
         Ok(_counted) => router.oneshot(request).await,
+        Err(refused) if request.uri().path().starts_with("/hook") => {
+            Ok(refused.into_text_response())
+        }
         Err(refused) => Ok(refused.into_response()),
     }
 }

@@ -26,7 +26,7 @@ use super::frame_edit::{self, add_field};
 use super::node_lines::is_private;
 use super::open_asks::OpenAsks;
 use super::outbox::{BrowserOutbox, Frame, encode_frame};
-use super::session::{DirectReplay, ForwardedRequest, RelayedSession, ReplyTarget};
+use super::session::{DirectReplay, ForwardedRequest, RelayedSession, ReplyTarget, SessionRole};
 use crate::browser_name::BrowserName;
 
 /// How long a request waits for a node before the web bridge answers `unavailable`. Failing over to another node takes
@@ -519,8 +519,13 @@ impl Core {
             return;
         };
         let mut say = |json: &str| ToNode::Frame { id, json }.write(&mut self.output);
+        // The request id 0 matches no request of a browser, so the web bridge drops the node's answer.
+        if let SessionRole::Sender { joined } = &session.role {
+            for room in joined {
+                say(&serde_json::json!({"type": "join", "room": room, "re": 0}).to_string());
+            }
+        }
         if session.away {
-            // The request id 0 matches no request of a browser, so the web bridge drops the node's answer.
             say(r#"{"type":"away","on":true,"re":0}"#);
         }
         if let Some(stats) = &session.stats {

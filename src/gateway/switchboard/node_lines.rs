@@ -18,7 +18,7 @@ use super::frame_edit;
 use super::outbox::{Frame, encode_frame};
 use super::room_events::EventRun;
 use super::session::{
-    BrowserUser, DirectReplay, ForwardedRequest, RelayedSession, StatsSubscription,
+    BrowserUser, DirectReplay, ForwardedRequest, RelayedSession, SessionRole, StatsSubscription,
 };
 
 /// The error for a line from the node that the web bridge does not understand.
@@ -120,6 +120,7 @@ impl Core {
         };
         entered.insert(id);
         if let Some(session) = self.sessions.get_mut(&id) {
+            session.role = SessionRole::Reader;
             session.enter(name);
             let room = self.rooms.entry(name.clone()).or_default();
             room.members.insert(id);
@@ -393,6 +394,9 @@ fn record_answer(
         room: String,
     }
     let head: Head<'_> = serde_json::from_str(frame).ok()?;
+    if head.kind == "room" {
+        session.record_join(&head.room);
+    }
     match (&asked.kind, head.kind) {
         (Relay::UserJoin { brief }, "session") => {
             if let Ok(ServerFrame::Session(server::Session {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use chat_protocol::requests::Relay;
-use chat_protocol::{RoomName, Uid, VersionVector};
+use chat_protocol::{RoomName, RoomRef, Uid, VersionVector};
 use tokio::sync::oneshot;
 
 use super::outbox::{BrowserOutbox, Frame};
@@ -31,6 +31,7 @@ pub struct RelayedSession {
     pub user: Option<BrowserUser>,
     /// The session's rooms, usually one or a few.
     pub rooms: Vec<RoomName>,
+    pub role: SessionRole,
     /// Set while the session enters a private room. This version vector says which events of the room the session
     /// already has.
     pub entering_held: Option<VersionVector>,
@@ -47,6 +48,17 @@ pub struct RelayedSession {
     pub watches_people: bool,
     /// The session's subscription to periodic `stats` answers from the node.
     pub stats: Option<Box<StatsSubscription>>,
+}
+
+/// Whether the node delivers events to a session. It subscribes each session to its direct conversations at the sign-in,
+/// except that of an app which only sends.
+#[derive(Debug)]
+pub enum SessionRole {
+    Reader,
+    /// The node does not report the rooms of such a session, so the gateway notes those that it has joined.
+    Sender {
+        joined: Vec<RoomRef>,
+    },
 }
 
 /// How far a new node is in sending a session the direct messages that it has missed. The node sends one conversation
@@ -117,6 +129,7 @@ impl RelayedSession {
             outbox,
             user: None,
             rooms: Vec::new(),
+            role: SessionRole::Sender { joined: Vec::new() },
             entering_held: None,
             direct_held: VersionVector::new(),
             direct_replay: DirectReplay::Done,
@@ -177,11 +190,22 @@ impl RelayedSession {
 
     /// Handles the node's notice that the session has received the direct conversations up to `held`.
     pub fn record_direct_held(&mut self, held: &VersionVector) {
+        self.role = SessionRole::Reader;
         if self.direct_replay == DirectReplay::Requested {
             self.direct_replay = DirectReplay::Running;
         } else {
             self.direct_replay = DirectReplay::Done;
             self.direct_held.take_answer(held);
+        }
+    }
+
+    /// Handles the node's answer to a `join`, which names the room as the session sees it.
+    pub fn record_join(&mut self, label: &str) {
+        if let SessionRole::Sender { joined } = &mut self.role
+            && let Ok(room) = RoomRef::parse(label)
+            && !joined.contains(&room)
+        {
+            joined.push(room);
         }
     }
 

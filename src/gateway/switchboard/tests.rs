@@ -586,3 +586,31 @@ fn after_keep_alive_a_browser_gets_pongs_whatever_it_waits_for() {
     alice.assert_frames(&[r#"{"type":"pong","time":5}"#]);
     bob.assert_frames(&[]);
 }
+
+#[test]
+fn an_app_that_only_sends_joins_its_rooms_again_before_its_requests_are_repeated() {
+    let mut bridge = TestBridge::linked();
+    let app = bridge.open_browser();
+    let session = |re: i64| {
+        format!(
+            r#"s1 {{"type":"session","re":{re},"user":"ci","uid":"ciaaaaaa","guest":false,"role":"user","token":"T","node":"n1"}}"#
+        )
+    };
+    bridge.send_frame(&app, r#"{"type":"user_join","token":"app-x"}"#);
+    bridge.receive_line(&session(1));
+    for room in ["ops", "&leads", "ops"] {
+        bridge.send_frame(&app, &format!(r#"{{"type":"join","room":"{room}"}}"#));
+        let re = bridge.last_request_id();
+        bridge.receive_line(&format!(
+            r#"s1 {{"type":"room","re":{re},"room":"{room}"}}"#
+        ));
+    }
+    bridge.send_frame(&app, r#"{"type":"send","room":"ops","text":"down"}"#);
+    bridge.change_nodes();
+    bridge.receive_line(&session(6));
+    let requests = Vec::from_iter(bridge.take_lines().iter().map(|line| {
+        let frame: serde_json::Value = serde_json::from_str(&line["s1 ".len()..]).unwrap();
+        format!("{} {}", frame["type"], frame["room"]).replace('"', "")
+    }));
+    assert_eq!(requests, ["join ops", "join &leads", "send ops"]);
+}
