@@ -2,13 +2,15 @@
 //! twice.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use crate::cluster::{ClusterNode, linked_pair};
+use crate::cluster::{ClusterNode, linked_pair, wait_until};
 use crate::support::TestNode;
 use crate::support::relay::{Fault, Relay};
-use crate::web_support::{Browser, PollSession, bridge_to};
+use crate::web_hooks::texts;
+use crate::web_support::{Browser, PollSession, bridge_to, request};
 
 /// Two linked nodes, and a web bridge that reaches the first one through the relay.
 struct FailoverSetup {
@@ -339,4 +341,119 @@ async fn without_any_node_a_browser_gets_an_error_and_stays_connected() {
     assert!(answer["retry_after_ms"].as_u64().unwrap() > 0);
     assert_eq!(alice.request(json!({"type": "ping"})).await["type"], "pong");
     bridge.stop().await;
+}
+
+const SENT: &str = r#""type":"sent""#;
+
+/// Creates an app that only sends to `ops`, and returns its token.
+async fn sending_app(node: &TestNode) -> String {
+    let mut olga = node.user_in("olga", "ops").await;
+    olga.request(json!({"type": "password", "new": "tea at four"}))
+        .await;
+    let app = olga
+        .request(json!({"type": "app", "name": "alerts", "rooms": ["ops"]}))
+        .await;
+    app["token"].as_str().unwrap().to_owned()
+}
+
+/// Starts a relay that replaces the node's lines which contain `part`.
+async fn relay_replacing(
+    node: &TestNode,
+    part: &'static str,
+    replace: fn(&str) -> String,
+) -> Relay {
+    let relay = Relay::start(node.node.listen).await;
+    relay.set_filter(Arc::new(move |bytes: &mut Vec<u8>| {
+        let end = bytes
+            .iter()
+            .rposition(|byte| *byte == b'\n')
+            .map_or(0, |at| at + 1);
+        let lines = String::from_utf8(bytes.drain(..end).collect()).unwrap();
+        let replaced = lines.split_inclusive('\n').map(|line| {
+            if line.contains(part) {
+                replace(line)
+            } else {
+                line.to_owned()
+            }
+        });
+        String::from_iter(replaced).into_bytes()
+    }));
+    relay
+}
+
+/// Returns a request line and a body for each way in which an app posts over HTTP.
+fn posts(token: &str) -> [(String, Value); 4] {
+    [
+        (format!("POST /hook/{token}"), json!({"text": "hook"})),
+        (
+            "POST /send".to_owned(),
+            json!({"room": "ops", "text": "call"}),
+        ),
+        (
+            "POST /send".to_owned(),
+            json!({"type": "send", "room": "ops", "text": "frame"}),
+        ),
+        (
+            "POST /api/chat.postMessage".to_owned(),
+            json!({"channel": "ops", "text": "slack"}),
+        ),
+    ]
+}
+
+#[tokio::test]
+async fn the_post_of_an_app_that_only_sends_survives_a_failover() {
+    let node = TestNode::start().await;
+    let token = sending_app(&node).await;
+    let bearer = format!("Bearer {token}");
+    for (line, body) in posts(&token) {
+        let relay = relay_replacing(&node, SENT, |_| String::new()).await;
+        let bridge = bridge_to(&[relay.address, node.node.listen]).await;
+        let headers = [("Authorization", bearer.as_str())];
+        let body = body.to_string();
+        let (answer, ()) = tokio::join!(request(bridge.address, &line, &headers, &body), async {
+            wait_until("the answer is lost", async || relay.has_read(SENT)).await;
+            relay.set_fault(Fault::Cut);
+        });
+        let text = String::from_utf8_lossy(&answer.body);
+        assert!(
+            answer.status == 200 && !text.contains("error"),
+            "{body}: {text}"
+        );
+        bridge.stop().await;
+    }
+    let mut alice = node.user_in("alice", "ops").await;
+    assert_eq!(texts(&mut alice).await, ["hook", "call", "frame", "slack"]);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_post_whose_session_ends_gets_503() {
+    let node = TestNode::start().await;
+    let token = sending_app(&node).await;
+    let bearer = format!("Bearer {token}");
+    let close_session = |line: &str| format!("c{}\n", &line[1..line.find(' ').unwrap()]);
+    let relay = relay_replacing(&node, SENT, close_session).await;
+    let bridge = bridge_to(&[relay.address]).await;
+    for (line, body) in posts(&token) {
+        let headers = [("Authorization", bearer.as_str())];
+        let answer = request(bridge.address, &line, &headers, &body.to_string()).await;
+        assert_eq!(answer.status, 503, "{body}");
+    }
+    bridge.stop().await;
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn an_alert_gets_503_if_the_node_that_should_page_lacks_its_message() {
+    let node = TestNode::start().await;
+    let token = sending_app(&node).await;
+    // The alert names nobody, so the node rejects its page.
+    let lacks_message = |line: &str| line.replace("forbidden", "no_such_message");
+    let relay = relay_replacing(&node, r#""code":"forbidden""#, lacks_message).await;
+    let bridge = bridge_to(&[relay.address]).await;
+    let line = format!("POST /hook/{token}?urgent=nobody");
+    let body = r#"{"event_action":"trigger","dedup_key":"shop"}"#;
+    assert_eq!(request(bridge.address, &line, &[], body).await.status, 503);
+    bridge.stop().await;
+    node.stop().await;
 }

@@ -7,7 +7,7 @@ use chat::web::Bridge;
 use serde_json::{Value, json};
 
 use crate::support::{Client, TestNode};
-use crate::web_support::{Response, bridge_to, bridge_with, node_and_bridge, request};
+use crate::web_support::{Response, bridge_to, bridge_with, node_and_bridge, request, send_raw};
 
 const SLACK_TEXT: &str = r#"{"text": "*Deploy* of <https://ci.example/7|build 7> done"}"#;
 
@@ -497,4 +497,51 @@ async fn a_hook_says_what_is_wrong_and_asks_to_come_again_while_no_node_answers(
     assert!(later.header("retry-after").is_some());
     lonely.stop().await;
     node.stop().await;
+}
+
+#[tokio::test]
+async fn half_an_emoji_or_a_stray_byte_is_replaced_in_every_format() {
+    let setup = Setup::start().await;
+    let hook = setup.hook.as_str();
+    let token = hook.rsplit('/').next().unwrap();
+    let slack = "POST /api/chat.postMessage?channel=ops";
+    let form = "application/x-www-form-urlencoded";
+    let table: [(&str, &str, &[u8]); 10] = [
+        (hook, "text/plain", b"a\xe4b"),
+        (hook, "application/json", br#"{"text":"a\ud83db"}"#),
+        (
+            hook,
+            "application/json",
+            b"{\"event_action\":\"trigger\",\"payload\":{\"summary\":\"a\xe4b\"}}",
+        ),
+        (hook, form, b"payload=%7B%22text%22:%22a%5Cud83db%22%7D"),
+        (hook, form, b"text=a%E4b"),
+        (
+            "POST /send",
+            "application/json",
+            br#"{"room":"ops","text":"a\ud83db"}"#,
+        ),
+        ("POST /send", form, b"room=ops&text=a%E4b"),
+        (&format!("{slack}&text=a%E4b"), form, b""),
+        (slack, form, br#"attachments=[{"text":"a%5Cud83db"}]"#),
+        (
+            slack,
+            "multipart/form-data; boundary=x",
+            b"--x\r\nContent-Disposition: form-data; name=\"text\"\r\n\r\na\xe4b\r\n--x--\r\n",
+        ),
+    ];
+    let mut alice = setup.reader().await;
+    let address = setup.bridge.address;
+    for (number, (line, kind, body)) in table.into_iter().enumerate() {
+        let head = format!(
+            "{line} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\nAuthorization: Bearer {token}\r\n\
+             Content-Type: {kind}\r\nContent-Length: {}\r\n\r\n",
+            body.len()
+        );
+        let answer = send_raw(address, &[head.as_bytes(), body].concat()).await;
+        assert!(answer.status < 300, "case {number}: {}", answer.status);
+        let text = &texts(&mut alice).await[number];
+        assert!(text.contains("a\u{fffd}b"), "case {number}: {text}");
+    }
+    setup.stop().await;
 }

@@ -1,11 +1,16 @@
 //! Parses JSON within limits. A tree of values can take a hundred times the length of its text, so the parser skips
 //! what exceeds the limits, and counts it.
+//!
+//! All formats read their JSON from here, so this is where its [`secrets`] are hidden.
 
 use std::collections::HashMap;
 use std::fmt;
 
+use chat_common::json_text;
 use serde::de::{DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Value};
+
+use super::secrets;
 
 /// Maximum number of elements of an array below the first level, such as the files of a commit.
 const INNER_ELEMENTS_MAX: usize = 1_000;
@@ -25,7 +30,10 @@ pub(super) struct Limits {
 }
 
 pub(super) struct Parsed {
+    /// The body without its passwords and keys.
     pub(super) json: Value,
+    /// The body as it came. It identifies alerts, and no message may show it.
+    pub(super) original: Value,
     pub(super) used: Usage,
 }
 
@@ -48,28 +56,33 @@ impl Usage {
     }
 }
 
-/// Parses JSON. A string may contain a raw line feed or tab, as in the bodies that shell scripts put together.
+/// Parses JSON. A string may contain half an emoji, and a raw line feed or tab, as in the bodies that shell scripts put
+/// together.
 pub(super) fn parse(text: &str, limits: Limits) -> Result<Parsed, serde_json::Error> {
-    parse_strictly(text, limits).or_else(|error| {
-        if text.len() <= REPAIRED_BYTES_MAX {
-            parse_strictly(&with_escaped_controls(text), limits)
-        } else {
-            Err(error)
+    parse_strictly(text, limits).or_else(|_| {
+        let mut repaired = json_text::repair(text.as_bytes());
+        if repaired.len() <= REPAIRED_BYTES_MAX {
+            repaired = with_escaped_controls(&repaired);
         }
+        parse_strictly(&repaired, limits)
     })
 }
 
 fn parse_strictly(text: &str, limits: Limits) -> Result<Parsed, serde_json::Error> {
     let mut used = Usage::default();
     let mut input = serde_json::Deserializer::from_str(text);
-    let json = Reader {
+    let original = Reader {
         limits,
         used: &mut used,
         place: Place::Root,
     }
     .deserialize(&mut input)?;
     input.end()?;
-    Ok(Parsed { json, used })
+    Ok(Parsed {
+        json: secrets::hide_in_json(&original),
+        original,
+        used,
+    })
 }
 
 fn with_escaped_controls(text: &str) -> String {

@@ -4,19 +4,15 @@
 use chat_protocol::request;
 
 use super::delivery::Hook;
-use super::formats::alerts::{Alert, Report};
+use super::formats::alerts::Report;
 use super::formats::monitors::Monitor;
 use super::urgency::Paged;
 use super::{HookNotice, Post};
 use crate::http_error::HttpError;
 
-/// Nobody expects an alert of these severities to page.
-const QUIET_SEVERITIES: [&str; 3] = ["warning", "info", "none"];
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mistake {
     NobodyNamed,
-    AlertWithoutStart,
     OtherSeverity,
     BrokenJson,
     /// The post is a chat message, and no alert.
@@ -55,22 +51,14 @@ impl Mistake {
         if firing().any(|alert| paged.pages_for(alert)) {
             return None;
         }
-        let is_loud = |alert: &&Alert| !QUIET_SEVERITIES.contains(&alert.severity().as_str());
-        let loud = firing().find(is_loud)?;
-        if paged.when.is_empty() && loud.start.reported().is_none() {
-            Some(Mistake::AlertWithoutStart)
-        } else {
-            Some(Mistake::OtherSeverity)
-        }
+        let has_loud_alert = firing().any(|alert| !alert.has_low_severity());
+        has_loud_alert.then_some(Mistake::OtherSeverity)
     }
 
     fn note(self) -> String {
         let nobody_paged = |why: &str| format!("That post has paged nobody, because {why}");
         match self {
             Mistake::NobodyNamed => nobody_paged("the URL has `when=`, but no `urgent=NAME`."),
-            Mistake::AlertWithoutStart => nobody_paged(
-                "an alert without `startsAt` pages only if the URL names its severity, as in `&when=critical`.",
-            ),
             Mistake::OtherSeverity => nobody_paged(
                 "the URL does not page for its severity. Name the severities that should, as in `&when=page,critical`, or add `&when=always`.",
             ),

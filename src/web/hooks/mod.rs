@@ -1,7 +1,8 @@
 //! `POST /hook/TOKEN`: receives webhooks from other tools, such as alerts and Git pushes. It posts them to a room as an
 //! app, a bot user that `TOKEN` identifies.
 //!
-//! [`intake`] reads the body, [`formats`] turns it into a [`HookNotice`], and [`delivery`] sends that.
+//! [`intake`] reads the body, [`formats`] turns it into a [`HookNotice`], and [`delivery`] sends that. The formats get
+//! the body without its [`secrets`].
 //!
 //! Invariant: the answer is a success only if the room has a message for the request, or a note that says why it has none.
 
@@ -13,6 +14,7 @@ mod intake;
 mod json;
 mod memory;
 mod mistakes;
+mod secrets;
 #[cfg(test)]
 mod tests;
 mod urgency;

@@ -1,6 +1,7 @@
 //! Converts request bodies in the format of each tool, and checks the resulting messages.
 
 mod monitors;
+mod secrets;
 
 use axum::http::{HeaderMap, HeaderName};
 use chat_markup::Mentions;

@@ -58,14 +58,10 @@ impl Paged {
     }
 
     pub(super) fn pages_for(&self, alert: &Alert) -> bool {
-        let severity = alert.severity();
-        let pages_by_default = if alert.is_event {
-            true
-        } else {
-            // Released URLs have never paged for an alert without a start.
-            severity == "critical" && alert.start.reported().is_some()
-        };
-        self.chooses(&severity, pages_by_default)
+        self.chooses(
+            &alert.severity(),
+            alert.is_event || !alert.has_low_severity(),
+        )
     }
 
     /// Returns whether a notice pages that is posted as plain messages, which nothing resolves.
@@ -124,6 +120,11 @@ impl Hook<'_> {
         };
         match self.session.ask(asked).await {
             Err(error) if error.code.is_passing() => Err(error.into()),
+            // The bridge has failed over to a node that has no copy yet. A retry sends the message there.
+            Err(error) if error.code == ErrorCode::NoSuchMessage && paging != Paging::End => {
+                let message = "the message has not reached this node yet; try again";
+                Err(HttpError::new(ErrorCode::Unavailable, message))
+            }
             Err(error) if paging != Paging::End => {
                 let hour = jiff::Timestamp::now().as_second() / 3600;
                 self.note_once(

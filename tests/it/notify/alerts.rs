@@ -175,7 +175,7 @@ async fn the_url_chooses_what_pages_and_the_room_hears_once_of_each_mistake_in_i
         alert.clone(),
         json!({"text": "the shop is down"}),
     ] {
-        team.post("?urgent=oncall,oncal", body).await;
+        team.post("?urgent=oncall,oncal&when=critical", body).await;
     }
     let story = texts(&mut team.olga).await;
     assert!(

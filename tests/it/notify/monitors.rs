@@ -103,24 +103,15 @@ async fn a_certificate_warning_of_uptime_kuma_pages_although_its_test_was_acknow
 }
 
 #[tokio::test]
-async fn alerts_without_a_start_that_differ_only_in_their_summaries_keep_their_texts() {
-    for (labels, states) in [
-        (json!({"severity": "critical"}), ["open", "open"]),
-        (
-            json!({"severity": "critical", "alertname": "Script"}),
-            ["resolved", "open"],
-        ),
-    ] {
-        let mut team = Team::start(REAL_ROUND_MS).await;
-        for summary in ["db is down", "mail is down"] {
-            let alert = json!({"labels": labels, "annotations": {"summary": summary}});
-            team.post("?urgent=oncall&when=critical", json!({"alerts": [alert]}))
-                .await;
-        }
-        assert_eq!(team.states().await, states);
-        let story = texts(&mut team.olga).await;
-        assert!(story[0].contains("db is down"), "{story:?}");
+async fn alerts_without_a_start_or_a_name_are_told_apart_by_their_summaries() {
+    let mut team = Team::start(REAL_ROUND_MS).await;
+    for summary in ["db is down", "mail is down", "db is down"] {
+        let alert =
+            json!({"labels": {"severity": "critical"}, "annotations": {"summary": summary}});
+        team.post("?urgent=oncall", json!({"alerts": [alert]}))
+            .await;
     }
+    assert_eq!(team.states().await, ["open", "open"]);
 }
 
 #[tokio::test]
@@ -154,30 +145,23 @@ async fn a_check_that_resolves_every_minute_writes_one_message() {
 }
 
 #[tokio::test]
-async fn an_alert_without_a_start_pages_at_each_report_but_not_at_a_retry_and_its_end_stops_it() {
+async fn an_alert_without_a_start_pages_once_until_it_has_ended() {
     let mut team = Team::start(REAL_ROUND_MS).await;
-    let report = |status: &str| {
-        let labels = json!({"alertname": "Shop", "severity": "critical"});
-        json!({"status": status, "alerts": [{"labels": labels}]})
-    };
-    let line = format!("POST /hook/{}?urgent=oncall&when=critical", team.token);
-    for id in ["first", "first", "second"] {
-        let body = report("firing").to_string();
-        request(
-            team.chat.port("web"),
-            &line,
-            &[("Idempotency-Key", id)],
-            &body,
+    for (status, summary, states) in [
+        ("firing", "91 % full", &["open"][..]),
+        ("firing", "91 % full", &["open"]),
+        ("firing", "92 % full", &["open"]),
+        ("resolved", "50 % full", &["resolved"]),
+        ("firing", "91 % full", &["resolved", "open"]),
+    ] {
+        let alert = json!({"labels": {"alertname": "Disk"}, "annotations": {"summary": summary}});
+        team.post(
+            "?urgent=oncall",
+            json!({"status": status, "alerts": [alert]}),
         )
         .await;
+        assert_eq!(team.states().await, states, "{status} {summary}");
     }
-    assert_eq!(team.states().await, ["resolved", "open"]);
-    team.post("?urgent=oncall&when=critical", report("resolved"))
-        .await;
-    assert_eq!(team.states().await, ["resolved"; 2]);
-
-    team.post("?urgent=oncall", report("firing")).await;
-    assert_eq!(team.states().await, ["resolved"; 2]);
 }
 
 #[tokio::test]
@@ -202,6 +186,33 @@ async fn a_heartbeat_may_have_any_method_and_any_body_but_a_resolved_report() {
             .run(&format!("app show job{number}"))
             .contains("last heard");
         assert_eq!((answer.status, is_heard), (200, counts), "case {number}");
+    }
+}
+
+#[tokio::test]
+async fn opening_or_previewing_the_link_is_no_heartbeat() {
+    let team = Team::start(REAL_ROUND_MS).await;
+    let table = [
+        (("Sec-Fetch-Mode", "navigate"), false),
+        (("User-Agent", "Slackbot-LinkExpanding 1.0"), false),
+        (
+            ("User-Agent", "Mozilla/5.0 (compatible; Discordbot/2.0)"),
+            false,
+        ),
+        (("Sec-Fetch-Mode", "cors"), true),
+        (
+            ("User-Agent", "Mozilla/5.0 (compatible; UptimeRobot/2.0)"),
+            true,
+        ),
+    ];
+    for (number, (header, counts)) in table.into_iter().enumerate() {
+        let token = team.run(&format!("app create job{number} --room ops"));
+        let line = format!("GET /hook/{token}/alive");
+        let answer = request(team.chat.port("web"), &line, &[header], "").await;
+        let shown = team.run(&format!("app show job{number}"));
+        assert_eq!(shown.contains("last heard"), counts, "{header:?}");
+        assert_eq!(answer.status, if counts { 200 } else { 403 });
+        assert_eq!(answer.body.starts_with(b"not counted"), !counts);
     }
 }
 

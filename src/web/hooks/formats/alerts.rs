@@ -21,6 +21,21 @@ const LINK_FIELDS: [(&str, &str); 5] = [
     ("silence", "/silenceURL"),
 ];
 
+/// Nobody expects an alert of these severities to page. Any other word may be a team's name for an emergency.
+const LOW_SEVERITIES: [&str; 11] = [
+    "warning",
+    "warn",
+    "minor",
+    "low",
+    "ticket",
+    "notice",
+    "info",
+    "information",
+    "informational",
+    "debug",
+    "none",
+];
+
 pub(super) type Pairs = BTreeMap<String, String>;
 
 #[derive(Debug)]
@@ -49,9 +64,9 @@ pub(in crate::hooks) struct Report {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::hooks) enum Start {
     Reported(Timestamp),
-    /// Each report is a new firing, because its sender may never report an end.
+    /// Each report is a new firing, because nothing identifies the alert.
     Arrival,
-    /// All triggers are one firing, until it is resolved.
+    /// All reports are one firing, until it is resolved or they pause.
     FirstTrigger,
 }
 
@@ -101,7 +116,7 @@ impl Start {
 impl Report {
     /// Returns `None` if the JSON is in another format.
     pub(super) fn read(parsed: &Parsed) -> Option<Report> {
-        let json = &parsed.json;
+        let Parsed { json, original, .. } = parsed;
         let listed = elements(json, "/alerts");
         if !listed
             .iter()
@@ -118,14 +133,16 @@ impl Report {
             ("resolved", _) => LeftOutState::Resolved,
             _ => LeftOutState::Firing,
         };
-        let group = blake3::hash(text(json, "/groupKey").as_bytes());
-        let [low, high, ..] = *blake3::hash(text(json, "/externalURL").as_bytes()).as_bytes();
+        let group_key = text(original, "/groupKey");
+        let group = blake3::hash(group_key.as_bytes());
+        let [low, high, ..] = *blake3::hash(text(original, "/externalURL").as_bytes()).as_bytes();
         let sender = u16::from_le_bytes([low, high]);
-        let is_complete = !text(json, "/groupKey").is_empty()
-            && (left_out == 0 || left_out_state != LeftOutState::Firing);
+        let is_complete =
+            !group_key.is_empty() && (left_out == 0 || left_out_state != LeftOutState::Firing);
         let mut alerts: Vec<Alert> = listed
             .iter()
-            .map(|alert| Alert::read(alert, json, group, sender))
+            .zip(elements(original, "/alerts"))
+            .map(|(alert, original)| Alert::read(alert, original, json, group, sender))
             .collect();
         alerts.sort_by(|one, other| one.order().cmp(&other.order()));
         // Grafana's default templates only repeat the alerts.
@@ -148,7 +165,7 @@ impl Report {
             alerts,
             left_out,
             left_out_state,
-            group: AlertKey::of(text(json, "/groupKey")),
+            group: AlertKey::of(group_key),
             sender,
             dedup_key: None,
         })
@@ -195,7 +212,8 @@ impl Report {
 }
 
 impl Alert {
-    fn read(json: &Value, report: &Value, group: Hash, sender: u16) -> Alert {
+    /// `original` is the alert with its secrets, which are part of its identity.
+    fn read(json: &Value, original: &Value, report: &Value, group: Hash, sender: u16) -> Alert {
         // Go writes the year 1 for a time that is not set.
         let time = |pointer: &str| {
             text(json, pointer)
@@ -226,9 +244,9 @@ impl Alert {
         let millisecond = start.map(Timestamp::as_millisecond);
         // A severity alone does not tell the alerts of a script apart.
         let name = if start.is_none() && labels.keys().all(|label| label == "severity") {
-            serde_json::json!([json["labels"], json["annotations"]])
+            serde_json::json!([original["labels"], original["annotations"]])
         } else {
-            json["labels"].clone()
+            original["labels"].clone()
         };
         let identity = serde_json::json!([group.to_hex().as_str(), name, millisecond]);
         Alert {
@@ -239,7 +257,7 @@ impl Alert {
                     .clamp(Start::UNKNOWN, Firing::START_MAX),
                 sender,
             },
-            start: start.map_or(Start::Arrival, Start::Reported),
+            start: start.map_or(Start::FirstTrigger, Start::Reported),
             is_event: false,
             end: (status == "resolved").then(|| time("/endsAt").unwrap_or_else(Timestamp::now)),
             labels,
@@ -254,6 +272,10 @@ impl Alert {
         self.labels
             .get("severity")
             .map_or(String::new(), |severity| severity.to_lowercase())
+    }
+
+    pub(in crate::hooks) fn has_low_severity(&self) -> bool {
+        LOW_SEVERITIES.contains(&self.severity().as_str())
     }
 
     pub(in crate::hooks) fn order(&self) -> impl Ord + '_ {

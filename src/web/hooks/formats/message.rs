@@ -40,9 +40,6 @@ const KNOWN_FIELDS: [&str; 16] = [
     "type",
 ];
 
-/// Parts of the names of fields whose values do not belong in a room.
-const SECRET_NAMES: [&str; 5] = ["token", "secret", "pass", "key", "auth"];
-
 /// Maximum number of other fields that are shown.
 const OTHER_FIELDS_MAX: usize = 30;
 
@@ -133,14 +130,10 @@ struct FieldLines {
 
 impl FieldLines {
     fn push(&mut self, name: &str, value: &Value) {
-        let lowercase = name.to_ascii_lowercase();
         let inner = |part: &str| shortened(&format!("{name}.{part}"), FIELD_CHARS_MAX);
         match value {
             Value::Null => {}
             Value::String(text) if text.is_empty() => {}
-            _ if SECRET_NAMES.iter().any(|part| lowercase.contains(part)) => {
-                self.push_line(name, "(hidden)");
-            }
             Value::Object(fields) => {
                 for (part, value) in fields {
                     self.push(&inner(part), value);

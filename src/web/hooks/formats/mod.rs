@@ -20,7 +20,7 @@ use serde_json::Value;
 
 use self::monitors::Monitor;
 use super::json::{self, Limits, Parsed};
-use super::{HookNotice, Post};
+use super::{HookNotice, Post, secrets};
 use crate::body;
 use crate::http_error::HttpError;
 
@@ -71,8 +71,7 @@ pub(super) fn read(
         {
             json_notice(headers, &body, parsed, markup, bots)
         }
-        _ if is_broken_json => text_notice(&broken_json(&body), false),
-        _ => text_notice(body.trim(), false),
+        _ => plain_notice(body.trim(), is_broken_json),
     };
     Ok(Post {
         notice: notice?,
@@ -81,6 +80,16 @@ pub(super) fn read(
         is_broken_event: is_broken_json && body.contains("\"event_action\""),
         is_broken_json,
     })
+}
+
+fn plain_notice(body: &str, is_broken_json: bool) -> Result<HookNotice, HttpError> {
+    let kept = &body[..body.floor_char_boundary(MESSAGE_LIMITS.text_bytes)];
+    let text = secrets::hide_in_text(kept);
+    if is_broken_json {
+        text_notice(&broken_json(&text), false)
+    } else {
+        text_notice(&text, kept.len() < body.len())
+    }
 }
 
 fn json_notice(
@@ -94,7 +103,7 @@ fn json_notice(
         return Ok(HookNotice::Alerts(report));
     }
     if pagerduty::is_event(&parsed.json) {
-        return pagerduty::read(&parsed.json);
+        return pagerduty::read(&parsed);
     }
     // Gitea sends its header with the formats of Slack, Discord and Teams too, and GitLab with any template.
     let is_event = ["sender", "repository", "run", "object_kind"]
@@ -115,7 +124,7 @@ fn json_notice(
         Some(text).filter(|text| !text.is_empty())
     };
     // The form of Slack's webhooks is accepted as JSON too.
-    if let Some(payload) = parsed.json["payload"]
+    if let Some(payload) = parsed.original["payload"]
         .as_str()
         .and_then(|payload| json::parse(payload, MESSAGE_LIMITS).ok())
         && let Some(text) = convert(&payload.json)
@@ -123,7 +132,7 @@ fn json_notice(
         return text_notice(&text, payload.used.is_cut)
             .map(|notice| with_priority(notice, &payload.json));
     }
-    let Parsed { json, used } = if parsed.used.exceeds(MESSAGE_LIMITS) {
+    let Parsed { json, used, .. } = if parsed.used.exceeds(MESSAGE_LIMITS) {
         json::parse(body, MESSAGE_LIMITS).map_err(|_| no_text())?
     } else {
         parsed

@@ -12,6 +12,7 @@ use super::alert_text::NAME_CHARS_MAX;
 use super::alerts::{Alert, LeftOutState, Pairs, Report, Start, is_address, pairs};
 use super::{elements, first_text, text};
 use crate::hooks::HookNotice;
+use crate::hooks::json::Parsed;
 use crate::http_error::HttpError;
 
 const ACTIONS: [&str; 3] = ["trigger", "acknowledge", "resolve"];
@@ -45,9 +46,10 @@ pub(super) fn is_event(json: &Value) -> bool {
 
 /// # Errors
 /// If an event about an earlier one has no key.
-pub(super) fn read(json: &Value) -> Result<HookNotice, HttpError> {
+pub(super) fn read(parsed: &Parsed) -> Result<HookNotice, HttpError> {
+    let Parsed { json, original, .. } = parsed;
     let action = text(json, "/event_action");
-    let key = match &json["dedup_key"] {
+    let key = match &original["dedup_key"] {
         Value::String(key) if !key.is_empty() && !KUMA_SHARED_KEYS.contains(&key.as_str()) => {
             Some(key.clone())
         }
@@ -56,7 +58,7 @@ pub(super) fn read(json: &Value) -> Result<HookNotice, HttpError> {
     };
     Ok(match (action, key) {
         ("trigger", None) => {
-            let key = blake3::hash(json.to_string().as_bytes()).to_hex()[..32].to_owned();
+            let key = blake3::hash(original.to_string().as_bytes()).to_hex()[..32].to_owned();
             HookNotice::Alerts(report(json, key, Start::Arrival))
         }
         (_, None) => {

@@ -11,9 +11,9 @@ use crate::hooks::formats::alerts::{Alert, Report};
 /// A message whose alerts are all missing ends after a day, so that a group which always fires collects none.
 const STALE_US: i64 = 86_400_000_000;
 
-/// A trigger of PagerDuty's API after so long a pause is a new firing. Otherwise one lost `resolve` would keep an
-/// acknowledged alert from ever paging again.
-const TRIGGER_PAUSE_S: i64 = 3600;
+/// An alert without a start that is reported after so long a pause is a new firing. Otherwise one lost recovery would
+/// keep an acknowledged alert from ever paging again.
+const REPORT_PAUSE_S: i64 = 3600;
 
 #[derive(Default)]
 pub(super) struct Plan<'a> {
@@ -89,6 +89,7 @@ impl<'a> Plan<'a> {
             news,
             ..Plan::default()
         };
+        let has_paused = comparison.has_paused(open);
         let mut unanswered = HashSet::new();
         let mut kept = Vec::new();
         for message in open.iter().rev() {
@@ -104,9 +105,9 @@ impl<'a> Plan<'a> {
                 .iter()
                 .all(|recorded| report.complete_until > Some(Ts(recorded.start.0 + STALE_US)));
             let is_event = report.dedup_key.is_some();
-            let has_paused = message.unchanged_s > Some(TRIGGER_PAUSE_S);
+            let is_undated = leading.is_some_and(|alert| alert.start.reported().is_none());
             let ending = match (leading.map(&pages), message.urgency) {
-                (Some(_), _) if is_event && has_paused => Some(Ending::Continued),
+                (Some(_), _) if is_undated && has_paused => Some(Ending::Continued),
                 // An event's severity can fall.
                 (Some(false), Some(_)) if is_event => Some(Ending::Continued),
                 (Some(_), urgency)
@@ -255,6 +256,14 @@ impl<'a> Comparison<'a> {
         }
     }
 
+    /// Returns whether these alerts were last reported long ago. Each report edits or sends only one of their messages.
+    fn has_paused(&self, open: &[AlertMessage]) -> bool {
+        let is_listed = |recorded: &Firing| self.listed.contains_key(&recorded.labels);
+        open.iter()
+            .filter(|message| message.alerts.iter().any(is_listed))
+            .all(|message| message.unchanged_s > Some(REPORT_PAUSE_S))
+    }
+
     fn fires(&self, alert: &Alert) -> bool {
         let labels = &alert.firing.labels;
         self.listed[labels].id == alert.id && (alert.is_firing() || self.stand_in == Some(labels))
@@ -302,23 +311,63 @@ mod tests {
     use crate::hooks::HookNotice;
     use crate::hooks::formats::{Markup, read};
 
-    #[test]
-    fn an_acknowledged_trigger_pages_again_only_after_an_hour_without_a_repeat() {
-        let body = r#"{"event_action":"trigger","dedup_key":"shop"}"#.to_owned();
-        let post = read(&HeaderMap::new(), body, Markup::Slack, &[]).unwrap();
+    fn report(body: &str) -> Report {
+        let post = read(&HeaderMap::new(), body.to_owned(), Markup::Slack, &[]).unwrap();
         let HookNotice::Alerts(report) = post.notice else {
             panic!("no report");
         };
-        for (unchanged_s, is_new) in [(None, false), (Some(3600), false), (Some(3601), true)] {
-            let open = AlertMessage {
-                nonce: Nonce::parse("first").unwrap(),
-                alerts: Vec::from_iter(report.newest_first().map(|alert| alert.firing.clone())),
-                urgency: Some(Urgency::Acknowledged),
-                age_s: Some(86_400),
-                unchanged_s,
-            };
-            let plan = Plan::new(&report, &[open], |_| true, false);
-            assert_eq!(plan.current.is_none(), is_new, "{unchanged_s:?}");
+        report
+    }
+
+    fn acknowledged(alert: &Alert, unchanged_s: Option<i64>) -> AlertMessage {
+        AlertMessage {
+            nonce: Nonce::parse(&alert.id.to_hex()[..24]).unwrap(),
+            alerts: vec![alert.firing.clone()],
+            urgency: Some(Urgency::Acknowledged),
+            age_s: Some(86_400),
+            unchanged_s,
         }
+    }
+
+    #[test]
+    fn an_acknowledged_alert_without_a_start_pages_again_only_after_an_hour_without_a_repeat() {
+        for body in [
+            r#"{"event_action":"trigger","dedup_key":"shop"}"#,
+            r#"{"alerts":[{"labels":{"alertname":"Shop"}}]}"#,
+        ] {
+            let report = report(body);
+            let alert = report.newest_first().next().unwrap();
+            for (unchanged_s, is_new) in [(None, false), (Some(3600), false), (Some(3601), true)] {
+                let plan = Plan::new(
+                    &report,
+                    &[acknowledged(alert, unchanged_s)],
+                    |_| true,
+                    false,
+                );
+                assert_eq!(plan.current.is_none(), is_new, "{body} {unchanged_s:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn the_older_message_of_a_group_that_is_still_reported_does_not_page_again() {
+        let report = report(r#"{"alerts":[{"labels":{"host":"a"}},{"labels":{"host":"b"}}]}"#);
+        let pauses = report.newest_first().zip([Some(7200), Some(60)]);
+        let open = Vec::from_iter(pauses.map(|(alert, pause)| acknowledged(alert, pause)));
+        let plan = Plan::new(&report, &open, |_| true, false);
+        assert!(plan.news.is_empty() && plan.ended.is_empty());
+    }
+
+    #[test]
+    fn an_alert_that_was_recorded_with_its_arrival_as_its_start_goes_on_and_ends() {
+        let firing = report(r#"{"alerts":[{"labels":{"host":"a"}}]}"#);
+        let mut open = [acknowledged(
+            firing.newest_first().next().unwrap(),
+            Some(60),
+        )];
+        open[0].alerts[0].start = Ts(1_772_359_200_000_000);
+        assert!(Plan::new(&firing, &open, |_| true, false).current.is_some());
+        let resolved = report(r#"{"status":"resolved","alerts":[{"labels":{"host":"a"}}]}"#);
+        assert_eq!(Plan::new(&resolved, &open, |_| true, false).ended.len(), 1);
     }
 }

@@ -105,3 +105,32 @@ fn a_template_that_writes_broken_json_gets_a_note_about_that() {
     let paged = Paged::of_query(Some("urgent=oncall")).unwrap();
     assert_eq!(Mistake::of(&post, &paged), Some(Mistake::BrokenJson));
 }
+
+#[test]
+fn an_alert_pages_unless_its_severity_is_low_or_the_url_names_others() {
+    let pages = |query: &str, body: Value| {
+        let HookNotice::Alerts(report) = post(&[], &body.to_string()).unwrap().notice else {
+            panic!("no report");
+        };
+        let paged = Paged::of_query(Some(query)).unwrap();
+        report.newest_first().any(|alert| paged.pages_for(alert))
+    };
+    for (severity, by_default) in [
+        (json!("emergency"), true),
+        (json!("P1"), true),
+        (Value::Null, true),
+        (json!("Warning"), false),
+        (json!("info"), false),
+        (json!("none"), false),
+    ] {
+        let report = json!({"alerts": [{"labels": {"alertname": "Shop", "severity": severity}}]});
+        assert_eq!(
+            pages("urgent=ann", report.clone()),
+            by_default,
+            "{severity}"
+        );
+        assert_eq!(mistake("urgent=ann", &[], &report), None);
+        assert!(!pages("urgent=ann&when=critical", report));
+    }
+    assert!(pages("urgent=ann", kuma_event(json!("trigger"))));
+}
