@@ -12,26 +12,30 @@ use serde_json::Value;
 const HIDDEN: &str = "(hidden)";
 
 /// A name is that of a secret if one of its words ends like this, as in `PGPASSWORD` or `token_prod`.
-const SECRET_WORDS: [&str; 10] = [
+const SECRET_WORDS: [&str; 13] = [
     "password",
     "passwd",
     "passphrase",
+    "passcode",
+    "pass",
+    "pwd",
     "secret",
     "token",
     "credential",
-    "apikey",
-    "accesskey",
-    "secretkey",
-    "privatekey",
+    "key",
+    "auth",
+    "authorization",
+    "cookie",
 ];
 
-/// These words count only at the end of a name: `basic_auth` is a secret, and `auth_service` is none.
-const SECRET_LAST_WORDS: [&str; 6] = ["key", "pass", "pwd", "auth", "authorization", "cookie"];
+/// These words have such an end by chance.
+const ORDINARY_WORDS: [&str; 4] = ["bypass", "compass", "hotkey", "monkey"];
 
 /// A name with such a last word only describes a secret, as `secret_name` does.
-const DESCRIBING_WORDS: [&str; 16] = [
-    "name", "id", "type", "file", "path", "url", "count", "total", "used", "expiry", "expires",
-    "expired", "at", "days", "status", "failures",
+const DESCRIBING_WORDS: [&str; 22] = [
+    "name", "id", "type", "file", "path", "url", "user", "service", "method", "count", "total",
+    "used", "rate", "size", "expiry", "expires", "expired", "at", "days", "status", "errors",
+    "failures",
 ];
 
 /// A key after such a word only identifies something, as `spaceKey` does in a link to Confluence.
@@ -147,8 +151,10 @@ fn login(text: &str, before: &str, start: usize) -> Option<Replacement> {
 fn named_secret(text: &str, at: usize) -> Option<Replacement> {
     let before = text[..at].trim_end_matches(' ');
     let bare = before.trim_end_matches(['"', '\'', '\\', '`', '*']);
-    let name = &bare[bare.trim_end_matches(is_name_char).len()..];
-    let is_assignment = text[at..].starts_with('=') || before.ends_with(['"', '\'']);
+    let (before_name, name) = bare.split_at(bare.trim_end_matches(is_name_char).len());
+    // Go's errors quote a URL, whose path may end in `/token`.
+    let is_json_key = before.ends_with(['"', '\'']) && !before_name.ends_with('/');
+    let is_assignment = text[at..].starts_with('=') || is_json_key;
     if !is_secret_name(name) || !(is_assignment || is_secret_in_prose(name)) {
         return None;
     }
@@ -226,10 +232,10 @@ fn is_secret_name(name: &str) -> bool {
     if is_public_key || is_of_signed_link || DESCRIBING_WORDS.contains(&last.as_str()) {
         return false;
     }
-    let has_secret_word = words
-        .iter()
-        .any(|word| SECRET_WORDS.iter().any(|end| singular(word).ends_with(end)));
-    has_secret_word || SECRET_LAST_WORDS.contains(&singular(last))
+    let mut words = words.iter().map(|word| singular(word));
+    words.any(|word| {
+        SECRET_WORDS.iter().any(|end| word.ends_with(end)) && !ORDINARY_WORDS.contains(&word)
+    })
 }
 
 /// Before a bare colon, a single word is mostly prose, as in "invalid token: expired". So is the name of an alert or a

@@ -43,6 +43,10 @@ fn a_text_loses_its_secrets() {
             "Authorization: Bearer sesame",
             "Authorization: Bearer (hidden)",
         ),
+        (
+            "sshkey=sesame auth_code=sesame",
+            "sshkey=(hidden) auth_code=(hidden)",
+        ),
         ("X-Api-Key: sesame", "X-Api-Key: (hidden)"),
         (
             r#"{"token": "ses\"ame", "pass": 1234}"#,
@@ -64,6 +68,7 @@ fn ordinary_links_and_prose_stay_as_they_are() {
         "ssh://git@git.example/a mailto:ann@b.example",
         "TokenExpiring: invalid token: expired; auth-service: down; duplicate key: users",
         "author=ann secret_name=tls monkey=1 passed=12 token= user=bo token == 0",
+        r#"Post "https://id.example/token": dial tcp: timeout, auth_service=id"#,
         "é=é: 密码: ://",
     ] {
         assert_eq!(hide_in_text(text), text);
