@@ -188,6 +188,56 @@ async fn another_password_needs_the_current_one_and_a_repeated_request_is_answer
 }
 
 #[tokio::test]
+async fn the_current_password_is_no_new_one_unless_the_request_has_just_set_it() {
+    const OTHER: &str = "coffee at nine";
+    let change = |new: &str, old: Option<&str>| match old {
+        Some(old) => json!({"type": "password", "new": new, "old": old}),
+        None => json!({"type": "password", "new": new}),
+    };
+    let is_unchanged = |answer: serde_json::Value| {
+        let message = answer["message"].as_str().unwrap_or_default();
+        answer["code"] == "bad_password" && message.contains("same as your current one")
+    };
+    let tuning = Tuning {
+        clock_error_us: -3_600_000_000,
+        ..Tuning::default()
+    };
+    let node = TestNode::start_with(|_| {}, tuning).await;
+    let mut laptop = node.user("alice").await;
+    choose_password(&mut laptop, PASSWORD).await;
+    assert!(is_unchanged(
+        laptop.request(change(PASSWORD, Some(PASSWORD))).await
+    ));
+    let mut phone = node.connect().await;
+    sign_in(&mut phone, "alice", PASSWORD).await;
+    for old in [None, Some(PASSWORD), Some(OTHER)] {
+        assert!(
+            is_unchanged(phone.request(change(PASSWORD, old)).await),
+            "{old:?}"
+        );
+    }
+
+    let request = change(OTHER, Some(PASSWORD));
+    let token = laptop.request(request.clone()).await["token"].clone();
+    let mut again = node.connect().await;
+    again.user_join(json!({"token": token})).await;
+    assert_eq!(again.request(request.clone()).await["type"], "session");
+    for old in [None, Some(OTHER)] {
+        assert!(
+            is_unchanged(again.request(change(OTHER, old)).await),
+            "{old:?}"
+        );
+    }
+
+    // The restart puts the clock right, so an hour has passed.
+    let node = node.restart().await;
+    let mut later = node.connect().await;
+    later.user_join(json!({"token": token})).await;
+    assert!(is_unchanged(later.request(request).await));
+    node.stop().await;
+}
+
+#[tokio::test]
 async fn another_device_undoes_that_a_lost_password_was_replaced() {
     const TWO_DAYS_US: i64 = 2 * 24 * 3600 * 1_000_000;
     // To make Alice's sign-ins look two days old, the node's clock runs two days behind until the restart.
@@ -209,8 +259,14 @@ async fn another_device_undoes_that_a_lost_password_was_replaced() {
     let undo = json!({"type": "password", "undo": true});
     assert_eq!(laptop.request(undo.clone()).await["code"], "forbidden");
     let found = "chosen by a thief";
-    assert_eq!(choose_password(&mut phone, found).await["type"], "session");
+    for _ in 0..2 {
+        assert_eq!(choose_password(&mut phone, found).await["type"], "session");
+    }
     let until = laptop.next("password_replaced").await["until"].clone();
+    assert_eq!(
+        choose_password(&mut laptop, found).await["code"],
+        "bad_password"
+    );
     let mut tablet = node.connect().await;
     assert_eq!(
         sign_in(&mut tablet, "alice", found).await["type"],

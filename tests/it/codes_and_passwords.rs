@@ -95,14 +95,18 @@ async fn a_link_for_a_new_password_replaces_the_lost_one_once() {
     let code = accepted(&mut anna, reset).await["ticket"].clone();
     let mut bob = node.connect().await;
     let choose = |password: &str| json!({"ticket": code, "password": password});
-    assert_eq!(
-        sign_in(&mut bob, choose("short")).await["code"],
-        "bad_password"
-    );
+    for refused in ["short", PASSWORD] {
+        assert_eq!(
+            sign_in(&mut bob, choose(refused)).await["code"],
+            "bad_password"
+        );
+    }
     assert_eq!(
         sign_in(&mut bob, choose("coffee at nine")).await["user"],
         "bob"
     );
+    let same = json!({"type": "password", "new": "coffee at nine"});
+    assert_eq!(bob.request(same).await["code"], "bad_password");
     assert_eq!(thief.next("disconnect").await["reason"], "replaced");
     let claim = |password: &str| json!({"name": "bob", "password": password});
     let former = sign_in(&mut node.connect().await, claim(PASSWORD)).await;

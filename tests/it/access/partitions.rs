@@ -314,25 +314,31 @@ async fn a_new_end_date_lifts_no_ban_at_any_node() {
     }
 }
 
+/// Creates a reset link for Vera, and returns the fields with which she signs in by it.
+async fn reset_vera(by: &mut Client, password: &str) -> Value {
+    let reset = json!({"type": "ticket", "for": "password", "user": "vera"});
+    json!({"ticket": accepted(by, reset).await["ticket"], "password": password})
+}
+
 #[tokio::test]
 async fn a_void_reset_link_and_a_second_password_take_over_no_account() {
+    const THIEFS_PASSWORD: &str = "chosen by a thief";
     let mut chat = Split::start().await;
     connect(
         chat.one.node.listen,
         invitation(&mut chat.olga, "vera", for_member()).await,
     )
     .await;
-    let reset = json!({"type": "ticket", "for": "password", "user": "vera"});
     chat.cut().await;
     accepted(&mut chat.olga, rank("adam", "member")).await;
     let mut thief = connect(
         chat.two.node.listen,
-        invitation(&mut chat.adam, "vera", reset.clone()).await,
+        reset_vera(&mut chat.adam, THIEFS_PASSWORD).await,
     )
     .await;
     thief.session = accepted(
         &mut thief,
-        json!({"type": "password", "old": PASSWORD, "new": NEW_PASSWORD}),
+        json!({"type": "password", "old": THIEFS_PASSWORD, "new": NEW_PASSWORD}),
     )
     .await;
     chat.heal().await;
@@ -343,7 +349,7 @@ async fn a_void_reset_link_and_a_second_password_take_over_no_account() {
     assert!(
         reads(
             chat.one.node.listen,
-            invitation(&mut chat.olga, "vera", reset).await,
+            reset_vera(&mut chat.olga, NEW_PASSWORD).await,
             "finance"
         )
         .await
@@ -355,11 +361,12 @@ async fn a_void_reset_link_leaves_no_sign_on_link_and_no_second_factor_behind() 
     let mut chat = Split::start().await;
     let one = chat.one.node.listen;
     let two = chat.two.node.listen;
-    connect(one, invitation(&mut chat.olga, "vera", for_member()).await).await;
-    let reset = json!({"type": "ticket", "for": "password", "user": "vera"});
+    let mut vera = invitation(&mut chat.olga, "vera", for_member()).await;
+    vera["password"] = json!("only vera knows it");
+    connect(one, vera).await;
     chat.cut().await;
     accepted(&mut chat.olga, rank("adam", "member")).await;
-    let mut thief = connect(two, invitation(&mut chat.adam, "vera", reset.clone()).await).await;
+    let mut thief = connect(two, reset_vera(&mut chat.adam, PASSWORD).await).await;
     let link = sign_on("thief", 14, json!({"name": "vera", "password": PASSWORD}));
     assert!(ask_as_bridge(two, b's', link).await["token"].is_string());
     Authenticator::set_up(&mut thief).await;
@@ -371,7 +378,7 @@ async fn a_void_reset_link_leaves_no_sign_on_link_and_no_second_factor_behind() 
     assert!(
         reads(
             one,
-            invitation(&mut chat.olga, "vera", reset).await,
+            reset_vera(&mut chat.olga, NEW_PASSWORD).await,
             "finance"
         )
         .await

@@ -22,6 +22,7 @@ use super::imported_people::ImportedPeople;
 use super::lapses::Removal;
 use super::lost_passwords::LostPasswords;
 use super::paging::{Groups, UrgentMessages};
+use super::password_requests::PasswordRequest;
 use super::personal_settings::PersonalSettings;
 use super::private_rooms::PrivateRooms;
 use super::retention::Retention;
@@ -83,6 +84,7 @@ pub struct Account {
     /// When the current password was set; 0 for a guest. Each device records this time when it signs in, so that the
     /// node can tell later whether the device signed in with an old password.
     pub(super) password_set_at: Ts,
+    pub(super) password_request: Option<PasswordRequest>,
     pub(super) lost_passwords: LostPasswords,
     pub(super) sign_outs: SignOuts,
     /// Set if the user is an app.

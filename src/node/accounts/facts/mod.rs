@@ -18,6 +18,7 @@ mod imported_people;
 mod lapses;
 mod lost_passwords;
 mod paging;
+mod password_requests;
 mod personal_settings;
 mod private_rooms;
 mod retention;

@@ -18,6 +18,7 @@ use super::history::{History, Subject};
 use super::imported_people::{ImportedPeople, undoes_claim};
 use super::lapses::{has_ban, is_only_lapsed, removals, removals_in_force, was_banned_when_erased};
 use super::paging::heartbeats;
+use super::password_requests::PasswordRequest;
 use super::personal_settings::{PersonalSettings, push_keys};
 use super::retention::Retention;
 use super::room_access::external_members::External;
@@ -278,10 +279,15 @@ fn current_values(decisions: &Decisions) -> (Account, Option<(Ts, UserName)>) {
     let mut wanted = None;
     for decision in decisions.current.values() {
         match decision.change() {
-            Change::Password { hash, .. } => {
+            Change::Password {
+                hash,
+                replaces_lost_on,
+                ..
+            } => {
                 let is_none = hash.0.is_empty() && undoes_claim(&decision.fact);
                 account.password = (!is_none).then(|| hash.clone());
                 account.password_set_at = decision.fact.ts;
+                account.password_request = PasswordRequest::of(&decision.fact, *replaces_lost_on);
                 account.has_random_password = decision.fact.is_of_sign_on();
             }
             Change::Name { name, .. } => wanted = Some((decision.fact.ts, name.clone())),

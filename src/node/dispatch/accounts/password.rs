@@ -60,6 +60,29 @@ pub(in crate::dispatch) fn not_secure() -> Refusal {
     )
 }
 
+/// Returns whether `password` is the one that `hash` was made from.
+pub(super) async fn is_password_of(
+    shared: &Shared,
+    password: &Password,
+    hash: &PasswordHash,
+    from: IpAddr,
+) -> Result<bool, Refusal> {
+    let find = || {
+        shared
+            .passwords
+            .find(password.clone(), vec![hash.clone()], from)
+    };
+    Ok(when_queue_has_room(find).await?.is_some())
+}
+
+/// Whoever knows the current password could sign in again, so it does not count as a new one.
+pub(super) fn unchanged_password() -> Refusal {
+    Refusal::new(
+        ErrorCode::BadPassword,
+        "the new password is the same as your current one: choose another",
+    )
+}
+
 /// Undoes a password reset that another device of the user has made without entering the old password. The old password
 /// becomes valid again.
 pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError> {
@@ -180,8 +203,8 @@ impl RequestContext {
         self.member_session()
     }
 
-    /// Checks that the member may change the password. Returns true if `new` is the current one: a client repeats a
-    /// request whose answer was lost.
+    /// Checks that the member may change the password. Returns true if the request has changed it already: a client
+    /// repeats a request whose answer was lost.
     async fn check_change(
         &self,
         new: &Password,
@@ -193,28 +216,33 @@ impl RequestContext {
         // its answer reveals whether `new` is the current password. Sign-in attempts have a separate counter, so
         // that a stranger's failed sign-ins cannot block a password change.
         let shared = &self.shared;
-        let tries = password_change_key(&self.user.uid);
+        let uid = &self.user.uid;
+        let tries = password_change_key(uid);
         shared.begin_sign_in(&tries)?;
-        let find = || {
-            shared
-                .passwords
-                .find(new.clone(), vec![current.clone()], from)
-        };
-        let is_repeated = when_queue_has_room(find).await?.is_some();
+        if is_password_of(shared, new, current, from).await? {
+            shared.end_sign_in(&tries);
+            let sign_in = self.user.sign_in();
+            let now = shared.now();
+            let may_repeat = shared.accounts.look(|accounts| {
+                accounts.may_repeat_password_request(uid, sign_in, old.is_some(), now)
+            });
+            if may_repeat && old.as_ref() != Some(new) {
+                return Ok(true);
+            }
+            return Err(unchanged_password());
+        }
         match old {
-            _ if is_repeated => {}
-            Some(old) => self.check_old_password(old, current.clone(), from).await?,
+            Some(old) => self.check_old_password(&old, current, from).await?,
             None => self.check_replaceable().await?,
         }
         // Without the old password nothing is proved, and a second factor may yet refuse the change.
-        if is_repeated
-            || shared
-                .accounts
-                .look(|accounts| accounts.second_factor(&self.user.uid).is_none())
+        if shared
+            .accounts
+            .look(|accounts| accounts.second_factor(uid).is_none())
         {
             shared.end_sign_in(&tries);
         }
-        Ok(is_repeated)
+        Ok(false)
     }
 
     /// Checks that whoever uses this device knows the member's password.
@@ -231,7 +259,7 @@ impl RequestContext {
         let current =
             current.ok_or_else(|| Refusal::new(ErrorCode::BadPassword, "you have no password"))?;
         shared.begin_sign_in(&password_change_key(uid))?;
-        self.check_old_password(password, current, from).await?;
+        self.check_old_password(&password, &current, from).await?;
         shared.end_sign_in(&password_change_key(uid));
         Ok(())
     }
@@ -307,16 +335,11 @@ impl RequestContext {
 
     async fn check_old_password(
         &self,
-        old: Password,
-        current: PasswordHash,
+        old: &Password,
+        current: &PasswordHash,
         from: IpAddr,
     ) -> Result<(), Refusal> {
-        let find = || {
-            self.shared
-                .passwords
-                .find(old.clone(), vec![current.clone()], from)
-        };
-        if when_queue_has_room(find).await?.is_none() {
+        if !is_password_of(&self.shared, old, current, from).await? {
             let message = if self.has_random_password() {
                 "you use single sign-on and have no password yet: leave the current one out"
             } else {

@@ -21,6 +21,7 @@ use super::former_user::returns_as_guest;
 use super::imported_people::first_channel;
 use super::moderation::{check_not_removed, end_access, wait_for_confirmations};
 use super::password::when_queue_has_room;
+use super::password::{is_password_of, unchanged_password};
 use super::{AccountOutcome, find_user, second_factor};
 use crate::SharedTeam;
 use crate::accounts::facts::{Accounts, Occasion, Ticket};
@@ -351,9 +352,18 @@ pub(in crate::dispatch) async fn redeem(
         }
         TicketPurpose::Password { uid } => {
             let name = name_of(shared, &uid)?;
-            let mut changes = new_password(shared, &uid, &name, password, from).await?;
+            let mut changes = new_password(shared, &uid, &name, password.clone(), from).await?;
             let now = shared.now();
             changes.extend(second_factor::at_sign_in(shared, &uid, &name, exchange).await?);
+            // This check comes last, so that a wrong guess at the current password uses the ticket up.
+            let current = shared
+                .accounts
+                .look(|accounts| accounts.get(&uid)?.password.clone());
+            if let Some((new, current)) = password.zip(current)
+                && is_password_of(shared, &new, &current, from).await?
+            {
+                return Err(unchanged_password());
+            }
             changes.extend(
                 shared
                     .accounts
