@@ -35,8 +35,6 @@ pub(crate) struct StoredFile {
     pub key: FileKey,
     /// The number of disks that have it.
     pub copies: u32,
-    /// Whether it may tell where it was made, although the sender has not asked for the original.
-    pub has_location: bool,
 }
 
 /// A file as it will be stored.
@@ -44,6 +42,7 @@ struct Inspected {
     draft: Draft,
     /// The format of an image that is whole.
     image: Option<ImageFormat>,
+    /// Whether it may tell where it was made, although the sender has not asked for the original.
     has_location: bool,
 }
 
@@ -101,7 +100,8 @@ impl Upload {
     /// Stores the body as a file of the message.
     ///
     /// # Errors
-    /// `bad_frame` if the body breaks off, `bad_nonce` if the message was sent without this file, `unavailable`.
+    /// `bad_frame` if the body breaks off, `bad_nonce` if the message was sent without this file, `forbidden` if its
+    /// location cannot be removed, `unavailable`.
     pub(crate) async fn store(
         mut self,
         message: FileMessage,
@@ -111,6 +111,11 @@ impl Upload {
         let draft = self.receive(body).await?;
         let inspect = move |files: &Files| inspect(files, draft, is_original);
         let inspected = self.files.blocking(inspect).await.map_err(not_stored)?;
+        if inspected.has_location {
+            let message = "this file may reveal where it was recorded, and the chat cannot remove that: export it \
+                           without its location, or share it as it is in a ZIP file or with chat send --original";
+            return Err(Refusal::new(ErrorCode::Forbidden, message));
+        }
         let draft = inspected.draft;
         let mut pixels = None;
         if let Some(format) = inspected.image {
@@ -130,7 +135,6 @@ impl Upload {
         Ok(StoredFile {
             copies: self.files.spread(&key).await.max(1),
             key,
-            has_location: inspected.has_location,
         })
     }
 
@@ -161,7 +165,7 @@ impl Drop for Upload {
     }
 }
 
-/// Removes the metadata of an image, unless the sender wants the original. Blocks.
+/// Removes the metadata of an image and the location of a video, unless the sender wants the original. Blocks.
 fn inspect(files: &Files, mut draft: Draft, is_original: bool) -> io::Result<Inspected> {
     let source = draft.read()?;
     let mut image = None;

@@ -146,22 +146,27 @@ fn ten_long_names_share_a_message_and_stay_whole_in_a_copy_and_a_download() {
 }
 
 #[test]
-fn the_sender_of_a_video_with_a_location_is_warned() {
+fn a_video_loses_its_location_and_one_with_a_gps_track_needs_original() {
     let chat = start_chat(&[]);
-    let video = chat.write(
-        "a.mov",
-        b"\0\0\0\x0cftypqt  \0\0\0\x10moov\0\0\0\x08\xa9xyz",
-    );
-    let sent = chat.run(
-        "send",
-        &chat.node.address(),
-        &["--room", "ops", "--file", &video],
-    );
-    assert!(
-        sent.err.contains("a.mov may reveal where it was recorded"),
-        "{}",
-        sent.err
-    );
+    let send = |metadata: &[u8], more: &[&str]| {
+        let video = [b"\0\0\0\x0cftypqt  \0\0\0\0moov\0\0\0\0", metadata].concat();
+        let video = chat.write("a.mov", &video);
+        let options = [&["--room", "ops", "--file", &video], more].concat();
+        chat.run("send", &chat.node.address(), &options)
+    };
+    let count_with = |text: &str| {
+        let files = super::stored_in(&chat.data()).into_iter();
+        let contents = files.map(|file| std::fs::read(file).unwrap());
+        contents
+            .filter(|bytes| String::from_utf8_lossy(bytes).contains(text))
+            .count()
+    };
+    send(b"\xa9xyz+48.8584+002.2945/", &[]).assert_success();
+    assert_eq!((count_with("moov"), count_with("48.8584")), (1, 0));
+    send(b"stsdgpmd\0", &[]).assert_error(1, &["where it was recorded", "--original"]);
+    assert_eq!(count_with("gpmd"), 0);
+    send(b"stsdgpmd\0", &["--original"]).assert_success();
+    assert_eq!(count_with("gpmd"), 1);
 }
 
 #[tokio::test]

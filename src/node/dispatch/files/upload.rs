@@ -19,9 +19,6 @@ use super::access::{bearer, check_may_send, no_token};
 use super::{FileRequest, FileResponse, download, json_response, response};
 use crate::files::{Payer, Uploader};
 
-const LOCATION_WARNING: &str =
-    "may reveal where it was recorded: its location could not be removed";
-
 #[derive(Default)]
 struct UploadQuery {
     room: Option<String>,
@@ -53,7 +50,7 @@ pub(super) async fn upload(
         let message_text = "this node has no upload with that nonce";
         let key = shared.files.uploaded(message).await?;
         let key = key.ok_or_else(|| Refusal::new(ErrorCode::NoSuchMessage, message_text))?;
-        return Ok(link_response(request, FileLink { key, name }, 1, None));
+        return Ok(link_response(request, FileLink { key, name }, 1));
     }
     let mut size = request
         .header(header::CONTENT_LENGTH)
@@ -79,29 +76,21 @@ pub(super) async fn upload(
     };
     let stored = upload.store(message, body, query.is_original).await?;
     let key = stored.key;
-    let copies = stored.copies;
-    let warning = stored.has_location.then(|| LOCATION_WARNING.to_owned());
     Ok(link_response(
         request,
         FileLink { key, name },
-        copies,
-        warning,
+        stored.copies,
     ))
 }
 
-fn link_response(
-    request: &FileRequest,
-    link: FileLink,
-    copies: u32,
-    warning: Option<String>,
-) -> FileResponse {
+fn link_response(request: &FileRequest, link: FileLink, copies: u32) -> FileResponse {
     let web_url = request.shared.public_url().or_else(|| request.web_url());
     let web_url = web_url.map_or(DEFAULT_WEB_URL.to_owned(), |web_url| web_url.to_string());
     let link = link.markdown(&web_url);
     let answer = FilesAnswer::File {
         link,
         copies,
-        warning,
+        warning: None,
     };
     json_response(StatusCode::CREATED, answer.encode())
 }

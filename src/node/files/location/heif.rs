@@ -72,11 +72,11 @@ pub(super) fn blanks(file: &File, top: &[Part]) -> Option<Vec<Blank>> {
     }
     // Behind the image, phones put a video and notes with a location of their own.
     let is_added = |part: &&Part| matches!(&part.kind, b"mpvd" | b"sefd");
-    blanks.extend(top.iter().filter(is_added).map(|part| Blank {
-        range: part.content.clone(),
-        start: Vec::new(),
-        filler: 0,
-    }));
+    blanks.extend(
+        top.iter()
+            .filter(is_added)
+            .map(|part| Blank::zeros(part.content.clone())),
+    );
     Some(blanks)
 }
 

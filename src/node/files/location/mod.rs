@@ -1,7 +1,9 @@
-//! Finds the location in the files whose metadata `images` does not remove, and removes it from HEIC and AVIF. All functions
-//! block.
+//! Finds the location in the files whose metadata `images` does not remove, and removes it from HEIC, AVIF and
+//! videos. All functions block.
 
 mod heif;
+mod matroska;
+mod mp4;
 #[cfg(test)]
 mod tests;
 
@@ -17,17 +19,7 @@ const BOXES_MAX: usize = 100_000;
 const READ_BYTES: u64 = 256 * 1024;
 
 /// A location in XMP, which any format may have.
-const XMP_LOCATION: &[u8] = b"exif:GPSLatitude";
-
-/// A location in MP4 and QuickTime: that of Android, 3GPP and Apple, and the tracks of action cameras.
-const VIDEO_LOCATIONS: [&[u8]; 6] = [
-    b"\xa9xyz",
-    b"loci\0",
-    b"location.ISO6709",
-    b"gpmd\0",
-    b"camm\0",
-    XMP_LOCATION,
-];
+const XMP_LOCATIONS: [&[u8]; 2] = [b"exif:GPSLatitude", b"drone-dji:GpsLatitude"];
 
 /// The tags of TIFF for the directory with the location, and for the latitude in it.
 const TIFF_GPS: u16 = 0x8825;
@@ -36,6 +28,8 @@ const TIFF_LATITUDE: u16 = 2;
 /// A box, as MP4, QuickTime and HEIF call the parts of a file.
 struct Part {
     kind: [u8; 4],
+    /// The position of `kind` in the file.
+    kind_at: u64,
     content: Range<u64>,
 }
 
@@ -54,33 +48,42 @@ pub struct Finding {
     pub remains: bool,
 }
 
+impl Blank {
+    fn zeros(range: Range<u64>) -> Blank {
+        Blank {
+            range,
+            start: Vec::new(),
+            filler: 0,
+        }
+    }
+}
+
 pub fn find(file: &File) -> io::Result<Finding> {
     let size = file.metadata()?.len();
     let start = read(file, 0..size.min(READ_BYTES))?;
     let mut finding = Finding::default();
-    if !matches!(start.get(4..8), Some(b"ftyp" | b"moov" | b"wide" | b"mdat")) {
-        let is_matroska = start.starts_with(b"\x1a\x45\xdf\xa3");
-        finding.remains = contains(&start, XMP_LOCATION)
-            || (is_matroska && contains(&start, b"LOCATION"))
-            || tiff_has_location(file, &start) == Some(true);
+    if matches!(start.get(4..8), Some(b"ftyp" | b"moov" | b"wide" | b"mdat")) {
+        let parts = parts(file, 0..size);
+        let is_heif = heif::is_heif(&start);
+        if is_heif {
+            let blanks = heif::blanks(file, &parts);
+            finding.remains = blanks.is_none();
+            finding.blanks = blanks.unwrap_or_default();
+        }
+        let is_done = |part: &&Part| is_heif && &part.kind == b"meta";
+        mp4::search(
+            file,
+            parts.iter().filter(|part| !is_done(part)),
+            &mut finding,
+        )?;
         return Ok(finding);
     }
-    let parts = parts(file, 0..size);
-    let is_heif = heif::is_heif(&start);
-    if is_heif {
-        let blanks = heif::blanks(file, &parts);
-        finding.remains = blanks.is_none();
-        finding.blanks = blanks.unwrap_or_default();
+    if start.starts_with(matroska::SIGNATURE) {
+        finding.blanks = matroska::blanks(file, size);
+        finding.remains = finding.blanks.is_empty() && contains(&start, matroska::LOCATION);
     }
-    let is_metadata = |part: &&Part| matches!(&part.kind, b"moov" | b"uuid" | b"udta" | b"meta");
-    let is_done = |part: &&Part| is_heif && &part.kind == b"meta";
-    for part in parts
-        .iter()
-        .filter(is_metadata)
-        .filter(|part| !is_done(part))
-    {
-        finding.remains |= has_any(file, &part.content, &VIDEO_LOCATIONS)?;
-    }
+    finding.remains |= XMP_LOCATIONS.iter().any(|word| contains(&start, word))
+        || tiff_has_location(file, &start) == Some(true);
     Ok(finding)
 }
 
@@ -117,8 +120,13 @@ fn parts(file: &File, within: Range<u64>) -> Vec<Part> {
             length => (8, length.into()),
         };
         let content = at + head_bytes..at.saturating_add(length).min(within.end);
+        let kind_at = at + 4;
         at = content.end;
-        (length >= head_bytes).then_some(Part { kind, content })
+        (length >= head_bytes).then_some(Part {
+            kind,
+            kind_at,
+            content,
+        })
     };
     std::iter::from_fn(next).take(BOXES_MAX).collect()
 }

@@ -15,8 +15,64 @@ const LATITUDE: &[u8] = b"\0\0\0\x34\0\0\0\x01\0\0\0\x1f\0\0\0\x01";
 const DATA_START: usize = 0x1f0;
 const PICTURE_START: usize = 0x414;
 
+const PLACE: &[u8] = b"+48.8584+002.2945/";
+
 fn part(kind: &[u8], content: &[u8]) -> Vec<u8> {
     [&(content.len() as u32 + 8).to_be_bytes(), kind, content].concat()
+}
+
+fn video(metadata: &[u8]) -> Vec<u8> {
+    let pictures = part(b"mdat", b"pictures that spell \xa9xyz");
+    [part(b"ftyp", b"qt  "), pictures, part(b"moov", metadata)].concat()
+}
+
+/// Returns the boxes `keys` and `ilst`, with a location and a camera's name.
+fn named_values(key: &[u8]) -> Vec<u8> {
+    let names = [
+        part(b"mdta", b"com.apple.quicktime.make"),
+        part(b"mdta", key),
+    ];
+    let keys = [&[0, 0, 0, 0, 0, 0, 0, 2], &names.concat()[..]].concat();
+    let value = |number: u32, text: &[u8]| {
+        let data = part(b"data", &[&[0, 0, 0, 1, 0, 0, 0, 0], text].concat());
+        part(&number.to_be_bytes(), &data)
+    };
+    let values = [value(1, b"a camera"), value(2, PLACE)].concat();
+    [part(b"keys", &keys), part(b"ilst", &values)].concat()
+}
+
+/// Returns videos with a location in each place from which it can be removed.
+fn located_videos() -> Vec<Vec<u8>> {
+    let apple = named_values(b"com.apple.quicktime.location.ISO6709");
+    let versioned = |boxes: &[u8]| part(b"udta", &part(b"meta", &[&[0; 4], boxes].concat()));
+    let android = part(b"udta", &part(b"\xa9xyz", PLACE));
+    let xmp = [b"<exif:GPSLatitude>", PLACE].concat();
+    let element = |id: &[u8], content: &[u8]| [id, &[0x80 | content.len() as u8], content].concat();
+    let entry = [
+        element(b"\x45\xa3", b"LOCATION"),
+        element(b"\x44\x87", PLACE),
+    ]
+    .concat();
+    let tag = element(b"\x73\x73", &element(b"\x67\xc8", &entry));
+    let tags = element(
+        b"\x12\x54\xc3\x67",
+        &[element(b"\xbf", b"1234"), tag].concat(),
+    );
+    vec![
+        video(&android),
+        video(&part(b"trak", &part(b"udta", &part(b"loci", PLACE)))),
+        video(&part(b"meta", &apple)),
+        video(&versioned(&named_values(b"location"))),
+        video(&versioned(&part(b"ilst", &part(b"\xa9xyz", PLACE)))),
+        video(&part(b"udta", &part(b"XMP_", &xmp))),
+        [video(b""), part(b"uuid", &xmp)].concat(),
+        [video(b""), part(b"free", &android)].concat(),
+        [
+            element(matroska::SIGNATURE, b""),
+            element(b"\x18\x53\x80\x67", &tags),
+        ]
+        .concat(),
+    ]
 }
 
 /// Returns the copy, and whether a location remains.
@@ -33,7 +89,7 @@ fn cleaned(bytes: &[u8]) -> (Vec<u8>, bool) {
 fn a_heic_photo_loses_its_location_and_nothing_moves() {
     let photo = [PHOTO, &part(b"mpvd", b"\xa9xyz+52.52+13.40/")].concat();
     let (copy, remains) = cleaned(&photo);
-    for secret in [LATITUDE, XMP_LOCATION, b"+52.52"] {
+    for secret in [LATITUDE, XMP_LOCATIONS[0], b"+52.52"] {
         assert!(contains(&photo, secret) && !contains(&copy, secret));
     }
     assert!(!remains && copy.len() == photo.len());
@@ -73,19 +129,52 @@ fn a_heic_photo_whose_list_of_items_breaks_off_may_have_a_location() {
 }
 
 #[test]
-fn the_location_of_a_video_or_a_raw_photo_is_found_and_stays() {
-    let video = |data: &[u8], notes: &[u8]| {
-        let notes = part(b"moov", &part(b"udta", notes));
-        [part(b"ftyp", b"qt  "), part(b"mdat", data), notes].concat()
+fn a_video_loses_its_location_and_nothing_else() {
+    for (number, video) in located_videos().into_iter().enumerate() {
+        let (copy, remains) = cleaned(&video);
+        assert!(!remains && !contains(&copy, b"48.8584"), "{number}");
+        assert_eq!(copy.len(), video.len());
+        for kept in [&b"pictures that spell \xa9xyz"[..], b"a camera"] {
+            assert_eq!(contains(&copy, kept), contains(&video, kept), "{number}");
+        }
+        assert_eq!(cleaned(&copy), (copy, false));
+    }
+}
+
+#[test]
+fn a_damaged_video_keeps_its_length() {
+    for video in located_videos() {
+        for at in 0..video.len() {
+            assert_eq!(cleaned(&video[..at]).0.len(), at);
+            for byte in [0, 1, 9, 0xff] {
+                let mut damaged = video.clone();
+                damaged[at] = byte;
+                assert_eq!(cleaned(&damaged).0.len(), video.len());
+            }
+        }
+    }
+}
+
+#[test]
+fn a_gps_track_and_the_location_of_a_raw_photo_are_found_and_stay() {
+    let track = |table: &[u8], content: &[u8]| {
+        let levels: [&[u8]; 4] = [b"stbl", b"minf", b"mdia", b"trak"];
+        video(
+            &levels
+                .iter()
+                .fold(part(table, content), |inner, kind| part(kind, &inner)),
+        )
     };
+    let damaged = [&[0, 0, 0, 2], &part(b"\xa9xyz", PLACE)[..]].concat();
     let raw = |tag: u8| {
         let first = b"II*\0\x08\0\0\0\x01\0\x25\x88\x04\0\x01\0\0\0\x16\0\0\0";
         [&first[..], &[1, 0, tag], &[0; 11]].concat()
     };
     for (bytes, remains) in [
-        (video(b"", &part(b"\xa9xyz", b"+52.52+13.40/")), true),
-        (video(b"", b"com.apple.quicktime.location.ISO6709"), true),
-        (video(b"\xa9xyz", b""), false),
+        (track(b"stsd", &part(b"gpmd", &[0; 8])), true),
+        (track(b"stco", b"\xa9xyz"), false),
+        (video(&part(b"udta", &damaged)), true),
+        (video(&part(b"free", b"").repeat(BOXES_MAX)), true),
         (raw(2), true),
         (raw(0), false),
     ] {
