@@ -26,6 +26,9 @@ const EVENTS_UNSAVED_MAX: usize = 1024;
 /// The key in `meta` of a hash of the erased people for whom the cursors count.
 pub(super) const PEOPLE_KEY: &str = "erased/people";
 
+/// Enters that hash. Raise it when erasing a person removes more, so that nodes do that for earlier erasures too.
+const ERASING_REVISION: i64 = 1;
+
 /// The events of one origin behind its cursor. `is_standing` is false for the losing copy of an event that two nodes
 /// have accepted.
 const NEXT_EVENTS: &str = "
@@ -50,10 +53,12 @@ pub(crate) struct Findings {
     /// Whether an erased person still has devices or marks on messages. A peer that was behind may have sent them again.
     pub(super) has_devices: bool,
     /// Ordinary events, which all nodes and clients understand. They delete the messages of erased people, take their
-    /// reactions back, and repeat edits.
+    /// reactions back, clear their topics, and repeat edits.
     pub(in crate::store) new_events: Vec<NewEvent>,
     /// The reactions of erased people.
     pub(super) reactions: Vec<(MessageId, StoredPosition)>,
+    /// The topics of erased people.
+    pub(super) topics: Vec<StoredPosition>,
     /// Losing copies of messages and edits, each with its message.
     pub(super) duplicates: Vec<(MessageId, StoredPosition)>,
     /// The messages that may have obsolete texts.
@@ -73,7 +78,11 @@ pub(crate) struct Traces {
 
 impl Findings {
     fn count(&self) -> usize {
-        self.new_events.len() + self.reactions.len() + self.duplicates.len() + self.changed.len()
+        self.new_events.len()
+            + self.reactions.len()
+            + self.topics.len()
+            + self.duplicates.len()
+            + self.changed.len()
     }
 
     fn is_full(&self) -> bool {
@@ -92,7 +101,7 @@ impl Findings {
         let hash_of = |uid: &Uid| {
             let hash = blake3::hash(uid.as_str().as_bytes());
             let bytes = hash.as_bytes().first_chunk().copied();
-            i64::from_le_bytes(bytes.unwrap_or_default())
+            i64::from_le_bytes(bytes.unwrap_or_default()).wrapping_add(ERASING_REVISION)
         };
         self.people.iter().map(hash_of).fold(0, i64::wrapping_add)
     }
@@ -192,6 +201,28 @@ impl Reader {
             }
             found.reactions.push((id, position));
         }
+        if is_by_erased && event_kind == kind::TOPIC {
+            self.examine_topic(position, found)?;
+        }
+        Ok(())
+    }
+
+    /// Adds what an erased person's topic calls for. An event that clears a topic has no text, and stays.
+    fn examine_topic(&self, at: StoredPosition, found: &mut Findings) -> Result<(), StoreError> {
+        let event = event_at(self.conn(), self.interner(), at.oid, at.seq)?;
+        let has_text =
+            |event: &Event| matches!(&event.body, Body::Topic { topic } if !topic.is_empty());
+        let Some(event) = event.filter(has_text) else {
+            return Ok(());
+        };
+        let current = self.topic(&event.room)?.map(|topic| topic.place);
+        if current.is_some_and(|place| place.origin == event.origin && place.seq == event.seq) {
+            let topic = String::new();
+            found
+                .new_events
+                .push(follow_up(event, Body::Topic { topic }));
+        }
+        found.topics.push(at);
         Ok(())
     }
 

@@ -24,6 +24,7 @@ impl Log {
         for (id, position) in &found.reactions {
             erased_rows += self.erase_reaction(id, *position)?;
         }
+        self.remove_topics(&found.topics)?;
         for (id, position) in &found.duplicates {
             remember_duplicate(&self.conn, id.as_str(), *position)?;
         }

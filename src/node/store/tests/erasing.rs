@@ -292,6 +292,39 @@ async fn erasing_a_person_takes_their_messages_reactions_and_devices_and_no_othe
 }
 
 #[tokio::test]
+async fn erasing_a_person_clears_their_topic_and_keeps_a_later_one_of_somebody_else() {
+    let set = |topic: &str| Body::Topic {
+        topic: topic.to_owned(),
+    };
+    let topic = |of: &TestStore| {
+        let found = of.store.read_blocking(|reader| reader.topic(&lobby()));
+        found.unwrap().unwrap().topic
+    };
+    for (later, expected) in [(None, ""), (Some("by alice"), "by alice")] {
+        let mut node = TestStore::start("n1");
+        node.act(ALICE, "1", set("an earlier one")).await;
+        node.act(BOB, "2", set("bobs-first")).await;
+        node.act(BOB, "3", set("bobs-second")).await;
+        if let Some(later) = later {
+            node.act(ALICE, "4", set(later)).await;
+        }
+        let peer = TestStore::start("n2");
+        peer.store.ingest(node.log()).await.unwrap();
+
+        node.erase(&[BOB]).await;
+        assert_eq!(
+            (topic(&node).as_str(), node.on_disk("bobs-")),
+            (expected, 0)
+        );
+        let new = TestStore::start("n3");
+        for other in [&peer, &new] {
+            other.store.ingest(node.log()).await.unwrap();
+            assert_eq!(other.dump(), node.dump());
+        }
+    }
+}
+
+#[tokio::test]
 async fn expired_messages_leave_the_file_and_the_file_shrinks() {
     let mut node = TestStore::start("n1");
     node.submit_many((0..4_000).map(|number| numbered("obsolete", number)))

@@ -10,5 +10,6 @@ pub(super) mod expiry;
 pub(super) mod log;
 pub(super) mod merge;
 pub(super) mod registers;
+mod topic_removal;
 mod undo_import;
 pub(super) mod writer;

@@ -57,7 +57,7 @@ impl Log {
     }
 
     /// Lets the other updates of the message or of the topic count again.
-    fn remove_update(&self, event: &OldEvent) -> Result<StoredPosition, StoreError> {
+    pub(super) fn remove_update(&self, event: &OldEvent) -> Result<StoredPosition, StoreError> {
         let target = &event.message;
         let at = event.position;
         let has_counted = self
