@@ -58,7 +58,7 @@ pub struct KnownMessage {
     id_hash: u64,
     pub id: MessageId,
     pub from: Box<str>,
-    /// Stands before the replies to the message. It is empty after a deletion.
+    /// Stands before the replies to the message. It is empty once the message is deleted or has expired.
     pub quote: Box<str>,
     /// Whether the message was fetched for a reply, and not shown.
     pub is_only_quoted: bool,
@@ -185,6 +185,15 @@ impl Room {
         match self.position(&message.id, message.id_hash) {
             Some(at) => self.recent[at] = message,
             None => drop(self.remember(&message)),
+        }
+    }
+
+    /// Forgets the texts of the messages from before this time, or of all.
+    pub fn forget_quotes(&mut self, before: Option<Ts>) {
+        for known in &mut self.recent {
+            if !known.quote.is_empty() && before.is_none_or(|before| known.ts < before) {
+                Arc::make_mut(known).quote = Box::default();
+            }
         }
     }
 

@@ -424,3 +424,30 @@ fn a_bot_stays_in_a_renamed_channel_and_is_told_once() {
     client.write("PRIVMSG #sre :hello");
     assert_eq!(client.requests()[0]["room"], "ops");
 }
+
+#[test]
+fn a_reply_quotes_no_deleted_or_expired_text() {
+    let in_room = json!({"type": "expired", "room": "ops", "before": NOON + 12});
+    let everywhere = json!({"type": "expired", "before": NOON + 12});
+    for expired in [in_room, everywhere] {
+        let mut client = TestClient::in_ops("");
+        for (seq, text) in (11..).zip(["old", "regretted", "recent"]) {
+            client.frame(message(seq, text));
+        }
+        client.frame(json!({
+            "type": "message_update", "room": "ops", "id": "uidbob.12", "ts": NOON + 14, "origin": "n1", "seq": 14,
+            "deleted": true,
+        }));
+        client.frame(expired);
+        client.output();
+        for answered in 11..=13 {
+            let mut reply = message(4 + answered, "yes");
+            reply["reply_to"] = json!(format!("uidbob.{answered}"));
+            client.frame(reply);
+        }
+        assert_eq!(
+            texts(&client.output()),
+            ["bob: yes", "bob: yes", "bob: [re: recent] yes"]
+        );
+    }
+}

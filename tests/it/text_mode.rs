@@ -417,7 +417,7 @@ async fn edits_reactions_deletions_and_departures_are_shown_as_text_lines() {
         ),
         (
             json!({"type": "delete", "room": "lobby", "id": id}),
-            "-- bob's \"hello\" was deleted",
+            "-- bob's message of : was deleted",
         ),
         (json!({"type": "away", "on": true}), "-- bob is away"),
         (json!({"type": "leave", "room": "lobby"}), "-- bob left"),
@@ -427,7 +427,9 @@ async fn edits_reactions_deletions_and_departures_are_shown_as_text_lines() {
         bob.send(json!({"type": "typing", "room": "lobby", "on": true}))
             .await;
         bob.request(frame).await;
-        assert_eq!(alice.next_line().await.unwrap(), told);
+        let line = alice.next_line().await.unwrap();
+        let without_time = line.replace(|c: char| c.is_ascii_digit(), "");
+        assert_eq!(without_time, told);
     }
     node.stop().await;
 }

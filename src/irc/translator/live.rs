@@ -107,6 +107,25 @@ impl Translator {
                 let told = told.clone();
                 self.queue_job(|this| this.take_room_state(told));
             }
+            ExtensionBody::Expired {
+                room: Some(room),
+                before,
+            } => {
+                if let Some(at) = self.find_room(room) {
+                    self.rooms[at].forget_quotes(Some(*before));
+                }
+            }
+            ExtensionBody::Expired { room: None, before } => {
+                for room in &mut self.rooms {
+                    room.forget_quotes(Some(*before));
+                }
+            }
+            // An import was undone, for example.
+            ExtensionBody::HistoryChanged {} => {
+                for room in &mut self.rooms {
+                    room.forget_quotes(None);
+                }
+            }
             ExtensionBody::Mentioned { message } => self.mentioned(message),
             ExtensionBody::ThreadCalled { message, .. } => self.thread_called(message),
             ExtensionBody::Notify(settings) => self.take_settings(settings),

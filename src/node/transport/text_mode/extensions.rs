@@ -134,6 +134,11 @@ impl TextMode {
                 return render::pins(self, &messages, more, out);
             }
             ExtensionBody::RoomState(told) => return self.take_room_state(told, out),
+            ExtensionBody::Expired { room, before } => {
+                return self.recent.forget_texts(room.as_deref(), Some(before));
+            }
+            // An import was undone, for example.
+            ExtensionBody::HistoryChanged {} => return self.recent.forget_texts(None, None),
             // The node repeats a limit whenever one of the user's devices connects.
             ExtensionBody::SignOnDue { until, .. }
                 if std::mem::replace(&mut self.sign_on_until, until) == until =>

@@ -1,9 +1,12 @@
 //! Remembers the latest messages on the screen. Text mode uses them to skip a message that the server sends again, and
 //! to name the author of an edited message.
+//!
+//! A message loses its excerpt when it is deleted or expires, and when the session would not hear of its deletion.
 
 use std::collections::{HashMap, VecDeque};
 
-use chat_protocol::MessageId;
+use chat_protocol::server::Message;
+use chat_protocol::{MessageId, Ts};
 
 use super::line_parts;
 
@@ -23,8 +26,10 @@ pub(super) struct RecentMessages {
 #[derive(Clone, Debug)]
 pub(super) struct MessageSummary {
     pub from: String,
-    /// The beginning of the text.
-    pub excerpt: String,
+    /// The beginning of the text; `None` if the text may be gone.
+    pub excerpt: Option<String>,
+    pub ts: Ts,
+    room: String,
 }
 
 impl RecentMessages {
@@ -37,16 +42,16 @@ impl RecentMessages {
     }
 
     /// Adds a message. Returns false if it is already among the recent messages.
-    pub(super) fn insert(&mut self, id: &MessageId, from: &str, text: &str) -> bool {
-        let start = line_parts::excerpt(text, EXCERPT_CHARS);
-        let from = line_parts::excerpt(from, usize::MAX);
-        let known = self.messages.insert(
-            id.clone(),
-            MessageSummary {
-                from,
-                excerpt: start,
-            },
-        );
+    pub(super) fn insert(&mut self, message: &Message) -> bool {
+        let id = &message.id;
+        let text = message.text.as_deref().filter(|_| !message.deleted);
+        let summary = MessageSummary {
+            from: line_parts::excerpt(&message.from, usize::MAX),
+            excerpt: text.map(excerpt),
+            room: message.room.clone(),
+            ts: message.ts,
+        };
+        let known = self.messages.insert(id.clone(), summary);
         if known.is_some() {
             return false;
         }
@@ -59,9 +64,35 @@ impl RecentMessages {
         true
     }
 
-    pub(super) fn edit(&mut self, id: &MessageId, text: &str) {
+    /// `text` is `None` after a deletion.
+    pub(super) fn set_text(&mut self, id: &MessageId, text: Option<&str>) {
         if let Some(shown) = self.messages.get_mut(id) {
-            shown.excerpt = line_parts::excerpt(text, EXCERPT_CHARS);
+            shown.excerpt = text.map(excerpt);
         }
     }
+
+    /// Forgets the texts in one room or in all: those from before a time, or all of them.
+    pub(super) fn forget_texts(&mut self, room: Option<&str>, before: Option<Ts>) {
+        for shown in self.messages.values_mut() {
+            if room.is_none_or(|room| room == shown.room)
+                && before.is_none_or(|before| shown.ts < before)
+            {
+                shown.excerpt = None;
+            }
+        }
+    }
+
+    pub(super) fn rename_room(&mut self, from: &str, to: &str) {
+        for shown in self
+            .messages
+            .values_mut()
+            .filter(|shown| shown.room == from)
+        {
+            to.clone_into(&mut shown.room);
+        }
+    }
+}
+
+fn excerpt(text: &str) -> String {
+    line_parts::excerpt(text, EXCERPT_CHARS)
 }

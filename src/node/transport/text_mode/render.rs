@@ -50,6 +50,7 @@ pub(super) fn frame(mode: &mut TextMode, frame: &ServerFrame, out: &mut Vec<u8>)
         ServerFrame::History(history) => self::history(mode, history, out),
         ServerFrame::Results(results) => self::results(mode, results, out),
         ServerFrame::Gap(gap) => {
+            mode.recent.forget_texts(Some(&gap.room), None);
             let text = "some messages are missing here; /history shows the newest";
             room_notice(mode, &gap.room, text, out);
         }
@@ -148,6 +149,7 @@ fn lose_room(mode: &mut TextMode, room: &str, now: Option<&str>, out: &mut Vec<u
         return true;
     }
     mode.rooms.remove(room);
+    mode.recent.forget_texts(Some(room), None);
     if !mode.is_current(room) {
         return false;
     }
@@ -181,6 +183,7 @@ fn request_done(mode: &mut TextMode, out: &mut Vec<u8>) {
         _ => return,
     };
     let was_in = mode.rooms.remove(&room).is_some();
+    mode.recent.forget_texts(Some(&room), None);
     if mode.is_current(&room) {
         input::switch_room(mode, &room, out);
     } else if was_in {
@@ -312,25 +315,33 @@ fn topic_changed(mode: &mut TextMode, topic: &TopicChanged, out: &mut Vec<u8>) {
 }
 
 pub(super) fn new_message(mode: &mut TextMode, message: &Message, out: &mut Vec<u8>) {
-    let text = message.text.as_deref().unwrap_or_default();
     // The server may send a message again: in a response, or because the message's position in the room's history has
     // changed. The screen shows it only once.
-    if mode.recent.insert(&message.id, &message.from, text) {
+    if mode.recent.insert(message) {
         self::message(mode, message, out);
     }
 }
 
 fn message_updated(mode: &mut TextMode, update: &MessageUpdate, out: &mut Vec<u8>) {
+    if update.deleted {
+        mode.recent.set_text(&update.id, None);
+    }
     let shown = mode.recent.get(&update.id).cloned();
     let which = match &shown {
-        Some(shown) => format!("{}'s \"{}\"", shown.from, shown.excerpt),
+        Some(shown) => match &shown.excerpt {
+            Some(excerpt) => format!("{}'s \"{excerpt}\"", shown.from),
+            None => format!(
+                "{}'s message of {}",
+                shown.from,
+                line_parts::time(shown.ts, &mode.zone)
+            ),
+        },
         None => "an older message".to_owned(),
     };
     if update.deleted {
-        mode.recent.edit(&update.id, "(deleted)");
         room_notice(mode, &update.room, &format!("{which} was deleted"), out);
     } else if let Some(text) = &update.text {
-        mode.recent.edit(&update.id, text);
+        mode.recent.set_text(&update.id, Some(text));
         room_notice(
             mode,
             &update.room,
@@ -385,8 +396,7 @@ fn message_block(
         &format!("{}{older}:", counted(messages.len(), "message")),
     );
     for message in messages {
-        let text = message.text.as_deref().unwrap_or_default();
-        mode.recent.insert(&message.id, &message.from, text);
+        mode.recent.insert(message);
         self::message(mode, message, out);
     }
     write_notice(out, "end");
@@ -449,7 +459,10 @@ fn message(mode: &mut TextMode, message: &Message, out: &mut Vec<u8>) {
     let to = match reply_to {
         None => String::new(),
         Some(None) => " (in reply)".to_owned(),
-        Some(Some(shown)) => format!(" (to {}: {})", shown.from, shown.excerpt),
+        Some(Some(shown)) => match &shown.excerpt {
+            Some(excerpt) => format!(" (to {}: {excerpt})", shown.from),
+            None => format!(" (to {})", shown.from),
+        },
     };
     let text = match &message.text {
         Some(text) if !message.deleted => text.as_str(),

@@ -107,6 +107,7 @@ impl TextMode {
             return false;
         };
         self.rooms.insert(to.to_owned(), topic);
+        self.recent.rename_room(from, to);
         let older = self.older_than.as_mut().map(|(room, _)| room);
         for name in older.into_iter().chain(&mut self.current) {
             if name == from {

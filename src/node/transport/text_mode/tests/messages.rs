@@ -82,7 +82,7 @@ fn a_change_to_a_message_is_announced_with_its_first_words() {
             "-- bob's \"the deploy of the day is at noo…\" was edited: no deploy",
             "-- bob's \"no deploy\" got 👍 carol",
             "-- bob's \"no deploy\" has no reactions any more",
-            "-- bob's \"no deploy\" was deleted",
+            "-- bob's message of 12:04 was deleted",
             "-- an older message was deleted",
         ]
     );
@@ -144,4 +144,44 @@ fn another_day_is_announced_in_the_servers_time_zone() {
         ]
     );
     assert!(screen[4].ends_with("bob: hello"), "{screen:?}");
+}
+
+#[test]
+fn a_reply_quotes_no_deleted_or_expired_text() {
+    let mut person = TestTerminal::in_lobby();
+    let old = |room: &str, nonce: &str| Message {
+        ts: Ts(NOON - 1),
+        ..message(room, nonce, "old")
+    };
+    let earlier = [
+        old("lobby", "1"),
+        old("ops", "2"),
+        message("lobby", "3", "regretted"),
+        message("lobby", "4", "recent"),
+    ];
+    for message in &earlier {
+        person.receive(&new_message(message.clone()));
+    }
+    person.receive(&ServerFrame::MessageUpdate(MessageUpdate {
+        deleted: true,
+        ..update("3")
+    }));
+    let expired = format!(r#"{{"type":"expired","room":"lobby","before":{NOON}}}"#);
+    person.mode.frame_line(expired.as_bytes(), &mut Vec::new());
+    person.screen();
+    for (number, answered) in earlier.into_iter().enumerate() {
+        person.receive(&new_message(Message {
+            reply_to: Some(answered.id),
+            ..message("lobby", &format!("reply{number}"), "yes")
+        }));
+    }
+    assert_eq!(
+        person.screen(),
+        [
+            "12:04 bob (to bob): yes",
+            "12:04 bob (to bob: old): yes",
+            "12:04 bob (to bob): yes",
+            "12:04 bob (to bob: recent): yes",
+        ]
+    );
 }
