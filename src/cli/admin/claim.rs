@@ -12,6 +12,7 @@ use super::control_client::ControlClient;
 use super::printing::{local_time, print_lines};
 use crate::cli::args::{ClaimArgs, ClaimOptions};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
+use crate::cli::process::private_output::keep_output_private;
 
 /// One code is handed over at once. The links for a team wait for people who are on leave.
 const CODE_DAYS: u32 = 1;
@@ -39,6 +40,10 @@ struct Handover {
 
 pub(crate) async fn run(args: &ClaimArgs, options: &ClaimOptions) -> Result<(), ExitError> {
     let mut node = ControlClient::connect(args.shell.data.as_ref()).await?;
+    let prints_link = args.name.is_some() && args.by.is_none() && !options.undo;
+    if prints_link || options.links || options.mail {
+        keep_output_private();
+    }
     let request = match &args.name {
         None if options.links || options.mail || options.joined => {
             return hand_over_all(&mut node, options, args.shell.json).await;

@@ -12,6 +12,7 @@ use unicode_width::UnicodeWidthStr;
 use crate::cli::admin::printing::local_time;
 use crate::cli::exit_error::{ExitError, print_output};
 use crate::cli::process::how_to_run::shell_word;
+use crate::cli::process::private_output::keep_output_private;
 use crate::cli::scripts::message_format::escape_json;
 
 /// A longer cell moves the rest of its own row, and does not widen the column.
@@ -109,6 +110,9 @@ pub(super) fn details(item: &RowDetails, as_json: bool) -> Result<(), ExitError>
 
 /// Standard output gets the first credential or, without one, the first line.
 pub(super) fn report(report: &ChangeReport, as_json: bool) -> Result<(), ExitError> {
+    if !report.credentials.is_empty() {
+        keep_output_private();
+    }
     if as_json {
         let first = report.credentials.first();
         let url = report

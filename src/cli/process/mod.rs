@@ -7,6 +7,7 @@ pub(super) mod logging;
 mod moved_modules;
 pub(super) mod open_files;
 pub(super) mod port_check;
+pub(crate) mod private_output;
 pub(crate) mod qr_code;
 pub(super) mod ready_notice;
 pub(super) mod service_notice;

@@ -21,6 +21,7 @@ use crate::cli::args::{Export, ExportFiles};
 use crate::cli::discovery::target::operator_folder;
 use crate::cli::process::asking::{Ask, refused, unless_too_old};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
+use crate::cli::process::private_output::keep_output_private;
 
 const PROGRAM: &str = "chat export";
 
@@ -52,6 +53,7 @@ pub(crate) async fn run(args: &Export, options: &ExportFiles) -> Result<(), Exit
             rooms
         }
     };
+    keep_output_private();
     let mut writer = ExportWriter::new(args.format, BufWriter::new(io::stdout().lock()));
     let mut files = None;
     if let Some(folder) = &options.files_folder {

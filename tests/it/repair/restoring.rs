@@ -193,3 +193,32 @@ async fn replacing_one_of_the_two_nodes_of_chat_up_is_refused_until_the_other_is
     fs::rename(space.path(&second), space.path("moved")).unwrap();
     restore().assert_success();
 }
+
+#[tokio::test]
+async fn a_new_file_that_gets_a_backup_a_token_or_an_export_becomes_private() {
+    use std::os::unix::fs::PermissionsExt;
+
+    let space = Workspace::new();
+    let n1 = space.node("n1", &[]);
+    let mut ann = in_ops(&n1, json!({"name": "ann"})).await;
+    ann.say("ops", "the runbook").await;
+    let path = space.path("output");
+    for (line, content, mode) in [
+        ("backup --stdout", "", 0o600),
+        ("app create cron --room ops", "", 0o600),
+        ("app create monitor --room ops --json", "", 0o600),
+        ("invitation create", "", 0o600),
+        ("invite", "", 0o600),
+        ("export", "", 0o600),
+        ("app create logged --room ops", "a log\n", 0o644),
+        ("room list", "", 0o644),
+    ] {
+        fs::write(&path, content).unwrap();
+        fs::set_permissions(&path, fs::Permissions::from_mode(0o644)).unwrap();
+        let file = File::options().append(true).open(&path).unwrap();
+        let mut command = space.command("chat", &Vec::from_iter(line.split(' ')));
+        ProgramOutput::from_output(&command.stdout(file).output().unwrap()).assert_success();
+        let found = fs::metadata(&path).unwrap().permissions().mode();
+        assert_eq!(found & 0o777, mode, "{line}");
+    }
+}

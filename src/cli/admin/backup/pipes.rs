@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
+use crate::cli::process::private_output::keep_output_private;
 
 const PREFIX: &str = "chat-backup-pipe-";
 
@@ -25,6 +26,7 @@ impl PipedBackup {
                 "a backup is no text: add > FILE, or a pipe. With docker or kubectl, leave out -t",
             ));
         }
+        keep_output_private();
         PipedBackup::create()
     }
 

@@ -16,6 +16,7 @@ use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{
     ExitError, failure, print_notice, print_output, usage_error,
 };
+use crate::cli::process::private_output::keep_output_private;
 use crate::cli::settings::bundle::SettingsSource;
 use crate::cli::settings::{dirs, secret};
 
@@ -25,6 +26,7 @@ pub(super) async fn run() -> Result<(), ExitError> {
             "this prints the chat's secret. On the new machine, run: ssh THIS-MACHINE chat machine export | chat machine add -",
         ));
     }
+    keep_output_private();
     let service = Service::read()?;
     let checkup = ControlClient::connect(Some(&service.data))
         .await?

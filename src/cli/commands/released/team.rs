@@ -13,6 +13,7 @@ use crate::cli::admin::printing::local_time;
 use crate::cli::args::{Shell, TeamCommandArgs};
 use crate::cli::process::asking::{Ask, OLDER_NODE, refused};
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
+use crate::cli::process::private_output::keep_output_private;
 use crate::cli::process::qr_code;
 use crate::cli::programs::access_notice::owner_link_text;
 
@@ -21,6 +22,9 @@ pub(crate) async fn run(args: &TeamCommandArgs) -> Result<(), ExitError> {
     let request = team_request("chat team", &words).map_err(usage_error)?;
     let mut node = ControlClient::connect(args.shell.data.as_ref()).await?;
     let body = node.ask(request).await?.map_err(refused)?;
+    if matches!(body, ExtensionBody::TeamInvitation(_)) {
+        keep_output_private();
+    }
     if args.shell.json {
         print(&ExtensionFrame { body, re: None }.encode());
         return Ok(());
@@ -53,6 +57,7 @@ pub(crate) async fn print_owner_link(shell: &Shell) -> Result<(), ExitError> {
     let ControlAnswer::Ticket { ticket } = node.control(&ControlRequest::OwnerLink).await? else {
         return Err(failure(OLDER_NODE));
     };
+    keep_output_private();
     if shell.json {
         print(&ServerFrame::Account(AccountAnswer::Ticket(ticket)).encode());
     } else {
