@@ -206,9 +206,6 @@ pub trait NodeExt {
     /// Returns whether the node is far behind the nodes in its reach, and is catching up.
     fn is_fetching(&self) -> bool;
 
-    /// Returns why a backup of this node may lack something that other nodes have.
-    fn why_incomplete(&self) -> Option<String>;
-
     /// Changes `Tuning::clock_error_us` while the node runs, as if the machine's clock were set; for tests.
     fn set_clock_error(&self, error_us: i64);
 }
@@ -236,10 +233,6 @@ impl NodeExt for Node {
     fn is_fetching(&self) -> bool {
         let backlog = self.shared.backlog();
         backlog.is_some_and(|backlog| backlog.overdue().is_some() && !backlog.is_stuck)
-    }
-
-    fn why_incomplete(&self) -> Option<String> {
-        self.shared.judge_health().why_incomplete(&self.name)
     }
 
     fn space(&self) -> Space {

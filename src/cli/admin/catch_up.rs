@@ -40,6 +40,13 @@ pub(crate) enum WaitState {
     Done(Vec<String>),
 }
 
+pub(crate) struct Shortfall {
+    /// The text is sanitized.
+    pub why: String,
+    /// Whether the node knows of events that it lacks, and that no node in its reach has.
+    pub is_certain: bool,
+}
+
 impl CatchUpWait {
     pub(crate) fn begin(now: Instant) -> CatchUpWait {
         CatchUpWait {
@@ -147,19 +154,33 @@ pub(crate) async fn wait_for_local_node(
 }
 
 /// Returns why the data in this folder may lack something that other nodes have.
-pub(crate) async fn why_incomplete(data: &PathBuf) -> Option<String> {
-    let why = match timeout(CHECKUP_WAIT_MAX, checkup(data)).await {
-        Ok(Ok(checkup)) => checkup.health?.why_incomplete(&checkup.stats.node)?,
+pub(crate) async fn shortfall(data: &PathBuf) -> Option<Shortfall> {
+    let (why, is_certain) = match timeout(CHECKUP_WAIT_MAX, checkup(data)).await {
+        Ok(Ok(Checkup { stats, health, .. })) => {
+            let health = health?;
+            let own = health.nodes.iter().find(|node| node.name == stats.node)?;
+            let is_certain = own
+                .backlog
+                .is_some_and(|backlog| backlog.unavailable_events > 0);
+            (health.why_incomplete(&stats.node)?, is_certain)
+        }
         Ok(Err(_)) | Err(_) => {
             let others = Vec::from_iter(super::backup::other_nodes(data).names);
             let why = format!(
                 "the node does not answer, and {} may have newer data",
                 others.join(", ")
             );
-            (!others.is_empty()).then_some(why)?
+            ((!others.is_empty()).then_some(why)?, false)
         }
     };
-    Some(clean(&why, false))
+    Some(Shortfall {
+        why: clean(&why, false),
+        is_certain,
+    })
+}
+
+pub(crate) async fn why_incomplete(data: &PathBuf) -> Option<String> {
+    shortfall(data).await.map(|shortfall| shortfall.why)
 }
 
 /// `what` is the copy that the program makes, such as "the backup".

@@ -31,7 +31,7 @@ pub(super) fn check(data: &Path, now: Ts) -> Vec<Finding> {
         .max();
     vec![
         check_secret(data, cluster.as_deref()),
-        if last.is_none() && nightly::is_set_up(data) {
+        if last.is_none() && nightly::awaits_first(data) {
             Finding::ok(Topic::Backup, "the first nightly one is due within minutes")
         } else {
             judge_backup(last, now)

@@ -85,7 +85,7 @@ async fn an_older_log_keeps_the_files_of_the_messages_that_it_lacks() {
 }
 
 #[test]
-fn a_backup_names_the_files_that_are_missing_or_damaged() {
+fn a_backup_names_the_files_that_are_missing_or_damaged_and_counts_as_no_backup() {
     let chat = start_chat(&[]);
     chat.post("a", b"one");
     chat.post("b", b"two");
@@ -97,6 +97,12 @@ fn a_backup_names_the_files_that_are_missing_or_damaged() {
         let name = path.file_name().unwrap().to_str().unwrap();
         assert!(output.err.contains(name), "{output:?}");
     }
+    assert_eq!(output.code, Some(1));
+    assert!(chat.space.path("lacking").exists());
+    let is_recorded = || chat.data().join("last-backup").exists();
+    assert!(!is_recorded());
+    backup(&chat, "on-purpose", &["--without-files"]).assert_success();
+    assert!(is_recorded());
 }
 
 #[tokio::test]
@@ -133,7 +139,7 @@ async fn an_export_links_to_its_files_and_an_import_brings_them_until_it_is_undo
     assert!(curl(&[&url.replace(&old.url(), &new.url())]).body == bytes);
 
     let undo = |run: &str| {
-        let arguments = ["import", "--data", path_str(&data), "--undo", run];
+        let arguments = ["import", "--data", path_str(&data), "--undo", run, "--yes"];
         new.space.run("chat", &arguments).assert_success()
     };
     let runs = at_shell(&data, json!({"control": "import_runs"})).await;

@@ -92,6 +92,8 @@ async fn incomplete_backups_are_an_alarm_and_do_not_replace_the_last_complete_on
             wait_for_alarms(&mut olga, &["backup_failed"]).await;
         }
         n1.stop();
+        let is_recorded = fs::remove_file(space.path("n1/last-backup")).is_ok();
+        assert_eq!(is_recorded, night == 1);
         let _ = fs::remove_file(&key);
         let_a_day_pass(&space).await;
     }

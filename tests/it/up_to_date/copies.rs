@@ -41,5 +41,19 @@ async fn copies_of_a_node_that_is_cut_off_name_the_missing_node_and_the_full_exp
 
     one.stop();
     let backup = space.path("stopped.backup");
-    assert!(warns(&shell(&space, "n1", &["backup", path_str(&backup)])));
+    let output = shell(&space, "n1", &["backup", path_str(&backup)]);
+    assert_eq!((output.code, warns(&output)), (Some(0), true));
+}
+
+#[tokio::test]
+async fn a_backup_is_written_and_fails_if_the_chat_goes_on_without_its_node() {
+    let space = Workspace::new();
+    let two = space.node("n2", &[]);
+    let one = space.node("n1", &["--join", &two.peer_address()]);
+    member(&one, "ann").await.say("ops", "hello").await;
+    one.stop();
+    let backup = space.path("behind.backup");
+    let output = shell(&space, "n1", &["backup", path_str(&backup)]);
+    assert_eq!((output.code, warns(&output)), (Some(1), true));
+    assert!(backup.exists() && !space.path("n1/last-backup").exists());
 }

@@ -2,6 +2,7 @@
 //! `restore` creates a node's data folder from such a file.
 
 pub(crate) mod nightly;
+mod other_data;
 mod pipes;
 mod practice;
 mod pruning;
@@ -18,8 +19,8 @@ use chat_node::store::provenance;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::{SecretKeys, Ts};
 
+use self::other_data::OtherData;
 use self::pipes::PipedBackup;
-use super::catch_up::warn_if_incomplete;
 use crate::cli::args::{Backup, BackupOptions};
 use crate::cli::discovery::local_nodes;
 use crate::cli::discovery::target::operator_folder;
@@ -34,9 +35,20 @@ struct Saved {
     files: SavedFiles,
     lacking_settings: Option<String>,
     has_rebuilt_index: bool,
+    /// Whether the backup lacks what other nodes have.
+    is_behind: bool,
     /// Sentences about all that the backup lacks.
     notices: Vec<String>,
 }
+
+impl Saved {
+    fn is_complete(&self) -> bool {
+        !self.is_behind && self.files.lacking.is_empty() && self.lacking_settings.is_none()
+    }
+}
+
+const INCOMPLETE: &str = "the backup was written, but is incomplete: keep your earlier backups. \
+    Back up another node, or fix the cause and try again";
 
 const NEEDS_SAME_SECRET: &str = "this backup does not contain the chat's secret. Under another secret, everybody has to sign \
     in again, and authenticator apps, SSH keys, invitations and webhooks stop working";
@@ -62,7 +74,7 @@ pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), E
             "no backup was made: {data} is empty, and its node waits for the chat's data"
         )));
     }
-    warn_if_incomplete(PROGRAM, "the backup", &data).await;
+    let other_data = other_data::judge(&data).await;
     let shows_progress = std::io::stderr().is_terminal();
     let mut progress = |part: f64| {
         if shows_progress {
@@ -77,17 +89,14 @@ pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), E
         &file,
         secret.as_ref(),
         !options.without_files,
+        other_data,
         &mut progress,
     );
     if shows_progress {
         let _ = write!(std::io::stderr(), "\r     \r");
     }
-    let Saved {
-        node,
-        files,
-        notices,
-        ..
-    } = saved.map_err(failure)?;
+    let saved = saved.map_err(failure)?;
+    let Saved { node, files, .. } = &saved;
     piped.iter().try_for_each(PipedBackup::write_to_stdout)?;
     let (place, say): (_, fn(&str)) = match piped {
         Some(_) => ("on standard output".to_owned(), |line| {
@@ -105,14 +114,25 @@ pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), E
             chat_protocol::files::count(files.count, files.bytes)
         ));
     }
-    for notice in notices.into_iter().chain(record_time(&data)) {
-        print_notice(PROGRAM, &notice);
+    for notice in saved
+        .notices
+        .iter()
+        .chain(&record_if_complete(&data, &saved))
+    {
+        print_notice(PROGRAM, notice);
     }
-    Ok(())
+    if saved.is_complete() {
+        Ok(())
+    } else {
+        Err(failure(INCOMPLETE))
+    }
 }
 
-/// Notes that the node has a new backup. Returns a notice if that fails.
-fn record_time(data: &Path) -> Option<String> {
+/// Notes that the node has a new backup, for its status and `chat doctor`. Returns a notice if that fails.
+fn record_if_complete(data: &Path, saved: &Saved) -> Option<String> {
+    if !saved.is_complete() {
+        return None;
+    }
     let error = backup::record_time(data).err()?;
     Some(format!(
         "`chat doctor` will not know of this backup: {error}"
@@ -125,6 +145,7 @@ fn make(
     file: &Path,
     secret: Option<&Secret>,
     with_files: bool,
+    other_data: OtherData,
     progress: Progress<'_>,
 ) -> Result<Saved, backup::BackupError> {
     // The messages matter more than the settings, so unreadable ones do not stop the backup.
@@ -156,10 +177,15 @@ fn make(
     notices.extend(lacking.map(|missing| {
         format!("the backup lacks the file {missing}: this node has no intact copy")
     }));
+    let is_behind = matches!(other_data, OtherData::Lacking(_));
+    if let OtherData::Lacking(why) | OtherData::Stopped(why) = other_data {
+        notices.push(format!("the backup may be incomplete: {why}"));
+    }
     Ok(Saved {
         node,
         files,
         lacking_settings,
+        is_behind,
         has_rebuilt_index,
         notices,
     })

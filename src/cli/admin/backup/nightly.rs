@@ -16,6 +16,7 @@ use jiff::civil::Time;
 use jiff::{Timestamp, ToSpan, Zoned};
 use tokio::time::sleep;
 
+use super::other_data::{self, OtherData};
 use super::pruning::{self, Made};
 
 /// The file in the data folder that lists the nightly backups. No other file is ever removed.
@@ -65,7 +66,7 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
     };
     // A new or restored node first fetches what it lacks.
     node.shared().catch_up_on_accounts().await;
-    if job.read_list().is_empty() {
+    if read_list(&job.data).is_empty() {
         let _ = job.write_list(&[]);
         sleep(minute).await;
     }
@@ -75,8 +76,11 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
     loop {
         let job = job.clone();
         let space = node.space();
-        let behind = node.why_incomplete();
-        let outcome = tokio::task::spawn_blocking(move || job.back_up_if_due(space, behind)).await;
+        let runtime = tokio::runtime::Handle::current();
+        let outcome = tokio::task::spawn_blocking(move || {
+            job.back_up_if_due(space, || runtime.block_on(other_data::judge(&job.data)))
+        })
+        .await;
         let failure = outcome
             .unwrap_or_else(|panic| Err(Failure::of(panic)))
             .err();
@@ -90,20 +94,25 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
     }
 }
 
-/// Returns whether a node with this data folder has begun to make nightly backups.
-pub(crate) fn is_set_up(data: &Path) -> bool {
-    data.join(LIST_FILE).exists()
+/// Returns whether a node with this data folder is set up for nightly backups, and has not finished one yet.
+pub(crate) fn awaits_first(data: &Path) -> bool {
+    let is_unfinished = |backup: &Made| draft_of(&backup.file).exists();
+    data.join(LIST_FILE).exists() && read_list(data).iter().all(is_unfinished)
+}
+
+fn read_list(data: &Path) -> Vec<Made> {
+    let text = fs::read(data.join(LIST_FILE)).unwrap_or_default();
+    serde_json::from_slice(&text).unwrap_or_default()
 }
 
 impl Job {
-    /// `behind` says why the node may lack data of the others.
     fn back_up_if_due(
         &self,
         space: chat_node::Space,
-        behind: Option<String>,
+        judge_other_data: impl FnOnce() -> OtherData,
     ) -> Result<(), Failure> {
         let now = Zoned::now();
-        let mut made = self.read_list();
+        let mut made = read_list(&self.data);
         let now_s = now.timestamp().as_second();
         let night_s = last_night(&now, self.schedule.at).as_second();
         let in_folder = |backup: &&Made| backup.file.parent() == Some(&self.schedule.folder);
@@ -140,7 +149,7 @@ impl Job {
         let mut new = Made {
             file: self.schedule.folder.join(name),
             at: now_s,
-            was_behind: behind.is_some(),
+            was_behind: false,
             has_rebuilt_index: false,
             has_displaced,
             mount_depth: mount_depth(&self.schedule.folder),
@@ -149,34 +158,40 @@ impl Job {
         // A draft marks the entry as unfinished, should the node be stopped now.
         fs::write(draft_of(&new.file), "").map_err(|error| self.unwritable(&error))?;
         self.write_list(&[&made[..], std::slice::from_ref(&new)].concat())?;
-        let saved = super::make(&self.data, &new.file, Some(&self.secret), true, &mut |_| {});
+        let saved = super::make(
+            &self.data,
+            &new.file,
+            Some(&self.secret),
+            true,
+            judge_other_data(),
+            &mut |_| {},
+        );
         let saved = saved.map_err(|error| {
             let _ = (fs::remove_file(draft_of(&new.file)), self.write_list(&made));
             Failure::of(error)
         })?;
-        for notice in saved
-            .notices
-            .into_iter()
-            .chain(super::record_time(&self.data))
-        {
+        let recorded = super::record_if_complete(&self.data, &saved);
+        for notice in saved.notices.iter().chain(&recorded) {
             tracing::warn!("{notice}");
         }
+        if saved.is_complete() {
+            tracing::info!(file = %new.file.display(), "the nightly backup is complete and verified");
+        } else {
+            tracing::warn!(file = %new.file.display(), "the nightly backup is incomplete");
+        }
+        // A node with `--file-cache` lacks files on purpose, so that raises no alarm.
         let file = saved
             .files
             .lacking
             .first()
             .filter(|_| space.keeps_all_files);
         new.has_rebuilt_index = saved.has_rebuilt_index;
+        new.was_behind = saved.is_behind;
         new.lacks = saved
             .lacking_settings
             .or(file.map(|file| format!("the file {file}")));
-        let file = new.file.display();
-        match behind {
-            None => tracing::info!(%file, "the nightly backup is complete and verified"),
-            Some(why) => tracing::warn!(%file, "the nightly backup may be incomplete: {why}"),
-        }
         made.push(new);
-        let old = pruning::beyond(&self.present(&made), self.schedule.keep);
+        let old = pruning::outdated(&self.present(&made), self.schedule.keep);
         self.remove(old.into_iter().cloned().collect(), &mut made)?;
         check_newest(&made)
     }
@@ -277,11 +292,6 @@ impl Job {
         self.write_list(made)
     }
 
-    fn read_list(&self) -> Vec<Made> {
-        let text = fs::read(self.data.join(LIST_FILE)).unwrap_or_default();
-        serde_json::from_slice(&text).unwrap_or_default()
-    }
-
     fn write_list(&self, made: &[Made]) -> Result<(), Failure> {
         let file = self.data.join(LIST_FILE);
         let text = serde_json::to_string(made).map_err(Failure::of)?;
@@ -315,11 +325,12 @@ impl Failure {
 }
 
 /// One incomplete backup after a complete one is no alarm, because a file may have been on its way from another node.
+/// A node that is behind has its own alarm meanwhile.
 fn check_newest(made: &[Made]) -> Result<(), Failure> {
     let Some(newest) = made.last() else {
         return Ok(());
     };
-    let is_recent = |backup: &Made| backup.lacks.is_none() && newest.at - backup.at < TWO_NIGHTS_S;
+    let is_recent = |backup: &Made| backup.is_complete() && newest.at - backup.at < TWO_NIGHTS_S;
     let alarm = match &newest.lacks {
         _ if newest.has_rebuilt_index => Alarm::new(AlarmKind::LogDamaged, super::REBUILT_INDEX),
         Some(lacks) if !made.iter().any(is_recent) => Alarm::new(
@@ -328,7 +339,15 @@ fn check_newest(made: &[Made]) -> Result<(), Failure> {
         )
         .with_fix(
             "chat backup FILE     # on that machine, names all that is missing\n\
-                 fix that, or delete the message of a lost file; the last complete backup is kept",
+                 fix that, or delete the message of a lost file; the complete backups are kept",
+        ),
+        _ if newest.was_behind && made.len() > 1 && !made.iter().any(is_recent) => Alarm::new(
+            AlarmKind::BackupFailed,
+            "the nightly backup may lack the newer data of other nodes",
+        )
+        .with_fix(
+            "chat backup FILE     # on that machine, says why\n\
+                 chat machine forget NAME     # if a machine is gone for good",
         ),
         _ if newest.has_displaced => Alarm::new(
             AlarmKind::BackupsRemoved,

@@ -17,7 +17,7 @@ pub(super) struct Made {
     /// Says what the backup lacks, if anything.
     #[serde(default)]
     pub lacks: Option<String>,
-    /// True if other nodes may have had more. The chat has an alarm about those nodes, so the backup raises none.
+    /// True if other nodes may have had more.
     #[serde(default)]
     pub was_behind: bool,
     /// True if the node's database had a damaged index, which the backup has rebuilt.
@@ -31,15 +31,23 @@ pub(super) struct Made {
     pub mount_depth: usize,
 }
 
-/// Returns all but the newest `keep` backups and the newest complete one. Both lists begin with the oldest.
-pub(super) fn beyond<'a>(made: &[&'a Made], keep: usize) -> Vec<&'a Made> {
-    let whole = made.iter().rev().filter(|backup| backup.lacks.is_none());
-    let complete = whole
-        .min_by_key(|backup| backup.was_behind)
-        .map(|backup| &backup.file);
+impl Made {
+    pub fn is_complete(&self) -> bool {
+        self.lacks.is_none() && !self.was_behind
+    }
+}
+
+/// Returns the backups that `--backup-keep` does not ask for. An incomplete backup replaces no complete one.
+pub(super) fn outdated<'a>(made: &[&'a Made], keep: usize) -> Vec<&'a Made> {
+    beyond(made, keep, keep)
+}
+
+/// Returns all but the newest `keep` backups and the newest `keep_complete` complete ones. Both lists begin with the oldest.
+fn beyond<'a>(made: &[&'a Made], keep: usize, keep_complete: usize) -> Vec<&'a Made> {
+    let complete = made.iter().rev().filter(|backup| backup.is_complete());
+    let kept = Vec::from_iter(complete.take(keep_complete).map(|backup| &backup.file));
     let old = made[..made.len().saturating_sub(keep)].iter().copied();
-    old.filter(|backup| Some(&backup.file) != complete)
-        .collect()
+    old.filter(|backup| !kept.contains(&&backup.file)).collect()
 }
 
 /// Returns the oldest backups that together free `missing_bytes`, or `None` if all that may go would not be enough.
@@ -48,7 +56,7 @@ pub(super) fn to_free<'a>(
     missing_bytes: u64,
     size_of: impl Fn(&Made) -> u64,
 ) -> Option<Vec<&'a Made>> {
-    let mut old = beyond(made, KEPT_WHEN_SHORT);
+    let mut old = beyond(made, KEPT_WHEN_SHORT, 1);
     let mut freed = 0;
     old.retain(|backup| size_of(backup) > 0);
     let last = old.iter().position(|backup| {
@@ -73,6 +81,22 @@ mod tests {
         }));
         let old = to_free(&Vec::from_iter(&made), missing_bytes, |_| 10)?;
         Some(old.iter().map(|it| it.at).collect())
+    }
+
+    #[test]
+    fn incomplete_backups_replace_only_each_other() {
+        let made = Vec::from_iter((1..=7).map(|at| Made {
+            file: format!("night {at}").into(),
+            at,
+            lacks: (at == 4).then(|| "a file".to_owned()),
+            was_behind: at > 4,
+            ..Made::default()
+        }));
+        let old = outdated(&Vec::from_iter(&made), 2);
+        assert_eq!(
+            Vec::from_iter(old.iter().map(|backup| backup.at)),
+            [1, 4, 5]
+        );
     }
 
     #[test]
