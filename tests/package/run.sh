@@ -137,12 +137,12 @@ check_reinstallation() {
 }
 
 check_nightly_backup() {
-  step "a nightly backup"
+  step "a new installation makes nightly backups"
   # `alarm-minute` shortens the minute before the first backup to two seconds.
-  on 1 sed -i 's/^#\(backup-dir = .*\)/\1\nalarm-minute = "2000"/' /etc/chat/config.toml
-  on 1 systemctl restart chat-node || fail "the node does not start with backup-dir"
+  on 1 sed -i 's/^backup-dir = .*/&\nalarm-minute = "2000"/' /etc/chat/config.toml
+  on 1 systemctl restart chat-node || fail "the node does not start with alarm-minute"
   wait_until on 1 sh -c 'test -s /var/backups/chat/chat-server1-*.backup' || fail "no backup"
-  on 1 sed -i '/^alarm-minute/d; s/^backup-dir/#&/' /etc/chat/config.toml
+  on 1 sed -i '/^alarm-minute/d' /etc/chat/config.toml
   on 1 systemctl restart chat-node || fail "the node does not start again"
 }
 
@@ -224,9 +224,10 @@ check_removal() {
   purge
 }
 
-# Purges the package from machine 1, and checks that nothing is left.
+# Purges the package from machine 1, and checks that nothing is left but nightly backups.
 purge() {
   on 1 apt-get purge --quiet --quiet --yes chat >"$machines/apt.log" 2>&1 || fail "no purge: $(cat "$machines/apt.log")"
+  on 1 sh -c 'if rm /var/backups/chat/chat-*.backup* 2>/dev/null; then rmdir /var/backups/chat; fi'
   files_and_users >"$machines/after"
   diff "$machines/before" "$machines/after" || fail "purging leaves something"
 }
