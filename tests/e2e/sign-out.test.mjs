@@ -71,7 +71,7 @@ test("chat logout in a script ends the running client of a guest or a member, an
   terminal.press("anns-draft");
   await expect.poll(() => ["anns-draft", "bobs-draft"].every(has_stored)).toBe(true);
 
-  run_chat(["logout"], env);
+  expect(() => run_chat(["logout"], env)).toThrow("still valid");
   await terminal.shows("has signed you out");
   expect(["anns-draft", "bobs-draft"].filter(has_stored)).toEqual(["bobs-draft"]);
   await team.start_servers();

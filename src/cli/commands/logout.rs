@@ -1,8 +1,10 @@
 //! `chat logout`: revokes this device's token if a server answers, and in any case deletes the account's files.
+//! Keeping the token for a later attempt would leave it to the machine's next user.
 
 use std::io::{IsTerminal, stdin};
 use std::time::Duration;
 
+use chat_client::token_verdict::TokenVerdict;
 use chat_protocol::{Uid, request};
 use tokio::time::timeout;
 
@@ -11,13 +13,15 @@ use crate::cli::args::Person;
 use crate::cli::discovery::chats::names;
 use crate::cli::discovery::identity::{SavedIdentity, decode_payload};
 use crate::cli::discovery::{node_choice, sign_out};
-use crate::cli::exit_error::{failure, usage_error};
+use crate::cli::exit_error::{failure, print_notice, usage_error};
 use crate::cli::process::asking::{Ask, refused};
 use crate::cli::process::stop_signal::stop_signal;
 use crate::cli::scripts::script_client::{ScriptClient, SignIn};
 
 /// A server that hangs must not keep the user signed in.
 const SERVER_TIMEOUT: Duration = Duration::from_secs(10);
+
+const GUEST_TOKEN_STAYS: &str = "A guest cannot revoke a token, so a copy of it is still valid.";
 
 pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
     let person = choose_account(context)?;
@@ -26,9 +30,12 @@ pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
         .await
         .cluster_nodes();
     let saved = SavedIdentity::find(person.name.clone(), &nodes);
+    let mut was_revoked = false;
     let connecting = async {
         let mut client = ScriptClient::connect("chat", &person, SignIn::Member).await?;
-        Ok((client.session().await?, client))
+        let session = client.session().await;
+        was_revoked = client.token_verdict == Some(TokenVerdict::Revoked);
+        Ok((session?, client))
     };
     let (user, name, address, client) = match in_time(connecting).await {
         Ok(((address, session), client)) => (session.uid, session.user, address, Ok(client)),
@@ -67,8 +74,20 @@ pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
     })
     .await;
     sign_out::forget(&user, keeps_unsent)?;
-    if revoked.is_err() && !is_guest {
-        output::advise(sign_out::HOW_TO_REVOKE);
+    match revoked {
+        Ok(_) => {}
+        Err(_) if was_revoked => {}
+        // No server could do more for a guest.
+        Err(_) if is_guest => output::advise(GUEST_TOKEN_STAYS),
+        Err(error) => {
+            if let ExitError::Failed(why) = error {
+                print_notice("chat", &why);
+            }
+            let advice = sign_out::HOW_TO_REVOKE;
+            return Err(failure(format!(
+                "{name} is signed out only on this machine. {advice}"
+            )));
+        }
     }
     output::done(
         format!("Signed {name} out of {address}."),

@@ -11,8 +11,8 @@ use super::identity::{SavedIdentity, token_user};
 use crate::cli::process::exit_error::{ExitError, failure, print_output};
 use crate::cli::settings::dirs;
 
-pub(crate) const HOW_TO_REVOKE: &str = "No server has revoked this device's token, so a copy of it may still work. \
-    To revoke it, sign in anywhere, type /devices, and sign this device out.";
+pub(crate) const HOW_TO_REVOKE: &str = "No server has revoked this device's token, so it is still valid. \
+    To revoke it, sign in to the web app or the terminal client, type /devices, and sign this device out.";
 
 /// Returns the terminal client's files under each login that has a token of this user.
 pub(crate) fn files_of(user: &Uid) -> Result<Vec<AccountFiles>, ExitError> {

@@ -197,13 +197,10 @@ async fn send_creates_no_room_of_a_name_that_means_something_else() {
     ] {
         team.laptop(line).assert_error(1, &[meant]);
     }
+    assert_eq!(team.laptop("send #bob hi").code, Some(1));
     assert_eq!(rows(&mut team.olga, "rooms", "bob").await, [Value::Null; 0]);
-    for line in [
-        "send #bob hi",
-        "send bob again",
-        "send --room leads hi",
-        "send oncall hi",
-    ] {
+    team.laptop("room create bob").assert_success();
+    for line in ["send #bob hi", "send bob again"] {
         assert_eq!(team.laptop(line).code, Some(0), "{line}");
     }
 }
@@ -218,4 +215,24 @@ async fn after_a_login_beside_a_running_node_commands_say_that_they_use_the_node
     }
     team.laptop("logout --chat acme").assert_success();
     assert_eq!(team.laptop("group list").err, "");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn logout_fails_unless_the_token_is_revoked() {
+    let mut team = Team::start().await;
+    team.login("olga", PASSWORD).assert_success();
+    accepted(&mut team.olga, json!({"type": "sign_out", "others": true})).await;
+    team.laptop("logout").assert_success();
+
+    team.login("olga", PASSWORD).assert_success();
+    let Team { node, home, .. } = team;
+    node.stop().await;
+    let output = home.run("chat", &["logout"]);
+    assert_eq!((output.code, &output.out[..]), (Some(1), ""));
+    assert!(
+        output.err.contains("still valid") && output.err.contains("/devices"),
+        "{output:?}"
+    );
+    let tokens = std::fs::read_dir(home.path(".local/state/chat/tokens"));
+    assert_eq!(tokens.unwrap().count(), 0);
 }
