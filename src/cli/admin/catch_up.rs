@@ -43,8 +43,17 @@ pub(crate) enum WaitState {
 pub(crate) struct Shortfall {
     /// The text is sanitized.
     pub why: String,
-    /// Whether the node knows of events that it lacks, and that no node in its reach has.
-    pub is_certain: bool,
+    pub cause: ShortfallCause,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ShortfallCause {
+    /// The node is stopped, or hangs.
+    NoAnswer,
+    /// The node is catching up, or reaches no majority.
+    Behind,
+    /// The node knows of events that it lacks, and that no node in its reach has.
+    UnavailableEvents,
 }
 
 impl CatchUpWait {
@@ -155,14 +164,17 @@ pub(crate) async fn wait_for_local_node(
 
 /// Returns why the data in this folder may lack something that other nodes have.
 pub(crate) async fn shortfall(data: &PathBuf) -> Option<Shortfall> {
-    let (why, is_certain) = match timeout(CHECKUP_WAIT_MAX, checkup(data)).await {
+    let (why, cause) = match timeout(CHECKUP_WAIT_MAX, checkup(data)).await {
         Ok(Ok(Checkup { stats, health, .. })) => {
             let health = health?;
             let own = health.nodes.iter().find(|node| node.name == stats.node)?;
-            let is_certain = own
-                .backlog
-                .is_some_and(|backlog| backlog.unavailable_events > 0);
-            (health.why_incomplete(&stats.node)?, is_certain)
+            let cause = match own.backlog {
+                Some(backlog) if backlog.unavailable_events > 0 => {
+                    ShortfallCause::UnavailableEvents
+                }
+                Some(_) | None => ShortfallCause::Behind,
+            };
+            (health.why_incomplete(&stats.node)?, cause)
         }
         Ok(Err(_)) | Err(_) => {
             let others = Vec::from_iter(super::backup::other_nodes(data).names);
@@ -170,12 +182,15 @@ pub(crate) async fn shortfall(data: &PathBuf) -> Option<Shortfall> {
                 "the node does not answer, and {} may have newer data",
                 others.join(", ")
             );
-            ((!others.is_empty()).then_some(why)?, false)
+            (
+                (!others.is_empty()).then_some(why)?,
+                ShortfallCause::NoAnswer,
+            )
         }
     };
     Some(Shortfall {
         why: clean(&why, false),
-        is_certain,
+        cause,
     })
 }
 

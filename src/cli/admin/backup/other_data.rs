@@ -7,12 +7,17 @@ use std::time::Duration;
 use chat_node::store::backup::OtherNodes;
 use futures_util::future::join_all;
 use tokio::net::TcpStream;
-use tokio::time::timeout;
+use tokio::time::{Instant, sleep, timeout};
 
-use crate::cli::admin::catch_up::{self, Shortfall};
+use crate::cli::admin::catch_up::{self, Shortfall, ShortfallCause};
 
 /// A machine that runs rejects a connection to a closed port at once.
 const CONNECT_MAX: Duration = Duration::from_secs(2);
+
+/// A node that has just started, or has just connected again, gets this long to catch up.
+const CATCH_UP_MAX: Duration = Duration::from_secs(10);
+
+const POLL: Duration = Duration::from_millis(500);
 
 /// The texts say why the node may be behind.
 pub(super) enum OtherData {
@@ -24,14 +29,19 @@ pub(super) enum OtherData {
 }
 
 pub(super) async fn judge(data: &PathBuf) -> OtherData {
-    let Some(Shortfall { why, is_certain }) = catch_up::shortfall(data).await else {
-        return OtherData::Included;
-    };
-    if !is_certain && are_stopped(&super::other_nodes(data)).await {
-        OtherData::Stopped(why)
-    } else {
-        OtherData::Lacking(why)
+    let deadline = Instant::now() + CATCH_UP_MAX;
+    while let Some(Shortfall { why, cause }) = catch_up::shortfall(data).await {
+        if cause != ShortfallCause::UnavailableEvents
+            && are_stopped(&super::other_nodes(data)).await
+        {
+            return OtherData::Stopped(why);
+        }
+        if cause != ShortfallCause::Behind || Instant::now() >= deadline {
+            return OtherData::Lacking(why);
+        }
+        sleep(POLL).await;
     }
+    OtherData::Included
 }
 
 /// A node whose machine does not answer may be running behind a network partition. So may one on NATS, which has no address.
