@@ -67,7 +67,8 @@ test("empty and foreign servers cost no copy and no sign-in, and get no message"
   for (const [server, cause] of servers) {
     await replace_servers(server);
     await Promise.all([page.getByText(cause).waitFor(), terminal.shows(cause)]);
-    if (!server.team) run_chat(["send", "--room", "lobby", "from cron"], team.env({ CHAT_NODE: team.url, CHAT_NAME: "ann" }));
+    const send = () => run_chat(["send", "--room", "lobby", "from cron"], team.env({ CHAT_NODE: team.url, CHAT_NAME: "ann" }));
+    assert.throws(send, /sign-in was rejected/);
     await Promise.all([page.reload(), quit(terminal)]);
     terminal = open_terminal();
     await Promise.all([page.getByText(cause).waitFor(), terminal.shows(cause), article(page, RUNBOOK).waitFor(), terminal.shows(RUNBOOK)]);

@@ -9,8 +9,10 @@ use std::process::Stdio;
 use serde_json::{Value, json};
 use tokio::task::spawn_blocking;
 
+use crate::people_support::{PASSWORD, room_with};
 use crate::programs::{RunningProgram, Workspace, path_str, pause_between_runs};
 use crate::support::Client;
+use crate::support::fixture::{Chat, ChatBuilder};
 
 /// Returns the messages of the room ops, oldest first.
 fn room_messages(space: &Workspace, node: &RunningProgram) -> Vec<Value> {
@@ -359,4 +361,121 @@ fn a_script_sends_as_an_app_until_its_token_is_revoked() {
         "{}",
         wrong.err
     );
+}
+
+/// Starts a chat with the rooms `ops` and `&leads`, in which ann is signed in at the shell. Returns bo too.
+async fn chat_of_ann(builder: ChatBuilder<'_>) -> (Chat, Client) {
+    let builder = builder.owner("ann", &["ops"]).member("bo", &["ops"]);
+    let (chat, [mut ann, bo]) = builder.start_with_people().await;
+    room_with(&mut ann, &[]).await;
+    let login = ["login", &chat.node.address(), "--name", "ann"];
+    chat.space
+        .run_with("chat", &login, PASSWORD)
+        .assert_success();
+    (chat, bo)
+}
+
+async fn public_rooms(client: &mut Client) -> Vec<String> {
+    let answer = client.request(json!({"type": "rooms"})).await;
+    let mut rooms = field(answer["rooms"].as_array().unwrap(), "room");
+    rooms.retain(|room| room != "lobby");
+    rooms.sort();
+    rooms
+}
+
+#[tokio::test]
+async fn an_open_chat_gets_a_new_room_only_by_its_sign_or_the_option() {
+    let (chat, mut bo) = chat_of_ann(ChatBuilder::default()).await;
+    let send = |words: &[&str]| chat.space.run("chat", &[&["send"], words, &["x"]].concat());
+    send(&["lead"]).assert_error(1, &["no room lead", "&leads", "'#lead'"]);
+    send(&["bo"]).assert_error(1, &["no room bo", "@bo"]);
+    send(&["#design"]).assert_success();
+    send(&["--room", "launch"]).assert_success();
+    assert_eq!(public_rooms(&mut bo).await, ["design", "launch", "ops"]);
+}
+
+#[tokio::test]
+async fn no_script_creates_a_room_in_an_invite_only_chat() {
+    let (chat, mut bo) = chat_of_ann(ChatBuilder::default().invite_only()).await;
+    for line in [
+        "send opps x",
+        "send #opps x",
+        "send --room opps x",
+        "tail -f opps",
+    ] {
+        let ran = chat.space.run("chat", &Vec::from_iter(line.split(' ')));
+        ran.assert_error(1, &["there is no room opps", "you mean ops?"]);
+    }
+    for room in ["ops", "lobby"] {
+        chat.space
+            .run("chat", &["send", room, "x"])
+            .assert_success();
+    }
+    assert_eq!(public_rooms(&mut bo).await, ["ops"]);
+}
+
+#[tokio::test]
+async fn a_file_for_a_person_does_not_go_to_the_room_of_a_setting() {
+    let (chat, mut bo) = chat_of_ann(ChatBuilder::default()).await;
+    let file = chat.space.path("salary.txt");
+    fs::write(&file, "plenty").unwrap();
+    let mut send = chat
+        .space
+        .command("chat", &["send", "@bo", "--file", path_str(&file)]);
+    let ended = send.env("CHAT_ROOM", "ops").output().unwrap();
+    assert_eq!(ended.status.code(), Some(2), "{ended:?}");
+    assert_eq!(bo.join("ops").await["messages"], json!([]));
+}
+
+#[tokio::test]
+async fn a_page_that_leaves_somebody_out_reaches_the_others_and_fails() {
+    let (chat, mut bo) = chat_of_ann(ChatBuilder::default()).await;
+    let page = |text| chat.space.run("chat", &["send", "ops", "--urgent", text]);
+    page("@bo db1 is down").assert_success();
+    page("@bo @cy db2 is down").assert_error(1, &["not to everybody", "@cy"]);
+    let pages = bo.request(json!({"type": "urgent_messages"})).await;
+    assert_eq!(pages["messages"].as_array().unwrap().len(), 2);
+}
+
+#[tokio::test]
+async fn a_member_does_not_become_a_guest_of_another_server_at_the_same_address() {
+    let (Chat { space, node, .. }, _) = chat_of_ann(ChatBuilder::default()).await;
+    let address = node.address();
+    node.stop();
+    let secret = space.path("other-secret");
+    fs::write(&secret, "another ".repeat(8)).unwrap();
+    // The first server is the same chat without its data.
+    for (name, options) in [
+        ("n2", &[][..]),
+        ("n3", &["--secret-file", path_str(&secret)]),
+    ] {
+        let data = space.path(name);
+        let usual = [
+            "--name",
+            name,
+            "--listen",
+            &address,
+            "--peer",
+            "127.0.0.1:0",
+            "--data",
+            path_str(&data),
+        ];
+        let other = space.start("chat-node", &[&usual, options].concat());
+        for line in [
+            "send lobby customers",
+            "tail lobby",
+            "search customers",
+            "export",
+        ] {
+            let ran = space.run("chat", &Vec::from_iter(line.split(' ')));
+            assert!(
+                ran.code == Some(1) && ran.err.contains("sign-in was rejected"),
+                "{line}: {ran:?}"
+            );
+        }
+        let mut guest = Client::connect(address.parse().unwrap()).await;
+        guest.user_join(json!({"name": "guest"})).await;
+        assert_eq!(guest.join("lobby").await["messages"], json!([]));
+        other.stop();
+    }
 }

@@ -154,7 +154,14 @@ async fn a_removal_ends_the_key_and_erasing_takes_it_out_of_the_files() {
     assert!(!files_with(data(&node), KEY).is_empty());
     let folder = data(&node).to_owned();
     let erase = move || {
-        let arguments = ["erase", "alice", "--data", path_str(&folder)];
+        let arguments = [
+            "user",
+            "erase",
+            "alice",
+            "--yes",
+            "--data",
+            path_str(&folder),
+        ];
         Workspace::new().run("chat", &arguments).assert_success()
     };
     tokio::task::spawn_blocking(erase).await.unwrap();

@@ -44,13 +44,24 @@ pub(crate) struct FilesArgs {
     pub common: Common,
 }
 
+/// Says how `chat send` was told its room.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum RoomSource {
+    /// `--room`, or a first argument with `#`.
+    #[default]
+    Explicit,
+    /// A first argument without `#`, with which a person or a private room may be meant.
+    BareName,
+    /// `$CHAT_ROOM` or the configuration file.
+    Setting,
+}
+
 // The structs below have no doc comments, which would replace the help of their commands.
 
 #[derive(Debug, Default, Args)]
 pub(crate) struct SendFiles {
-    // Whether the room is the first argument and has no `#`, so that a person may be meant.
     #[arg(skip)]
-    pub is_bare_name: bool,
+    pub room_source: RoomSource,
     /// Attach this file, or with `-` standard input; repeatable. TEXT is then optional
     #[arg(long, value_name = "FILE")]
     pub file: Vec<PathBuf>,
@@ -60,10 +71,10 @@ pub(crate) struct SendFiles {
     /// The name of the file from standard input, or of the only file
     #[arg(long, value_name = "NAME", requires = "file")]
     pub file_name: Option<String>,
-    /// Keep the metadata of images, such as where a photo was taken
+    /// Keep the metadata of photos and videos, such as where they were recorded
     #[arg(long)]
     pub original: bool,
-    /// Page the people and groups that the text names, until one of them acknowledges it
+    /// Page the people and groups that the text names, until one of them acknowledges it. The exit code is 1 if one of them cannot be paged
     #[arg(long)]
     pub urgent: bool,
     /// Reply in the thread of this message, which is in the same room
@@ -121,6 +132,13 @@ pub(crate) struct ImportFiles {
 }
 
 #[derive(Debug, Default, Args)]
+pub(crate) struct Confirmation {
+    /// Do not ask before a change
+    #[arg(long, short)]
+    pub yes: bool,
+}
+
+#[derive(Debug, Default, Args)]
 pub(crate) struct FileLimits {
     /// The largest file that people may upload; 0 turns uploads off [default: 50MiB]
     #[arg(long, value_name = "SIZE")]
@@ -162,6 +180,8 @@ pub(crate) struct FileOptions {
     pub export: ExportFiles,
     pub import: ImportFiles,
     pub claim: super::ClaimOptions,
+    /// Whether a command that takes [`Confirmation`] has got `--yes`.
+    pub is_confirmed: bool,
 }
 
 /// It only reads the options. `AnyChat` adds them to the commands.
@@ -191,6 +211,9 @@ impl FromArgMatches for FileOptions {
             export: options_of(chat, "export")?,
             import: options_of(chat, "import")?,
             claim: options_of(chat, "claim")?,
+            is_confirmed: chat
+                .subcommand()
+                .is_some_and(|(_, options)| matches!(options.try_get_one("yes"), Ok(Some(true)))),
         })
     }
 

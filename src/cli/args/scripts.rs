@@ -15,6 +15,7 @@ use crate::cli::settings::value_parsers::{date, node_or_bridge_address, room};
 /// Standard input from a program is shown unchanged: as a code block, unless it is a single line without columns
 /// or Markdown signs.
 /// TEXT is Markdown, as in the clients. A text over 4,000 characters becomes several messages.
+/// The room must exist. Only in an open chat, '#name' or --room creates it.
 #[derive(Debug, Args)]
 pub struct Send {
     #[command(flatten)]

@@ -9,7 +9,9 @@ use clap::{Command, CommandFactory, FromArgMatches, Subcommand};
 
 use super::{Noun, Options, help};
 use crate::cli::Program;
-use crate::cli::args::{AnyChat, AnyChatCommand, ChatCommand, GroupAction, PeopleCommand, Shell};
+use crate::cli::args::{
+    AnyChat, AnyChatCommand, ChatCommand, GroupAction, PeopleCommand, RoomSource, Shell,
+};
 use crate::cli::discovery::chats::names;
 use crate::cli::discovery::identity::login_name;
 use crate::cli::discovery::target;
@@ -189,9 +191,17 @@ fn with_room_first(
         (names_chat || released.is_err()) && !has_option(&line, "--room") && !asks_for_help(&line)
     });
     let Some(room) = room else {
-        return released.map(Route::Released);
+        let mut chat = released?;
+        if !has_option(&line, "--room") {
+            chat.files.send.room_source = RoomSource::Setting;
+        }
+        return Ok(Route::Released(chat));
     };
-    let is_bare_name = !word(&line, room).starts_with('#');
+    let source = if word(&line, room).starts_with('#') {
+        RoomSource::Explicit
+    } else {
+        RoomSource::BareName
+    };
     let room = line.remove(room);
     line.splice(2..2, ["--room".into(), room]);
     read_released(
@@ -202,7 +212,7 @@ fn with_room_first(
         },
     )
     .map(|mut chat| {
-        chat.files.send.is_bare_name = is_bare_name;
+        chat.files.send.room_source = source;
         Route::Released(chat)
     })
 }
@@ -255,7 +265,7 @@ fn tree(line: &[OsString]) -> Result<Route, ExitError> {
             {
                 return Err(clap::Error::raw(
                     ErrorKind::UnknownArgument,
-                    "an import takes none of --chat, --json and --yes\n",
+                    "an import takes neither --chat nor --json\n",
                 ));
             }
             let noun = Noun::from_arg_matches(&matches)?;

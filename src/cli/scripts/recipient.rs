@@ -1,38 +1,58 @@
-//! Keeps `chat send bo TEXT` from publishing the text in a new room, if bo is a person.
+//! Keeps a mistyped name from publishing a text: `chat send payrol TEXT` must not create the public room `payrol`.
 
 use chat_protocol::accounts::UserRef;
-use chat_protocol::{RoomRef, request};
+use chat_protocol::{FIRST_ROOM, RoomRef, request};
 
 use super::script_client::ScriptClient;
 use crate::cli::process::asking::Ask;
 use crate::cli::process::exit_error::{ExitError, failure};
 
-/// Fails if a name without a sign is no room, but something else that the sender may mean.
-pub(crate) async fn check_bare_name(
+/// Fails for a public room that does not exist, unless the chat is open and the name is not bare. A bare name has neither
+/// `#` nor `--room`, so a person or a private room may be meant.
+pub(super) async fn check_room(
     script: &mut ScriptClient,
     room: &RoomRef,
-    is_urgent: bool,
+    is_bare_name: bool,
 ) -> Result<(), ExitError> {
-    if !matches!(room, RoomRef::Room(_))
-        || room.to_string() == chat_protocol::FIRST_ROOM
-        || script.room_exists(room).await?
-    {
+    let may_create = script.is_open_chat && !is_bare_name;
+    if may_create || !is_unknown_public_room(script, room).await? {
         return Ok(());
     }
-    match other_meanings(script, &room.to_string(), is_urgent).await? {
-        meanings if meanings.is_empty() => Ok(()),
-        meanings => Err(failure(format!(
-            "not sent: there is no room {room}. Write {}, or '#{room}' for a new public room",
-            meanings.join(", ")
-        ))),
-    }
+    let meanings = other_meanings(script, &room.to_string()).await?;
+    let meant = if meanings.is_empty() {
+        match script.similar_room(room).await {
+            Some(name) => format!(" Did you mean {name}?"),
+            None => String::new(),
+        }
+    } else {
+        format!(" Write {}.", meanings.join(", or "))
+    };
+    let creating = if script.is_open_chat {
+        format!("write '#{room}'")
+    } else {
+        format!("run `chat room create {room}`")
+    };
+    Err(failure(format!(
+        "not sent: there is no room {room}.{meant} To create a public room, {creating}"
+    )))
+}
+
+/// The first room and the rooms of an app are no typos, also before anybody has joined them.
+pub(super) async fn is_unknown_public_room(
+    script: &mut ScriptClient,
+    room: &RoomRef,
+) -> Result<bool, ExitError> {
+    let (_, session) = script.session().await?;
+    Ok(matches!(room, RoomRef::Room(_))
+        && room.to_string() != FIRST_ROOM
+        && !session.rooms.contains(room)
+        && !script.room_exists(room).await?)
 }
 
 /// Returns how to write the member, the private room and the group that have this name. Older nodes tell of none.
 pub(super) async fn other_meanings(
     script: &mut ScriptClient,
     name: &str,
-    with_groups: bool,
 ) -> Result<Vec<String>, ExitError> {
     let mut meanings = Vec::new();
     let users = Vec::from_iter(UserRef::parse(name));
@@ -57,7 +77,7 @@ pub(super) async fn other_meanings(
     {
         meanings.push(format!("'&{name}' for your private room"));
     }
-    if with_groups && is_group(script, name).await? {
+    if is_group(script, name).await? {
         meanings.push(format!("ROOM '@{name} TEXT' for the group"));
     }
     Ok(meanings)

@@ -5,12 +5,13 @@ use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use chat_client::extensions::AnyEvent;
+use chat_client::extensions::{AnyCommand, AnyEvent};
 use chat_client::fitness_text::fitness_notice;
 use chat_client::ssh_bridge::{self, SshBridge};
+use chat_client::token_verdict::{TokenOwner, TokenVerdict};
 use chat_client::{Client, ClientEvent, ClientExt, Handle, HandleExt, Options, Seek};
 use chat_common::nearest_word::nearest;
-use chat_protocol::accounts::APP_TOKEN_PREFIX;
+use chat_protocol::accounts::{APP_TOKEN_PREFIX, Access};
 use chat_protocol::health::{Fitness, Health};
 use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionBody};
 use chat_protocol::server::{Role, Session};
@@ -66,6 +67,11 @@ impl SignIn {
     fn accepts_any_name(&self) -> bool {
         !matches!(self, SignIn::Brief | SignIn::Exact)
     }
+
+    /// Returns whether the session's rights come from the operator's token, whoever its user is.
+    fn is_admin(&self) -> bool {
+        matches!(self, SignIn::Admin | SignIn::UnseenAdmin)
+    }
 }
 
 /// The connection to a node for a command that scripts use, such as `chat send`.
@@ -79,6 +85,8 @@ pub(crate) struct ScriptClient {
     /// The address to which the client is connecting.
     pub(super) current_address: String,
     pub identity: SavedIdentity,
+    /// Why a server has rejected the saved token, if one has.
+    pub token_verdict: Option<TokenVerdict>,
     program: &'static str,
     /// The latest session, with the address of its server.
     session: Option<(String, Session)>,
@@ -86,6 +94,8 @@ pub(crate) struct ScriptClient {
     kept: VecDeque<ClientEvent>,
     /// The fitness of the current server.
     pub(super) fitness: Fitness,
+    /// Whether the current server lets everybody in.
+    pub(super) is_open_chat: bool,
     /// Whether the client says so whenever it stays with a server that is not fit.
     warns: bool,
     /// Whether all addresses have failed before the first session. That is reported once, and the client goes on trying.
@@ -137,6 +147,7 @@ impl ScriptClient {
             }
         };
         search.admin = !admin.is_empty();
+        let is_own_chat = !sign_in.is_admin() && identity.is_member_at(&search.cluster_nodes());
         let options = Options {
             nodes: search.start_nodes.clone(),
             name: identity.name.clone(),
@@ -152,6 +163,7 @@ impl ScriptClient {
             Some(Box::new(search)),
             identity,
             sign_in,
+            is_own_chat,
             stop,
         )
     }
@@ -177,22 +189,29 @@ impl ScriptClient {
         };
         let stop = stop_signal::stop_signal()?;
         let mut script =
-            ScriptClient::start(program, options, None, identity, SignIn::SshKey, stop)?;
+            ScriptClient::start(program, options, None, identity, SignIn::SshKey, true, stop)?;
         script.session().await?;
         Ok(script)
     }
 
+    /// `is_own_chat` says that the identity's token is known to be of the chat at these addresses.
     fn start(
         program: &'static str,
         options: Options,
         seek: Option<Box<dyn Seek>>,
         identity: SavedIdentity,
         sign_in: SignIn,
+        is_own_chat: bool,
         stop: CancellationToken,
     ) -> Result<ScriptClient, ExitError> {
         // Without a search, the only server is the bridge of an SSH session.
         let keyring = seek.is_some().then(|| Box::new(identity.clone()) as _);
         let (client, events) = Client::prepare(options, seek, keyring, true);
+        let owner = identity.token.as_deref().and_then(TokenOwner::of);
+        if let Some(member) = owner.filter(|owner| owner.is_member && is_own_chat) {
+            let stay_member = AnyCommand::WaitForOwnChat(Some(member));
+            client.command_any(stay_member).map_err(failure)?;
+        }
         client.start();
         Ok(ScriptClient {
             client,
@@ -202,10 +221,12 @@ impl ScriptClient {
             unreachable: Vec::new(),
             current_address: String::new(),
             identity,
+            token_verdict: None,
             program,
             session: None,
             kept: VecDeque::new(),
             fitness: Fitness::Fit,
+            is_open_chat: false,
             warns: false,
             has_tried_all: false,
             is_distrusted: false,
@@ -280,7 +301,13 @@ impl ScriptClient {
         let event = event.ok_or_else(|| failure("the connection was closed"))?;
         match &event {
             AnyEvent::Released(event) => self.note(event)?,
-            AnyEvent::Token(..) => {}
+            AnyEvent::Token(_, verdict) => {
+                self.token_verdict = Some(*verdict);
+                // After a revocation, the node's own reason follows.
+                if *verdict != TokenVerdict::Revoked {
+                    return Err(self.rejected_sign_in(verdict.text()));
+                }
+            }
             AnyEvent::Distrusted => self.is_distrusted = true,
             AnyEvent::Frame(frame) => {
                 if let ExtensionBody::Fitness { state } = frame.body {
@@ -329,9 +356,8 @@ impl ScriptClient {
                 {
                     return Err(name_taken(&self.identity.name));
                 }
-                self.save_session(session);
-                let needs_admin = matches!(self.sign_in, SignIn::Admin | SignIn::UnseenAdmin);
-                if needs_admin && session.role != Role::Admin {
+                self.save_session(session)?;
+                if self.sign_in.is_admin() && session.role != Role::Admin {
                     return Err(failure(format!("{}: {NOT_ADMIN_TEXT}", session.node)));
                 }
             }
@@ -348,6 +374,9 @@ impl ScriptClient {
                 if self.sign_in.accepts_any_name() || error.code == ErrorCode::Forbidden =>
             {
                 return Err(failure(&error.message));
+            }
+            ClientEvent::NameRefused { error, .. } if error.code == ErrorCode::BadToken => {
+                return Err(self.rejected_sign_in(&error.message));
             }
             ClientEvent::NameRefused { error, .. } if error.code == ErrorCode::BadPassword => {
                 self.explain_withheld_token();
@@ -377,8 +406,12 @@ impl ScriptClient {
                     error.message
                 )));
             }
+            ClientEvent::Frame(frame) => {
+                if let ServerFrame::Connect(greeting) = &**frame {
+                    self.is_open_chat = greeting.access == Access::Open;
+                }
+            }
             ClientEvent::Offline { .. }
-            | ClientEvent::Frame(_)
             | ClientEvent::CaughtUp { .. }
             | ClientEvent::Sent(_)
             | ClientEvent::Done { .. }
@@ -493,7 +526,9 @@ impl ScriptClient {
         let typed = room.to_string();
         let others = rooms.iter().map(|info| info.room.as_str());
         let others = others.filter(|name| *name != typed && !name.starts_with('@'));
-        nearest(&typed, others).map(str::to_owned)
+        let private = format!("&{typed}");
+        let similar = nearest(&typed, others.clone()).or_else(|| nearest(&private, others));
+        similar.map(str::to_owned)
     }
 
     fn explain_withheld_token(&self) {
@@ -502,8 +537,28 @@ impl ScriptClient {
         }
     }
 
+    fn rejected_sign_in(&self, why: &str) -> ExitError {
+        self.explain_withheld_token();
+        failure(match self.sign_in {
+            SignIn::SshKey => UNKNOWN_SSH_KEY.to_owned(),
+            SignIn::Member => NOT_SIGNED_IN.to_owned(),
+            _ => format!(
+                "your saved sign-in was rejected: {why}. `chat login URL` signs you in again, and `chat logout` deletes the sign-in"
+            ),
+        })
+    }
+
     /// Saves the session's token, and reports the user's name if it differs from the requested one.
-    fn save_session(&mut self, session: &Session) {
+    ///
+    /// # Errors
+    /// If a member has become a guest. The client prevents that only at addresses that it knows as the member's chat.
+    fn save_session(&mut self, session: &Session) -> Result<(), ExitError> {
+        if self.identity.would_displace_member(session) {
+            if self.sign_in.is_admin() {
+                return Ok(());
+            }
+            return Err(self.rejected_sign_in("this server does not know it"));
+        }
         let asked = &self.identity.name;
         let is_asked = |user: UserName| user.key() == asked.key();
         // A member's saved sign-in has the account's name, whatever the login is called.
@@ -513,13 +568,6 @@ impl ScriptClient {
         {
             let line = format!("the name {asked} is taken: you are {}", session.user);
             print_notice(self.program, &line);
-        }
-        if self.identity.would_displace_member(session) {
-            if self.sign_in != SignIn::UnseenAdmin {
-                let line = "this server does not accept your saved sign-in, so this command runs as a guest; `chat login URL` replaces the sign-in";
-                print_notice(self.program, line);
-            }
-            return;
         }
         match self.identity.store_token(&session.token) {
             _ if self.sign_in == SignIn::UnseenAdmin => {}
@@ -531,6 +579,7 @@ impl ScriptClient {
                 print_notice(self.program, &line);
             }
         }
+        Ok(())
     }
 }
 

@@ -1,10 +1,11 @@
 //! `chat send`: sends a text from the command line or standard input, and files.
 
+use std::collections::BTreeSet;
 use std::io::IsTerminal;
 use std::time::Duration;
 
 use chat_client::ClientEvent;
-use chat_markup::{signed_mentions, without_bot_mentions};
+use chat_markup::{fold_name, signed_mentions, without_bot_mentions};
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::message_link::link_to;
 use chat_protocol::outgoing_text::{messages, verbatim};
@@ -17,12 +18,14 @@ use tokio::time::timeout;
 
 use super::files::upload;
 use super::reading::printed_id;
-use super::requests::{ask_in_time, enter, find_message};
+use super::requests::{ask_in_time, enter, fetch, find_message};
 use super::script_client::{ScriptClient, SignIn};
 use super::{recipient, send_warnings, stdin};
-use crate::cli::args::{Send, SendFiles};
+use crate::cli::args::{RoomSource, Send, SendFiles};
 use crate::cli::process::asking::{Ask, unless_too_old};
-use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
+use crate::cli::process::exit_error::{
+    ExitError, failure, print_notice, print_output, usage_error,
+};
 
 const PROGRAM: &str = "chat send";
 
@@ -44,15 +47,18 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
     if texts.is_empty() && !has_files {
         return Err(nothing_to_send());
     }
-    if let Some(warning) = send_warnings::unread_input(args, options).await {
-        print_notice(PROGRAM, &warning);
+    let has_unread_input = send_warnings::has_unread_input(args, options).await;
+    if options.room_source == RoomSource::Setting && (has_files || has_unread_input) {
+        reject_room_as_text(args)?;
+    }
+    if has_unread_input {
+        print_notice(PROGRAM, send_warnings::UNREAD_INPUT);
     }
     let sign_in = args.token_file.clone().map_or(SignIn::Brief, SignIn::App);
     let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
     script.outlast_restart().await?;
-    if options.is_bare_name {
-        check_bare_name(&mut script, &args.room, options.urgent).await?;
-    }
+    let is_bare_name = options.room_source == RoomSource::BareName;
+    check_room(&mut script, &args.room, is_bare_name).await?;
     if (!is_markdown(args) || texts.len() > 1)
         && texts
             .iter()
@@ -106,16 +112,26 @@ pub(crate) async fn link_of(script: &mut ScriptClient, id: &MessageId) -> Option
     Some(link_to(Some(&url.parse().ok()?), id))
 }
 
-pub(crate) async fn check_bare_name(
+/// If a setting names the room, the only argument is the text. So `chat send @bo --file plan.pdf` would publish the file.
+fn reject_room_as_text(args: &Send) -> Result<(), ExitError> {
+    let is_room = |text: &&String| text.starts_with(['@', '&', '#']) && !text.contains(' ');
+    match args.text.as_ref().filter(is_room) {
+        None => Ok(()),
+        Some(text) => Err(usage_error(format!(
+            "not sent: a setting names the room {room}, so {text} would be the text. Write --room '{text}' to send there, or else --room '{room}'",
+            room = args.room
+        ))),
+    }
+}
+
+/// Call this before anything is uploaded or sent.
+pub(crate) async fn check_room(
     script: &mut ScriptClient,
     room: &RoomRef,
-    is_urgent: bool,
+    is_bare_name: bool,
 ) -> Result<(), ExitError> {
-    let checked = timeout(
-        SEND_TIMEOUT,
-        recipient::check_bare_name(script, room, is_urgent),
-    )
-    .await;
+    let checking = recipient::check_room(script, room, is_bare_name);
+    let checked = timeout(SEND_TIMEOUT, checking).await;
     checked.map_err(|_| failure("no node answers any more; nothing was sent"))?
 }
 
@@ -178,6 +194,8 @@ pub(crate) async fn deliver(
         is_new = !asked.map_err(|_| lost())??;
         script.client.join(room.clone(), Some(1)).map_err(failure)?;
     }
+    let sender = script.session().await?.1.user;
+    let unpaged = names_that_page_nobody(&outgoing.texts, &sender);
     let count = outgoing.texts.len();
     let mut first = None;
     let mut mentioning = Vec::new();
@@ -194,21 +212,68 @@ pub(crate) async fn deliver(
     if is_new {
         script.report_new_room(room).await;
         let name = room.to_string();
-        let asked = timeout(
-            UNCALLED_TIMEOUT,
-            recipient::other_meanings(script, &name, true),
-        )
-        .await;
+        let asked = timeout(UNCALLED_TIMEOUT, recipient::other_meanings(script, &name)).await;
         for meaning in asked.into_iter().flatten().flatten() {
             warn(format!("everybody can read that room; write {meaning}"));
         }
     }
-    let mut urgency = Ok(());
-    if outgoing.is_urgent {
-        urgency = make_urgent(script, first.clone()).await;
+    if !outgoing.is_urgent {
+        report_uncalled(script, mentioning, warn).await;
+        return Ok(first);
     }
-    report_uncalled(script, mentioning, warn).await;
-    urgency.map(|()| first)
+    let paged = make_urgent(script, first.clone()).await;
+    if paged.is_err() || room.is_direct() {
+        report_uncalled(script, mentioning, warn).await;
+        return paged.map(|()| first);
+    }
+    check_all_paged(script, first.clone(), unpaged).await?;
+    Ok(first)
+}
+
+/// Returns a sentence for each name that a page would leave out wherever it is sent.
+fn names_that_page_nobody(texts: &[Text], sender: &str) -> Vec<String> {
+    let mut mentions = texts.iter().map(|text| signed_mentions(text.as_str()));
+    let paged = mentions.next().unwrap_or_default();
+    let mut reasons = Vec::new();
+    if paged
+        .iter()
+        .flatten()
+        .any(|name| *name == fold_name(sender))
+    {
+        reasons.push(format!("@{sender} is the sender"));
+    }
+    let late = mentions
+        .flatten()
+        .filter(|readings| !paged.contains(readings));
+    for name in BTreeSet::from_iter(late.filter_map(|mut readings| readings.pop())) {
+        reasons.push(format!(
+            "@{name} is not in the first message of this long text"
+        ));
+    }
+    reasons
+}
+
+/// Fails if the page has left out somebody whom it names. `reasons` has those that the sender knows itself.
+async fn check_all_paged(
+    script: &mut ScriptClient,
+    id: MessageId,
+    mut reasons: Vec<String>,
+) -> Result<(), ExitError> {
+    match fetch(script, request::Uncalled { id }).await {
+        Ok(uncalled) => reasons.extend(uncalled.words.into_iter().map(|word| word.text)),
+        Err(_) => {
+            return Err(failure(
+                "sent as a page, but no node has confirmed that it reaches everybody whom it names",
+            ));
+        }
+    }
+    if reasons.is_empty() {
+        return Ok(());
+    }
+    Err(failure(format!(
+        "sent as a page, but not to everybody: {}",
+        reasons.join("; ")
+    )))
 }
 
 /// A node takes a reply to any id, because that message may still be on its way. An app that only sends cannot check.
@@ -399,6 +464,17 @@ fn timeout_error(course: &SendProgress) -> ExitError {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_page_leaves_out_its_sender_and_the_names_after_its_first_message() {
+        let unpaged = |texts: &[&str]| {
+            let texts = Vec::from_iter(texts.iter().map(|text| Text::parse(text).unwrap()));
+            names_that_page_nobody(&texts, "Ann").join("; ")
+        };
+        assert_eq!(unpaged(&["@bo db2 is down", "@bo see above"]), "");
+        assert_eq!(unpaged(&["@ann @bo db2 is down"]), "@Ann is the sender");
+        assert!(unpaged(&["@bo db2 is down", "cc @cy"]).starts_with("@cy is not in the first"));
+    }
 
     #[test]
     fn when_chat_send_times_out_the_error_gives_the_last_known_reason() {

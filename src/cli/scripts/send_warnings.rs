@@ -17,6 +17,8 @@ use crate::cli::args::{Send, SendFiles};
 /// People put these into a text by mistake, and the message then lacks something.
 const OPTIONS: [&str; 5] = ["--urgent", "--reply-to", "--file", "--plain", "--markdown"];
 
+pub(super) const UNREAD_INPUT: &str = "standard input is not sent. If it is not meant for the chat, add </dev/null; to attach it, --file - --file-name NAME";
+
 /// The time that a program gets to close a pipe into which it writes nothing, as cron does.
 const CLOSING_TIME: Duration = Duration::from_millis(50);
 
@@ -43,23 +45,12 @@ pub(crate) fn name_in_code_block(input: &str, texts: &[Text]) -> Option<String> 
     })
 }
 
-/// For standard input that is neither the text nor a file.
-pub(super) async fn unread_input(args: &Send, options: &SendFiles) -> Option<String> {
+/// Returns whether there is standard input that is neither the text nor a file.
+pub(super) async fn has_unread_input(args: &Send, options: &SendFiles) -> bool {
     let has_files = !options.file.is_empty() || !options.forward.is_empty();
     let is_text = args.text.as_deref().map_or(!has_files, |text| text == "-");
     let is_file = options.file.iter().any(|path| path == Path::new("-"));
-    if is_text || is_file || !may_have_input().await {
-        return None;
-    }
-    // If a setting names the room, `echo TEXT | chat send @bo` has always sent "@bo".
-    let is_place = |text: &&String| text.starts_with(['@', '&', '#']) && !text.contains(' ');
-    Some(match args.text.as_ref().filter(is_place) {
-        Some(text) => format!(
-            "sending the text {text} to {}, and not standard input. To send that to {text}, use --room '{text}'",
-            args.room
-        ),
-        None => "standard input is not sent. If it is not meant for the chat, add </dev/null; to attach it, --file - --file-name NAME".to_owned(),
-    })
+    !is_text && !is_file && may_have_input().await
 }
 
 /// Reads nothing, because the input may belong to a loop of the calling script.

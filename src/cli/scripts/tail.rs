@@ -15,6 +15,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::message_format::{self, Transcript};
+use super::recipient;
 use super::script_client::{ScriptClient, SignIn, is_answer};
 use super::tail_dedup::TailDedup;
 use crate::cli::args::Tail;
@@ -64,7 +65,10 @@ pub(crate) async fn print_room(
     let mut new_room = None;
     // Checks first whether the room exists, because joining would create a missing room.
     if !args.room.is_direct() && !script.room_exists(&args.room).await? {
-        if !args.follow {
+        let may_create = args.follow
+            && (script.is_open_chat
+                || !recipient::is_unknown_public_room(&mut script, &args.room).await?);
+        if !may_create {
             let meant = script.suggest_room(&args.room).await;
             return Err(failure(format!("there is no room {}{meant}", args.room)));
         }

@@ -97,9 +97,7 @@ async fn serve(start: Start) -> Result<(), ExitError> {
             plain,
         } => {
             let mut script = ScriptClient::sign_in_over_ssh(PROGRAM, identity).await?;
-            if is_bare_name {
-                send::check_bare_name(&mut script, &room, false).await?;
-            }
+            send::check_room(&mut script, &room, is_bare_name).await?;
             let texts = match text.filter(|text| text != "-") {
                 Some(text) => send::into_messages(&text, true, !plain, false),
                 None => send::into_messages(

@@ -13,7 +13,6 @@ use crate::token_verdict::{TokenOwner, TokenVerdict};
 
 #[derive(Debug, Default)]
 pub(super) struct OwnChat {
-    /// Scripts do not wait.
     is_awaited: bool,
     user: Option<TokenOwner>,
     /// The sign-in that a server has not known, until the next session or revocation.
@@ -28,6 +27,12 @@ impl Machine {
 
     pub(super) fn keeps_sign_in(&self) -> bool {
         self.own_chat.kept.is_some()
+    }
+
+    /// Returns whether this is a member's script. Nobody would see that it has gone on as a guest.
+    pub(super) fn must_stay_member(&self) -> bool {
+        let user = self.own_chat.user.as_ref();
+        self.brief && user.is_some_and(|user| user.is_member)
     }
 
     /// Reports what the server has made of the token. Returns true if the client has left the server and kept the token.

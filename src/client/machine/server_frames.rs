@@ -319,6 +319,9 @@ impl Machine {
                 {
                     return;
                 }
+                if self.must_stay_member() {
+                    return self.report_name_refused(error);
+                }
                 self.options.token = None;
                 self.open_session(node, suggestions_taken);
             }

@@ -26,7 +26,8 @@ async fn send_stores_what_chat_send_stores() {
         ("marked", "**a**\nb\n", Some("--markdown")),
     ];
     for (room, input, option) in cases {
-        let words: Vec<&str> = ["send", room].into_iter().chain(option).collect();
+        let new_room = format!("#{room}");
+        let words: Vec<&str> = ["send", &new_room].into_iter().chain(option).collect();
         sam.run_with(&bridge, &words, input).assert_success();
         let local = format!("{room}-local");
         let words: Vec<&str> = ["send", "--node", &address, "--room", &local]
@@ -44,7 +45,9 @@ async fn send_stores_what_chat_send_stores() {
 async fn a_text_is_not_given_to_a_shell_and_input_that_is_not_sent_is_reported() {
     let (node, bridge) = node_and_bridge().await;
     let sam = Person::guest("sam", &bridge).await;
-    let sent = sam.run(&bridge, &["send", "ops", "$(id)"]);
+    sam.run(&bridge, &["send", "ops", "$(id)"])
+        .assert_error(1, &["there is no room ops"]);
+    let sent = sam.run(&bridge, &["send", "#ops", "$(id)"]);
     assert!(
         sent.code == Some(0) && !sent.err.contains("input"),
         "{sent:?}"

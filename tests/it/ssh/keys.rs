@@ -66,7 +66,7 @@ async fn signing_out_a_new_password_and_a_ban_each_end_the_session_and_the_key()
         let person = Person::new(name, &bridge).await;
         let mut terminal = person.sign_in(&bridge, true);
         person
-            .run(&bridge, &["send", "ops", "before"])
+            .run(&bridge, &["send", "#ops", "before"])
             .assert_success();
         let device = ssh_device(&mut member).await;
         let (client, request) = match name {

@@ -38,7 +38,9 @@ async fn an_external_member_reaches_only_their_room_also_by_its_former_name_unti
             assert!(!answer.err.contains("new room"), "{answer:?}");
             (answer.code, answer.out, answer.err.replace(room, ""))
         });
-        assert_eq!((missing.0, &hidden, &lobby), (Some(1), &missing, &missing));
+        assert_eq!((missing.0, &hidden), (Some(1), &missing));
+        // Every chat has a lobby, so its error may differ.
+        assert!(lobby.0 == Some(1) && lobby.1.is_empty() && lobby.2.contains("there is no room"));
     }
 
     let rename = json!({"type": "rename_room", "room": "desgin", "name": "design"});

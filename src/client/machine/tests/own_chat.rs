@@ -84,3 +84,17 @@ fn a_sign_in_at_the_other_server_can_be_given_up() {
     assert_eq!(harness.take_written("user_join")["token"], "token-of-aaaa");
     assert_eq!(harness.verdicts, [TokenVerdict::UnknownAccount]);
 }
+
+#[test]
+fn a_members_script_does_not_join_as_a_guest_after_a_revocation() {
+    let mut harness = answered(member_session());
+    harness.machine.brief = true;
+    harness.apply(Input::Lost("gone".to_owned()));
+    harness.clear();
+    let opening = next_sign_in(&mut harness);
+    harness.respond(
+        &opening,
+        json!({"type": "error", "code": "bad_token", "message": "no"}),
+    );
+    assert_eq!(harness.written, [Value::Null; 0]);
+}
