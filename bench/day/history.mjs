@@ -109,7 +109,7 @@ function make_log(team, size, programs, data) {
       }
     };
     await Promise.all([sign_in(), sign_in()]);
-    node.shell("retention", String(RETENTION_DAYS.keeping_all), "--now");
+    node.shell("team", "set", "--retention", String(RETENTION_DAYS.keeping_all), "--now", "--yes");
     await wait_until_indexed(node, accounts);
     await node.stop();
     return accounts;

@@ -29,7 +29,7 @@ use self::admin::{backup, files, import, machine};
 use self::args::{
     AnyChat, AnyChatCommand, AnyImport, AnyOwner, ChatCommand, Common, FileOptions, Passed,
 };
-use self::commands::released::{operator, people, rooms, team};
+use self::commands::released::{imports, operator, people, rooms, team};
 use self::commands::routing::{self, Route};
 pub use self::process::exit_error;
 use self::process::exit_error::{ExitError, failure};
@@ -196,7 +196,8 @@ fn run_any_command(chat: AnyChat) -> Result<(), ExitError> {
             run_command(ChatCommand::Import(*args), &chat.files)
         }
         AnyChatCommand::Import(AnyImport::Undo(args)) => {
-            run_async(&args.common, "warn", import::undo(&args))
+            let undoing = imports::undo(&args, chat.files.is_confirmed);
+            run_async(&args.common, "warn", undoing)
         }
         AnyChatCommand::Released(command) => run_command(*command, &chat.files),
         AnyChatCommand::Doctor(args::DoctorArgs {
@@ -257,9 +258,6 @@ fn run_any_command(chat: AnyChat) -> Result<(), ExitError> {
         AnyChatCommand::TestMail(args) => {
             run_async(&args.shell.common, "warn", operator::test_mail(&args))
         }
-        AnyChatCommand::Erase(args) => {
-            run_async(&args.shell.common, "warn", operator::erase(&args))
-        }
     }
 }
 
@@ -290,7 +288,8 @@ fn run_command(command: ChatCommand, files: &FileOptions) -> Result<(), ExitErro
             import::run(&args, &files.import).await
         }),
         ChatCommand::People(command) => {
-            run_async(&command.shell().common, "warn", people::run(&command))
+            let running = people::run(&command, files.is_confirmed);
+            run_async(&command.shell().common, "warn", running)
         }
         ChatCommand::Forward(args) => {
             run_async(&args.shell.common, "warn", operator::forward(&args))
@@ -298,7 +297,7 @@ fn run_command(command: ChatCommand, files: &FileOptions) -> Result<(), ExitErro
         ChatCommand::Claim(args) => run_async(
             &args.shell.common,
             "warn",
-            admin::claim::run(&args, &files.claim),
+            imports::claim(&args, &files.claim, files.is_confirmed),
         ),
         ChatCommand::Backup(args) => {
             run_async(&args.common, "warn", backup::save(&args, &files.backup))

@@ -45,7 +45,7 @@ test("everybody in a room sees its limit, which an operator sets and an owner ch
   await olga.locator("header").getByText("deploys, rollbacks").waitFor();
   await expect(limit(olga)).toHaveCount(0);
 
-  chat.people("retain", "30", "--room", room);
+  chat.people("room", "retention", room, "30");
   await limit(olga, "kept for 30 days").waitFor();
   await olga.getByText(`Messages in #${room} are kept for 30 days. Older ones will be deleted from`).waitFor();
   for (const width of [640, 768, 1200]) {

@@ -151,7 +151,7 @@ test("an open chat warns its owner but no guest, who lands in the team's rooms w
   await add_rooms(olga, "general", "ops");
   await button(olga, "Done").click();
   const bar = (page) => page.getByRole("region", { name: "Open chat" });
-  team.command("open");
+  team.command("team", "set", "--access", "open", "--yes");
   await bar(olga).getByText("everybody who can reach it can read and write").waitFor();
 
   await expect
@@ -180,7 +180,7 @@ test("an open chat warns its owner but no guest, who lands in the team's rooms w
   await button(olga, "Make it invite-only…").click();
   await press(olga, "Make invite-only", "Make invite-only", "Done", "Close");
   await bar(olga).waitFor({ state: "detached" });
-  team.command("open");
+  team.command("team", "set", "--access", "open", "--yes");
   await button(olga, "Hide").click();
   await olga.reload();
   await room_is_open(olga);

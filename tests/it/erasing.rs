@@ -125,23 +125,20 @@ async fn chat_erase_counts_first_and_then_removes_what_a_person_has_left() {
         json!({"type": "react", "room": "ops", "id": question["id"], "emoji": ":zanzibar:"});
     accepted(&mut bob, react).await;
 
-    let counted = chat(data(&node), &["erase", "bob", "--dry-run"])
-        .await
-        .assert_success();
+    let asked = chat(data(&node), &["user", "erase", "bob"]).await;
     assert!(
-        counted.contains("would remove bob and erase 2 messages, 1 reaction and"),
-        "{counted}"
+        asked.code == Some(2) && asked.err.contains("2 messages, 1 reaction and"),
+        "{asked:?}"
     );
     assert_eq!(
         history(&mut bob, "ops").await[1]["text"],
         "zanzibar in a room"
     );
 
-    let done = chat(data(&node), &["erase", "bob"]).await.assert_success();
-    assert!(
-        done.contains("bob is removed; erased: 2 messages"),
-        "{done}"
-    );
+    let done = chat(data(&node), &["user", "erase", "bob", "--yes"])
+        .await
+        .assert_success();
+    assert!(done.contains("2 messages"), "{done}");
     let is_deletion = |frame: &Value| frame["id"] == answer["id"] && frame["deleted"] == true;
     olga.next_where("the deletion", is_deletion).await;
     assert_eq!(history(&mut olga, "ops").await[0]["reactions"], Value::Null);
@@ -154,10 +151,10 @@ async fn chat_erase_counts_first_and_then_removes_what_a_person_has_left() {
     chat(data(&node), &["remove", "bob", "--undo"])
         .await
         .assert_error(1, &["was erased"]);
-    chat(data(&node), &["erase", "olga"])
+    chat(data(&node), &["user", "erase", "olga", "--yes"])
         .await
         .assert_error(1, &["chat user role olga member"]);
-    chat(data(&node), &["erase", "nobody"])
+    chat(data(&node), &["user", "erase", "nobody", "--yes"])
         .await
         .assert_error(1, &["no user nobody"]);
     node.stop().await;

@@ -41,7 +41,7 @@ async fn state(node: &RunningProgram) -> Value {
 /// signs in.
 async fn restore_before_a_removal(space: &Workspace) -> (RunningProgram, Value) {
     let one = space.node("n1", &[]);
-    shell(space, "n1", &["retain", "1"]).assert_success();
+    shell(space, "n1", &["team", "set", "--retention", "1"]).assert_success();
     let two = space.node("n2", &["--join", &one.peer_address()]);
     let mut carol = connect(&two).await;
     let token = carol.user_join(json!({"name": "carol"})).await["token"].clone();
@@ -120,7 +120,7 @@ async fn a_restored_node_that_finds_nobody_serves_with_an_alarm_until_the_operat
             "{note}"
         );
     }
-    shell(&space, "n2", &["forget", "n1"]).assert_success();
+    shell(&space, "n2", &["forget", "n1", "--yes"]).assert_success();
     for node in [&two, &three] {
         wait_until("the alarm ends", async || {
             state(node).await["note"].is_null()
@@ -155,7 +155,7 @@ async fn a_new_node_that_reaches_nobody_says_why_and_begins_a_chat_only_when_tol
         "forbidden"
     );
 
-    shell(&space, "n1", &["forget", "all"]).assert_success();
+    shell(&space, "n1", &["forget", "all", "--yes"]).assert_success();
     two.stop();
     for node in [one, space.node("n2", &[])] {
         assert_eq!(

@@ -67,6 +67,33 @@ async fn messages_past_the_limit_leave_the_history_the_search_and_the_export() {
 }
 
 #[tokio::test]
+async fn a_script_confirms_a_limit_only_if_it_deletes_further_messages() {
+    let node = node_with_old_news(async |_| {}).await;
+    node.user_in("bob", "fresh")
+        .await
+        .say("fresh", "news")
+        .await;
+    let folder = data(&node).to_owned();
+    let commands = move || {
+        for (line, code) in [
+            ("room retention ops 7", 2),
+            ("team set --retention 7", 2),
+            ("room retention fresh 7", 0),
+            ("team set --retention 30", 0),
+            ("room retention ops 1 --yes", 0),
+            // A longer limit takes a mistake back.
+            ("room retention ops 7", 0),
+        ] {
+            let words = Vec::from_iter(line.split(' ').chain(["--data", path_str(&folder)]));
+            let ran = Workspace::new().run("chat", &words);
+            assert_eq!(ran.code, Some(code), "{line}: {ran:?}");
+        }
+    };
+    tokio::task::spawn_blocking(commands).await.unwrap();
+    node.stop().await;
+}
+
+#[tokio::test]
 async fn a_new_limit_deletes_nothing_for_an_hour_unless_the_operator_says_now() {
     let node = node_with_old_news(async |_| {}).await;
     let mut bob = node.user_in("bob", "ops").await;
@@ -77,14 +104,11 @@ async fn a_new_limit_deletes_nothing_for_an_hour_unless_the_operator_says_now() 
             let arguments = [words, &["--data", path_str(&folder)]].concat();
             Workspace::new().run("chat", &arguments)
         };
-        chat(&["retain", "0"]).assert_error(2, &["forever"]);
-        chat(&["retain", "7", "--room", "opps"]).assert_error(1, &["no room opps"]);
-        let said = chat(&["retain", "7", "--room", "lobby"]).assert_success();
-        assert!(
-            said.contains("kept for 7 days; older ones will be deleted from"),
-            "{said}"
-        );
-        chat(&["retain", "7", "--room", "ops", "--now"]).assert_success();
+        chat(&["room", "retention", "lobby", "0"]).assert_error(1, &["forever"]);
+        chat(&["room", "retention", "opps", "7"]).assert_error(1, &["no room opps"]);
+        let said = chat(&["room", "retention", "lobby", "7", "--yes"]).assert_success();
+        assert!(said.contains("kept for 7 days"), "{said}");
+        chat(&["room", "retention", "ops", "7", "--now", "--yes"]).assert_success();
     };
     tokio::task::spawn_blocking(commands).await.unwrap();
     let notice = bob.next("retention").await;

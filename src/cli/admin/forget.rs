@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use chat_protocol::PublicUrlExt;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::health::{AlarmKind, BridgeStatus, Health, Presence};
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::text::clean;
+use chat_protocol::{PublicUrlExt, counted};
 use tokio::net::lookup_host;
 use tokio::time::timeout;
 
@@ -24,31 +24,48 @@ pub(crate) fn effects(name: &str, checkup: &Checkup) -> Vec<String> {
     let down = nodes
         .chain(bridges)
         .filter(|(_, state)| *state != Presence::Up);
-    let down = Vec::from_iter(down.map(|(name, _)| name.as_str()));
-    let own_alarms = health
-        .alarms
-        .iter()
-        .filter(|alarm| alarm.node == checkup.stats.node);
-    let kinds = Vec::from_iter(own_alarms.map(|alarm| alarm.kind));
-    let lines = match name {
-        "all" => effects_of_all(&down, &kinds),
-        name => vec![stops_waiting(name)],
+    let forgotten = match name {
+        "all" => Vec::from_iter(down.map(|(name, _)| name.as_str())),
+        name => vec![name],
     };
+    let mut lines = Vec::from_iter(lost_data(name, &health, &checkup.stats.node));
+    if !forgotten.is_empty() {
+        lines.push(stops_waiting(&forgotten.join(", ")));
+    } else if lines.is_empty() {
+        lines.push("No machine is down, so nothing will change.".to_owned());
+    }
     lines.iter().map(|line| clean(line, false)).collect()
 }
 
-fn effects_of_all(down: &[&str], own_alarms: &[AlarmKind]) -> Vec<String> {
-    let has = |kinds: &[AlarmKind]| kinds.iter().any(|kind| own_alarms.contains(kind));
-    let mut lines = Vec::new();
-    if has(&[AlarmKind::DataMissing, AlarmKind::WaitsAsNew]) {
-        lines.push("This node has no data, and waits for that of its chat. It will begin a new, empty chat instead, without the earlier messages and accounts.".to_owned());
-    } else if has(&[AlarmKind::ServesBackup, AlarmKind::WaitsAsRestored]) {
-        lines.push("This node runs from a backup, and waits for newer data from the other nodes. The backup will count as the whole chat: later messages and bans stay lost, and retention deletes again.".to_owned());
-    } else if down.is_empty() {
-        lines.push("No machine is down, so nothing will change.".to_owned());
+/// Returns whether the chat would go on without data that this node waits for.
+pub(crate) fn gives_up_data(name: &str, checkup: &Checkup) -> bool {
+    let health = checkup.health.as_ref();
+    health.is_some_and(|health| lost_data(name, health, &checkup.stats.node).is_some())
+}
+
+/// Describes the data that the node `own` gives up if it forgets `name`.
+fn lost_data(name: &str, health: &Health, own: &str) -> Option<String> {
+    let node = |name: &str| health.nodes.iter().find(|node| node.name == name);
+    if node(name).is_none() && health.bridges.iter().any(|bridge| bridge.name == name) {
+        return None;
     }
-    lines.extend((!down.is_empty()).then(|| stops_waiting(&down.join(", "))));
-    lines
+    let has = |kinds: &[AlarmKind]| {
+        let mut alarms = health.alarms.iter();
+        alarms.any(|alarm| alarm.node == own && kinds.contains(&alarm.kind))
+    };
+    if has(&[AlarmKind::DataMissing, AlarmKind::WaitsAsNew]) {
+        Some("This node has no data, and waits for that of its chat. Once it waits for no machine, it will begin a new, empty chat, without the earlier messages and accounts.".to_owned())
+    } else if has(&[AlarmKind::ServesBackup, AlarmKind::WaitsAsRestored]) {
+        Some("This node runs from a backup, and waits for newer data from the other nodes. Once it waits for none, the backup will count as the whole chat: later messages and bans stay lost, and retention deletes again.".to_owned())
+    } else {
+        let missing = node(own)?.backlog?.unavailable_events;
+        (missing > 0).then(|| {
+            format!(
+                "This node lacks {} that only a machine which is down has.",
+                counted(missing, "message")
+            )
+        })
+    }
 }
 
 fn stops_waiting(names: &str) -> String {
@@ -110,18 +127,52 @@ fn public_host(url: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::health::{Alarm, Backlog, NodeStatus};
+
     use super::*;
 
     #[test]
-    fn the_question_of_forget_all_fits_the_nodes_state() {
-        for (down, alarms, words) in [
-            (&[][..], &[][..], "nothing will change"),
-            (&["n2", "n3"], &[], "stop waiting for n2, n3"),
-            (&[], &[AlarmKind::DataMissing], "a new, empty chat"),
-            (&[], &[AlarmKind::ServesBackup], "count as the whole chat"),
+    fn forgetting_gives_up_data_only_while_the_node_waits_for_some() {
+        for (name, alarm, unavailable_events, words) in [
+            ("n2", None, 0, None),
+            ("all", None, 0, None),
+            ("n2", None, 3, Some("lacks 3 messages")),
+            (
+                "all",
+                Some(AlarmKind::DataMissing),
+                0,
+                Some("a new, empty chat"),
+            ),
+            (
+                "n2",
+                Some(AlarmKind::ServesBackup),
+                0,
+                Some("count as the whole chat"),
+            ),
+            ("web", Some(AlarmKind::ServesBackup), 0, None),
         ] {
-            let lines = effects_of_all(down, alarms);
-            assert!(lines.len() == 1 && lines[0].contains(words), "{lines:?}");
+            let own = NodeStatus {
+                name: "n1".to_owned(),
+                backlog: Some(Backlog {
+                    unavailable_events,
+                    ..Backlog::default()
+                }),
+                ..NodeStatus::default()
+            };
+            let bridge = BridgeStatus {
+                name: "web".to_owned(),
+                ..BridgeStatus::default()
+            };
+            let health = Health {
+                alarms: Vec::from_iter(alarm.map(|kind| Alarm::new(kind, "").at("n1"))),
+                nodes: vec![own],
+                bridges: vec![bridge],
+                ..Health::default()
+            };
+            match (lost_data(name, &health, "n1"), words) {
+                (Some(line), Some(words)) => assert!(line.contains(words), "{line}"),
+                (line, words) => assert_eq!(line.as_deref(), words, "{name}"),
+            }
         }
     }
 }

@@ -7,8 +7,7 @@ use chat_protocol::control::{ControlAnswer, ControlRequest};
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::control_client::ControlClient;
-use super::printing::local_time;
-use crate::cli::args::{Import, ImportFiles, ImportFormat, UndoImport};
+use crate::cli::args::{Import, ImportFiles, ImportFormat};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 
 pub(crate) async fn run(args: &Import, files: &ImportFiles) -> Result<(), ExitError> {
@@ -32,15 +31,6 @@ pub(crate) async fn run(args: &Import, files: &ImportFiles) -> Result<(), ExitEr
     chat_import::run(&options, &Shell(args.data.as_ref()))
         .await
         .map_err(exit_error)
-}
-
-pub(crate) async fn undo(args: &UndoImport) -> Result<(), ExitError> {
-    let mut node = ControlClient::connect(args.data.as_ref()).await?;
-    let text = match &args.run {
-        Some(run) => chat_import::undo::undo(&mut node, run, args.dry_run).await,
-        None => chat_import::undo::list(&mut node, local_time).await,
-    };
-    print_output(&text.map_err(exit_error)?).map(drop)
 }
 
 /// A signal drops the export, and with it the unfinished file.

@@ -8,7 +8,6 @@ mod access;
 mod acme;
 mod backup;
 mod doctor;
-mod erase;
 mod files;
 mod former_secret;
 mod group;
@@ -41,9 +40,8 @@ pub(crate) use self::acme::AcmeArgs;
 pub use self::backup::{Backup, Restore};
 pub(crate) use self::backup::{BackupOptions, RestoreOptions};
 pub(crate) use self::doctor::DoctorArgs;
-pub(crate) use self::erase::EraseArgs;
 pub(crate) use self::files::{
-    ExportFiles, FileLimits, FileOptions, FilesArgs, GetArgs, ImportFiles, SendFiles,
+    ExportFiles, FileLimits, FileOptions, FilesArgs, GetArgs, ImportFiles, RoomSource, SendFiles,
 };
 pub(crate) use self::former_secret::FormerSecretArgs;
 pub(crate) use self::group::{GroupAction, GroupArgs};
@@ -101,6 +99,9 @@ const AFTER_HELP: &str =
 #[command(mut_subcommand("export", ExportFiles::augment_args))]
 #[command(mut_subcommand("import", ImportFiles::augment_args))]
 #[command(mut_subcommand("claim", ClaimOptions::augment_args))]
+#[command(mut_subcommand("import", files::Confirmation::augment_args))]
+#[command(mut_subcommand("claim", files::Confirmation::augment_args))]
+#[command(mut_subcommand("forget", files::Confirmation::augment_args))]
 #[command(mut_subcommand("backup", backup::with_backup_options))]
 #[command(mut_subcommand("restore", backup::with_restore_options))]
 pub(crate) struct AnyChat {
@@ -122,9 +123,6 @@ pub(crate) enum AnyChatCommand {
     Invite(Box<AnyInvite>),
     #[command(flatten)]
     Released(Box<ChatCommand>),
-    // The help lists it beside `remove`.
-    #[command(display_order = 9)]
-    Erase(EraseArgs),
     Group(GroupArgs),
     Room(RoomArgs),
     External(ExternalArgs),

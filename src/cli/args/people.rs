@@ -7,7 +7,7 @@ use chat_protocol::{RoomName, RoomRef, UserName};
 use clap::{Args, Subcommand};
 
 use super::Common;
-use crate::cli::settings::value_parsers::{retention_days, room, room_name, user};
+use crate::cli::settings::value_parsers::{room, room_name, user};
 
 /// The commands that manage people. They go to a local node that the same OS user runs, and need no password.
 #[derive(Debug, Subcommand)]
@@ -49,11 +49,6 @@ pub enum PeopleCommand {
         /// People without a password who may stay
         #[arg(long, value_name = "NAME", value_delimiter = ',', value_parser = user)]
         keep: Vec<UserRef>,
-        #[command(flatten)]
-        shell: Shell,
-    },
-    /// Open the chat to everybody who can connect to a node
-    Open {
         #[command(flatten)]
         shell: Shell,
     },
@@ -118,21 +113,6 @@ pub enum PeopleCommand {
         #[command(flatten)]
         shell: Shell,
     },
-    /// Delete messages after a number of days, in one room or in the whole chat
-    #[command(visible_alias = "retention")]
-    Retain {
-        /// Days for which messages are kept, or `forever` [default: show the current limit]
-        #[arg(value_name = "DAYS", value_parser = retention_days)]
-        days: Option<u32>,
-        /// A public room [default: all rooms, private ones and direct conversations too]
-        #[arg(long, value_name = "ROOM", value_parser = room)]
-        room: Option<RoomRef>,
-        /// Delete older messages at once, without the hour in which a mistake can be undone
-        #[arg(long, requires = "days")]
-        now: bool,
-        #[command(flatten)]
-        shell: Shell,
-    },
     /// Forget a node or a bridge that is gone for good, so that it raises no alarm and nothing waits for it
     #[command(visible_alias = "forget-node")]
     Forget {
@@ -172,13 +152,11 @@ impl PeopleCommand {
             | PeopleCommand::Owner { shell, .. }
             | PeopleCommand::Remove { shell, .. }
             | PeopleCommand::Close { shell, .. }
-            | PeopleCommand::Open { shell }
             | PeopleCommand::Invite { shell, .. }
             | PeopleCommand::Codes { shell, .. }
             | PeopleCommand::Reset { shell, .. }
             | PeopleCommand::App { shell, .. }
             | PeopleCommand::Hook { shell, .. }
-            | PeopleCommand::Retain { shell, .. }
             | PeopleCommand::Forget { shell, .. }
             | PeopleCommand::Audit { shell, .. } => shell,
         }

@@ -63,16 +63,13 @@ pub(super) const REPLACED: &[(&str, &str)] = &[
     ("people", "chat user list"),
     ("owner", "chat user role NAME owner; chat invitation create --owner"),
     ("ban", "chat user ban; chat user unban"),
-    ("erase", "chat user erase"),
     ("reset-password", "chat user reset-password"),
     ("external", "chat user external; chat user list --role external"),
     ("2fa", "chat user list --2fa off; chat user reset-2fa; chat team set --2fa"),
     ("invite", "chat invitation create"),
     ("invitations", "chat invitation list; chat invitation revoke"),
     ("invite-only", "chat team set --access invite-only"),
-    ("open", "chat team set --access open"),
     ("end-access", "chat team sign-out-all"),
-    ("retention", "chat room retention; chat team set --retention"),
     ("webhook", "chat app create --webhook; chat app list"),
     ("forward", "chat app create --post-to; chat app list; chat app revoke"),
     ("claim", "chat import claim"),
@@ -168,7 +165,7 @@ fn import_formats(released: &Command) -> impl Iterator<Item = Command> {
                 .chain(own)
                 .any(|id| option.get_id() == id)
         });
-        let absent = ["json", "yes"].map(|id| {
+        let hidden = ["json", "yes"].map(|id| {
             Arg::new(id)
                 .long(id)
                 .hide(true)
@@ -177,7 +174,7 @@ fn import_formats(released: &Command) -> impl Iterator<Item = Command> {
         Command::new(format.get_name().to_owned())
             .about(format.get_help().cloned().unwrap_or_default())
             .args(options.cloned().map(|option| option.hide_env(true)))
-            .args(absent)
+            .args(hidden)
             .display_order(0)
     })
 }
@@ -279,6 +276,9 @@ pub(in crate::cli) fn advice_for(noun: &str, verb: &str) -> Option<&'static str>
         ("room", "set" | "edit") => "chat room retention; chat room rename; chat room members",
         ("group", "remove") => "chat group drop GROUP PERSON; chat group delete GROUP",
         ("unban", _) => "chat user unban",
+        ("erase", _) => "chat user erase",
+        ("retention" | "retain", _) => "chat room retention; chat team set --retention",
+        ("open", _) => "chat tui; to let everybody in, chat team set --access open",
         ("channel" | "channels", _) => "chat room",
         ("member" | "members" | "who" | "whois" | "online", _) => "chat user",
         ("history" | "read" | "messages" | "follow" | "watch", _) => "chat tail ROOM",

@@ -13,6 +13,10 @@ use crate::cli::exit_error::failure;
 use crate::cli::process::asking::OLDER_NODE;
 use crate::cli::settings::value_parsers::user;
 
+pub(super) const CLAIM_JOINED: &str = "Each member will get the private rooms and direct messages of the imported person with the same name.";
+const CLAIM_LINKS: &str =
+    "Whoever opens a person's link can read that person's private rooms and direct messages.";
+
 const EXAMPLES: &str = "Examples:
   chat import slack export.zip --dry-run
   chat import mattermost export.zip
@@ -96,13 +100,20 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
         }
         Verb::Claim { name, by, options } => {
             let effect = match (&name, &by) {
-(Some(name), _) if options.undo => format!("Whoever has claimed {name} will lose that person's messages and rooms."),
-(Some(name), Some(by)) => format!("{by} will get the messages of {name}, and can read their private rooms and direct messages."),
-(None, _) if options.joined => "Each member will get the private rooms and direct messages of the imported person with the same name.".to_owned(),
-(None, _) if !options.links && !options.mail => return list_people(context).await,
-_ => "Whoever opens a person's link can read that person's private rooms and direct messages.".to_owned(),
-};
-            context.confirm(&[effect], "Continue", false).await?;
+                (Some(name), _) if options.undo => format!(
+                    "Whoever has claimed {name} will lose that person's messages and rooms."
+                ),
+                (Some(name), Some(by)) => format!(
+                    "{by} will get the messages of {name}, and can read their private rooms and direct messages."
+                ),
+                (None, _) if options.joined => CLAIM_JOINED.to_owned(),
+                (None, _) if !options.links && !options.mail => return list_people(context).await,
+                _ => CLAIM_LINKS.to_owned(),
+            };
+            // With `--joined`, the readers are chosen by names that they have picked themselves.
+            context
+                .confirm(&[effect], "Continue", options.joined)
+                .await?;
             claim::run(&ClaimArgs { name, by, shell }, &options).await
         }
     }

@@ -72,8 +72,9 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
             let connect = || ControlClient::connect(shell.data.as_ref());
             let before = connect().await?.checkup().await?;
             let effects = forget::effects(&name, &before);
+            let is_severe = forget::gives_up_data(&name, &before);
             context
-                .confirm(&effects, &format!("Forget {name}"), false)
+                .confirm(&effects, &format!("Forget {name}"), is_severe)
                 .await?;
             // The node closes a connection that was idle during a long prompt.
             let mut node = connect().await?;
@@ -112,9 +113,7 @@ async fn confirm_time(context: &Context) -> Result<(), ExitError> {
     let effect = format!(
         "The node's time is {date}. Messages and sign-ins that have expired by then will be deleted for good."
     );
-    context
-        .confirm(&[effect], "Confirm the time", false)
-        .await?;
+    context.confirm(&[effect], "Confirm the time", true).await?;
     // The node closes a connection that was idle during a long prompt.
     let request = ControlRequest::ConfirmTime { time };
     connect().await?.control(&request).await?;

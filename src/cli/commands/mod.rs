@@ -3,6 +3,7 @@
 //!
 //! 1. A noun alone lists. It changes nothing.
 //! 2. What cannot be undone, or widens access, says what will happen and asks at a terminal. `--yes` skips the question.
+//!    A change that destroys messages, or shows them to people whom the command does not name, needs it without a terminal too.
 //! 3. Setting what is set already changes nothing.
 //! 4. The value goes to standard output, and advice to standard error. Every list has a heading and `--json`.
 //! 5. `--chat NAME` chooses a known chat.
@@ -76,7 +77,7 @@ pub(super) enum Noun {
     Login(login::Arguments),
     /// Sign out of a chat on this machine
     ///
-    /// The terminal client shares this sign-in, so it is signed out too. This deletes the account's token, offline copy and drafts, also without a server.
+    /// The terminal client shares this sign-in, so it is signed out too. This deletes the account's token, offline copy and drafts, also without a server. If no server revokes the token, it stays valid, and the exit code is 1.
     Logout,
     /// Show which chat and account the commands use
     Whoami,

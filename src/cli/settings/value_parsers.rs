@@ -4,7 +4,6 @@ use std::net::Ipv4Addr;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::dates::parse_time;
-use chat_protocol::times::parse_days;
 use chat_protocol::{RoomName, RoomRef, Ts, is_name_char};
 use tracing_subscriber::EnvFilter;
 
@@ -51,11 +50,6 @@ pub(crate) fn room_name(text: &str) -> Result<RoomName, String> {
 /// Parses a user name, or a user id in the form `=ID`.
 pub(crate) fn user(text: &str) -> Result<UserRef, String> {
     UserRef::parse(text.trim().trim_matches(QUOTES)).map_err(|refusal| refusal.message)
-}
-
-/// Parses the number of days for which messages are kept. `forever` gives 0.
-pub(crate) fn retention_days(text: &str) -> Result<u32, String> {
-    parse_days(text).ok_or_else(|| "give a number of days from 1 on, or `forever`".to_owned())
 }
 
 /// Parses a node's name, which is also the name of its folder.

@@ -75,7 +75,7 @@ export async function each_welcome_view(team, device, look) {
   await button(invited, "Use noor.haddad").waitFor();
   await look(invited, "sign-in page of a team");
 
-  team.command("open");
+  team.command("team", "set", "--access", "open", "--yes");
   await owner.getByRole("region", { name: "Open chat" }).waitFor();
   await room_is_open(owner);
   await look(owner, "warning of an open chat");

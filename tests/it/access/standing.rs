@@ -197,7 +197,7 @@ async fn a_ban_outlasts_an_unlink_or_an_erasure_and_a_new_secret() {
     let team = Team::start().await;
     for (name, then) in [
         ("una", ["signon", "--unlink", "una"].as_slice()),
-        ("eric", &["erase", "eric"]),
+        ("eric", &["user", "erase", "eric", "--yes"]),
     ] {
         ask_as_bridge(team.at, b's', sign_on(name, 14, json!({"name": name}))).await;
         team.run(&["ban", name]).assert_success();

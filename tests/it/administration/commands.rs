@@ -85,6 +85,39 @@ async fn guessed_commands_create_and_revoke_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn nothing_destroys_or_exposes_messages_without_a_confirmation() {
+    let team = Team::start().await;
+    let before = team.stored();
+    for (line, advice) in [
+        ("open", "chat team set --access open"),
+        ("erase bob", "chat user erase"),
+        ("retention 1", "chat team set --retention"),
+        ("retain 1", "chat team set --retention"),
+        ("machine confirm-time", "--yes"),
+        ("import claim --joined", "--yes"),
+        ("claim --joined", "--yes"),
+    ] {
+        let ran = team.shell(line);
+        assert!(
+            ran.code == Some(2) && ran.err.contains(advice),
+            "{line}: {ran:?}"
+        );
+    }
+    assert_eq!(team.stored(), before);
+}
+
+#[test]
+fn an_import_accepts_yes() {
+    let space = Workspace::new();
+    let _node = space.node("n1", &[]);
+    let log = space.path("irc.libera.#old.weechatlog");
+    std::fs::write(&log, "2023-11-14 10:00:00\tkim\thello\n").unwrap();
+    space
+        .run("chat", &["import", "irc", path_str(&log), "--yes"])
+        .assert_success();
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn erasing_asks_at_a_terminal_and_needs_yes_in_a_script() {
     let mut team = Team::start().await;
     assert_eq!(team.shell("user erase bob").code, Some(2));

@@ -13,12 +13,14 @@ async fn the_commands_of_the_previous_manual_keep_their_output_and_exit_code() {
     let current = Path::new(env!("CARGO_BIN_EXE_chat")).with_file_name("");
     let previous =
         std::env::var_os("CHAT_PREVIOUS").map(|chat| PathBuf::from(chat).with_file_name(""));
-    for programs in previous.into_iter().chain([current]) {
-        play(&programs).await;
+    if let Some(previous) = previous {
+        play(&previous, "").await;
     }
+    play(&current, "--yes").await;
 }
 
-async fn play(programs: &Path) {
+/// `yes` is the option that confirms a command which destroys or exposes messages. Version 0.4.0 has none.
+async fn play(programs: &Path, yes: &str) {
     let home = Workspace::new();
     let node = home.node("n1", &[]);
     let mut members = Vec::new();
@@ -51,6 +53,7 @@ async fn play(programs: &Path) {
             .env("PATH", format!("{}:/usr/bin:/bin", programs.display()))
             .env("HOME", home.folder.path())
             .env("USER", "alice")
+            .env("YES", yes)
             .env("NODE", node.address());
         let ran = ProgramOutput::from_output(&shell.output().unwrap());
         let actual = ran.out

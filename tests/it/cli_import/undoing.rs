@@ -3,7 +3,12 @@
 use super::*;
 
 async fn undo(space: &Workspace, data: &Path, run: &str) -> String {
-    chat(space, data, &["import", "--undo", run])
+    let unconfirmed = chat(space, data, &["import", "--undo", run]).await;
+    assert!(
+        unconfirmed.code == Some(2) && unconfirmed.err.contains("--yes"),
+        "{unconfirmed:?}"
+    );
+    chat(space, data, &["import", "--undo", run, "--yes"])
         .await
         .assert_success()
 }

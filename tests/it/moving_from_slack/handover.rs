@@ -101,8 +101,13 @@ async fn somebody_who_had_a_link_in_an_undone_trial_comes_again() {
     let trial = chat.import(&export(), &[]).await;
     chat.run(&["claim", "carl"]).await;
     chat.run(&["claim", "carl", "--undo"]).await;
-    chat.run(&["import", "--undo", crate::cli_import::run_of(&trial)])
-        .await;
+    chat.run(&[
+        "import",
+        "--undo",
+        crate::cli_import::run_of(&trial),
+        "--yes",
+    ])
+    .await;
     assert_contains(&chat.import(&export(), &[]).await, &["people: 5 new"]);
     assert_eq!(sidebar(&mut chat.claim("carl").await).await.len(), 1);
 }
@@ -144,10 +149,15 @@ async fn a_changed_address_is_reported_and_goes_with_its_import() {
         &summary,
         &["bberg has another e-mail address", "other@example.net"],
     );
-    chat.run(&["import", "--undo", crate::cli_import::run_of(&summary)])
-        .await;
+    chat.run(&[
+        "import",
+        "--undo",
+        crate::cli_import::run_of(&summary),
+        "--yes",
+    ])
+    .await;
     assert_contains(&chat.run(&["claim"]).await, &["<bberg@example.org>"]);
-    chat.run(&["erase", "bberg"]).await;
+    chat.run(&["user", "erase", "bberg", "--yes"]).await;
     assert!(!chat.run(&["claim"]).await.contains("bberg@"));
 }
 

@@ -43,7 +43,7 @@ async fn people_who_joined_before_the_import_have_one_history_with_each_other() 
     chat.run(&["claim", "aash", "--by", "ann"]).await;
     chat.run(&["claim", "bberg", "--by", "bob"]).await;
     assert_contains(
-        &chat.run(&["claim", "--joined"]).await,
+        &chat.run(&["claim", "--joined", "--yes"]).await,
         &["carl: handed to carl"],
     );
 
@@ -233,12 +233,17 @@ async fn erasing_and_undoing_leave_no_address_and_no_full_name() {
     };
     chat.member("ann").await;
     chat.run(&["claim", "aash", "--by", "ann"]).await;
-    chat.run(&["erase", "ann"]).await;
+    chat.run(&["user", "erase", "ann", "--yes"]).await;
     chat.import(&export(), &[]).await;
     assert!(!has("aash@example.org") && !has("Ann Ash") && has("bberg@example.org"));
 
-    chat.run(&["import", "--undo", crate::cli_import::run_of(&summary)])
-        .await;
+    chat.run(&[
+        "import",
+        "--undo",
+        crate::cli_import::run_of(&summary),
+        "--yes",
+    ])
+    .await;
     assert!(!has("gus@example.org") && !has("Gus Guest"));
 }
 
@@ -273,10 +278,15 @@ async fn an_external_member_does_not_get_an_employees_rooms_by_their_name() {
     chat.import(&export(), &[]).await;
     chat.run(&["invite-only"]).await;
     chat.run(&["external", "carl", "--add", "ops"]).await;
-    assert!(!chat.run(&["claim", "--joined"]).await.contains("handed to"));
+    assert!(
+        !chat
+            .run(&["claim", "--joined", "--yes"])
+            .await
+            .contains("handed to")
+    );
     chat.run(&["external", "carl", "--off"]).await;
     assert_contains(
-        &chat.run(&["claim", "--joined"]).await,
+        &chat.run(&["claim", "--joined", "--yes"]).await,
         &["carl: handed to carl"],
     );
 }

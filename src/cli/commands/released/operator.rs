@@ -1,5 +1,5 @@
 //! The commands that send one request to a node on this machine, and print the answer: `chat forward`, `signon`,
-//! `erase`, `2fa`, `end-access` and `test-mail`.
+//! `2fa`, `end-access` and `test-mail`.
 
 use chat_protocol::control::{ControlAnswer, ControlRequest, ForwardInfo, SignOnInfo, SignOnState};
 use chat_protocol::request;
@@ -9,8 +9,8 @@ use super::rooms::{ask, show};
 use crate::cli::admin::control_client::ControlClient;
 use crate::cli::admin::printing::{local_time, print_lines};
 use crate::cli::args::{
-    EndAccessArgs, EraseArgs, ForwardArgs, GroupAction, GroupArgs, SecondFactorArgs, Shell,
-    SignOnLinksArgs, TestMailArgs,
+    EndAccessArgs, ForwardArgs, GroupAction, GroupArgs, SecondFactorArgs, Shell, SignOnLinksArgs,
+    TestMailArgs,
 };
 use crate::cli::commands::team::ended_access_lines;
 use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};
@@ -40,12 +40,6 @@ pub(crate) async fn sign_on_links(args: &SignOnLinksArgs) -> Result<(), ExitErro
         Some(user) => ControlRequest::Unlink { user },
     };
     run(&args.shell, &request).await
-}
-
-pub(crate) async fn erase(args: &EraseArgs) -> Result<(), ExitError> {
-    let user = args.name.clone();
-    let confirm = Some(!args.dry_run);
-    run_extension(&args.shell, request::Erase { user, confirm }).await
 }
 
 pub(crate) async fn second_factor(args: &SecondFactorArgs) -> Result<(), ExitError> {

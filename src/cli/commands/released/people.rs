@@ -12,11 +12,14 @@ use chat_protocol::{RoomRef, ServerFrame, Uid, account_text, answer, request};
 
 use crate::cli::admin::catch_up::warn_if_incomplete;
 use crate::cli::admin::control_client::ControlClient;
+use crate::cli::admin::forget;
 use crate::cli::admin::printing::{local_time, print_lines};
 use crate::cli::args::PeopleCommand;
+use crate::cli::commands::prompt;
 use crate::cli::discovery::target::operator_folder;
 use crate::cli::process::asking::{Ask, refused, unless_too_old};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
+use crate::cli::process::private_output::keep_output_private;
 use crate::cli::scripts::message_format::frame_line;
 
 const HOOK_NEEDS_HTTPS: &str = "the address is a secret, so other machines can use it only by https; on the machine of a \
@@ -28,7 +31,7 @@ const NOBODY_GETS_IN: &str = "nobody can get in yet: `chat invitation create --o
 /// The most entries of the audit log that a node sends at once.
 const AUDIT_PAGE: usize = 200;
 
-pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
+pub(crate) async fn run(command: &PeopleCommand, is_confirmed: bool) -> Result<(), ExitError> {
     let shell = command.shell();
     let mut node = ControlClient::connect(shell.data.as_ref()).await?;
     reject_guessed_verbs(&mut node, command).await?;
@@ -54,6 +57,15 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
         PeopleCommand::Forget { .. } => node.checkup().await.ok(),
         _ => None,
     };
+    if let (PeopleCommand::Forget { node: name, .. }, Some(before)) = (command, &before)
+        && forget::gives_up_data(name, before)
+        && !is_confirmed
+    {
+        let effects = forget::effects(name, before);
+        prompt::confirm(&effects, &format!("Forget {name}"), true).await?;
+        // The node closes a connection that was idle during a long prompt.
+        node = ControlClient::connect(shell.data.as_ref()).await?;
+    }
     let answer = match request(command) {
         AccountRequest::Audit {
             limit: Some(count), ..
@@ -84,11 +96,17 @@ pub(crate) async fn run(command: &PeopleCommand) -> Result<(), ExitError> {
         _ => match &before {
             Some(before) => format!(
                 "done\n{}",
-                crate::cli::admin::forget::dns_advice(before, &node.checkup().await?).await
+                forget::dns_advice(before, &node.checkup().await?).await
             ),
             None => "done\n".to_owned(),
         },
     };
+    if matches!(
+        answer,
+        ServerFrame::Account(AccountAnswer::Ticket(_) | AccountAnswer::App { .. })
+    ) {
+        keep_output_private();
+    }
     match std::io::stdout().write_all(text.as_bytes()) {
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
             return Err(failure(format!("cannot write the node's answer: {error}")));
@@ -251,10 +269,6 @@ fn request(command: &PeopleCommand) -> AccountRequest {
             access: Some(Access::Closed),
             keep: keep.clone(),
         },
-        PeopleCommand::Open { .. } => AccountRequest::Access {
-            access: Some(Access::Open),
-            keep: Vec::new(),
-        },
         PeopleCommand::Invite {
             rooms, days, uses, ..
         } => AccountRequest::Ticket(NewTicket::Invite {
@@ -286,13 +300,6 @@ fn request(command: &PeopleCommand) -> AccountRequest {
             rooms: vec![room.clone()],
             read: false,
             on: true,
-        },
-        PeopleCommand::Retain {
-            days, room, now, ..
-        } => AccountRequest::Retention {
-            room: room.clone(),
-            days: *days,
-            now: *now,
         },
         PeopleCommand::Forget { node, .. } => AccountRequest::Forget { node: node.clone() },
         PeopleCommand::Audit { lines, .. } => AccountRequest::Audit {

@@ -39,6 +39,23 @@ impl Reader {
         Ok((events, complete_until.is_some()))
     }
 
+    /// Returns whether the room has a message from before `ts`. `None` stands for all rooms and conversations.
+    pub(crate) fn has_message_before(
+        &self,
+        room: Option<&RoomKey>,
+        ts: Ts,
+    ) -> Result<bool, StoreError> {
+        let rid = match room.map(|room| self.rid(room)).transpose()? {
+            Some(None) => return Ok(false),
+            rid => rid.flatten(),
+        };
+        let mut select = self.conn().prepare_cached(
+            "SELECT 1 FROM rooms WHERE (?1 IS NULL OR rid = ?1)
+               AND EXISTS (SELECT 1 FROM timeline WHERE timeline.rid = rooms.rid AND ts < ?2)",
+        )?;
+        Ok(select.exists((rid, ts.0))?)
+    }
+
     /// Returns the messages of these rooms that have this time. If there is none, returns those that had it when a node
     /// acknowledged them: a message that two nodes have accepted stands at the earlier of its two times.
     pub(crate) fn messages_at(

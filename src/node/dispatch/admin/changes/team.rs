@@ -4,14 +4,16 @@ use chat_protocol::Refusal;
 use chat_protocol::accounts::{Access, UserRef};
 use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::time_units::{DAY_US, HOUR_US};
 use chat_protocol::times::parse_days;
-use chat_protocol::{AccessExt, FIRST_ROOM, RoomRef, counted};
+use chat_protocol::{AccessExt, FIRST_ROOM, RoomKey, RoomName, RoomRef, Ts, counted};
 
 use super::{
     Admin, Attempt, Outcome, invalid, line_with, parse_rooms, report, unchanged, unconfirmed_line,
 };
 use crate::dispatch::accounts::{external_members, moderation, second_factor, team};
 use crate::dispatch::retention;
+use crate::shared::Shared;
 
 /// The question names this many guests who have to leave.
 const GUESTS_NAMED_MAX: usize = 20;
@@ -101,16 +103,50 @@ pub(super) async fn set_retention(
         "\nDeleting begins in an hour. Until then, a longer retention cancels it."
     };
     if days > 0 {
-        attempt.ask("Set retention", &format!("Messages and files in {place} will be deleted when they are {} old. They cannot be restored.{start}", counted(days, "day")), now)?;
+        let deletes = deletes_messages(shared, name.as_ref(), days).await?;
+        let affected = if deletes {
+            " Some are that old already."
+        } else {
+            ""
+        };
+        let effects = format!(
+            "Messages and files in {place} will be deleted when they are {} old.{affected} They cannot be restored.{start}",
+            counted(days, "day")
+        );
+        attempt.ask("Set retention", &effects, deletes || now)?;
     }
     retention::set(shared, actor, room, Some(days), now).await?;
     Ok(report(format!("Messages {state}.{start}")))
 }
 
+/// Returns whether a limit of `days` would delete messages within its first hour, which the present limit keeps.
+async fn deletes_messages(
+    shared: &Shared,
+    room: Option<&RoomName>,
+    days: u32,
+) -> Result<bool, Refusal> {
+    let present = shared
+        .accounts
+        .look(|accounts| accounts.retention.of(room).map(|limit| limit.days));
+    if present.is_some_and(|present| present <= days) {
+        return Ok(false);
+    }
+    let cutoff = Ts(shared.now().0 + HOUR_US - DAY_US * i64::from(days));
+    let room = room.cloned().map(RoomKey::Room);
+    let found = shared
+        .store
+        .read(move |reader| reader.has_message_before(room.as_ref(), cutoff));
+    Ok(found.await?)
+}
+
 pub(super) async fn open(attempt: &Attempt<'_>) -> Outcome {
     let Admin { shared, actor, .. } = attempt.admin;
     actor.require(Rank::Owner, "open the chat")?;
-    if shared.accounts.look(|accounts| accounts.access().is_open()) {
+    // An owner can also decide that a chat stays open.
+    if shared
+        .accounts
+        .look(|accounts| accounts.access().is_open() && accounts.team.is_access_decided)
+    {
         return Ok(unchanged("the chat is open already"));
     }
     external_members::check_none(shared)?;
