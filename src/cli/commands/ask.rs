@@ -1,5 +1,6 @@
 //! `chat ask`.
 
+use std::os::unix::process::parent_id;
 use std::time::Duration;
 
 use chat_protocol::text::clean_to_edit;
@@ -7,7 +8,8 @@ use chat_protocol::times::parse_seconds;
 use chat_protocol::{MessageId, RoomRef};
 use clap::Args;
 use serde_json::json;
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep};
+use tokio_util::sync::CancellationToken;
 
 use super::reading::AppToken;
 use super::{Context, ExitError};
@@ -21,6 +23,9 @@ const PROGRAM: &str = "chat ask";
 
 /// A year. A longer timeout is a typo.
 const TIMEOUT_SECONDS_MAX: i64 = 366 * 86_400;
+
+/// This is much shorter than the time between two readings of the answer.
+const PARENT_POLL: Duration = Duration::from_millis(50);
 
 const EXAMPLES: &str = "Examples:
   chat ask ops 'Restart db2?' --to oncall && restart
@@ -49,7 +54,7 @@ pub(in crate::cli) struct Arguments {
     /// How long to wait, such as 90s or 30m
     #[arg(long, value_name = "DURATION", default_value = "1h", value_parser = timeout)]
     timeout: Duration,
-    /// Wait again for your own question, whose answer may have come meanwhile. An approval counts only once
+    /// Wait again for your own question, whose answer may have come meanwhile. An approval counts only once, so all nodes must be up
     #[arg(long, value_name = "LINK | ID", value_parser = parse_message, conflicts_with_all = ["room", "question"])]
     resume: Option<MessageId>,
     #[command(flatten)]
@@ -57,12 +62,16 @@ pub(in crate::cli) struct Arguments {
 }
 
 pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitError> {
+    let parent = parent_id();
     let script = &mut asked.app.connect(PROGRAM, context).await?;
     let kind = if asked.text {
         Kind::Text
     } else {
         Kind::Approval
     };
+    if kind == Kind::Approval {
+        tokio::spawn(stop_when_orphaned(parent, script.stop.clone()));
+    }
     let mut warn = |warning: String| print_notice(PROGRAM, &warning);
     let question = match (&asked.resume, &asked.room, &asked.question) {
         (Some(id), ..) => Question::resume(script, id, &asked.to).await?,
@@ -79,17 +88,8 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
     }
     let link = question.link(script).await;
     warn(format!("waiting for {}: {link}", question.names()));
-    let resume = format!(
-        "to wait again, replace the room and the question with --resume {}",
-        question.id
-    );
-    let waited = question.wait(script, Instant::now() + asked.timeout).await;
-    if waited.is_err() && script.take_interruption() {
-        question.report_end_of_waiting(script).await;
-        return Err(failure(format!("interrupted; {resume}")));
-    }
-    let outcome = waited?;
-    question.report(script, &outcome).await?;
+    let deadline = Instant::now() + asked.timeout;
+    let outcome = question.await_outcome(script, deadline).await?;
     print_output(&if context.options.json {
         to_json(&question, &outcome)
     } else {
@@ -104,9 +104,18 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
         Verdict::Refused => Err(ExitError::Quietly),
         Verdict::Unanswered => {
             question.report_end_of_waiting(script).await;
-            Err(failure(format!("no answer in time; {resume}")))
+            let advice = question.resume_advice();
+            Err(failure(format!("no answer in time; {advice}")))
         }
     }
+}
+
+/// An approval is an exit code, which nobody gets once the calling script has been killed.
+async fn stop_when_orphaned(parent: u32, stop: CancellationToken) {
+    while parent_id() == parent {
+        sleep(PARENT_POLL).await;
+    }
+    stop.cancel();
 }
 
 /// The answer to `--text` stands alone, so that a script can use it.

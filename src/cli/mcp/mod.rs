@@ -3,19 +3,22 @@
 //! It speaks two generations. Up to 2025-11-25, a client begins with `initialize`. From 2026-07-28 on, each request
 //! names its version in `_meta`, and results have some more fields. The server keeps no session for either.
 
+mod open_questions;
 mod tools;
 
 use std::collections::HashMap;
 use std::io::{BufRead, Read};
 
+use chat_common::json_text;
 use futures_util::StreamExt;
-use futures_util::future::{AbortHandle, abortable};
 use futures_util::stream::FuturesUnordered;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
 
 pub(super) use self::tools::Tools;
 use super::exit_error::{ExitError, print_output};
+use super::process::stop_signal::stop_signal;
 
 /// The versions that begin with `initialize`, the newest first.
 const HANDSHAKE_VERSIONS: [&str; 4] = ["2025-11-25", "2025-06-18", "2025-03-26", "2024-11-05"];
@@ -38,34 +41,62 @@ const UNSUPPORTED_VERSION: i32 = -32022;
 /// A result, or the `error` object of JSON-RPC.
 type Response = Result<Value, Value>;
 
-/// Serves until standard input ends, and all calls have their answers.
+/// A call whose answer the client still wants.
+struct RunningCall {
+    stop: CancellationToken,
+    waits_for_people: bool,
+}
+
+/// Serves until standard input ends or a signal arrives. Calls that wait for people end then, because their answers would
+/// reach nobody. The other calls still get their answers after the end of the input.
 pub(super) async fn serve(tools: &Tools<'_>) -> Result<(), ExitError> {
+    let ended = CancellationToken::new();
+    let serving = async {
+        let served = serve_requests(tools).await;
+        ended.cancel();
+        served
+    };
+    tokio::join!(serving, tools.watch_open_questions(&ended)).0
+}
+
+async fn serve_requests(tools: &Tools<'_>) -> Result<(), ExitError> {
+    let signal = stop_signal()?;
     let mut lines = read_lines();
+    let mut has_input = true;
     let mut calls = FuturesUnordered::new();
-    let mut running: HashMap<String, AbortHandle> = HashMap::new();
+    let mut running: HashMap<String, RunningCall> = HashMap::new();
     loop {
         tokio::select! {
-            Some(line) = lines.recv() => match parse(&line) {
-                Err((id, error)) => respond(&id, Err(error))?,
-                Ok(Incoming::Ignored) => {}
-                Ok(Incoming::Cancel(id)) => running.remove(&id.to_string()).iter().for_each(AbortHandle::abort),
-                Ok(Incoming::Request(request)) if request.method != "tools/call" => {
-                    respond(&request.id, request.answer(tools).await)?;
+            line = signal.run_until_cancelled(lines.recv()), if has_input => match line.flatten().as_deref().map(parse) {
+                None => {
+                    has_input = false;
+                    let waiting = running.values().filter(|call| call.waits_for_people);
+                    waiting.for_each(|call| call.stop.cancel());
                 }
-                Ok(Incoming::Request(request)) if running.len() >= CALLS_MAX => {
+                Some(Err((id, error))) => respond(&id, Err(error))?,
+                Some(Ok(Incoming::Ignored)) => {}
+                Some(Ok(Incoming::Cancel(id))) => {
+                    if let Some(call) = running.remove(&id.to_string()) {
+                        call.stop.cancel();
+                    }
+                }
+                Some(Ok(Incoming::Request(request))) if request.method != "tools/call" => {
+                    respond(&request.id, request.answer(tools, signal.clone()).await)?;
+                }
+                Some(Ok(Incoming::Request(request))) if calls.len() >= CALLS_MAX => {
                     let why = format!("at most {CALLS_MAX} calls can run at a time");
                     respond(&request.id, Err(error(INTERNAL_ERROR, &why)))?;
                 }
-                Ok(Incoming::Request(request)) => {
-                    let key = request.id.to_string();
-                    let (call, handle) = abortable(async move { (request.answer(tools).await, request.id) });
-                    running.insert(key, handle);
-                    calls.push(call);
+                Some(Ok(Incoming::Request(request))) => {
+                    let stop = signal.child_token();
+                    let waits_for_people = Tools::waits_for_people(&request.params);
+                    let call = RunningCall { stop: stop.clone(), waits_for_people };
+                    running.insert(request.id.to_string(), call);
+                    calls.push(async move { (request.answer(tools, stop).await, request.id) });
                 }
             },
             // A cancelled call gets no answer.
-            Some(ended) = calls.next() => if let Ok((response, id)) = ended {
-                running.remove(&id.to_string());
+            Some((response, id)) = calls.next() => if running.remove(&id.to_string()).is_some() {
                 respond(&id, response)?;
             },
             else => return Ok(()),
@@ -95,7 +126,7 @@ fn parse(line: &[u8]) -> Result<Incoming, (Value, Value)> {
     } else if line.trim_ascii().is_empty() {
         return Ok(Incoming::Ignored);
     }
-    let message: Value = serde_json::from_slice(line)
+    let message: Value = serde_json::from_str(&json_text::repair(line))
         .map_err(|why| (Value::Null, error(PARSE_ERROR, &why.to_string())))?;
     let id = message["id"].clone();
     let params = message["params"].clone();
@@ -123,7 +154,7 @@ fn parse(line: &[u8]) -> Result<Incoming, (Value, Value)> {
 }
 
 impl Request {
-    async fn answer(&self, tools: &Tools<'_>) -> Response {
+    async fn answer(&self, tools: &Tools<'_>, stop: CancellationToken) -> Response {
         let version = self.params["_meta"][VERSION_KEY].as_str();
         if let Some(other) = version.filter(|version| *version != STATELESS_VERSION) {
             let mut error = error(UNSUPPORTED_VERSION, "unsupported protocol version");
@@ -145,7 +176,7 @@ impl Request {
             "ping" => json!({}),
             "tools/list" => json!({"tools": tools.list()}),
             "tools/call" => tools
-                .call(&self.params)
+                .call(&self.params, stop)
                 .await
                 .map_err(|why| error(INVALID_PARAMS, &why))?,
             _ => return Err(error(METHOD_NOT_FOUND, "this server has only tools")),

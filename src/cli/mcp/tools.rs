@@ -1,17 +1,17 @@
 //! The tools of `chat mcp`. Each calls the function of its command, on a connection of its own.
 
-use std::cell::RefCell;
-use std::collections::HashSet;
 use std::time::Duration;
 
 use chat_common::timers::Timer;
 use chat_protocol::text::clean;
 use chat_protocol::{MessageId, RoomRef, Ts, request};
+use futures_util::future::join_all;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 
+use super::open_questions::OpenQuestions;
 use crate::cli::args::Person;
 use crate::cli::exit_error::{ExitError, failure};
 use crate::cli::scripts::questions::{Kind, Question, Verdict};
@@ -30,6 +30,12 @@ pub(super) const INSTRUCTIONS: &str = "A team's chat. In results, `## room` is a
 /// Clients give up on a call after 30 to 60 seconds.
 const WAIT: Timer = Timer("mcp-wait", Duration::from_secs(25));
 
+/// An agent that has not called `wait` again for this long has turned to something else.
+const IDLE_MAX: Timer = Timer("mcp-idle", Duration::from_secs(120));
+
+/// The time for telling the threads of abandoned questions. A client kills a server that takes long to exit.
+const ABANDON_TIMEOUT: Duration = Duration::from_secs(5);
+
 const ROOM_MESSAGES: usize = 50;
 const SEARCH_RESULTS: usize = 20;
 const LISTED_ROOMS_MAX: usize = 200;
@@ -41,8 +47,7 @@ pub(in crate::cli) struct Tools<'a> {
     person: &'a Person,
     sign_in: SignIn,
     reads_private: bool,
-    /// The questions that this process has asked, and whose answers it has not reported yet.
-    open_questions: RefCell<HashSet<MessageId>>,
+    open_questions: OpenQuestions,
 }
 
 #[derive(Deserialize)]
@@ -68,7 +73,7 @@ impl<'a> Tools<'a> {
             reads_private: reads_private || matches!(sign_in, SignIn::App(_)),
             person,
             sign_in,
-            open_questions: RefCell::default(),
+            open_questions: OpenQuestions::default(),
         }
     }
 
@@ -88,7 +93,11 @@ impl<'a> Tools<'a> {
     }
 
     /// Fails only for a tool that is not listed. The agent gets all other errors as results, so that it can correct them.
-    pub(super) async fn call(&self, params: &Value) -> Result<Value, String> {
+    pub(super) async fn call(
+        &self,
+        params: &Value,
+        stop: CancellationToken,
+    ) -> Result<Value, String> {
         let name = &params["name"];
         if self.list().iter().all(|tool| tool["name"] != *name) {
             return Err(format!(
@@ -101,7 +110,7 @@ impl<'a> Tools<'a> {
             .cloned()
             .unwrap_or(json!({}));
         let result = match Call::deserialize(json!({"name": name, "arguments": arguments})) {
-            Ok(call) => self.run(call).await,
+            Ok(call) => self.run(call, stop).await,
             Err(why) => Err(failure(format!(
                 "The arguments do not fit the tool's schema: {why}"
             ))),
@@ -114,13 +123,44 @@ impl<'a> Tools<'a> {
         Ok(json!({"content": [{"type": "text", "text": text}], "isError": is_error}))
     }
 
-    async fn run(&self, call: Call) -> Result<String, ExitError> {
-        let deadline = Instant::now() + WAIT.get();
-        let stop = CancellationToken::new();
-        let script =
-            &mut ScriptClient::connect_until("chat mcp", self.person, self.sign_in.clone(), stop)
-                .await?;
+    /// Returns whether the call waits for people, and so must end when the client has gone.
+    pub(super) fn waits_for_people(params: &Value) -> bool {
+        params["name"] == "ask" || params["name"] == "wait"
+    }
+
+    /// Tells the asked people when the agent has stopped calling `wait`, and at the latest when the server has `ended`.
+    pub(super) async fn watch_open_questions(&self, ended: &CancellationToken) {
+        while timeout(IDLE_MAX.get() / 4, ended.cancelled())
+            .await
+            .is_err()
+        {
+            self.abandon(self.open_questions.take_idle(IDLE_MAX.get()))
+                .await;
+        }
+        self.abandon(self.open_questions.take_idle(Duration::ZERO))
+            .await;
+    }
+
+    async fn abandon(&self, questions: Vec<Question>) {
+        let notes = questions.iter().map(|question| async {
+            let mut script = self.connect(CancellationToken::new()).await?;
+            question.abandon(&mut script).await
+        });
+        // Without a node, nobody can be told.
+        let _ = timeout(ABANDON_TIMEOUT, join_all(notes)).await;
+    }
+
+    async fn connect(&self, stop: CancellationToken) -> Result<ScriptClient, ExitError> {
+        let sign_in = self.sign_in.clone();
+        let mut script =
+            ScriptClient::connect_until("chat mcp", self.person, sign_in, stop).await?;
         script.session().await?;
+        Ok(script)
+    }
+
+    async fn run(&self, call: Call, stop: CancellationToken) -> Result<String, ExitError> {
+        let deadline = Instant::now() + WAIT.get();
+        let script = &mut self.connect(stop).await?;
         let mut reader = Reader {
             script,
             reads_private: self.reads_private,
@@ -174,13 +214,14 @@ impl<'a> Tools<'a> {
                 let mut warn = |warning: String| warnings += &own_line(&warning);
                 let question =
                     Question::post(script, &room, &question, &to, kind, &mut warn).await?;
-                self.open_questions.borrow_mut().insert(question.id.clone());
                 return Ok(self.wait(script, question, deadline).await? + &warnings);
             }
             Call::Wait { id } => {
                 let mut question =
                     Question::resume(script, &parse_message(&id).map_err(failure)?, &[]).await?;
-                question.may_be_used = !self.open_questions.borrow().contains(&question.id);
+                if let Some(open) = self.open_questions.take(&question.id) {
+                    question.may_be_used = open.may_be_used;
+                }
                 return self.wait(script, question, deadline).await;
             }
         };
@@ -217,8 +258,7 @@ impl<'a> Tools<'a> {
         question: Question,
         deadline: Instant,
     ) -> Result<String, ExitError> {
-        let outcome = question.wait(script, deadline).await?;
-        question.report(script, &outcome).await?;
+        let outcome = question.await_outcome(script, deadline).await?;
         let mut text = format!("-- {}", outcome.transcript());
         if outcome.verdict == Verdict::Unanswered {
             let id = &question.id;
@@ -226,8 +266,7 @@ impl<'a> Tools<'a> {
                 "This is no approval. To keep waiting for {}, call wait with the id {id}",
                 question.names()
             ));
-        } else {
-            self.open_questions.borrow_mut().remove(&question.id);
+            self.open_questions.insert(question);
         }
         Ok(text)
     }

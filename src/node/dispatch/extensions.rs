@@ -110,6 +110,7 @@ async fn run_handler(
             LinkedMessage(request) => message_links::read(context()?, request.id).await?,
             Reactions(request) => questions::reactions(context()?, request).await?,
             FindWriters(request) => questions::writers(context()?, &request)?,
+            SyncNodes(_) => shared.sync_with_all_nodes().await.map(|()| answer::Done {})?,
             Locate(request) => message_links::locate(context()?, request.id).await?,
             MessageAt(request) => message_links::message_at(context()?, &request.room, request.ts, request.deleted == Some(true)).await?,
             Find(request) => search::wide(context()?, request).await?,

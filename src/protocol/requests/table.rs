@@ -264,6 +264,8 @@ requests! {
         "reactions" Reactions { id: MessageId, users: Vec<UserRef> } -> Reactions => AppReads, Other, NoRoom, Forward;
         /// Finds those of these users who have an account, and can write in the room. Apps are left out.
         "find_writers" FindWriters { room: RoomRef, users: Vec<UserRef> } -> Writers => AppReads, Other, Names(room), Forward;
+        /// Waits until this node has the events of every other node, and each of them has this node's.
+        "sync_nodes" SyncNodes {} -> Done => AppReads, Other, NoRoom, Forward;
         /// Reads the pins and newest messages of these rooms, and the saved messages; with `have` and `since`, their changes.
         /// With `threads`, replies have limits of their own.
         "offline_copy" OfflineCopy { rooms: Vec<String>, have: Option<Vec<String>>, since: Option<VersionVector>, after: Option<String>, threads: Option<bool> }

@@ -238,6 +238,35 @@ async fn a_signal_ends_the_wait_and_the_thread_says_so() {
 }
 
 #[tokio::test]
+async fn the_wait_ends_when_the_calling_script_is_killed() {
+    let mut team = Team::start().await;
+    let token = team.chat.space.path("deploy");
+    let ask = [
+        "ask",
+        "ops",
+        "Restart db2?",
+        "--to",
+        "bo",
+        "--token-file",
+        path_str(&token),
+    ];
+    let ask = team.chat.space.command("chat", &ask);
+    let mut script = Command::new("sh");
+    script
+        .args(["-c", r#""$@" && echo restarting"#, "sh"])
+        .arg(ask.get_program())
+        .args(ask.get_args());
+    script.env_clear().envs(
+        ask.get_envs()
+            .filter_map(|(name, value)| Some((name, value?))),
+    );
+    let mut asking = Asking::new(script.spawn().unwrap(), &mut team.bo).await;
+    asking.program.kill().unwrap();
+    asking.program.wait().unwrap();
+    team.wait_for_end_of_waiting(&asking.id()).await;
+}
+
+#[tokio::test]
 async fn text_prints_the_first_reply_of_an_asked_person() {
     let mut team = Team::start().await;
     let asking = team.ask(&["--to", "bo", "--text"]).await;

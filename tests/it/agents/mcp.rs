@@ -1,5 +1,8 @@
 //! Tests an agent's access by `chat mcp`. `tests/e2e/mcp.test.mjs` replays the requests of the official clients.
 
+use std::io::{BufRead, BufReader, Write};
+use std::process::Stdio;
+
 use super::*;
 use crate::people_support::room_with;
 
@@ -22,6 +25,32 @@ impl Team {
         let request = json!({"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": params});
         self.mcp(options, &format!("{request}\n")).remove(0)
     }
+
+    /// Starts the app's server with these timers, and writes a line to it. Its input stays open.
+    fn start_agent(&self, timers: &str, line: &[u8]) -> Child {
+        let token = self.chat.space.path("deploy");
+        let mut command = self
+            .chat
+            .space
+            .command("chat", &["mcp", "--token-file", path_str(&token)]);
+        command.env(chat_common::timers::VARIABLE, timers);
+        let mut agent = command.stdin(Stdio::piped()).spawn().unwrap();
+        write_line(&mut agent, line);
+        agent
+    }
+
+    async fn ask_as_agent(&mut self, timers: &str) -> Asking {
+        let arguments = json!({"room": "ops", "question": "Restart db2?", "to": ["bo"]});
+        let params = json!({"name": "ask", "arguments": arguments});
+        let call = json!({"id": 1, "method": "tools/call", "params": params});
+        let agent = self.start_agent(timers, call.to_string().as_bytes());
+        Asking::new(agent, &mut self.bo).await
+    }
+}
+
+fn write_line(agent: &mut Child, line: &[u8]) {
+    let input = agent.stdin.as_mut().unwrap();
+    input.write_all(&[line, b"\n"].concat()).unwrap();
 }
 
 fn cursor_of(result: &str) -> Option<i64> {
@@ -192,4 +221,50 @@ async fn a_malformed_or_overlong_line_gets_an_error_and_the_server_goes_on() {
         misspelt["result"]["isError"] == true && result_text(&misspelt).contains("room"),
         "{misspelt}"
     );
+}
+
+#[tokio::test]
+async fn half_an_emoji_and_a_stray_byte_are_replaced() {
+    let mut team = Team::start().await;
+    let call = b"{\"id\":1,\"method\":\"tools/call\",\"params\":{\"name\":\"send\",\"arguments\":{\"room\":\"ops\",\"text\":\"cut \\ud83d caf\xe9\"}}}";
+    let answer = finish(team.start_agent("", call)).assert_success();
+    assert!(answer.contains("Sent to ops"), "{answer}");
+    assert_eq!(
+        team.bo.next("new_message").await["text"],
+        "cut \u{fffd} caf\u{fffd}"
+    );
+}
+
+#[tokio::test]
+async fn a_question_says_that_its_agent_has_gone_during_the_call_or_after_it() {
+    let mut team = Team::start().await;
+    for (timers, has_returned) in [("mcp-wait=600000", false), ("mcp-wait=1", true)] {
+        let mut asking = team.ask_as_agent(timers).await;
+        let id = asking.id();
+        if has_returned {
+            let mut output = BufReader::new(asking.program.stdout.as_mut().unwrap()).lines();
+            assert!(output.next().unwrap().unwrap().contains("call wait"));
+        }
+        // This closes the server's input.
+        asking.finish().assert_success();
+        team.wait_for_end_of_waiting(&id).await;
+    }
+}
+
+#[tokio::test]
+async fn a_question_says_that_its_call_was_cancelled() {
+    let mut team = Team::start().await;
+    let mut asking = team.ask_as_agent("mcp-wait=600000").await;
+    let cancel = br#"{"method":"notifications/cancelled","params":{"requestId":1}}"#;
+    write_line(&mut asking.program, cancel);
+    team.wait_for_end_of_waiting(&asking.id()).await;
+    assert_eq!(asking.finish().assert_success(), "");
+}
+
+#[tokio::test]
+async fn a_question_says_that_its_agent_no_longer_calls_wait() {
+    let mut team = Team::start().await;
+    let asking = team.ask_as_agent("mcp-wait=1,mcp-idle=40").await;
+    team.wait_for_end_of_waiting(&asking.id()).await;
+    asking.finish().assert_success();
 }

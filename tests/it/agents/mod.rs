@@ -83,6 +83,16 @@ impl Team {
         Asking::new(program, &mut self.bo).await
     }
 
+    async fn wait_for_end_of_waiting(&mut self, question: &str) {
+        let is_reply =
+            |frame: &Value| frame["type"] == "new_message" && frame["reply_to"] == question;
+        let reply = self.bo.next_where("a reply", is_reply).await;
+        assert!(
+            text(&reply["text"]).contains("has stopped waiting"),
+            "{reply}"
+        );
+    }
+
     async fn thread(&mut self, id: &str) -> Vec<Value> {
         let thread = accepted(
             &mut self.bo,

@@ -1,6 +1,7 @@
 //! `chat ask --resume` finds a late answer to the sender's own question, once.
 
 use super::*;
+use crate::programs::RunningProgram;
 
 /// Returns the id of a question to bo and cy that has timed out.
 async fn unanswered(team: &mut Team) -> String {
@@ -98,9 +99,55 @@ async fn only_the_senders_own_question_can_be_resumed() {
     );
 }
 
+/// Starts a team on n1, and the nodes n2 and n3. Returns the id of a question that bo has approved too late.
+async fn approved_on_three_nodes() -> (Team, [RunningProgram; 2], String) {
+    let space = Workspace::new();
+    let first = space.node("n1", &[]);
+    let others = ["n2", "n3"].map(|name| space.node(name, &["--join", &first.peer_address()]));
+    let mut team = Team::start_with(ChatBuilder::default().running_node(space, first)).await;
+    let id = unanswered(&mut team).await;
+    react(&mut team.bo, &id, "👍").await;
+    (team, others, id)
+}
+
+#[tokio::test]
+async fn a_resumed_run_names_a_node_that_is_down_and_approves_once_that_is_forgotten() {
+    let (team, [_second, third], id) = approved_on_three_nodes().await;
+    third.stop();
+    let resume = ["ask", "--resume", &id, "--node", &team.chat.node.address()];
+    assert_fails(
+        &team.run_as_app(&resume),
+        "n1 cannot exchange messages with n3;",
+    );
+
+    let data = team.chat.data();
+    team.run_as_ann(&["machine", "forget", "n3", "--data", path_str(&data)])
+        .assert_success();
+    assert_eq!(
+        team.run_as_app(&resume).assert_success(),
+        "Approved by bo.\n"
+    );
+}
+
+#[tokio::test]
+async fn of_runs_that_resume_at_different_nodes_at_most_one_succeeds() {
+    let (team, others, id) = approved_on_three_nodes().await;
+    let runs = [&team.chat.node, &others[0], &others[1]].map(|node| {
+        team.start_as(
+            "deploy",
+            &["ask", "--resume", &id, "--node", &node.address()],
+        )
+    });
+    let codes = runs.map(|run| finish(run).code);
+    assert!(
+        codes.iter().filter(|code| **code == Some(0)).count() <= 1,
+        "{codes:?}"
+    );
+}
+
 #[tokio::test]
 async fn a_node_that_has_just_started_alone_does_not_repeat_an_approval() {
-    let space = Workspace::new();
+    let space = Workspace::with_timers("sync-nodes=100");
     let first = space.node("n1", &[]);
     let second = space.node("n2", &["--join", &first.peer_address()]);
     let mut team = Team::start_with(ChatBuilder::default().running_node(space, first)).await;

@@ -3,6 +3,9 @@
 //! A deploy runs when this reports an approval, so whatever is in doubt is no approval. The question mentions the asked
 //! people, and has 👍 and 👎 already, so that an answer is one click. Nothing is kept here: `waiting` reads the thread
 //! again and again, from whichever node the client has, and `nonce` lets a later run take over.
+//!
+//! An approval counts once. The run that has asked needs only its own node, so that a lone survivor can approve. A run
+//! that takes over needs all nodes, because any of them may have the only record of an earlier use.
 
 mod nonce;
 mod waiting;
@@ -70,14 +73,17 @@ impl Question {
         let people = who_can_answer(script, room, &to, warn).await?;
         let text = addressed(&people, text, kind)?;
         let nonce = QuestionNonce::create(kind, &ids(&people));
-        let id = send::store(script, room, text, Some(nonce), None).await?;
         let question = Question {
-            id,
+            id: MessageId::new(&script.session().await?.1.uid, &nonce),
             room: room.clone(),
             kind,
             people,
             may_be_used: false,
         };
+        let stored = send::store(script, room, text, Some(nonce), None).await;
+        // The client still sends the question after an interruption.
+        question.check_not_interrupted(script).await?;
+        stored?;
         if kind == Kind::Approval {
             question.offer_answers(script, true)?;
         }

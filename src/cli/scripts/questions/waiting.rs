@@ -3,22 +3,23 @@
 use std::time::Duration;
 
 use chat_protocol::accounts::UserRef;
-use chat_protocol::health::Fitness;
 use chat_protocol::requests::Reaction;
 use chat_protocol::server::Message;
 use chat_protocol::{ErrorCode, Nonce, Text, request};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::{APPROVE, Kind, Question, REFUSE, nonce};
+use crate::cli::process::asking::Ask;
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::scripts::reading::printed_text;
-use crate::cli::scripts::requests::{ask_patiently, explain};
+use crate::cli::scripts::requests::{ask_patiently, enter, explain};
 use crate::cli::scripts::script_client::ScriptClient;
 use crate::cli::scripts::send;
 
 pub(super) const EDITED: &str = "the question was edited, so no answer counts for it; ask again";
 const USED: &str =
     "the answer to this question was reported already, and counts only once; ask again";
+const NO_NODE: &str = "no node answers any more";
 
 /// Reading again needs no record of the events that a failover has skipped.
 const READ_INTERVAL: Duration = Duration::from_millis(500);
@@ -26,8 +27,8 @@ const READ_INTERVAL: Duration = Duration::from_millis(500);
 /// The time for a reply that decides nothing, and for the last reading of a thread.
 const NOTE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// A node that has started without its peers reports that within this time.
-const CUT_OFF_NOTICED: Duration = Duration::from_secs(3);
+/// A node waits some seconds for the others each time. The second attempt covers a node that was busy or restarting.
+const SYNC_ATTEMPTS: usize = 2;
 
 pub(crate) struct Outcome {
     pub verdict: Verdict,
@@ -47,8 +48,56 @@ pub(crate) enum Verdict {
 }
 
 impl Question {
-    /// Waits for an answer until the deadline. [`Question::report`] must follow.
-    pub(crate) async fn wait(
+    /// Waits for an answer until the deadline, and adds it to the thread. If the script is stopped meanwhile, the thread
+    /// says that instead.
+    pub(crate) async fn await_outcome(
+        &self,
+        script: &mut ScriptClient,
+        deadline: Instant,
+    ) -> Result<Outcome, ExitError> {
+        let waited = self.wait(script, deadline).await;
+        self.check_not_interrupted(script).await?;
+        let outcome = waited?;
+        match outcome.verdict {
+            Verdict::Approved | Verdict::Refused => self.report_decision(script, &outcome).await?,
+            Verdict::Replied => self.note(script, "read", &outcome.summary()).await,
+            Verdict::Unanswered => {}
+        }
+        Ok(outcome)
+    }
+
+    /// Tells the asked people that an answer would come too late, unless the sender resumes.
+    pub(crate) async fn report_end_of_waiting(&self, script: &mut ScriptClient) {
+        let text = "The script has stopped waiting. An answer now counts only if it is resumed.";
+        self.note(script, "late", text).await;
+    }
+
+    /// Like [`Question::report_end_of_waiting`], on another connection than the one that has waited.
+    pub(crate) async fn abandon(&self, script: &mut ScriptClient) -> Result<(), ExitError> {
+        enter(script, &self.room).await?;
+        self.report_end_of_waiting(script).await;
+        Ok(())
+    }
+
+    pub(crate) fn resume_advice(&self) -> String {
+        format!(
+            "to wait again, replace the room and the question with --resume {}",
+            self.id
+        )
+    }
+
+    pub(super) async fn check_not_interrupted(
+        &self,
+        script: &mut ScriptClient,
+    ) -> Result<(), ExitError> {
+        if !script.take_interruption() {
+            return Ok(());
+        }
+        self.report_end_of_waiting(script).await;
+        Err(failure(format!("interrupted; {}", self.resume_advice())))
+    }
+
+    async fn wait(
         &self,
         script: &mut ScriptClient,
         deadline: Instant,
@@ -64,7 +113,7 @@ impl Question {
                 Err(_) => break,
             }
             if outcome.verdict == Verdict::Approved && self.may_be_used {
-                outcome = self.read_again_in_majority(script).await?;
+                outcome = self.read_again_after_sync(script).await?;
             }
             if outcome.verdict == Verdict::Unanswered {
                 sleep(READ_INTERVAL).await;
@@ -73,38 +122,17 @@ impl Question {
         Ok(outcome)
     }
 
-    /// Adds the outcome to the thread. An approval must not be used unless this succeeds.
-    pub(crate) async fn report(
-        &self,
-        script: &mut ScriptClient,
-        outcome: &Outcome,
-    ) -> Result<(), ExitError> {
-        match outcome.verdict {
-            Verdict::Approved | Verdict::Refused => self.report_decision(script, outcome).await?,
-            Verdict::Replied => self.note(script, "read", &outcome.summary()).await,
-            Verdict::Unanswered => {}
-        }
-        Ok(())
-    }
-
-    /// Tells the asked people that an answer would come too late, unless the sender resumes.
-    pub(crate) async fn report_end_of_waiting(&self, script: &mut ScriptClient) {
-        let text = "The script has stopped waiting. An answer now counts only if it is resumed.";
-        self.note(script, "late", text).await;
-    }
-
-    /// Another run may have used the approval at a node that this one does not reach.
-    async fn read_again_in_majority(
-        &self,
-        script: &mut ScriptClient,
-    ) -> Result<Outcome, ExitError> {
-        sleep(CUT_OFF_NOTICED).await;
+    /// Another run may have used the approval at any node. A failure here leaves the approval for a later run.
+    async fn read_again_after_sync(&self, script: &mut ScriptClient) -> Result<Outcome, ExitError> {
+        let in_doubt = |why: &str| {
+            failure(format!(
+                "cannot tell whether the approval was used, because {why}; resume later, or ask again"
+            ))
+        };
+        sync_nodes(script).await?.map_err(|why| in_doubt(&why))?;
         match timeout(send::SEND_TIMEOUT, self.read_answer(script)).await {
-            Ok(Err(error)) => Err(error),
-            Ok(Ok(Some(outcome))) if script.fitness == Fitness::Fit => Ok(outcome),
-            _ => Err(failure(
-                "this node is cut off or in trouble, so it cannot tell whether the approval was used; ask again, or resume later",
-            )),
+            Ok(read) => read?.ok_or_else(|| in_doubt("this node lacks the question")),
+            Err(_) => Err(in_doubt(NO_NODE)),
         }
     }
 
@@ -189,26 +217,54 @@ impl Question {
             .filter(|nonce| nonce::is_of_decision(nonce, &self.id.nonce()))
     }
 
-    /// If two runs report at the same time, at least one sees the other's reply afterwards, and fails.
+    /// An approval must not be used unless this succeeds.
     async fn report_decision(
         &self,
         script: &mut ScriptClient,
         outcome: &Outcome,
     ) -> Result<(), ExitError> {
+        let mut is_only_run = self.claim_decision(script, outcome).await;
+        if script.take_interruption() {
+            is_only_run = Err(failure(
+                "interrupted, so the answer was not used; ask again",
+            ));
+        }
+        match is_only_run {
+            Ok(true) => Ok(()),
+            Ok(false) => {
+                let text =
+                    "Several runs have waited for this answer. At most one of them has used it.";
+                self.note(script, "race", text).await;
+                Err(failure(USED))
+            }
+            Err(error) => {
+                let text =
+                    "The script has stopped before it could use this answer. It has to ask again.";
+                self.note(script, "lost", text).await;
+                Err(error)
+            }
+        }
+    }
+
+    /// Replies with the outcome, and returns whether no other run has. If two runs reply at the same time, at least one
+    /// sees the other's reply afterwards.
+    async fn claim_decision(
+        &self,
+        script: &mut ScriptClient,
+        outcome: &Outcome,
+    ) -> Result<bool, ExitError> {
+        let unused =
+            |why: &str| failure(format!("the answer was not used, because {why}; ask again"));
         // A moderator can delete the reply, but cannot bring these reactions back.
         self.offer_answers(script, false)?;
         let own = nonce::of_decision(&self.id.nonce());
         self.reply(script, own.clone(), &outcome.summary()).await?;
-        let thread = timeout(send::SEND_TIMEOUT, self.read_thread(script)).await;
-        let thread = thread.map_err(|_| {
-            failure("no node answers any more, so the answer was not used; ask again")
-        })??;
-        if thread.is_empty() || self.decisions(&thread).any(|nonce| *nonce != own) {
-            let text = "Several runs have waited for this answer. At most one of them has used it.";
-            self.note(script, "race", text).await;
-            return Err(failure(USED));
+        if outcome.verdict == Verdict::Approved && self.may_be_used {
+            sync_nodes(script).await?.map_err(|why| unused(&why))?;
         }
-        Ok(())
+        let thread = timeout(send::SEND_TIMEOUT, self.read_thread(script)).await;
+        let thread = thread.map_err(|_| unused(NO_NODE))??;
+        Ok(!thread.is_empty() && self.decisions(&thread).all(|nonce| *nonce == own))
     }
 
     async fn note(&self, script: &mut ScriptClient, topic: &str, text: &str) {
@@ -249,6 +305,29 @@ impl Outcome {
             Verdict::Unanswered => "No answer.".to_owned(),
         }
     }
+}
+
+/// Waits until the node has the replies that all other nodes have, and they have its own. The inner error says why not.
+async fn sync_nodes(script: &mut ScriptClient) -> Result<Result<(), String>, ExitError> {
+    let mut why = String::new();
+    for _ in 0..SYNC_ATTEMPTS {
+        let Ok(answer) = timeout(send::SEND_TIMEOUT, script.ask(request::SyncNodes {})).await
+        else {
+            return Ok(Err(NO_NODE.to_owned()));
+        };
+        match answer? {
+            Ok(_) => return Ok(Ok(())),
+            Err(refusal) if refusal.code == ErrorCode::UnknownType => {
+                let node = script.session().await?.1.node;
+                return Ok(Err(format!("{node} or its bridge is older than 0.8.0")));
+            }
+            Err(refusal) => {
+                sleep(Duration::from_millis(refusal.retry_after_ms.unwrap_or(0))).await;
+                why = refusal.message;
+            }
+        }
+    }
+    Ok(Err(why))
 }
 
 /// 👎 wins over 👍.

@@ -6,6 +6,7 @@
 //!
 //! A job that sends may wait for seconds at most. A machine that has had a chat never begins a new one.
 
+mod all_nodes;
 mod client_ahead;
 mod earlier_chat;
 mod needs;
@@ -306,10 +307,7 @@ impl Shared {
                     let Err(refusal) = self.start_team(is_own_log).await else {
                         break;
                     };
-                    let why = format!(
-                        "--team cannot make the chat invite-only: {}",
-                        refusal.message
-                    );
+                    let why = format!("the node cannot store who may get in: {}", refusal.message);
                     self.show_status(readiness.alarm_for(&why), true, true);
                     SERVING_POLL
                 }

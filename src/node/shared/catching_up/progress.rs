@@ -193,6 +193,18 @@ impl Progress {
         oldest.filter(|_| heard.len() == self.own.linked.len())
     }
 
+    /// Returns the events of the node `name`, if it has announced them since that moment.
+    pub(crate) fn events_announced_since(
+        &self,
+        name: &str,
+        since: Moment,
+    ) -> Option<&VersionVector> {
+        let since = since.max(self.trusted_from);
+        let mut peers = self.peers.values();
+        let peer = peers.find(|peer| peer.name == name && peer.events_at >= Some(since))?;
+        Some(&peer.announced.events)
+    }
+
     /// Returns what the node lacks of its oldest goal, and of the events that only lost nodes had.
     pub(crate) fn missing(&self) -> Backlog {
         let [events, facts, personal] = self

@@ -1,0 +1,77 @@
+//! The request `sync_nodes`, for a client that must know that something has happened nowhere else.
+//!
+//! Two clients that each write, sync and then read cannot both miss the other's write, even if only one of them syncs: a
+//! node either had the other write when it announced the first one, or it stores the other write after the first one.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use chat_common::timers::Timer;
+use chat_protocol::{ErrorCode, Refusal, VersionVector};
+use tokio::time::sleep;
+
+use crate::shared::Shared;
+
+/// A node announces its events every two seconds, and the next announcement may not have the newest event yet.
+const SYNC_WAIT: Timer = Timer("sync-nodes", Duration::from_millis(4500));
+
+const SYNC_POLL: Duration = Duration::from_millis(20);
+
+impl Shared {
+    /// Waits until every node that is not forgotten has announced this node's events, and this node has all events of
+    /// that announcement.
+    ///
+    /// # Errors
+    /// `unavailable`, with the names of the nodes that are missing.
+    pub(crate) async fn sync_with_all_nodes(&self) -> Result<(), Refusal> {
+        let unavailable = |why| Err(Refusal::new(ErrorCode::Unavailable, why));
+        let asked_at = self.started.elapsed();
+        let origin = self.store.origin();
+        let own_seq = self.store.held().get(&origin);
+        let mut awaited: BTreeMap<String, Option<VersionVector>> = self
+            .other_nodes()
+            .into_iter()
+            .map(|name| (name, None))
+            .collect();
+        loop {
+            let held = self.store.held();
+            awaited.retain(|name, goal| {
+                if goal.is_none() {
+                    let progress = self.progress();
+                    let announced = progress.events_announced_since(name, asked_at);
+                    *goal = announced
+                        .filter(|events| events.get(&origin) >= own_seq)
+                        .cloned();
+                }
+                goal.as_ref().is_none_or(|goal| !held.includes(goal))
+            });
+            if awaited.is_empty() {
+                break;
+            }
+            if self.started.elapsed() - asked_at >= self.timer(SYNC_WAIT) {
+                let names = Vec::from_iter(awaited.into_keys()).join(", ");
+                return unavailable(format!(
+                    "{} cannot exchange messages with {names}",
+                    self.config.name
+                ));
+            }
+            sleep(SYNC_POLL).await;
+        }
+        if self.catch_up.alarm().is_some() {
+            return unavailable(format!(
+                "{} waits for newer data from other nodes",
+                self.config.name
+            ));
+        }
+        Ok(())
+    }
+
+    /// The roster may have been lost, so the engine and the data folder are asked too.
+    fn other_nodes(&self) -> BTreeSet<String> {
+        let mut names = BTreeSet::from_iter(self.surroundings(&[]).absent);
+        names.extend(self.replicator().nodes().into_iter().map(|node| node.name));
+        names.extend(self.judge_health().nodes.into_iter().map(|node| node.name));
+        names.remove(&self.config.name);
+        names
+    }
+}
