@@ -106,7 +106,10 @@ async fn connect(args: &Export, options: &ExportFiles) -> Result<Reader, ExitErr
                 return Ok(Reader::Session(Box::new(script)));
             };
             let own = operator::data_of_node_at(&script.current_address);
-            let is_meant = args.person.name.is_none() && !script.stop.is_cancelled();
+            // A member expects their private rooms too, which the operator's export lacks.
+            let address = std::slice::from_ref(&script.current_address);
+            let is_member = script.identity.is_member_at(address);
+            let is_meant = args.person.name.is_none() && !is_member && !script.stop.is_cancelled();
             own.filter(|_| is_meant).ok_or(refusal)?
         }
     };
