@@ -36,6 +36,8 @@ const PAGE_EVENTS: usize = 200;
 pub struct LogReplay {
     slot: SubscriptionId,
     pages: BoxStream<'static, ReplayPage>,
+    /// Whether the read of a page has begun.
+    is_reading: bool,
     _counted: GaugeGuard,
 }
 
@@ -89,6 +91,7 @@ impl LogReplay {
         Some(LogReplay {
             slot,
             pages: pages.fuse().boxed(),
+            is_reading: false,
             _counted: shared.metrics.reads_from_log(),
         })
     }
@@ -100,11 +103,18 @@ impl LogReplay {
 
     /// Returns the next page of missed frames. After the last page, the future stays pending forever, so the connection
     /// can keep it in a `select!`. Cancel-safe.
-    pub async fn next(&mut self) -> ReplayPage {
-        match self.pages.next().await {
-            Some(page) => page,
-            None => std::future::pending().await,
+    ///
+    /// A read begins only if the connection has room for more output. Once it has begun, it goes on without room, because
+    /// it would otherwise keep its place among the store's readers.
+    pub async fn next(&mut self, has_room: bool) -> ReplayPage {
+        self.is_reading |= has_room;
+        if self.is_reading
+            && let Some(page) = self.pages.next().await
+        {
+            self.is_reading = false;
+            return page;
         }
+        std::future::pending().await
     }
 }
 

@@ -1,8 +1,9 @@
 //! The event loop of the link to one web bridge: reads the requests of the web bridge's sessions, and writes the
 //! responses and the new events of rooms.
 //!
-//! Back-pressure: while the socket does not accept the pending output, the loop takes no responses from the sessions,
-//! no frames from the rooms, and no input from the web bridge.
+//! Back-pressure: while the socket does not accept the pending output, the loop begins no request, and takes no frames
+//! from the rooms and no input from the web bridge. Requests that have begun run to their end, because they may hold a
+//! lock or a place among the store's readers.
 
 use std::collections::{HashMap, VecDeque};
 use std::future;
@@ -77,6 +78,8 @@ pub(super) struct BridgeLink {
     /// per-address connection limit with these counts.
     pub(super) addresses: Counts,
     pub(super) wake_queue: Arc<WakeQueue>,
+    /// The sessions whose next request waits for room in the output, the longest waiting first.
+    pub(super) waiting_for_room: VecDeque<SessionId>,
     /// The responses of sessions that are entering a room in which the link has fallen behind. They wait until the link
     /// has caught up from the node's event log.
     pub(super) stalled: HashMap<SessionId, Answer>,
@@ -151,6 +154,7 @@ impl BridgeLink {
             sessions: HashMap::new(),
             addresses: Counts::default(),
             wake_queue: Arc::default(),
+            waiting_for_room: VecDeque::new(),
             stalled: HashMap::new(),
             left_channels: Vec::new(),
             channels: BridgedChannels::default(),
@@ -169,10 +173,9 @@ impl BridgeLink {
     async fn step(&mut self) -> bool {
         self.check_accounts();
         self.process_lines();
-        if self.has_capacity() {
-            for id in self.wake_queue.take() {
-                self.process_session(id);
-            }
+        self.process_waiting_sessions();
+        for id in self.wake_queue.take() {
+            self.process_session(id);
         }
         while let Some(key) = self.left_channels.pop() {
             self.release_stalled(&key);
@@ -222,12 +225,12 @@ impl BridgeLink {
             (number, answer) = next_answer(&mut self.asks), if room => {
                 LinkWakeup::Answered(number, answer)
             }
-            () = self.wake_queue.woken(), if room => LinkWakeup::Sessions,
-            (at, page) = next_page(&mut self.replays), if room => LinkWakeup::Page(at, page),
+            () = self.wake_queue.woken() => LinkWakeup::Sessions,
+            (at, page) = next_page(&mut self.replays, room) => LinkWakeup::Page(at, page),
             () = self.subscriptions.woken(), if room => LinkWakeup::Rooms,
             _ = self.socket.tcp().writable(), if !self.output.is_empty() => LinkWakeup::Writable,
             _ = self.socket.tcp().readable(), if room => LinkWakeup::Readable,
-            (number, stats) = next_figures(&mut self.pending_figures), if room => {
+            (number, stats) = next_figures(&mut self.pending_figures) => {
                 LinkWakeup::Figures(number, Box::new(stats))
             }
             () = self.shared.accounts.changed_since(self.accounts_seen) => LinkWakeup::Accounts,
@@ -385,10 +388,6 @@ impl BridgeLink {
             bridged.clear_queue();
         }
         while self.has_responses() {
-            // `process_session` sends nothing while the output buffer is full, so the buffer must be emptied first.
-            if !self.has_capacity() {
-                self.write_output().await?;
-            }
             self.wake_queue.woken().await;
             for id in self.wake_queue.take() {
                 self.process_session(id);
@@ -425,10 +424,10 @@ async fn next_figures(asked: &mut Option<(u32, Later<Stats>)>) -> (u32, Stats) {
 
 /// Waits until one of `replays` has read a page of missed events from the node's event log. Returns the replay's index
 /// and the page. If `replays` is empty, this future never completes.
-async fn next_page(replays: &mut [LogReplay]) -> (usize, ReplayPage) {
+async fn next_page(replays: &mut [LogReplay], has_room: bool) -> (usize, ReplayPage) {
     future::poll_fn(|context| {
         for (at, replay) in replays.iter_mut().enumerate() {
-            if let Poll::Ready(page) = pin!(replay.next()).poll(context) {
+            if let Poll::Ready(page) = pin!(replay.next(has_room)).poll(context) {
                 return Poll::Ready((at, page));
             }
         }
@@ -436,3 +435,6 @@ async fn next_page(replays: &mut [LogReplay]) -> (usize, ReplayPage) {
     })
     .await
 }
+
+#[cfg(test)]
+mod tests;

@@ -35,6 +35,8 @@ pub(super) struct BridgedSession {
     wake_handle: WakeHandle,
     /// Frames that have arrived and are not handled yet.
     queued_frames: VecDeque<Box<str>>,
+    /// Whether the session is in [`BridgeLink::waiting_for_room`].
+    waits_for_room: bool,
     /// The session's user, once the client has signed in.
     pub(super) uid: Option<Uid>,
     /// The rooms and conversations that the session was reading on another node. The link resumes them after the
@@ -71,8 +73,7 @@ impl BridgeLink {
             Some(ToNode::ResumeDirect { id, held }) => self.resume_direct(id, held),
             Some(ToNode::Gone { id }) => self.close_session(id, LeaveReason::Quit),
             Some(ToNode::Ping { number }) => {
-                let access = self.shared.accounts.look(|accounts| accounts.access());
-                let closed = access == Access::Closed && self.knows_access;
+                let closed = self.shared.announced_access() == Access::Closed && self.knows_access;
                 ToBridge::Pong { number, closed }.write(self.output.buffer());
             }
             Some(ToNode::Figures { number }) => self.request_figures(number),
@@ -121,6 +122,7 @@ impl BridgeLink {
             _counted: counted,
             wake_handle: self.wake_queue.register(id),
             queued_frames: VecDeque::new(),
+            waits_for_room: false,
             uid: None,
             to_resume: Vec::new(),
         };
@@ -187,8 +189,18 @@ impl BridgeLink {
         self.process_session(id);
     }
 
-    /// Sends a session's finished responses and handles its queued frames, as long as the link's output buffer has
-    /// space.
+    pub(super) fn process_waiting_sessions(&mut self) {
+        while self.has_capacity()
+            && let Some(id) = self.waiting_for_room.pop_front()
+        {
+            if let Some(bridged) = self.sessions.get_mut(&id) {
+                bridged.waits_for_room = false;
+                self.process_session(id);
+            }
+        }
+    }
+
+    /// Sends a session's finished responses. Handles its queued frames as long as the link's output buffer has space.
     pub(super) fn process_session(&mut self, id: SessionId) {
         let _span = self
             .sessions
@@ -201,10 +213,6 @@ impl BridgeLink {
             };
             let waker = bridged.wake_handle.arm();
             if self.stalled.contains_key(&id) {
-                return;
-            }
-            if !room {
-                bridged.wake_handle.wake();
                 return;
             }
             match bridged
@@ -221,6 +229,12 @@ impl BridgeLink {
                     if !bridged.responses.has_room() {
                         let waiting = bridged.queued_frames.iter().map(|json| &**json);
                         dispatch::look_ahead(&mut bridged.session, waiting);
+                        return;
+                    }
+                    if !room && !bridged.queued_frames.is_empty() {
+                        if !std::mem::replace(&mut bridged.waits_for_room, true) {
+                            self.waiting_for_room.push_back(id);
+                        }
                         return;
                     }
                     let Some(json) = bridged.queued_frames.pop_front() else {
@@ -267,12 +281,14 @@ impl BridgeLink {
     }
 
     pub(super) fn repeat_stats(&mut self, id: SessionId, now: Instant) {
+        let has_capacity = self.has_capacity();
         let Some((every, at)) = self.repeated_stats.get_mut(&id) else {
             return;
         };
         *at = now + every.interval;
         if let Some(bridged) = self.sessions.get_mut(&id)
-            // Skips this `stats` frame if too many of the client's responses are pending.
+            // Skips this `stats` frame if too many responses or too much output wait for the client.
+            && has_capacity
             && bridged.responses.has_room()
         {
             let handling = dispatch::repeated_stats(&bridged.session, every);

@@ -54,11 +54,6 @@ impl WakeHandle {
         self.0.is_queued.store(false, Ordering::Release);
         Waker::from(Arc::clone(&self.0))
     }
-
-    /// Queues the session, so that the web bridge's link processes it again.
-    pub fn wake(&self) {
-        self.0.wake_by_ref();
-    }
 }
 
 impl Wake for SessionWaker {
@@ -83,12 +78,13 @@ mod tests {
         let ready = Arc::new(WakeQueue::default());
         let one = ready.register(1);
         let other = ready.register(2);
-        one.wake();
-        one.wake();
-        other.wake();
+        let waker = one.arm();
+        waker.wake_by_ref();
+        waker.wake_by_ref();
+        other.arm().wake_by_ref();
         ready.woken().await;
         assert_eq!(ready.take(), [1, 2]);
-        one.wake();
+        waker.wake_by_ref();
         assert_eq!(ready.take(), [0; 0], "noted and not looked at");
         one.arm().wake_by_ref();
         assert_eq!(ready.take(), [1]);

@@ -4,6 +4,7 @@ use chat_protocol::presence::LeaveReason;
 use tokio::time::timeout;
 
 use super::{Connection, ConnectionPhase, FINAL_WRITE_MAX, LINGER};
+use crate::session::AnswerQueue;
 use crate::transport::client_socket::{ClientSocket, ReceiveOutcome};
 
 impl Connection {
@@ -32,6 +33,9 @@ impl Connection {
     /// because closing a socket with unread input would reset the connection, and the client could
     /// lose the last lines.
     pub(super) async fn shutdown(&mut self) {
+        // Nothing drives these any more, so they must not keep their locks while the last lines wait for the client.
+        self.responses = AnswerQueue::default();
+        self.replay = None;
         self.subscriptions.leave_all();
         self.session.close(self.leave_reason());
         if self.phase == ConnectionPhase::Broken {

@@ -104,12 +104,12 @@ impl Connection {
         if self.pong_at.take_if(|at| *at <= now).is_some() {
             self.send_response(Answer::frame(dispatch::pong_frame(&self.shared, None)));
         }
+        let is_keeping_up = self.responses.has_room() && self.has_capacity();
         if let Some((every, at)) = &mut self.repeated_stats
             && *at <= now
         {
             *at = now + every.interval;
-            // Skips this `stats` frame if too many of the client's responses are pending.
-            if self.responses.has_room() {
+            if is_keeping_up {
                 self.responses
                     .push(dispatch::repeated_stats(&self.session, every));
             }

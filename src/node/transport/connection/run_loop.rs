@@ -292,9 +292,11 @@ impl Connection {
         let gone = self.phase == ConnectionPhase::ClientGone;
         tokio::select! {
             biased;
-            answer = self.responses.next_reply(), if room => Wakeup::Response(answer),
+            // Work that has begun goes on while the output is full, because it may hold a lock or a place among the store's
+            // readers. Only new work waits for room, so the output stays bounded.
+            answer = self.responses.next_reply() => Wakeup::Response(answer),
             () = self.subscriptions.woken(), if room && !gone => Wakeup::Rooms,
-            page = next_page(&mut self.replay), if room => Wakeup::Page(page),
+            page = next_page(&mut self.replay, room) => Wakeup::Page(page),
             _ = poll_fn(|context| stream.poll_write_ready(context)), if !self.output.is_empty() => Wakeup::Writable,
             _ = poll_fn(|context| stream.poll_read_ready(context)), if reads => Wakeup::Readable,
             // The `stop` branch is enabled only where it is needed, because polling it would double the cost of each
@@ -416,9 +418,9 @@ impl Connection {
     }
 }
 
-async fn next_page(replaying: &mut Option<LogReplay>) -> ReplayPage {
+async fn next_page(replaying: &mut Option<LogReplay>, has_room: bool) -> ReplayPage {
     match replaying {
-        Some(replaying) => replaying.next().await,
+        Some(replaying) => replaying.next(has_room).await,
         None => future::pending().await,
     }
 }

@@ -9,12 +9,14 @@ use futures_util::FutureExt;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
+use super::Wakeup;
 use crate::Node;
 use crate::accounts::facts::SignedOut;
 use crate::dispatch::tests::{EXPEL, JOIN, ask, room_of_two};
-use crate::rooms::{ChannelKey, RingLine};
-use crate::session::NodeSession;
-use crate::transport::connection::{Connection, Mode};
+use crate::rooms::{ChannelKey, RingLine, Subscriptions};
+use crate::session::{Answer, Handling, NodeSession};
+use crate::transport::connection::{Connection, Mode, OUTPUT_BYTES_HIGH};
+use crate::transport::replay::LogReplay;
 
 const WAITING: &str = concat!(
     r#"{"type":"new_message","room":"&leads","text":"a secret"}"#,
@@ -105,6 +107,39 @@ async fn a_client_that_only_listens_gets_no_frame_between_a_change_of_the_accoun
     let mut received = String::new();
     client.read_to_string(&mut received).await.unwrap();
     assert_eq!(received, "before\n");
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_request_that_has_begun_ends_while_the_output_is_full() {
+    let folder = tempfile::tempdir().unwrap();
+    let (node, alice, bob) = room_of_two(folder.path()).await;
+    let (client, mut connection) = connect(&node, bob).await;
+    let request = Handling::Alone(Box::pin(async { Answer::none() }));
+    connection.responses.push(request);
+    connection.output.buffer().resize(OUTPUT_BYTES_HIGH, b'\n');
+
+    assert!(matches!(connection.wait().await, Wakeup::Response(_)));
+    drop((connection, client, alice));
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_read_of_missed_events_begins_only_with_room_and_then_ends_without_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let (node, alice, bob) = room_of_two(folder.path()).await;
+    let mut subscriptions = Subscriptions::default();
+    let lobby = ChannelKey::Room(RoomName::parse("lobby").unwrap());
+    let slot = subscriptions.enter(node.shared.hub.enter(&lobby));
+    let mut replay = LogReplay::start(&node.shared, &subscriptions, slot).unwrap();
+
+    assert!(replay.next(false).now_or_never().is_none());
+    let page = match replay.next(true).now_or_never() {
+        Some(page) => page,
+        None => replay.next(false).await,
+    };
+    assert!(page.caught_up.is_some());
+    drop((replay, alice, bob));
     node.stop().await;
 }
 
