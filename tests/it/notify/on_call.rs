@@ -129,6 +129,44 @@ async fn a_day_before_a_shift_without_a_phone_that_person_and_the_owner_hear_of_
 }
 
 #[tokio::test]
+async fn a_webhook_pages_after_its_creators_ban_and_the_owner_is_asked_to_replace_it() {
+    let mut team = Team::start(300_000).await;
+    let create = json!({"type": "app", "name": "probe", "rooms": ["ops"]});
+    let created = accepted(&mut team.bo, create).await;
+    team.token = created["token"].as_str().unwrap().to_owned();
+    team.run("user ban bo --yes");
+
+    team.page(&[firing("db1", 0)]).await;
+    assert!(team.next_push("ann", "5").await.text.contains("db1"));
+    let reminder = is_told(&mut team.olga, "chat app replace").await;
+    assert!(
+        reminder.contains("`probe`") && !reminder.contains("`alerts`"),
+        "{reminder}"
+    );
+}
+
+#[tokio::test]
+async fn ignoring_silences_neither_a_monitors_page_nor_a_colleagues_page_to_the_group() {
+    let mut team = Team::start(300_000).await;
+    accepted(
+        &mut team.ann,
+        json!({"type": "notify", "ignore": ["alerts", "bo"]}),
+    )
+    .await;
+    team.page(&[firing("db1", 0)]).await;
+    let sent = team.bo.say("ops", "@oncall the shop is down").await;
+    accepted(&mut team.bo, json!({"type": "urgent", "id": sent["id"]})).await;
+
+    let pages = accepted(&mut team.ann, json!({"type": "urgent_messages"})).await;
+    let alerts = pages["messages"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|page| &page["alert"]);
+    assert_eq!(Vec::from_iter(alerts), ["notify", "notify"]);
+}
+
+#[tokio::test]
 async fn a_missing_heartbeat_pages_each_hour_until_a_real_one_comes() {
     let mut team = Team::start(200).await;
     team.run("app expect alerts 1s --urgent oncall");

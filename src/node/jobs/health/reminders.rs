@@ -1,9 +1,11 @@
 //! Reminds members by a direct message, which reaches their phones too: of a sign-on that runs out, of a second
-//! factor that they have to set up, and of an external member's end date.
+//! factor that they have to set up, and of an external member's end date. Reminds owners of webhooks whose URLs a banned
+//! person knows.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
+use chat_protocol::fact::Rank;
 use chat_protocol::time_units::DAY_US;
 use chat_protocol::{Ts, TsExt, Uid};
 use jiff::tz::TimeZone;
@@ -19,6 +21,13 @@ const FACTOR_DAYS: i64 = 3;
 /// An external member is told their end date again so many days before it.
 const END_DAYS: i64 = 3;
 
+/// Owners are asked again after this many days to replace a banned person's webhooks.
+const WEBHOOK_DAYS: i64 = 7;
+
+/// Maximum webhooks that one reminder names, so that it fits into a message.
+const WEBHOOKS_NAMED_MAX: usize = 50;
+
+#[derive(Clone)]
 struct Reminder {
     /// A member gets one message for each topic.
     topic: String,
@@ -38,11 +47,18 @@ pub(super) async fn send(shared: Arc<Shared>) {
         let now = shared.now();
         let waited = std::mem::take(&mut waiting);
         let due: Vec<(Uid, Reminder)> = shared.accounts.look(|accounts| {
+            let for_owners = of_banned_creators(accounts, now);
             let users = accounts.users().filter(|(_, account)| !account.removed);
-            let due = users.filter_map(|(uid, _)| {
+            let due = users.filter_map(|(uid, account)| {
                 let reminder = of_sign_on(accounts, uid, now)
                     .or_else(|| of_second_factor(accounts, uid, now))
-                    .or_else(|| of_end_date(accounts, uid, now))?;
+                    .or_else(|| of_end_date(accounts, uid, now))
+                    .or_else(|| {
+                        for_owners
+                            .as_ref()
+                            .filter(|_| account.rank == Rank::Owner)
+                            .cloned()
+                    })?;
                 (sent.get(uid) != Some(&reminder.topic)).then(|| (uid.clone(), reminder))
             });
             due.collect()
@@ -105,6 +121,39 @@ fn of_end_date(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder> {
         topic: format!("end date {} {is_near}", until.0),
         text: format!(
             "You are an external member of this chat, and your access ends on {date}. An administrator can extend it."
+        ),
+    })
+}
+
+/// One comes after each such ban, and then one each week until the last of the tokens is replaced or revoked.
+fn of_banned_creators(accounts: &Accounts, now: Ts) -> Option<Reminder> {
+    let mut creators = BTreeSet::new();
+    let mut webhooks = BTreeSet::new();
+    for (uid, app) in accounts.apps() {
+        if let Some(creator) = &app.maker
+            && accounts.is_banned(creator)
+            && accounts.has_working_token(uid, app)
+        {
+            creators.insert(creator.as_str());
+            webhooks.insert(format!("`{}`", accounts.name_of(uid)));
+        }
+    }
+    if webhooks.is_empty() {
+        return None;
+    }
+    let unnamed = webhooks.len().saturating_sub(WEBHOOKS_NAMED_MAX);
+    let mut names = Vec::from_iter(webhooks.into_iter().take(WEBHOOKS_NAMED_MAX)).join(", ");
+    if unnamed > 0 {
+        names += &format!(" and {unnamed} more");
+    }
+    let creators = Vec::from_iter(creators).join(" ");
+    let week = now.0 / (WEBHOOK_DAYS * DAY_US);
+    Some(Reminder {
+        topic: format!("webhooks of {creators} {week}"),
+        text: format!(
+            "A banned person still knows the URLs of these webhooks, and could post and page through them: {names}. \
+             Replace each under Administration → Apps, or with `chat app replace NAME`, and give its sender the new URL. \
+             This reminder comes each week until then."
         ),
     })
 }

@@ -134,9 +134,9 @@ impl Heartbeats {
             .await
             .map_err(|refusal| refusal.message)?;
         // Heartbeats must not vouch for an app whose alerts would be rejected. The refusal may name a private room.
-        shared.check_may_page(app, &watched.room).map_err(|_| {
-            "its creator is banned, it is silenced, or its room is archived".to_owned()
-        })
+        shared
+            .check_may_page(app, &watched.room)
+            .map_err(|_| "it is silenced, or its room is archived".to_owned())
     }
 
     async fn judge(&mut self, watched: &Watched<'_>, pages: Vec<Urgent>) -> Result<(), Refusal> {

@@ -9,21 +9,11 @@ use crate::shared::Shared;
 
 impl Shared {
     pub(crate) fn check_may_page(&self, uid: &Uid, room: &RoomKey) -> Result<(), Refusal> {
-        let obstacle = self.accounts.look(|accounts| {
-            match accounts.app_account(uid).and_then(|app| app.maker.as_ref()) {
-                _ if accounts.is_guest(uid) => {
-                    Some("a guest cannot page anybody: set a password, or use an app's token")
-                }
-                Some(maker) if accounts.is_banned(maker) => Some(
-                    "this app's creator is banned, so it cannot page anybody: create the app again",
-                ),
-                _ => None,
-            }
-        });
-        match obstacle {
-            Some(why) => Err(Refusal::new(ErrorCode::Forbidden, why)),
-            None => self.access().check_may_write(uid, room),
+        if self.accounts.look(|accounts| accounts.is_guest(uid)) {
+            let message = "a guest cannot page anybody: set a password, or use an app's token";
+            return Err(Refusal::new(ErrorCode::Forbidden, message));
         }
+        self.access().check_may_write(uid, room)
     }
 
     pub(crate) async fn make_urgent(

@@ -168,7 +168,10 @@ impl Shared {
 
     /// Decides how the message alerts the user, in all clients and on all devices.
     pub(crate) fn urgent_alert(&self, urgent_state: &UrgentState, uid: &Uid) -> UrgentAlert {
-        if !urgent_state.state.waits() || !urgent_state.responders.pages(uid) {
+        if !urgent_state.state.waits()
+            || !urgent_state.responders.pages(uid)
+            || self.is_blocked_by(uid, &urgent_state.urgent)
+        {
             return UrgentAlert::None;
         }
         match self.alert_by_settings(
@@ -181,14 +184,20 @@ impl Shared {
         }
     }
 
+    /// Ignoring protects from a person who pages the user by name. A monitor's page and a page to a group ring all the same,
+    /// because the user is on call for them.
+    fn is_blocked_by(&self, uid: &Uid, page: &Urgent) -> bool {
+        let author = page.id.uid();
+        self.accounts.look(|accounts| {
+            let is_personal = page.cause.groups.is_empty() && !accounts.is_app(&author);
+            let ignored = accounts.settings(uid).ignore.unwrap_or_default();
+            is_personal && ignored.iter().any(|ignored| ignored.uid == author)
+        })
+    }
+
     fn alert_by_settings(&self, uid: &Uid, author: &Uid, room: &RoomKey) -> UrgentAlert {
         let settings = self.accounts.look(|accounts| accounts.settings(uid));
-        let is_ignored = settings
-            .ignore
-            .iter()
-            .flatten()
-            .any(|ignored| ignored.uid == *author);
-        if is_ignored || uid == author || !self.can_be_notified(uid, room) {
+        if uid == author || !self.can_be_notified(uid, room) {
             UrgentAlert::None
         } else if settings.forbids_urgent_when_quiet && self.undisturbed_until(uid).is_some() {
             UrgentAlert::Show

@@ -271,8 +271,10 @@ impl State {
     /// Returns whether an urgent message names the user, and is still open.
     pub(crate) fn is_awaited_by(&self, urgent: &UrgentMessage) -> bool {
         // The node does not know whom a guest ignores.
+        let is_guest = self.me.as_ref().is_some_and(|me| !me.member);
+        let is_ignored = is_guest && self.ignored.hides(&urgent.id.uid(), &urgent.from);
         urgent.alert_for(|uid| self.is_me(uid)) != UrgentAlert::None
-            && !self.ignored.hides(&urgent.id.uid(), &urgent.from)
+            && !is_ignored
             && !self.is_acknowledging(&urgent.id)
     }
 

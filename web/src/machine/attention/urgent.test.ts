@@ -102,7 +102,19 @@ test("/ack acknowledges only the message on the screen", () => {
 });
 
 test.each<[string, (client: TestClient) => unknown, number]>([
-  ["its author is ignored", (client) => client.run(toggleIgnore, "bob"), 0],
+  [
+    "its author is ignored, which the node has judged for a member",
+    (client) => client.run(toggleIgnore, "bob"),
+    1,
+  ],
+  [
+    "its author is ignored by a guest",
+    (client) => {
+      client.state.isMember = false;
+      client.run(toggleIgnore, "bob");
+    },
+    0,
+  ],
   ["another tab is in use", (client) => client.run(onTabChange, { kind: "active_tab", tab: "B" }), 0],
   ["its acknowledgement is on its way", (client) => client.run(acknowledgeUrgent, URGENT, "n1"), 0],
   [

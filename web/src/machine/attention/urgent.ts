@@ -14,7 +14,8 @@ const URGENT_KEPT = 500;
 export function awaitsUser(state: State, message: UrgentMessage): boolean {
   const isNamed = message.state === "open" && message.people.some(({ uid }) => uid === state.me?.uid);
   const waits = message.alert === undefined ? isNamed : message.alert !== "none";
-  return waits && !isAcknowledging(state, message) && !isIgnored(state, message.from, authorOf(message));
+  const isBlocked = !state.isMember && isIgnored(state, message.from, authorOf(message));
+  return waits && !isAcknowledging(state, message) && !isBlocked;
 }
 
 /** Returns the urgent messages that wait for the user. The first is on the screen, and those that still page come first. */
