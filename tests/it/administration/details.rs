@@ -137,10 +137,6 @@ async fn the_details_of_a_room_and_its_app_follow_archiving_silencing_and_a_ban(
             json!({"action": "archive_room", "room": "ops"}),
             "stopped: room is archived",
         ),
-        (
-            json!({"action": "silence", "user": "pager", "minutes": "5"}),
-            "stopped: silenced",
-        ),
         (json!({"action": "ban", "user": "pager"}), "stopped: banned"),
     ] {
         apply(olga, change).await;

@@ -48,6 +48,12 @@ pub(crate) async fn mute(
     }
     let by = moderator(shared, actor, room.as_ref(), &uid)
         .ok_or_else(|| forbidden(format!("you cannot silence {name} here")))?;
+    if minutes > 0 && shared.accounts.look(|accounts| accounts.is_app(&uid)) {
+        return Err(forbidden(format!(
+            "{name} is an app, and silencing it would throw its alerts away: silence the alerts in the monitor that sends them, \
+             or stop the app for good with `chat app revoke {name}`"
+        )));
+    }
     let now = shared.now();
     let is_muted = |room| {
         let check = |accounts: &Accounts| accounts.is_muted_in(&uid, room, now);

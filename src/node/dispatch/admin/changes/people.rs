@@ -104,7 +104,7 @@ fn after_removal(
         &tokens,
     );
     text += &line_with(
-        "These webhooks still work. Replace them, because their creator knows the URLs",
+        "These webhooks still post and page. Replace them, because their creator knows the URLs",
         &webhooks,
     );
     text += last_owner_line(attempt, target);
@@ -240,7 +240,7 @@ pub(super) async fn reset_password(attempt: &Attempt<'_>, target: Target) -> Out
     let name = &target.name;
     attempt.require_secure()?;
     moderation::check_not_removed(shared, &target.uid, name)?;
-    attempt.confirm("Create reset link", &format!("Whoever opens the link chooses a new password, and signs in as {name}. That signs out their other devices."))?;
+    attempt.confirm("Create reset link", &format!("Whoever opens the link chooses a new password, and signs in as {name}. That signs out their other devices, and removes their notification devices and addresses."))?;
     let link = tickets::make_with_terms(
         shared,
         actor,
@@ -286,7 +286,7 @@ pub(super) async fn sign_out(attempt: &Attempt<'_>, Target { uid, name, rank }: 
         return Err(invalid(format!("{name} has no password, and could not sign in again. Ban a guest, or revoke an app, instead")).into());
     }
     shared.check_facts_possible()?;
-    attempt.confirm(&format!("Sign out {name}"), &format!("{name} will be signed out on all devices, and can sign in again. Their SSH keys and the invitations that they created will be revoked."))?;
+    attempt.confirm(&format!("Sign out {name}"), &format!("{name} will be signed out on all devices, and can sign in again. Their SSH keys and the invitations that they created will be revoked.\nTheir notification devices and addresses will be removed, so no page reaches their phone until they add it again."))?;
     let mut changes = devices::signing_out(shared, &uid, None).await?;
     changes.push(ExtensionChange::SignedOutByAdministrator { uid }.into_change());
     shared.decide(actor.author(), "", changes).await?;
