@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"575d90de8f45ba08","script":"assets/index-BTzgE_U-.js","assets":["assets/ClosedLinks-BzytPm5K.js","assets/CodeForm-BCPtE-4v.js","assets/Dialogs-DbLT9bPv.js","assets/EmojiPicker-BICU5nt5.js","assets/ListPanels-BeQ8eSnA.js","assets/NewPersonForm-Dctn-5ca.js","assets/SearchPanel-CHn19Luz.js","assets/SetupSteps-BmEzTkC5.js","assets/ShortcutsHelp-Bz2UYqJ5.js","assets/Switcher-Bp1gP_QJ.js","assets/TrialGuide-CYIcWT86.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-CunEcP0o.js","assets/emoji-C53SyEML.js","assets/emojiNames-z3O-URvv.js","assets/index-BTzgE_U-.js","assets/index-Btl9UnWe.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"c7f2c1876843de52","script":"assets/index-Vlf7oqne.js","assets":["assets/ClosedLinks-BuGQ6ifo.js","assets/CodeForm-Bd3Zgl0r.js","assets/Dialogs-BtbfuYtX.js","assets/EmojiPicker-BHEE1qFh.js","assets/ListPanels-OpECfHMO.js","assets/NewPersonForm-BjRRbQwT.js","assets/SearchPanel-ITNaTF5t.js","assets/SetupSteps-CbxF01sB.js","assets/ShortcutsHelp-Dh9sKMD3.js","assets/Switcher-CnKbHgVr.js","assets/TrialGuide-DygyCGCq.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-223t2InM.js","assets/emoji-BezY9DcB.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-Vlf7oqne.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

@@ -333,6 +333,7 @@ mod tests {
             page: None,
             added: Ts(0),
             signed_in_at: Ts(0),
+            former_device: None,
             password_at: Ts(0),
         };
         payload(&Sending {

@@ -24,6 +24,10 @@ pub struct Target {
     /// The sign-in of the device that has added the target. The target ends with it.
     pub signed_in_at: Ts,
     pub password_at: Ts,
+    /// Set if the device that has added the target has signed itself out, and has left the target behind. `signed_in_at`
+    /// is then a sign-in that no device has, so that only a sign-out of all devices ends the target.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub former_device: Option<Ts>,
 }
 
 /// Keys are in base64url without padding.
@@ -87,6 +91,16 @@ impl TargetAddress {
         let url = url::Url::parse(self.as_str()).ok();
         let url = url.filter(|_| self.kind() != TargetKind::Mail)?;
         url.host_str().map(str::to_owned)
+    }
+
+    /// Returns the kind with the short name, such as `ntfy (ntfy.sh)`.
+    pub fn title(&self) -> String {
+        let kind = match self.kind() {
+            TargetKind::Web => "a browser",
+            TargetKind::Ntfy => "ntfy",
+            TargetKind::Mail => "e-mail",
+        };
+        format!("{kind} ({})", self.short_name())
     }
 
     /// Returns enough of the address for its owner to recognize it.

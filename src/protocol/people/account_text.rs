@@ -307,7 +307,9 @@ fn looked_up_ticket_lines(ticket: &TicketInfo, to_team: &str, until: &str) -> Ve
         "device" => format!("sign in as {user} here?"),
         "invite" => format!("{user} invites you{to_team}."),
         "owner" => "become the owner, with a new account?".to_owned(),
-        _ => format!("choose a new password as {user}?"),
+        _ => format!(
+            "choose a new password as {user}? That signs out your devices, and removes your notification devices and addresses."
+        ),
     };
     vec![format!(
         "{does} Type the same line again; the code works until {until}"

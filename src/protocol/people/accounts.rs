@@ -469,6 +469,11 @@ pub struct DeviceInfo {
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
     pub this: bool,
+    /// The notification devices and addresses that were added on this device, such as `ntfy (ntfy.sh)`. They are removed if
+    /// another device signs it out.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[cfg_attr(test, ts(optional, as = "Option<Vec<String>>"))]
+    pub targets: Vec<String>,
 }
 
 /// A user in the list of people.

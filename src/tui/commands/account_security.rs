@@ -14,6 +14,7 @@ use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::model::state::account::Ending;
+use crate::text::sanitize::sanitize_text;
 
 pub(super) fn devices(state: &mut State) -> Outcome {
     state.account.credential_ids.clear();
@@ -73,24 +74,48 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
             .cloned()
     });
     match arguments {
-        "all" => state.ask_node(factor_request(None)).then(|state, status| {
-            state.account.has_second_factor = status.on;
-            password_prompt::secure_account(state, status.has_password)
-        }),
-        "others" => ask(
-            state,
-            AccountRequest::SignOut {
+        "all" => {
+            if !state.notifications.targets.is_empty() {
+                confirm(
+                    state,
+                    "this also removes your notification devices and addresses. Enter again goes on",
+                )?;
+            }
+            state.ask_node(factor_request(None)).then(|state, status| {
+                state.account.has_second_factor = status.on;
+                password_prompt::secure_account(state, status.has_password)
+            })
+        }
+        "others" => {
+            let mut targets = state.notifications.targets.iter();
+            if targets.any(|target| !target.this_device) {
+                confirm(
+                    state,
+                    "this removes the notification devices and addresses that you added on other devices. Enter again does it",
+                )?;
+            }
+            let request = AccountRequest::SignOut {
                 device: None,
                 others: true,
-            },
-        ),
-        _ if device.is_some() => ask(
-            state,
-            AccountRequest::SignOut {
-                device,
+            };
+            ask(state, request)
+        }
+        _ if let Some(device) = device => {
+            if !device.this && !device.targets.is_empty() {
+                let targets = sanitize_text(&device.targets.join(" and "), false);
+                confirm(
+                    state,
+                    &format!(
+                        "this stops notifications and pages to {targets}. Enter again does it"
+                    ),
+                )?;
+            }
+            let request = AccountRequest::SignOut {
+                device: Some(device.device),
                 others: false,
-            },
-        ),
+            };
+            ask(state, request)
+        }
         _ if credential.is_some() => {
             state
                 .ask_node(request::EndAccess { id: credential })
@@ -102,6 +127,16 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
         _ => reject(
             "which device? /devices numbers them; /signout others signs out all but this one, and /signout all revokes apps and links too",
         ),
+    }
+}
+
+/// Fails with the question, unless the user has just seen it and pressed Enter again.
+fn confirm(state: &mut State, question: &str) -> Result<(), String> {
+    let asked = state.to_confirm.replace(question.to_owned());
+    if asked.as_deref() == Some(question) {
+        Ok(())
+    } else {
+        Err(question.to_owned())
     }
 }
 
@@ -154,10 +189,8 @@ pub(super) fn log_out(state: &mut State) -> Outcome {
         1 => Some("1 unsent message will be lost".to_owned()),
         count => Some(format!("{count} unsent messages will be lost")),
     };
-    if let Some(loss) = loss
-        && state.to_confirm.replace(loss.clone()).as_ref() != Some(&loss)
-    {
-        return Err(format!("{loss}. Enter again signs you out"));
+    if let Some(loss) = loss {
+        confirm(state, &format!("{loss}. Enter again signs you out"))?;
     }
     let end = move |state: &mut State, is_revoked| {
         state.account.ending = Ending::SignedOut { user, is_revoked };

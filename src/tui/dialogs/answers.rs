@@ -69,10 +69,7 @@ pub fn account_answer(state: &mut State, answer: &AccountAnswer) {
         AccountAnswer::Audit { entries, more, .. } => {
             state.account.audit_continues = entries.last().filter(|_| *more).map(|entry| entry.ts);
         }
-        AccountAnswer::Devices { devices, .. } => {
-            let ids = devices.iter().map(|device| device.device.clone());
-            state.devices = ids.collect();
-        }
+        AccountAnswer::Devices { devices, .. } => state.devices.clone_from(devices),
         _ => {}
     }
     show_account_answer(state, answer);

@@ -345,8 +345,7 @@ fn submit(state: &mut State) -> Vec<Effect> {
         }
         PasswordPurpose::Current => {
             let old = Some(password);
-            let why =
-                "The new password. It signs out your other devices, and revokes your invitations.";
+            let why = "The new password. It signs out your other devices, removes your notification devices, and revokes your invitations.";
             *prompt = PasswordPrompt::new(PasswordPurpose::New { old }, why);
             Vec::new()
         }

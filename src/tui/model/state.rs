@@ -5,7 +5,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use chat_protocol::accounts::TicketCode;
+use chat_protocol::accounts::{DeviceInfo, TicketCode};
 use chat_protocol::fact::Rank;
 use chat_protocol::password::Password;
 use chat_protocol::server::UserInfo;
@@ -81,9 +81,9 @@ pub struct State {
     pub now: Ts,
     /// The time zone in which the client shows times.
     pub zone: TimeZone,
-    /// The ids of the user's devices, in the order in which `/devices` last numbered them. `/signout` takes such a
+    /// The user's devices, in the order in which `/devices` last numbered them. `/signout` takes such a
     /// number.
-    pub devices: Vec<String>,
+    pub devices: Vec<DeviceInfo>,
     /// Set if the user's password was reset from another device, without the old password. The client then tells the
     /// user.
     pub replaced_password: Option<PasswordNotice>,

@@ -96,6 +96,23 @@ fn a_device_is_signed_out_by_its_number_in_the_list() {
 }
 
 #[test]
+fn signing_out_a_device_that_has_added_a_phone_needs_a_second_enter() {
+    let mut alice = TestClient::in_lobby(120, 20, Vec::new());
+    let laptop = json!({"device": "11", "name": "laptop", "address": "192.0.2.1", "seen": MORNING, "targets": ["ntfy (ntfy.example)"]});
+    alice.hear(json!({"type": "devices", "devices": [laptop]}));
+    alice.hold(&["sign_out"]);
+    alice.submit("/signout 1");
+    assert_eq!(alice.request("sign_out"), None);
+    assert!(
+        alice.screen().contains("ntfy (ntfy.example)"),
+        "{}",
+        alice.screen()
+    );
+    alice.submit("");
+    assert_eq!(alice.request("sign_out").unwrap()["device"], "11");
+}
+
+#[test]
 fn the_answer_to_a_removal_names_the_nodes_that_have_not_confirmed_it() {
     let mut alice = TestClient::in_lobby(120, 20, Vec::new());
     let nodes = json!([{"name": "n3", "down_s": 720}]);

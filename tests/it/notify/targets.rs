@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::service::Service;
-use super::{AT_ONCE, AUTH, P256DH, Scene, add_topic, guest, notify};
+use super::{AT_ONCE, AUTH, P256DH, PASSWORD, Scene, add_topic, guest, notify, sign_in};
 use crate::erasing::{files_with, wait_gone};
 use crate::people_support::accepted;
 use crate::programs::{Workspace, path_str};
@@ -42,6 +42,44 @@ async fn a_subscription_is_listed_without_its_secrets_and_gets_the_headers_of_we
             .ends_with(key.as_str().unwrap())
     );
     assert!(!push.text.contains("budget"));
+}
+
+#[tokio::test]
+async fn a_topic_outlasts_the_own_sign_out_of_its_device_and_a_subscription_does_not() {
+    let Scene {
+        node,
+        service,
+        ann,
+        bob,
+        target,
+        ..
+    } = &mut Scene::new(AT_ONCE).await;
+    let subscribe = json!({"type": "notify_target", "kind": "web", "url": service.url("push/abc"), "p256dh": P256DH, "auth": AUTH});
+    accepted(ann, subscribe).await;
+    accepted(ann, json!({"type": "sign_out"})).await;
+
+    bob.say("ops", "ann, the budget").await;
+    assert_eq!(service.take().await.topic(), "ann");
+    let mut phone = sign_in(node, json!({"name": "ann", "password": PASSWORD})).await;
+    let listed = json!([{"id": target, "kind": "ntfy", "name": "127.0.0.1", "text": "open"}]);
+    assert_eq!(notify(&mut phone, json!({})).await["targets"], listed);
+    let remove = json!({"type": "notify_target", "id": target, "on": false});
+    assert_eq!(accepted(&mut phone, remove).await["targets"], json!([]));
+}
+
+#[tokio::test]
+async fn a_device_is_listed_with_the_topic_that_ends_when_another_device_signs_it_out() {
+    let Scene { node, .. } = &mut Scene::new(AT_ONCE).await;
+    let mut phone = sign_in(node, json!({"name": "ann", "password": PASSWORD})).await;
+    let devices = accepted(&mut phone, json!({"type": "devices"})).await;
+    let laptop = &devices["devices"][1];
+    assert_eq!(laptop["targets"], json!(["ntfy (127.0.0.1)"]));
+    accepted(
+        &mut phone,
+        json!({"type": "sign_out", "device": laptop["device"]}),
+    )
+    .await;
+    assert_eq!(notify(&mut phone, json!({})).await["targets"], json!([]));
 }
 
 #[tokio::test]
@@ -204,7 +242,7 @@ async fn a_removed_address_and_all_settings_of_an_erased_person_leave_every_disk
         wait_gone(folder, "zanzibar4711").await;
         assert!(!files_with(folder, "quagga0815").is_empty());
     }
-    let erase = ["erase", "ann", "--data", path_str(&folders[0])];
+    let erase = ["user", "erase", "ann", "--yes", "--data", path_str(&folders[0])];
     scene.space.run("chat", &erase).assert_success();
     for folder in &folders {
         for text in ["quagga0815", "Ann Okapi", "axolotl", "narwhal"] {

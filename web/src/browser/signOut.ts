@@ -11,10 +11,15 @@ const REVOKE_WAIT_MS = 10_000;
 
 /**
  * Returns whether the user loses something by signing out: guests can lose their name and their direct conversations,
- * and any user loses unsent texts.
+ * any user loses unsent texts, and a browser that gets notifications loses them.
  */
-export function losesBySigningOut({ isMember, outbox, lists }: State): boolean {
-  return !isMember || outbox.length + lists.unsent.length > 0;
+export function losesBySigningOut(state: State): boolean {
+  return !state.isMember || state.outbox.length + state.lists.unsent.length > 0 || getsPush(state);
+}
+
+/** Returns whether this browser is one of the user's notification devices. */
+export function getsPush({ alerts }: State): boolean {
+  return alerts.targets.some(({ id }) => id === alerts.push?.id);
 }
 
 /** Signs the user out at once. If the user is a member, the server also revokes this device's token. */

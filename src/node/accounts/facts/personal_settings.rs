@@ -6,7 +6,7 @@ use std::sync::Arc;
 use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::{ExtensionChange, Ignored};
 use chat_protocol::fact::targets::{PushKey, Target, TargetId};
-use chat_protocol::notify::QuietHours;
+use chat_protocol::notify::{QuietHours, TargetKind};
 use chat_protocol::{ChangeExt, Ts, Uid};
 
 use super::accounts::Accounts;
@@ -159,6 +159,35 @@ impl Accounts {
         Some(all.find(|(known, _)| known.as_str() == id)?.1)
     }
 
+    /// Returns the changes that sign out a device on its own behalf. A phone's ntfy topic or a mail address that was added
+    /// there has nothing to do with that device, so it stays. Its browser's subscription ends.
+    pub(crate) fn sign_out_keeping_targets(&self, uid: &Uid, device: Ts) -> Vec<Change> {
+        // The earliest possible time, so that a sign-out of all devices which is still on its way here ends these too.
+        let signed_in_at = self.next_sign_in(uid, Ts(device.0 + 1));
+        let mut changes = vec![Change::DeviceSignedOut {
+            uid: uid.clone(),
+            signed_in_at: device,
+        }];
+        for (id, target) in self.targets(uid) {
+            if target.signed_in_at != device || target.address.kind() == TargetKind::Web {
+                continue;
+            }
+            let kept = Target {
+                signed_in_at,
+                former_device: Some(device),
+                ..Target::clone(&target)
+            };
+            let change = ExtensionChange::NotifyTarget {
+                uid: uid.clone(),
+                id,
+                to: Some(Box::new(kept)),
+                mails_code: false,
+            };
+            changes.push(change.into_change());
+        }
+        changes
+    }
+
     /// Returns when the user has last pressed a notification's button on the target.
     pub(crate) fn target_confirmed_at(&self, uid: &Uid, id: &TargetId) -> Option<Ts> {
         self.settings.get(uid)?.confirmed_at.get(id).copied()
@@ -171,11 +200,14 @@ impl Accounts {
     }
 
     fn check_device_of(&self, uid: &Uid, target: &Target) -> Result<(), SignedOut> {
-        let sign_in = DeviceSignIn {
-            at: target.signed_in_at,
-            password_at: target.password_at,
-        };
-        self.check_device(uid, sign_in)
+        let password_at = target.password_at;
+        let check = |at| self.check_device(uid, DeviceSignIn { at, password_at });
+        check(target.signed_in_at)?;
+        // The device may turn out to have been a stranger's, for example because its code was used twice.
+        match target.former_device.map(check) {
+            None | Some(Err(SignedOut::ByUser)) => Ok(()),
+            Some(checked) => checked,
+        }
     }
 }
 

@@ -2,7 +2,6 @@
 
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, TicketId, TicketPurpose};
-use chat_protocol::notify::TargetKind;
 use chat_protocol::requests::{EndedInvitations, WayIn};
 use chat_protocol::time_units::MINUTE_US;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, Uid, answer};
@@ -165,12 +164,7 @@ fn sign_in_entries(accounts: &Accounts, uid: &Uid) -> Vec<Entry> {
         entries.push(Entry::new("sign_on", &link.issuer, text, ending));
     }
     for (id, target) in accounts.targets(uid) {
-        let kind = match target.address.kind() {
-            TargetKind::Web => "a browser",
-            TargetKind::Ntfy => "ntfy",
-            TargetKind::Mail => "e-mail",
-        };
-        let text = format!("notifications to {kind} ({})", target.address.short_name());
+        let text = format!("notifications to {}", target.address.title());
         let ending = ExtensionChange::target_removed(uid.clone(), id.clone()).into_change();
         entries.push(Entry::new("target", id.as_str(), text, vec![ending]));
     }

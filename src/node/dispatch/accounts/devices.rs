@@ -13,7 +13,7 @@ use chat_protocol::{ErrorCode, Refusal, Ts, Uid, answer};
 use super::moderation::end_access;
 use super::password::undo_until;
 use super::{AccountOutcome, ssh_keys};
-use crate::accounts::facts::Occasion;
+use crate::accounts::facts::{Accounts, Occasion};
 use crate::dispatch::actor::forbidden;
 use crate::dispatch::pages::{self, Page};
 use crate::dispatch::{RequestContext, RequestError};
@@ -51,7 +51,9 @@ pub(in crate::dispatch) async fn make_room_for_device(
             && device.last_seen.0 - signed_in_at.0 < DEVICE_IN_USE_US
             && !shared.is_device_online(&uid, signed_in_at)
         {
-            sign_outs.push(Change::DeviceSignedOut { uid, signed_in_at });
+            let sign_out =
+                |accounts: &Accounts| accounts.sign_out_keeping_targets(&uid, signed_in_at);
+            sign_outs.extend(shared.accounts.look(sign_out));
         } else {
             staying += 1;
         }
@@ -95,6 +97,14 @@ pub(in crate::dispatch) async fn devices_page(
 
 async fn listed(context: &RequestContext) -> Result<Vec<DeviceInfo>, Refusal> {
     let this = context.user.sign_in().at;
+    let accounts = &context.shared.accounts;
+    let targets = accounts.look(|accounts| accounts.targets(&context.user.uid));
+    let added_on = |device: Ts| {
+        let added = targets
+            .iter()
+            .filter(|(_, target)| target.signed_in_at == device);
+        added.map(|(_, target)| target.address.title()).collect()
+    };
     let info = |device: DeviceRecord| DeviceInfo {
         device: device.signed_in_at.0.to_string(),
         name: device.name,
@@ -102,6 +112,7 @@ async fn listed(context: &RequestContext) -> Result<Vec<DeviceInfo>, Refusal> {
         seen: device.last_seen,
         since: device.signed_in_at,
         this: device.signed_in_at == this,
+        targets: added_on(device.signed_in_at),
     };
     Ok(signed_in(context).await?.into_iter().map(info).collect())
 }
@@ -167,13 +178,17 @@ pub(super) async fn sign_out(
     if !known.iter().any(|known| known.signed_in_at == signed_in_at) {
         return Err(unknown().into());
     }
-    let change = Change::DeviceSignedOut { uid, signed_in_at };
     if signed_in_at != this {
+        // The device may be lost or stolen, so all that was added there ends with it.
+        let change = Change::DeviceSignedOut { uid, signed_in_at };
         end_access(shared, by, vec![change]).await?;
         return Ok(done);
     }
+    let changes = shared
+        .accounts
+        .look(|accounts| accounts.sign_out_keeping_targets(&uid, this));
     user.set_signing_out(true);
-    let decided = end_access(shared, by, vec![change]).await;
+    let decided = end_access(shared, by, changes).await;
     decided.inspect_err(|_| user.set_signing_out(false))?;
     Ok(done.and(Effect::Close))
 }

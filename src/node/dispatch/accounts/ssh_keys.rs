@@ -56,9 +56,14 @@ async fn tie(shared: &Shared, key: &KeyFingerprint, token: &str) -> Result<(), R
             .is_some_and(|tie| tie.uid == uid && tie.sign_in == sign_in && tie.made.names_secret());
         let replaced = accounts.replaceable_ties(key).into_iter();
         let others = replaced.filter(|tie| tie.uid != uid || tie.sign_in.at != sign_in.at);
-        let sign_outs = others.map(|tie| Change::DeviceSignedOut {
-            uid: tie.uid.clone(),
-            signed_in_at: tie.sign_in.at,
+        let sign_outs = others.flat_map(|tie| {
+            if tie.uid == uid {
+                return accounts.sign_out_keeping_targets(&uid, tie.sign_in.at);
+            }
+            vec![Change::DeviceSignedOut {
+                uid: tie.uid.clone(),
+                signed_in_at: tie.sign_in.at,
+            }]
         });
         (accounts.rank(&uid), is_tied, sign_outs.collect::<Vec<_>>())
     });

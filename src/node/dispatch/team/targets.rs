@@ -111,6 +111,7 @@ async fn add(
         added: known.map_or(shared.now(), |known| known.added),
         signed_in_at: sign_in.at,
         password_at: sign_in.password_at,
+        former_device: None,
     };
     let code = target.address.awaited_code().map(str::to_owned);
     if code.is_some() || known != Some(&target) {

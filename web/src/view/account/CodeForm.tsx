@@ -270,6 +270,12 @@ function PasswordStep(props: StepProps): JSX.Element {
               {greeting()} Choose a name and a password.
             </Show>
           </p>
+          <Show when={!isInvitation()}>
+            <p class="text-sm">
+              This signs out your devices, and removes your notification devices and addresses: add them again
+              afterwards.
+            </p>
+          </Show>
           <FormerUser step={props} newName={isInvitation() ? undefined : props.ticket.user} />
           <div class={isInvitation() ? "" : "hidden"}>
             <label for="username" class="mb-1.5 block text-sm font-medium">

@@ -101,7 +101,10 @@ export function Devices(): JSX.Element {
         >
           Sign out all others
         </button>
-        <p class={`mt-1.5 ${HINT}`}>This also revokes your invitations, sign-in codes and reset links.</p>
+        <p class={`mt-1.5 ${HINT}`}>
+          This also revokes your invitations, sign-in codes and reset links, and removes the notification
+          devices and addresses that you added on other devices.
+        </p>
       </Show>
       <p role="status" class="remote text-sm text-muted not-empty:mt-3">
         {done()}
@@ -182,6 +185,13 @@ function DeviceLine(props: { device: DeviceInfo }): JSX.Element {
       <span class="remote block text-xs text-muted">
         {seen()}, {sanitizeLine(props.device.address)}, signed in {fullTime(props.device.since)}
       </span>
+      <Show when={!props.device.this && props.device.targets}>
+        {(targets) => (
+          <span class="remote block text-xs font-medium">
+            Signing it out stops notifications and pages to {sanitizeLine(targets().join(" and "))}.
+          </span>
+        )}
+      </Show>
     </span>
   );
 }

@@ -1,5 +1,6 @@
 /** Parts that several account dialogs and the sign-in page share. */
 import { createSignal, Show, type JSX } from "solid-js";
+import { getsPush } from "../../browser/signOut";
 import { ask } from "../../machine/people/accountRequests";
 import type { Overlay } from "../../machine/model/state";
 import { overlayBelow, setOverlay } from "../../machine/panels/ui";
@@ -161,6 +162,9 @@ export function SignOutLosses(props: { keepsConversations?: boolean }): JSX.Elem
           <strong>{sanitizeLine(state.me?.name ?? "")}</strong> ten minutes later, and you cannot open your
           direct conversations again.
         </p>
+      </Show>
+      <Show when={getsPush(state)}>
+        <p class="mt-2 text-sm">This browser will get no more notifications, and no pages.</p>
       </Show>
       <Show when={unsent() > 0}>
         <p class="mt-2 text-sm">

@@ -36,6 +36,7 @@ fn target(device: DeviceSignIn) -> Vec<Change> {
         added: device.at,
         signed_in_at: device.at,
         password_at: device.password_at,
+        former_device: None,
     };
     let added = ExtensionChange::NotifyTarget {
         uid: uid("bob"),
@@ -104,6 +105,47 @@ impl Cluster {
             .secrets
             .seed_key(&accounts.second_factor(&uid("bob"))?.made)
     }
+}
+
+fn sign_out_others(kept: DeviceSignIn) -> Vec<Change> {
+    let uid = uid("bob");
+    let kept = kept.at;
+    vec![Change::OtherDevicesSignedOut { uid, kept }]
+}
+
+#[test]
+fn a_target_outlasts_its_devices_own_sign_out_until_all_other_devices_are_signed_out() {
+    let mut cluster = Cluster::with_people(1);
+    let bob = uid("bob");
+    let laptop = cluster.sign_in(0);
+    cluster.own(0, "bob", target(laptop));
+    cluster.own(0, "bob", sign_out_others(laptop));
+    let changes = cluster
+        .accounts(0)
+        .sign_out_keeping_targets(&bob, laptop.at);
+    cluster.own(0, "bob", changes);
+    assert_eq!(cluster.check(0, laptop), Err(SignedOut::ByUser));
+    assert_eq!(cluster.accounts(0).targets(&bob).len(), 1);
+
+    let desktop = cluster.sign_in(0);
+    cluster.own(0, "bob", sign_out_others(desktop));
+    assert!(cluster.accounts(0).targets(&bob).is_empty());
+}
+
+#[test]
+fn a_device_cannot_save_its_target_from_a_sign_out_that_its_node_has_not_heard_of() {
+    let mut cluster = Cluster::with_people(2);
+    let bob = uid("bob");
+    let stolen = cluster.sign_in(1);
+    cluster.own(1, "bob", target(stolen));
+    let desktop = cluster.sign_in(0);
+    cluster.own(0, "bob", sign_out_others(desktop));
+    let changes = cluster
+        .accounts(1)
+        .sign_out_keeping_targets(&bob, stolen.at);
+    cluster.own(1, "bob", changes);
+    cluster.sync_all();
+    assert!(cluster.accounts(1).targets(&bob).is_empty());
 }
 
 #[test]
