@@ -14,6 +14,7 @@ const TRUSTED_TIME: &str = ".expiry_time()";
 /// The jobs that send or delete, each with a file in `src/node/` and the check in it.
 #[rustfmt::skip]
 const GATED: &[(&str, &str, &str)] = &[
+    ("access", "jobs/access.rs", ALL_FACTS),
     ("account reminders", "jobs/health/reminders.rs", CAUGHT_UP),
     ("alarm messages", "jobs/health/owners.rs", CAUGHT_UP),
     ("crash notice", "jobs/health/owners.rs", CAUGHT_UP),

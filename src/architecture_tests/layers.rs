@@ -17,7 +17,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("node::monitoring", "busy_rooms linked_bridges metrics"),
     (
         "node::jobs",
-        "supervision apps erasing files retention import forwarding notifying on_call mention_notices publish housekeeping unused_rooms room_changes restore_record external_members standing health",
+        "supervision apps erasing files retention import forwarding notifying on_call mention_notices publish housekeeping unused_rooms room_changes restore_record access external_members standing health",
     ),
     (
         "node::transport",

@@ -17,6 +17,7 @@
 //! 1. Each session signs in with its token, which every node accepts, because a key from the secret has signed it.
 //! 2. For each room, the gateway sends the version vector of its sessions, and the node reads what they missed from its
 //!    log. A node that is behind later leaves out what they have (`src/node/transport/bridge/resume.rs`).
+//!    An app that only sends has missed nothing, so the gateway joins its rooms again.
 //! 3. The gateway repeats unanswered requests with the same nonces.
 //!
 //! A browser then gets a new `session` frame and reloads the messages on its screen, because the new node may know
@@ -40,6 +41,7 @@ use chat_protocol::bridge::asks::ErasedUsers;
 use chat_protocol::bridge::asks::{
     Acknowledged, Ask, SSH_KEY, SignOn, SignOnAnswer, SshKey, SshKeyAnswer,
 };
+use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::requests::Hidden;
@@ -67,6 +69,8 @@ pub struct Gateway {
     /// The certificate that the entrance shows to its users, if it has one.
     pub certificate: Option<Arc<dyn Certificate>>,
     pub ports: Arc<OpenPorts>,
+    /// What the node is told about who can reach this gateway.
+    pub exposure: Exposure,
 }
 
 /// A certificate of which the nodes raise an alarm before it expires.
@@ -84,6 +88,7 @@ impl Gateway {
             public_url: watch::Sender::new(None),
             certificate: None,
             ports: Arc::default(),
+            exposure: Exposure::default(),
         }
     }
 

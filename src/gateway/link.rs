@@ -321,7 +321,10 @@ async fn shake_hands(
     let process = std::process::id();
     let version = env!("CARGO_PKG_VERSION");
     let name = format!("web-{process}{VERSION_MARK}{version}{ROOMS_MARK}{ACCESS_MARK}{mark}");
-    let hello = BridgeHello::new(&name, LinkNonce::new(random));
+    let hello = BridgeHello {
+        exposure: gateway.exposure,
+        ..BridgeHello::new(&name, LinkNonce::new(random))
+    };
     write_json(&mut writer, &hello).await?;
     let challenge: Challenge = read_json(&mut reader).await?;
     write_json(&mut writer, &Auth::new(secret, &hello, &challenge)).await?;

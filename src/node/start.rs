@@ -11,6 +11,7 @@ use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::{ClusterKey, KeyCreationError};
 use chat_common::timers::Timers;
 use chat_protocol::Uid;
+use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::peer::Incarnation;
 use chat_protocol::register::Preference;
 use tokio::net::TcpListener;
@@ -26,8 +27,8 @@ use super::files::FileSettings;
 use super::health::{ALARM_MINUTE, HealthOptions};
 use super::jobs::supervision::start_job;
 use super::jobs::{
-    erasing, external_members, files, forwarding, health, housekeeping, mention_notices, notifying,
-    on_call, publish, restore_record, retention, room_changes, unused_rooms,
+    access, erasing, external_members, files, forwarding, health, housekeeping, mention_notices,
+    notifying, on_call, publish, restore_record, retention, room_changes, unused_rooms,
 };
 use super::notify::{NotifyOptions, Waits};
 use super::online::names::Names;
@@ -81,6 +82,8 @@ pub struct Features {
     pub health: HealthOptions,
     /// The value of `--team`.
     pub team: Option<String>,
+    /// With `None`, the node never changes the chat's access by itself.
+    pub exposure: Option<Exposure>,
     pub password_min: Option<u8>,
     pub earlier_chat: Option<EarlierChat>,
     pub timers: Timers,
@@ -125,7 +128,7 @@ pub(super) async fn start(
     if let Some(chat) = &features.earlier_chat {
         shared.catch_up.expect(chat, &shared.config.data);
     }
-    shared.prepare_team(features.team);
+    shared.prepare_team(features.team, features.exposure);
     shared.passwords.prepare(features.password_min);
     shared.files.prepare(features.files).await;
     shared.measure_disk().await;
@@ -178,6 +181,7 @@ fn start_upkeep(shared: &Arc<Shared>) {
     shared
         .tasks
         .spawn_boxed(apps::keep_progress_saved(Arc::clone(shared)));
+    start_job(shared, "access", access::run);
     start_job(shared, "app rates", apps::watch_rates);
     start_job(shared, "housekeeping", housekeeping::run);
     start_job(shared, "unused rooms", unused_rooms::run);

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use chat_common::listen::VANISHED_AFTER;
 use chat_common::timers::Timer;
+use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::public_url::PublicUrl;
 use ipnet::IpNet;
@@ -62,6 +63,7 @@ pub struct BridgeFeatures {
     pub encrypted_networks: Vec<IpNet>,
     /// The same for the nodes that run in this process.
     pub process: Option<u64>,
+    pub exposure: Exposure,
 }
 
 const POLL_SESSION_IDLE: Timer = Timer("web-poll-session-idle", Duration::from_secs(60));

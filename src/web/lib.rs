@@ -182,6 +182,8 @@ impl Bridge {
         let mut app = App::new(options, guard, addresses, &config.nodes, config.tls);
         app.encrypted_networks = features.encrypted_networks;
         app.ssh_host_key = features.ssh_host_key;
+        let gateway = Arc::get_mut(&mut app.gateway).expect("no task has the gateway yet");
+        gateway.exposure = features.exposure;
         app.file_keys = files::FileKeys::of(&config.secret);
         app.wrong_ack_tokens = Some(ack::WrongTokenLimit::new(&config.secret));
         app.slack_api = Some(slack_api::SlackApi::new(&config.secret));

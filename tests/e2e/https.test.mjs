@@ -26,7 +26,7 @@ test.beforeAll(async () => {
   space = workspace();
   renew();
   const tls = ["--tls-cert", `${space.folder}/cert.pem`, "--tls-key", `${space.folder}/key.pem`];
-  on = await stage(null, { web_args: [...tls, "--public-url", "https://chat.test"] });
+  on = await stage(null, { web_args: [...tls, "--public-url", "https://chat.test", "--open"] });
   port = Number(new URL(on.url).port);
 });
 

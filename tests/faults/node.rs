@@ -78,7 +78,7 @@ impl Node {
             .command(env!("CARGO_BIN_EXE_chat-node"), folder)?;
         command.args(["--name", &self.name, "--rate", "0", "--ready-fd", "1"]);
         command.args(["--keep-free", "32MiB", "--files-per-day", "0"]);
-        command.args(["--listen", &self.listen.to_string()]);
+        command.args(["--listen", &self.listen.to_string(), "--open"]);
         if self.setup.is_on_nats {
             command.args(["--nats", &crate::nats::urls()]);
         } else {

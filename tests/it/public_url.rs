@@ -71,7 +71,7 @@ async fn terminals_telnet_and_shells_show_the_link() {
     let space = Workspace::new();
     let node = space.node("n1", &[]);
     let at = node.address();
-    let public_url = ["--public-url", "https://chat.example/team"];
+    let public_url = ["--public-url", "https://chat.example/team", "--open"];
     let options = [&["--listen", "127.0.0.1:0", "--node", &at][..], &public_url].concat();
     let bridge = space.start("chat-web", &options);
     let link = "https://chat.example/team/#code=";

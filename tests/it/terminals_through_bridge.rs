@@ -13,6 +13,7 @@ fn start_with_https(files: &CertificateFiles) -> Chat {
     let certificate = files.certificate();
     let key = files.key();
     let options = [
+        "--open",
         "--tls-cert",
         path_str(&certificate),
         "--tls-key",

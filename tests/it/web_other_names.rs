@@ -28,6 +28,7 @@ async fn bridge(
         &node,
         "--public-url",
         SHARED,
+        "--open",
     ];
     let bridge = space.start("chat-web", &[&usual, more].concat());
     let web = bridge.ready["web"].as_str().unwrap().parse().unwrap();

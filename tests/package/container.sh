@@ -20,12 +20,12 @@ serve() {
 trap kill_containers EXIT
 build_image
 
-serve trial '{}'
+serve trial '{"Env": ["CHAT_OPEN=true"]}'
 in_container chat chat send --name first --room lobby --file /usr/share/zoneinfo/UTC "kept in the volume"
 in_container chat chat invite >/dev/null || fail "nobody can be invited"
 stop_container chat
 
-serve trial '{}'
+serve trial '{"Env": ["CHAT_OPEN=true"]}'
 in_container chat chat tail --name second --room lobby --node http://127.0.0.1:8080 | grep "kept in the volume" >/dev/null ||
   fail "a new container does not have the message"
 in_container chat chat export --all /data/team.zip >/dev/null

@@ -53,6 +53,9 @@ pub(crate) struct AnyWeb {
     pub released: Web,
     #[command(flatten)]
     pub newer: BridgeArgs,
+    /// Let everybody in who can reach the chat, without an invitation or a password. Otherwise a chat that other machines can reach is invite-only. This does not reopen an invite-only chat
+    #[arg(long)]
+    pub open: bool,
 }
 
 // The bridge's options that came after version 0.2.0. A doc comment would replace the help of its commands.

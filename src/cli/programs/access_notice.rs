@@ -1,6 +1,5 @@
 //! The notices about access that a program prints at its start: a warning if the chat is open to other machines, and the owner's link.
 
-use std::net::SocketAddr;
 use std::time::Duration;
 
 use chat_client::query::{self, QUERY_TIMEOUT};
@@ -11,10 +10,11 @@ use chat_protocol::accounts::{TicketCode, TicketInfo};
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::requests::OPEN_WARNING;
 use chat_protocol::text::clean;
-use chat_protocol::{AccessExt, PublicUrlExt, request};
+use chat_protocol::{AccessExt, request};
 use tokio::time::{sleep, timeout};
 
 use crate::cli::admin::printing::local_time;
+use crate::cli::args::TeamArgs;
 use crate::cli::process::how_to_run::chat_command;
 use crate::cli::process::qr_code;
 
@@ -24,32 +24,38 @@ const PUBLIC_URL_WAIT: Duration = Duration::from_secs(3);
 /// Pause between two looks whether a node serves, or knows the public address.
 const POLL: Duration = Duration::from_millis(250);
 
-/// Returns whether other machines can reach a bridge.
-pub(super) fn is_public(listen: SocketAddr, public_url: Option<&PublicUrl>) -> bool {
-    !listen.ip().is_loopback() || public_url.is_some_and(|url| !url.is_local())
-}
-
-pub(super) fn open_warning() -> String {
+/// Says so if strangers can get in, or if `--open` has no effect. The node must be current.
+pub(super) fn warning(node: &Shared, options: &TeamArgs) -> Option<String> {
+    if options.open && node.is_invite_only() {
+        return Some(stays_closed());
+    }
     let chat = chat_command();
-    format!(
-        "{OPEN_WARNING}\n`{chat} team set --access invite-only` ends that, and `{chat} invitation create --owner` prints a link for its first owner."
-    )
+    node.is_exposed().then(|| {
+        format!(
+            "{OPEN_WARNING}\n`{chat} team set --access invite-only` ends that, and `{chat} invitation create --owner` prints a link for its first owner."
+        )
+    })
 }
 
-/// Says what `--team` has done, and makes the owner's link if there is no owner. The node must be current.
-pub(super) async fn of_team(node: &Shared, wanted: &str, public_url: Option<&PublicUrl>) -> String {
-    let (is_open, kept, has_owner) = node.accounts.look(|accounts| {
+fn stays_closed() -> String {
+    let chat = chat_command();
+    format!("--open does not reopen an invite-only chat; `{chat} team set --access open` does.")
+}
+
+/// Says who gets in, and makes the owner's link if there is no owner. The node must be current.
+pub(super) async fn of_team(
+    node: &Shared,
+    options: &TeamArgs,
+    public_url: Option<&PublicUrl>,
+) -> String {
+    let (kept, has_owner) = node.accounts.look(|accounts| {
         let kept = accounts.kept().filter(|uid| accounts.is_guest(uid));
-        (
-            accounts.access().is_open(),
-            kept.count() + accounts.member_count(),
-            accounts.has_owner(),
-        )
+        (kept.count() + accounts.member_count(), accounts.has_owner())
     });
     let chat = chat_command();
     let name = node.team_name();
     let team = clean(name.as_deref().unwrap_or("This chat"), false);
-    let mut text = if is_open {
+    let mut text = if !node.is_invite_only() {
         format!(
             "{team} was in use before, so --team leaves it open; `{chat} team set --access invite-only` changes that.\n"
         )
@@ -60,7 +66,7 @@ pub(super) async fn of_team(node: &Shared, wanted: &str, public_url: Option<&Pub
     } else {
         format!("{team} is invite-only.\n")
     };
-    if name.as_deref() != Some(wanted) {
+    if options.team.is_some() && name != options.team {
         text += &format!("--team does not rename a team; `{chat} team set --name NAME` does.\n");
     }
     if has_owner {
@@ -77,6 +83,11 @@ pub(super) async fn of_team(node: &Shared, wanted: &str, public_url: Option<&Pub
             if !ticket.url.is_some_and(|url| url.starts_with("https:")) {
                 text += "Over plain http, the link works only on this machine and in an --encrypted-network.\n\
                          For https, use --https HOST, tailscale serve, --tls-cert, or a proxy with --public-url.\n";
+                if options.team.is_none() && !options.open {
+                    text += &format!(
+                        "To let everybody in without a password, run `{chat} team set --access open`; a new chat starts that way with --open.\n"
+                    );
+                }
             }
             text
         }
@@ -110,34 +121,41 @@ pub(super) async fn of_trial(node: &Shared, public_url: Option<&PublicUrl>) -> S
     }
 }
 
-/// Does both for `chat-node`, once the node has the other nodes' decisions.
-pub(super) async fn at_node(node: &Shared, team: Option<&str>) {
+/// Prints the notices of `chat-node`, once the node has the other nodes' decisions. The owner's link also comes later, if a
+/// bridge makes the chat invite-only.
+pub(super) async fn at_node(node: &Shared, options: &TeamArgs) {
     node.accounts.current().await;
-    if node.is_exposed() {
-        tracing::warn!("{}", open_warning().replace('\n', " "));
+    if let Some(warning) = warning(node, options) {
+        tracing::warn!("{}", warning.replace('\n', " "));
     }
-    let Some(team) = team else { return };
+    loop {
+        let revision = node.accounts.revision();
+        if options.team.is_some() || node.awaits_owner() {
+            break;
+        }
+        node.accounts.changed_since(revision).await;
+    }
     let has_address = async {
         while node.public_url().is_none() && !node.accounts.look(Accounts::has_owner) {
             sleep(POLL).await;
         }
     };
     let _ = timeout(PUBLIC_URL_WAIT, has_address).await;
-    let text = of_team(node, team, None).await;
+    let text = of_team(node, options, None).await;
     Stream::Stdout.print(&text);
 }
 
-/// Warns for a `chat-web` that other machines can reach, once one of its nodes serves.
-pub(super) async fn at_bridge(is_public: bool, nodes: Vec<String>) {
-    if !is_public {
+/// Warns if the `--open` of a `chat-web` has no effect, once one of its nodes serves.
+pub(super) async fn at_bridge(stays_open: bool, nodes: Vec<String>) {
+    if !stays_open {
         return;
     }
     for node in nodes.iter().cycle() {
         let state = query::ask(node, request::NodeState {}, QUERY_TIMEOUT).await;
         let waits = state.is_some_and(|state| !state.serves);
         if !waits && let Ok(connect) = query::greeting(node).await {
-            if connect.access.is_open() {
-                tracing::warn!("{}", open_warning().replace('\n', " "));
+            if !connect.access.is_open() {
+                tracing::warn!("{}", stays_closed());
             }
             return;
         }

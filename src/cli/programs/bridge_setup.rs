@@ -6,13 +6,14 @@ use std::net::SocketAddr;
 
 use chat_protocol::PublicUrlExt;
 use chat_protocol::bridge::entrances::EntranceKind;
+use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::public_url::PublicUrl;
 use chat_web::acme::{Acme, HostName};
 use chat_web::{Bridge, BridgeExt, BridgeFeatures, BridgeOptions, Config, Tls};
 
 use super::entrances::EntranceSetup;
-use super::{access_notice, tls};
+use super::tls;
 use crate::cli::args::{BridgeArgs, Https, Reached};
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::process::port_check::{PortRequest, Service};
@@ -35,6 +36,7 @@ impl BridgeSetup {
         reached: &Reached,
         https: &Https,
         newer: &BridgeArgs,
+        stays_open: bool,
         secret: &Secret,
     ) -> Result<BridgeSetup, ExitError> {
         let mut reached = reached.clone();
@@ -60,13 +62,29 @@ impl BridgeSetup {
             }
         };
         let entrances = EntranceSetup::check_all(newer, &reached, tls.as_ref(), secret)?;
+        let signon = newer.signon.settings(&reached)?;
+        let mut listeners = entrances
+            .iter()
+            .map(|entrance| entrance.address)
+            .chain([listen]);
+        let is_public = listeners.any(|address| !address.ip().is_loopback())
+            || reached
+                .public_url
+                .as_ref()
+                .is_some_and(|url| !url.is_local())
+            || tls.is_some()
+            || signon.is_some();
         let features = BridgeFeatures {
             acme,
             own_origin,
             former_urls,
             encrypted_networks: newer.encrypted_network.clone(),
             process: process_id(),
-            signon: newer.signon.settings(&reached)?,
+            signon,
+            exposure: Exposure {
+                is_public,
+                stays_open,
+            },
             ssh_host_key: entrances.iter().find_map(EntranceSetup::ssh_host_key),
         };
         Ok(BridgeSetup {
@@ -89,11 +107,9 @@ impl BridgeSetup {
         iter::once(browsers).chain(others).collect()
     }
 
-    /// Returns whether other machines can reach one of the bridge's ports.
+    /// Returns whether the bridge is meant for other machines.
     pub fn is_public(&self) -> bool {
-        let mut others = self.entrances.iter().map(|entrance| entrance.address);
-        access_notice::is_public(self.listen, self.reached.public_url.as_ref())
-            || others.any(|address| access_notice::is_public(address, None))
+        self.features.exposure.is_public
     }
 
     /// Starts the bridge. `other_nodes` is as in [`BridgeOptions`].

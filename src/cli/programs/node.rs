@@ -13,6 +13,7 @@ use chat_node::cluster::nats::NatsServer;
 use chat_node::config::{Config, PeerPort};
 use chat_node::store::MARKS;
 use chat_node::{Features, NatsServerExt, Node, NodeExt, Tuning, practice};
+use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::text::clean;
 use chat_web::Bridge;
@@ -81,6 +82,10 @@ pub(crate) async fn run(
         notify: all.notify.options(),
         health: all.health.options(),
         team: all.team.team.clone(),
+        exposure: Some(Exposure {
+            is_public: false,
+            stays_open: all.team.open,
+        }),
         password_min: all.team.password_min,
         earlier_chat: earlier_chat::find(&all.health, &configs),
         timers: all.health.set_timers(timers),
@@ -106,7 +111,7 @@ pub(crate) async fn run(
     let notices = futures_util::future::join3(
         protect_data(&all.health, &nodes),
         warn_join_port(&args.join, &nodes),
-        access_notice::at_node(nodes[0].shared(), all.team.team.as_deref()),
+        access_notice::at_node(nodes[0].shared(), &all.team),
     );
     stop.run_until_cancelled(notices).await;
     stop.cancelled().await;

@@ -4,17 +4,16 @@ use std::fmt::Write as _;
 use std::net::SocketAddr;
 
 use chat_common::dial::dialable_address;
-use chat_node::accounts::facts::Accounts;
 use chat_node::{Node, SharedCatchUp, SharedTeam, TrialControl};
+use chat_protocol::PublicUrlExt;
 use chat_protocol::bridge::entrances::EntranceKind;
 use chat_protocol::public_url::PublicUrl;
-use chat_protocol::{AccessExt, PublicUrlExt};
 use chat_web::Bridge;
 use chat_web::acme::certified_hosts;
 
 use super::access_notice;
 use super::bridge_setup::entrance_addresses;
-use crate::cli::args::AcmeArgs;
+use crate::cli::args::{AcmeArgs, TeamArgs};
 use crate::cli::process::how_to_run;
 
 pub(super) struct Started<'a> {
@@ -22,8 +21,6 @@ pub(super) struct Started<'a> {
     pub bridge: Option<&'a Bridge>,
     pub public_url: Option<PublicUrl>,
     pub has_https: bool,
-    /// Whether other machines can reach the bridge.
-    pub is_public: bool,
 }
 
 impl Started<'_> {
@@ -57,7 +54,7 @@ impl Started<'_> {
             format!("{chat} tui")
         };
         text += &row("terminal", &format!("{tui}{options}"));
-        let is_open = |node: &Node| node.shared().accounts.look(Accounts::access).is_open();
+        let is_open = |node: &Node| !node.shared().is_invite_only();
         let script = if nodes.iter().all(is_open) {
             format!("df -h | {chat} send{option} --room ops -")
         } else {
@@ -75,21 +72,16 @@ impl Started<'_> {
     }
 
     /// Says who gets in, and how to become the owner.
-    pub async fn access(&self, team: Option<&str>) -> String {
-        let node = self.nodes.first().map(Node::shared);
-        let Some(node) = node.filter(|_| {
-            self.is_public
-                || team.is_some()
-                || node.is_some_and(|node| TrialControl::is_running(node))
-        }) else {
+    pub async fn access(&self, options: &TeamArgs) -> String {
+        let Some(node) = self.nodes.first().map(Node::shared) else {
             return String::new();
         };
         if let Err(refusal) = node.wait_until_current().await {
             return format!("\nNot ready yet: {}\n", refusal.message);
         }
         let mut text = String::new();
-        if node.is_exposed() {
-            let _ = writeln!(text, "\n{}", access_notice::open_warning());
+        if let Some(warning) = access_notice::warning(node, options) {
+            let _ = writeln!(text, "\n{warning}");
         }
         let public_url = self
             .public_url
@@ -98,8 +90,8 @@ impl Started<'_> {
         if TrialControl::is_running(node) {
             text += &access_notice::of_trial(node, public_url.as_ref()).await;
         }
-        if let Some(team) = team {
-            let of_team = access_notice::of_team(node, team, public_url.as_ref()).await;
+        if options.team.is_some() || node.awaits_owner() {
+            let of_team = access_notice::of_team(node, options, public_url.as_ref()).await;
             let _ = write!(text, "\n{of_team}");
         }
         text

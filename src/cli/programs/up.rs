@@ -2,7 +2,8 @@
 
 use chat_common::output::Stream;
 use chat_common::timers::Timers;
-use chat_node::{Config, Features, Node, SharedTeam, TrialControl};
+use chat_node::{Config, Features, Node, TrialControl};
+use chat_protocol::bridge::handshake::Exposure;
 
 use super::bridge_setup::{BridgeSetup, entrance_addresses};
 use super::start_text::Started;
@@ -16,13 +17,17 @@ use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
 use crate::cli::process::stop_signal;
 use crate::cli::settings::secret;
 
-fn features(options: &FileOptions, configs: &[Config]) -> Features {
+fn features(options: &FileOptions, configs: &[Config], is_public: bool) -> Features {
     let timers = options.up_notify.set_timers(Timers::default());
     Features {
         files: options.up.settings(None),
         notify: options.up_notify.options(),
         health: options.up_health.options(),
         team: options.up_team.team.clone(),
+        exposure: Some(Exposure {
+            is_public,
+            stays_open: options.up_team.open,
+        }),
         password_min: options.up_team.password_min,
         earlier_chat: earlier_chat::find(&options.up_health, configs),
         timers: options.up_health.set_timers(timers),
@@ -56,6 +61,7 @@ pub(crate) async fn run(
         &args.reached,
         &args.https,
         &newer.up_bridge,
+        newer.up_team.open,
         &secret,
     )?;
     let configs = node::configs_for_ports(&args.ports, args.data.as_deref(), &secret)?;
@@ -69,20 +75,16 @@ pub(crate) async fn run(
     let stop = stop_signal::stop_signal()?;
     tls::reload_on_hangup(setup.tls.as_ref(), &stop)?;
 
-    let features = features(newer, &configs);
+    let is_public = has_bridge && setup.is_public();
+    let features = features(newer, &configs, is_public);
     let mut nodes = node::start_nodes(configs, &[], features.clone(), &newer.source).await?;
     let control = TrialControl::new(
         chat_command(),
         nodes.iter().map(|node| node.name.clone()).collect(),
     );
     let addresses = nodes.iter().map(|node| node.listen.to_string()).collect();
-    let is_public = has_bridge && setup.is_public();
-    for node in &nodes {
-        if is_public {
-            node.shared().set_reachable();
-        } else if features.team.is_none() {
-            control.attach(node.shared());
-        }
+    if !is_public && features.team.is_none() {
+        nodes.iter().for_each(|node| control.attach(node.shared()));
     }
     let public_url = setup.reached.public_url.clone();
     let has_https = setup.tls.is_some();
@@ -102,9 +104,8 @@ pub(crate) async fn run(
         bridge: bridge.as_ref(),
         public_url,
         has_https,
-        is_public,
     };
-    let access = started.access(newer.up_team.team.as_deref());
+    let access = started.access(&newer.up_team);
     let access = stop.run_until_cancelled(access).await.unwrap_or_default();
     let text = started.connection_guide() + &access + &started.forgotten_https();
     Stream::Stdout.print(&text);

@@ -19,7 +19,14 @@ pub(crate) async fn run(all: &AnyWeb, ready: ReadyNotifier) -> Result<(), ExitEr
     let far = args.node.iter().find(|address| !is_loopback(address));
     let far = far.map(|address| format!("--node {address}"));
     let secret = secret::find(args.secret_file.as_deref(), far.as_deref())?;
-    let setup = BridgeSetup::check(args.listen, &args.reached, &args.https, &all.newer, &secret)?;
+    let setup = BridgeSetup::check(
+        args.listen,
+        &args.reached,
+        &args.https,
+        &all.newer,
+        all.open,
+        &secret,
+    )?;
     let wanted = setup.port_requests("--listen");
     port_check::check_distinct(&wanted)?;
     if args.check_config {
@@ -28,7 +35,7 @@ pub(crate) async fn run(all: &AnyWeb, ready: ReadyNotifier) -> Result<(), ExitEr
     port_check::check_free(&wanted).await?;
     let stop = stop_signal::stop_signal()?;
     tls::reload_on_hangup(setup.tls.as_ref(), &stop)?;
-    let warning = access_notice::at_bridge(setup.is_public(), nodes.clone());
+    let warning = access_notice::at_bridge(all.open, nodes.clone());
     let bridge = setup.start(nodes, Some(others), secret).await?;
     ready.notify(&ServingInfo {
         program: "chat-web",

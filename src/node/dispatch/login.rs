@@ -298,7 +298,11 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
         Identity::Verified(user) => user.rooms.clone(),
         Identity::Guest(_) | Identity::Token { .. } => Vec::new(),
     };
-    let is_closed = shared.accounts.look(|accounts| accounts.access()) == Access::Closed
+    // A proxy or a forwarded port can make the chat reachable without any setting that shows it.
+    if !session.address().to_canonical().is_loopback() {
+        shared.set_reachable();
+    }
+    let is_closed = shared.announced_access() == Access::Closed
         || (request.admin && !shared.accounts.is_current());
     // In a closed chat, a client with the administrator token but no account may see the node's statistics, and nothing
     // else. A node that lacks the other nodes' decisions cannot know that the chat is open.
@@ -320,9 +324,6 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
     })?;
     tracing::Span::current().record("uid", record.uid.as_str());
     tracing::debug!(name = %record.name, is_new_device, "a user has signed in");
-    if !session.address().to_canonical().is_loopback() {
-        shared.set_reachable();
-    }
     let seen_at = if is_new_device { sign_in.at } else { now };
     let device = session.device(&record.uid, sign_in.at, seen_at);
     if is_new_device {

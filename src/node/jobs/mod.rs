@@ -1,6 +1,7 @@
 //! Work that belongs to no connection: publishing commits, periodic cleanup, retention, outgoing webhooks,
 //! notifications and imports.
 
+pub(super) mod access;
 pub(crate) mod apps;
 pub(super) mod erasing;
 pub(super) mod external_members;

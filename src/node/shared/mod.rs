@@ -55,6 +55,7 @@ use crate::store::RoomIndex;
 
 pub use self::catching_up::SharedCatchUp;
 use self::replicator_trait::{Alone, Replicator, Typist};
+pub(crate) use self::team::PendingAccess;
 pub use self::team::SharedTeam;
 pub use self::tuning::Tuning;
 use super::accounts::account_store::AccountStore;

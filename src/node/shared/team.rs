@@ -1,112 +1,39 @@
-//! The team on this node: the start with `--team`, what each user is told about the team, and the landing of new members.
+//! The team on this node: what each user is told about the team, and the landing of new members. `admission` decides
+//! whether the chat is invite-only.
+
+mod admission;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use chat_common::dial::is_loopback;
-use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::fact::{Author, Change, Fact, Rank};
+use chat_protocol::fact::{Change, Fact, Rank};
 use chat_protocol::requests::{ExtensionBody, TeamInfo};
-use chat_protocol::{
-    AccessExt, ChangeErasure, ChangeExt, ErrorCode, PublicUrlExt, Refusal, RoomName, Uid,
-};
-use tokio::time::timeout;
+use chat_protocol::{AccessExt, ChangeErasure, ChangeExt, PublicUrlExt, RoomName, Uid};
+use tokio::sync::Notify;
 
-use super::catching_up::readiness::ALONE_WAIT;
+pub(crate) use self::admission::PendingAccess;
 use super::trial::TrialControl;
 use super::{Shared, own_rooms};
-use crate::accounts::facts::Accounts;
-
-/// `--team` leaves a chat with more guests open, because one fact has to name all who may stay.
-const KEPT_GUESTS_MAX: usize = 1000;
+use crate::accounts::facts::{Accounts, AccountsExt};
 
 #[derive(Default)]
 pub(crate) struct TeamSetup {
     /// The value of `--team`.
     name: OnceLock<String>,
-    /// True once the node knows that other machines can reach it, although its addresses do not show that.
+    /// False for a node that another program embeds, which has no `--open` and so leaves the access alone.
+    decides_access: AtomicBool,
+    /// True once the node knows that other machines can reach it, or one of its bridges.
     is_reachable: AtomicBool,
+    /// True if the node, or one of its bridges, has `--open`.
+    stays_open: AtomicBool,
+    /// Tells the job that one of these two has changed.
+    exposure_changed: Notify,
     pub(super) trial: OnceLock<Arc<TrialControl>>,
 }
 
 impl Shared {
-    /// Takes the value of `--team`. Call this before the node catches up.
-    pub(crate) fn prepare_team(&self, name: Option<String>) {
-        if let Some(name) = name {
-            self.team.name.get_or_init(|| name);
-        }
-    }
-
-    /// Applies `--team`, unless that is done. The node calls this when it has the other nodes' decisions, and before it
-    /// lets anybody in. `is_own_log` is false for a node that has just joined or was restored.
-    ///
-    /// # Errors
-    /// The chat has to be closed, and the node cannot do that yet.
-    pub(super) async fn start_team(&self, is_own_log: bool) -> Result<(), Refusal> {
-        let Some(name) = self.team.name.get().cloned() else {
-            return Ok(());
-        };
-        let team = self.accounts.look(|accounts| accounts.team.clone());
-        let kept = self.guests_with_a_name();
-        let closes = (team.began_as_trial || !team.has_had_owner())
-            && !team.is_access_decided
-            && kept.len() <= KEPT_GUESTS_MAX
-            && (is_own_log || self.is_chat_unused().await?);
-        if team.is_started() && !closes {
-            return Ok(());
-        }
-        let mut changes = vec![ExtensionChange::TeamStarted { name }.into_change()];
-        if closes {
-            let access = Access::Closed;
-            changes.push(Change::Access { access, kept });
-        }
-        let deciding = async {
-            self.check_facts_possible()?;
-            if closes && team.has_had_owner() {
-                // Nodes of all versions void a fact that both starts a team and closes a chat with an owner.
-                self.decide(Author::Machine, "", changes.split_off(1))
-                    .await?;
-            }
-            self.decide(Author::Machine, "", changes).await
-        };
-        match deciding.await {
-            Err(refusal) if closes => return Err(refusal),
-            Err(error) => tracing::warn!(%error, "the team gets its name at a later start"),
-            Ok(_) => {}
-        }
-        Ok(())
-    }
-
-    fn guests_with_a_name(&self) -> Vec<Uid> {
-        let people = self.people();
-        self.accounts.look(|accounts| {
-            let users = people.names.records().map(|record| &record.uid);
-            let guests = users.filter(|uid| accounts.is_guest(uid) && !people.names.is_script(uid));
-            guests.cloned().collect()
-        })
-    }
-
-    /// Returns whether nobody has an account, and nothing was written on any node in reach.
-    async fn is_chat_unused(&self) -> Result<bool, Refusal> {
-        let silent = |_| Refusal::new(ErrorCode::Unavailable, "another node does not answer");
-        let others = timeout(ALONE_WAIT, self.replicator().figures(None)).await;
-        Ok(others.map_err(silent)?.iter().all(|node| node.events == 0)
-            && self.store.held().is_empty()
-            && self
-                .accounts
-                .look(|accounts| accounts.users().next().is_none()))
-    }
-
-    /// Returns who gets in. With `--team`, a node that is still starting lets nobody expect an open chat.
-    pub(crate) fn announced_access(&self) -> Access {
-        if self.team.name.get().is_some() && !self.accounts.is_current() {
-            Access::Closed
-        } else {
-            self.accounts.look(Accounts::access)
-        }
-    }
-
     /// Returns the rooms in which new members land, without those that have become private or are archived.
     pub(crate) fn landing_rooms(&self) -> Vec<RoomName> {
         let mut rooms = self.accounts.look(|accounts| accounts.team.rooms.clone());
@@ -134,7 +61,6 @@ impl Shared {
     pub(super) fn is_reachable(&self) -> bool {
         let is_far = |address: &str| !address.is_empty() && !is_loopback(address);
         self.team.is_reachable.load(Ordering::Relaxed)
-            || !self.listen.ip().is_loopback()
             || self.public_url().is_some_and(|url| !url.is_local())
             || (self.replicator().nodes().iter()).any(|node| is_far(&node.address))
     }
@@ -259,6 +185,12 @@ pub trait SharedTeam {
 
     /// Returns whether the chat is open, and other machines can reach it.
     fn is_exposed(&self) -> bool;
+
+    /// Returns whether strangers are kept out.
+    fn is_invite_only(&self) -> bool;
+
+    /// Returns whether a node has made the chat invite-only, and nobody has become its owner yet.
+    fn awaits_owner(&self) -> bool;
 }
 
 impl SharedTeam for Shared {
@@ -271,12 +203,28 @@ impl SharedTeam for Shared {
         if let Some(trial) = self.team.trial.get() {
             trial.is_reachable.store(true, Ordering::Relaxed);
         }
-        if !self.team.is_reachable.swap(true, Ordering::Relaxed) && self.is_exposed() {
+        if self.team.is_reachable.swap(true, Ordering::Relaxed) {
+            return;
+        }
+        self.team.exposure_changed.notify_one();
+        if self.is_exposed() {
             self.tell_of_team(|_, rank| rank >= Rank::Administrator);
         }
     }
 
     fn is_exposed(&self) -> bool {
-        self.accounts.look(Accounts::access).is_open() && self.is_reachable()
+        !self.is_invite_only() && self.is_reachable()
+    }
+
+    fn is_invite_only(&self) -> bool {
+        !self.announced_access().is_open()
+    }
+
+    fn awaits_owner(&self) -> bool {
+        let (is_started, has_owner) = self
+            .accounts
+            .look(|accounts| (accounts.team.is_started(), accounts.has_owner()));
+        let is_closing = self.pending_access() == PendingAccess::Closing;
+        !has_owner && (is_closing || (is_started && self.is_invite_only()))
     }
 }

@@ -52,6 +52,21 @@ pub struct BridgeHello {
     pub version: u32,
     pub name: String,
     pub nonce: LinkNonce,
+    /// The node learns this before the first session, so that no stranger gets in while it makes the chat invite-only.
+    #[serde(flatten)]
+    pub exposure: Exposure,
+}
+
+/// What the settings of a node or a bridge say about who may get in.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Exposure {
+    /// The program has a public address, https, a listener beyond loopback, or single sign-on.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_public: bool,
+    /// The operator has said `--open`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub stays_open: bool,
 }
 
 /// The node's answer to [`BridgeHello`], with a nonce that the web bridge must include in its proof.
@@ -130,6 +145,7 @@ impl BridgeHello {
             version: LINK_VERSION,
             name: name.to_owned(),
             nonce,
+            exposure: Exposure::default(),
         }
     }
 

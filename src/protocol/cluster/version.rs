@@ -49,6 +49,9 @@ pub const WITH_EARLY_RETIREMENT: Version = Version(0, 6, 0);
 /// From this version on, bridges and their web app take the token of a notification's button.
 pub const WITH_ACK_BUTTON: Version = Version(0, 7, 0);
 
+/// The first version whose new chats become invite-only when others can reach them.
+pub const WITH_INVITE_ONLY_DEFAULT: Version = Version(0, 8, 0);
+
 /// The newest data format that this version reads.
 pub const NEWEST_FORMAT: u8 = FOR_LINKED_ROTATIONS.format;
 

@@ -77,6 +77,9 @@ pub enum ExtensionChange {
     },
     /// A trial has offered its visitor to become the owner, so having one does not mean that the chat is meant to be open.
     TrialStarted {},
+    /// A node has begun a chat that only its own machine can reach. The chat is open, but becomes invite-only once others
+    /// can reach it. Chats from before version 0.8.0 lack this change, and keep their access.
+    BeganLocally {},
     /// Whether clients may store messages on their devices.
     OfflineCopies {
         on: bool,

@@ -91,6 +91,7 @@ pub enum AlarmKind {
     CertificateExpired,
     CertificateNotRenewed,
     SignOnFails,
+    OpenToStrangers,
     GroupEmpty,
     OnCallUnreachable,
     UnknownTimeZone,
@@ -260,6 +261,7 @@ impl AlarmKind {
             K::CertificateNotRenewed => "certificate not renewed",
             K::CertificateExpires => "certificate expires soon",
             K::SignOnFails => "single sign-on fails",
+            K::OpenToStrangers => "chat is open to strangers",
             K::NotificationsFail => "notifications fail",
             K::WebhookStopped => "webhook stopped",
             K::AppRateLimited => "app sends too fast",
@@ -371,6 +373,10 @@ impl AlarmKind {
             }
             K::SignOnFails => {
                 "check the provider, --oidc-issuer and --oidc-secret-file, then: systemctl restart chat-web"
+            }
+            K::OpenToStrangers => {
+                "chat team set --access invite-only\n\
+                 chat team set --access open     # if it is meant to be open"
             }
             K::BridgeDown => "systemctl restart chat-web     # on that machine",
             K::SingleBridge => {

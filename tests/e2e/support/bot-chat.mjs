@@ -26,7 +26,7 @@ export async function bot_chat(on_end, { rate = 0 } = {}) {
   const bridges = [];
   for (const [at, peer] of peers.entries()) {
     const args = ["--name", `n${at}`, "--peer", peer, "--data", `${space.folder}/n${at}`, "--rate", `${rate}`];
-    nodes.push(await server("chat-node", await lasting_address(), at === 0 ? args : [...args, "--join", peers[0]]));
+    nodes.push(await server("chat-node", await lasting_address(), at === 0 ? [...args, "--open"] : [...args, "--join", peers[0]]));
   }
   for (const node of nodes) {
     const irc = await lasting_address();

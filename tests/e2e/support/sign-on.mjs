@@ -131,7 +131,7 @@ export async function team_chat(on_end, { path = "/", members = [], is_open = fa
     member.close();
   }
   chat.command("owner", "olga");
-  if (!is_open) chat.command("invite-only");
+  chat.command("team", "set", "--access", is_open ? "open" : "invite-only", "--yes");
   return chat;
 }
 

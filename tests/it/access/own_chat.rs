@@ -178,7 +178,7 @@ fn an_apps_token_goes_to_a_given_address_unless_that_proves_another_chat() {
         &space,
         &own,
         b'a',
-        &["--public-url", "https://chat.example/"],
+        &["--public-url", "https://chat.example/", "--open"],
     );
     send(&home, &unproved, &with_token).assert_success();
     assert!(send(&space, &unproved, &[]).err.contains("cannot prove"));
@@ -193,6 +193,7 @@ fn a_bridge_signs_no_challenge_for_another_address() {
         &own,
         b'a',
         &[
+            "--open",
             "--public-url",
             "https://chat.example/team/",
             "--former-url",

@@ -59,6 +59,7 @@ async fn sasl_over_tls_takes_a_password_and_the_nick_becomes_the_name() {
         "127.0.0.1:0",
         "--irc-name",
         "irc.example.org",
+        "--open",
         "--tls-cert",
         path_str(&certificate),
         "--tls-key",

@@ -94,7 +94,7 @@ impl Site {
         let port = self.port;
         let url = self.url();
         let options = format!(
-            "--listen 127.0.0.{machine}:{port} --node {node} --public-url {url} --own-name m{machine}.chat.test --ready-fd 1"
+            "--listen 127.0.0.{machine}:{port} --node {node} --public-url {url} --own-name m{machine}.chat.test --open --ready-fd 1"
         );
         let mut command = self.command("chat-web", &["--tls-cert", &self.path(certified)]);
         RunningProgram::new(command.args(options.split(' ')))

@@ -15,10 +15,10 @@ use crate::support::{Client, reusable_address};
 const PASSWORD: &str = "tea at four o'clock";
 
 /// `chat up`, which is killed on drop as by a power cut.
-struct Up(Child);
+pub(super) struct Up(Child);
 
 impl Up {
-    fn spawn(space: &Workspace, ports: &str, more: &[&str]) -> Up {
+    pub(super) fn spawn(space: &Workspace, ports: &str, more: &[&str]) -> Up {
         let usual = ["up", "--ports", ports, "--ready-fd", "1"];
         let mut command = space.command("chat", &[&usual, more].concat());
         if !more.contains(&"--web") {
@@ -28,7 +28,7 @@ impl Up {
     }
 
     /// Returns the start text, and the ready notice.
-    fn started(&mut self) -> (String, Value) {
+    pub(super) fn started(&mut self) -> (String, Value) {
         let mut text = String::new();
         for line in BufReader::new(self.0.stdout.as_mut().unwrap()).lines() {
             match line.unwrap() {
@@ -47,23 +47,23 @@ impl Drop for Up {
     }
 }
 
-fn code_in(text: &str) -> String {
+pub(super) fn code_in(text: &str) -> String {
     let (_, rest) = text.split_once("#code=").expect(text);
     rest.split_whitespace().next().unwrap().to_owned()
 }
 
-async fn client_of(ready: &Value, node: usize) -> Client {
+pub(super) async fn client_of(ready: &Value, node: usize) -> Client {
     let address = ready["nodes"][node]["listen"].as_str().unwrap();
     Client::connect(address.parse().unwrap()).await
 }
 
-async fn redeem(client: &mut Client, code: &str, name: &str) -> Value {
+pub(super) async fn redeem(client: &mut Client, code: &str, name: &str) -> Value {
     let fields = json!({"ticket": code, "name": name, "password": PASSWORD});
     sign_in(client, fields).await
 }
 
 /// Returns the lines of a program's output up to the first that has these words.
-fn output_until(program: &mut RunningProgram, words: &str) -> String {
+pub(super) fn output_until(program: &mut RunningProgram, words: &str) -> String {
     let mut text = String::new();
     while !text.contains(words) {
         text += &(program.next_line().unwrap() + "\n");
@@ -219,7 +219,7 @@ async fn the_start_text_names_every_port_and_warns_of_an_open_chat_with_a_public
 
     let space = Workspace::new();
     let public = "https://chat.example/";
-    let mut up = Up::spawn(&space, "0", &["--public-url", public]);
+    let mut up = Up::spawn(&space, "0", &["--public-url", public, "--open"]);
     let (text, ready) = up.started();
     for words in [public, ready["web"].as_str().unwrap(), "This chat is open"] {
         assert!(text.contains(words), "{text}");
@@ -246,30 +246,6 @@ async fn the_start_text_names_every_port_and_warns_of_an_open_chat_with_a_public
     accepted(&mut maya, json!({"type": "directory"})).await;
     accepted(&mut maya, json!({"type": "access", "access": "closed"})).await;
     assert_eq!(maya.next("team").await.get("exposed"), None);
-}
-
-#[test]
-fn a_bridge_with_a_public_address_warns_of_an_open_chat() {
-    let space = Workspace::new();
-    let node = space.node("n1", &[]);
-    let address = node.address();
-    let public = "https://chat.example/";
-    let options = [
-        "--listen",
-        "127.0.0.1:0",
-        "--node",
-        &address,
-        "--public-url",
-        public,
-    ];
-    let mut bridge = Up(space.command("chat-web", &options).spawn().unwrap());
-    let log = BufReader::new(bridge.0.stderr.take().unwrap());
-    let (found, warning) = std::sync::mpsc::sync_channel(1);
-    std::thread::spawn(move || {
-        let mut lines = log.lines().map_while(Result::ok);
-        found.send(lines.any(|line| line.contains("This chat is open")))
-    });
-    assert_eq!(warning.recv_timeout(DEADLINE), Ok(true));
 }
 
 #[test]

@@ -9,6 +9,7 @@ mod members;
 mod mentions;
 mod offline_copy;
 mod on_demand;
+mod reachable;
 mod room_list;
 mod threads_and_pins;
 mod unread;

@@ -235,6 +235,7 @@ fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
         | E::Team { .. }
         | E::OfflineCopies { .. }
         | E::TrialStarted {}
+        | E::BeganLocally {}
         | E::Restored(_)
         | E::TeamInvitation { .. }
         | E::RoomCreated { .. } => Subject::Team,

@@ -12,7 +12,7 @@ use super::decide::Decision;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Team {
-    /// The name from the first start with `--team`.
+    /// The name from the first start with `--team`; empty if the chat has become invite-only without that option.
     first_name: Option<String>,
     /// The name that somebody has set; empty if they have removed it.
     set_name: Option<String>,
@@ -22,6 +22,8 @@ pub(crate) struct Team {
     pub is_welcomed: bool,
     pub forbids_offline_copies: bool,
     pub began_as_trial: bool,
+    /// Whether the chat becomes invite-only once others can reach it, unless its access is decided.
+    pub began_locally: bool,
     /// The oldest comes first.
     pub restores: Vec<Restore>,
     /// The ticket and the salt of each invitation for the whole team, the oldest first.
@@ -35,7 +37,10 @@ pub(crate) struct Team {
 impl Team {
     /// Of the changes of each setting, the last one counts.
     pub(super) fn new(decisions: &[Decision]) -> Team {
-        let mut team = Team::default();
+        let mut team = Team {
+            began_locally: began_locally(decisions),
+            ..Team::default()
+        };
         for decision in decisions {
             match (decision.change(), decision.change().extension()) {
                 (Change::Access { .. }, _) => team.is_access_decided = true,
@@ -80,7 +85,12 @@ impl Team {
         name.filter(|name| !name.is_empty())
     }
 
-    /// Returns whether a node of this chat has been started with `--team`.
+    /// Returns whether the team has ever had a name.
+    pub(crate) fn was_named(&self) -> bool {
+        self.set_name.is_some() || self.name().is_some()
+    }
+
+    /// Returns whether a node of this chat has been started with `--team`, or has made the chat invite-only by itself.
     pub(crate) fn is_started(&self) -> bool {
         self.first_name.is_some()
     }
@@ -92,6 +102,23 @@ impl Team {
     pub(crate) fn has_had_owner(&self) -> bool {
         !self.owner_facts.is_empty()
     }
+}
+
+/// An empty node takes itself for a new chat until the other nodes find it. So its beginning does not count for a chat
+/// that has got an owner, or has run as a trial, without knowing of it.
+fn began_locally(decisions: &[Decision]) -> bool {
+    let (beginnings, others): (Vec<_>, Vec<_>) = decisions.iter().partition(|decision| {
+        decision.change().extension() == Some(ExtensionChange::BeganLocally {})
+    });
+    let mut signs_of_use = others.into_iter().filter(|decision| {
+        let change = decision.change();
+        makes_owner(change) || change.extension() == Some(ExtensionChange::TrialStarted {})
+    });
+    let knew_beginning = |sign: &Decision| {
+        let mut beginnings = beginnings.iter();
+        beginnings.any(|beginning| sign.fact.knew(&beginning.fact))
+    };
+    !beginnings.is_empty() && signs_of_use.all(knew_beginning)
 }
 
 impl Accounts {
@@ -140,7 +167,7 @@ pub(super) fn makes_owner(change: &Change) -> bool {
     )
 }
 
-/// Returns whether the fact closes the chat because of `--team`.
+/// Returns whether the fact closes a chat without an owner, because of `--team` or because others can reach it.
 pub(super) fn is_closing_start(fact: &Fact) -> bool {
     let closes = |change: &Change| matches!(change, Change::Access { .. });
     let starts = |change: &Change| {

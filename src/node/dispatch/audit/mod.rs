@@ -569,6 +569,7 @@ fn describe_extension(
         | ExtensionChange::TeamInvitation { .. }
         | ExtensionChange::Profile { .. }
         | ExtensionChange::TrialStarted {}
+        | ExtensionChange::BeganLocally {}
         | ExtensionChange::NotifySettings { .. }
         | ExtensionChange::NotifyTarget { .. }
         | ExtensionChange::SshKey { .. }

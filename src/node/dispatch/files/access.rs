@@ -89,8 +89,7 @@ pub(super) fn may_read(shared: &Shared, uid: Option<&Uid>, room: &RoomKey) -> bo
     match (uid, room) {
         (Some(uid), _) => shared.access().may_see(room, uid) && !only_sends(shared, uid),
         (None, RoomKey::Room(name)) => {
-            let access = shared.accounts.look(|accounts| accounts.access());
-            access == Access::Open && !shared.access().is_private(name)
+            shared.announced_access() == Access::Open && !shared.access().is_private(name)
         }
         (None, RoomKey::Direct(..)) => false,
     }

@@ -32,7 +32,10 @@ use crate::shared::Shared;
 /// stops.
 pub async fn serve(shared: Arc<Shared>, mut socket: ClientSocket, hello: BridgeHello) {
     match handshake::authenticate(&shared, &mut socket, &hello).await {
-        Ok(input) => link::run(shared, socket, input, &hello.name).await,
+        Ok(input) => {
+            shared.note_exposure(hello.exposure);
+            link::run(shared, socket, input, &hello.name).await;
+        }
         Err(error) => {
             let from = socket
                 .tcp()

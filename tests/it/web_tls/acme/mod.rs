@@ -38,7 +38,7 @@ impl ChatUp {
         let log = space.path("log");
         let data = space.path("data");
         let mut command = space.command("chat", &["up", "--ports", "0", "--ready-fd", "1"]);
-        command.args(["--https", host, "--web", &web.to_string()]);
+        command.args(["--https", host, "--web", &web.to_string(), "--open"]);
         command.args(["--data", path_str(&data)]);
         authority(&mut command);
         assert!(command.get_args().any(|given| given == "--acme-directory"));

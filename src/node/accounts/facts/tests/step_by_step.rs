@@ -133,6 +133,7 @@ fn change_of_access() -> impl Strategy<Value = Change> {
         user().prop_map(|uid| ExtensionChange::SecondFactorRemoved { uid }),
         any::<bool>().prop_map(|on| ExtensionChange::OfflineCopies { on }),
         Just(ExtensionChange::TrialStarted {}),
+        Just(ExtensionChange::BeganLocally {}),
         (0..3i64).prop_map(|at| ExtensionChange::Restored(
             chat_protocol::requests::restore::Restore {
                 backup_at: Ts(0),
@@ -195,6 +196,7 @@ fn target((uid, id, device): (Uid, Uid, Option<Ts>)) -> Change {
         added: signed_in_at,
         signed_in_at,
         password_at: Ts(0),
+        former_device: None,
     };
     let to = device.map(target).map(Box::new);
     let mails_code = false;

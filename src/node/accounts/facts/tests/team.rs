@@ -66,3 +66,18 @@ fn a_team_with_its_own_owner_stays_invite_only_when_it_meets_an_older_open_chat(
     cluster.sync_all();
     assert_eq!(cluster.accounts(0).access(), Access::Closed);
 }
+
+#[test]
+fn an_empty_nodes_beginning_counts_only_if_the_first_owner_knew_of_it() {
+    for is_known in [true, false] {
+        let mut cluster = Cluster::new(2);
+        cluster.at_machine(1, vec![ExtensionChange::BeganLocally {}.into_change()]);
+        if is_known {
+            cluster.sync_all();
+        }
+        cluster.own(0, "ann", account("ann"));
+        cluster.at_machine(0, rank("ann", Rank::Owner));
+        cluster.sync_all();
+        assert_eq!(cluster.accounts(1).team.began_locally, is_known);
+    }
+}

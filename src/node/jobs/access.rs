@@ -1,0 +1,50 @@
+//! Makes the chat invite-only when others can reach it, records a bridge's `--open`, and asks the owners of an older chat to
+//! decide. `shared/team/admission.rs` has the rules.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use chat_common::ticks;
+use chat_protocol::health::{Alarm, AlarmKind};
+
+use crate::shared::catching_up::Need;
+use crate::shared::{PendingAccess, Shared};
+
+/// Time between two checks while a machine is missing, the disk fails, or the owners have not decided.
+const RETRY: Duration = Duration::from_secs(1);
+
+/// Never returns, because a closing can turn out to be void.
+pub(crate) async fn run(shared: Arc<Shared>) {
+    shared.accounts.current().await;
+    loop {
+        let revision = shared.accounts.revision();
+        let pending = shared.pending_access();
+        let alarm = (pending == PendingAccess::OwnersChoice).then(undecided_alarm);
+        shared.health.set_alarms("access", Vec::from_iter(alarm));
+        let stored = match pending {
+            PendingAccess::Nothing => {
+                tokio::select! {
+                    () = shared.accounts.changed_since(revision) => {}
+                    () = shared.exposure_changed() => {}
+                }
+                continue;
+            }
+            PendingAccess::Opening => shared.store_opening().await,
+            // A missing node may have the decision that the chat is meant to be open.
+            PendingAccess::Closing if shared.is_up_to_date(Need::AllFacts) => {
+                tracing::info!("making the chat invite-only, because other machines can reach it");
+                shared.store_closing(String::new()).await
+            }
+            PendingAccess::Closing | PendingAccess::OwnersChoice => Ok(()),
+        };
+        if let Err(error) = stored {
+            tracing::debug!(%error, "the chat's access cannot be stored yet");
+        }
+        ticks::pause(RETRY).await;
+    }
+}
+
+fn undecided_alarm() -> Alarm {
+    let text = "other machines can reach the chat, and it is open: anybody there can read and write without an invitation";
+    Alarm::new(AlarmKind::OpenToStrangers, text).about("access")
+}

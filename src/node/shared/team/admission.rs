@@ -1,0 +1,206 @@
+//! Decides whether a chat is invite-only, as long as no person has decided that.
+//!
+//! `--team` makes a new chat invite-only, and `--open` keeps a chat open. Without either, a chat is open only while nobody
+//! but its own machine can reach it. A chat from before version 0.8.0 keeps its access, and its owners are asked.
+//!
+//! Each node judges only its own listener and its own bridges. It rejects strangers from the moment at which it knows that
+//! the chat has to be closed, and `jobs/access.rs` stores that decision once the node has those of all other nodes.
+
+use std::cmp::Reverse;
+use std::sync::atomic::Ordering::Relaxed;
+
+use chat_protocol::accounts::Access;
+use chat_protocol::bridge::handshake::Exposure;
+use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change};
+use chat_protocol::version::{Version, WITH_INVITE_ONLY_DEFAULT};
+use chat_protocol::{ErrorCode, Refusal, Uid};
+use tokio::time::timeout;
+
+use super::SharedTeam;
+use crate::accounts::facts::Accounts;
+use crate::shared::Shared;
+use crate::shared::catching_up::readiness::ALONE_WAIT;
+
+/// One fact has to name all guests who may stay. `--team` leaves a chat with more guests open. A chat that has become
+/// reachable keeps those who were seen last.
+const KEPT_GUESTS_MAX: usize = 1000;
+
+/// What remains to be done about the chat's access.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PendingAccess {
+    Nothing,
+    Opening,
+    Closing,
+    OwnersChoice,
+}
+
+impl Shared {
+    /// Takes the node's settings. Call this before the node catches up.
+    pub(crate) fn prepare_team(&self, name: Option<String>, exposure: Option<Exposure>) {
+        let setup = &self.team;
+        if let Some(name) = name {
+            setup.name.get_or_init(|| name);
+        }
+        setup.decides_access.store(exposure.is_some(), Relaxed);
+        let exposure = exposure.unwrap_or_default();
+        let is_reachable = exposure.is_public || !self.listen.ip().is_loopback();
+        setup.is_reachable.store(is_reachable, Relaxed);
+        setup.stays_open.store(exposure.stays_open, Relaxed);
+    }
+
+    /// Takes the settings of a bridge that has just connected.
+    pub(crate) fn note_exposure(&self, exposure: Exposure) {
+        if exposure.stays_open {
+            self.team.stays_open.store(true, Relaxed);
+            self.team.exposure_changed.notify_one();
+        }
+        if exposure.is_public {
+            self.set_reachable();
+        }
+    }
+
+    /// Waits until the node learns that it is reachable, or that the chat is to stay open. Only one task may wait.
+    pub(crate) async fn exposure_changed(&self) {
+        self.team.exposure_changed.notified().await;
+    }
+
+    pub(crate) fn pending_access(&self) -> PendingAccess {
+        let setup = &self.team;
+        let (is_decided, began_locally) = self
+            .accounts
+            .look(|accounts| (accounts.team.is_access_decided, accounts.team.began_locally));
+        if is_decided || !setup.decides_access.load(Relaxed) {
+            PendingAccess::Nothing
+        } else if setup.stays_open.load(Relaxed) {
+            PendingAccess::Opening
+        } else if !setup.is_reachable.load(Relaxed) {
+            PendingAccess::Nothing
+        } else if began_locally {
+            PendingAccess::Closing
+        } else {
+            PendingAccess::OwnersChoice
+        }
+    }
+
+    /// Returns who gets in at this node. With `--team`, a node that is still starting lets nobody expect an open chat.
+    pub(crate) fn announced_access(&self) -> Access {
+        let is_starting_team = self.team.name.get().is_some() && !self.accounts.is_current();
+        if is_starting_team || self.pending_access() == PendingAccess::Closing {
+            Access::Closed
+        } else {
+            self.accounts.look(Accounts::access)
+        }
+    }
+
+    /// Applies the node's settings, unless that is done. The node calls this when it has the other nodes' decisions, and
+    /// before it lets anybody in. `is_own_log` is false for a node that has just joined or was restored.
+    ///
+    /// # Errors
+    /// The node cannot store who gets in yet.
+    pub(in crate::shared) async fn start_team(&self, is_own_log: bool) -> Result<(), Refusal> {
+        if let Some(name) = self.team.name.get() {
+            return self.apply_team_option(name.clone(), is_own_log).await;
+        }
+        if self.pending_access() == PendingAccess::Opening {
+            // A node on a full disk has to serve too, and the job tries again.
+            let _ = self.store_opening().await;
+            return Ok(());
+        }
+        let is_known = self
+            .accounts
+            .look(|accounts| accounts.team.is_access_decided || accounts.team.began_locally);
+        let may_begin = !is_own_log && !is_known && self.team.decides_access.load(Relaxed);
+        if !may_begin || !self.is_chat_unused(WITH_INVITE_ONLY_DEFAULT).await? {
+            return Ok(());
+        }
+        if self.team.is_reachable.load(Relaxed) {
+            self.store_closing(String::new()).await
+        } else {
+            let beginning = ExtensionChange::BeganLocally {}.into_change();
+            self.decide_as_machine(vec![beginning]).await
+        }
+    }
+
+    async fn apply_team_option(&self, name: String, is_own_log: bool) -> Result<(), Refusal> {
+        let team = self.accounts.look(|accounts| accounts.team.clone());
+        let closes = (team.began_as_trial || !team.has_had_owner())
+            && !team.is_access_decided
+            && self.guests_with_a_name().len() <= KEPT_GUESTS_MAX
+            && (is_own_log || self.is_chat_unused(Version::default()).await?);
+        if closes {
+            return self.store_closing(name).await;
+        }
+        let naming = if !team.is_started() {
+            ExtensionChange::TeamStarted { name }
+        } else if !team.was_named() {
+            ExtensionChange::Team {
+                name: Some(name),
+                rooms: None,
+                welcomed: None,
+            }
+        } else {
+            return Ok(());
+        };
+        if let Err(error) = self.decide_as_machine(vec![naming.into_change()]).await {
+            tracing::warn!(%error, "the team gets its name at a later start");
+        }
+        Ok(())
+    }
+
+    /// Makes the chat invite-only. The guests who have used it may stay. `name` is the team's, or empty.
+    pub(crate) async fn store_closing(&self, name: String) -> Result<(), Refusal> {
+        let mut kept = self.guests_with_a_name();
+        kept.truncate(KEPT_GUESTS_MAX);
+        let access = Access::Closed;
+        let closing = Change::Access { access, kept };
+        let start = ExtensionChange::TeamStarted { name }.into_change();
+        if self.accounts.look(|accounts| accounts.team.has_had_owner()) {
+            // Nodes of all versions void a fact that both starts a team and closes a chat with an owner.
+            self.decide_as_machine(vec![closing]).await?;
+            self.decide_as_machine(vec![start]).await
+        } else {
+            self.decide_as_machine(vec![start, closing]).await
+        }
+    }
+
+    /// Records that the chat is meant to be open. If another node has closed it meanwhile, that stricter decision wins.
+    pub(crate) async fn store_opening(&self) -> Result<(), Refusal> {
+        let access = Access::Open;
+        let kept = Vec::new();
+        self.decide_as_machine(vec![Change::Access { access, kept }])
+            .await
+    }
+
+    async fn decide_as_machine(&self, changes: Vec<Change>) -> Result<(), Refusal> {
+        self.check_facts_possible()?;
+        self.decide(Author::Machine, "", changes).await.map(drop)
+    }
+
+    /// Those who were seen last come first.
+    fn guests_with_a_name(&self) -> Vec<Uid> {
+        let people = self.people();
+        let mut guests = Vec::from_iter(people.names.records());
+        self.accounts.look(|accounts| {
+            guests
+                .retain(|user| accounts.is_guest(&user.uid) && !people.names.is_script(&user.uid));
+        });
+        guests.sort_by_key(|guest| Reverse(guest.last_seen));
+        guests.iter().map(|guest| guest.uid.clone()).collect()
+    }
+
+    /// Returns whether nobody has an account, nothing was written on any node in reach, and none of these nodes is older
+    /// than `oldest`.
+    async fn is_chat_unused(&self, oldest: Version) -> Result<bool, Refusal> {
+        let has_accounts = self
+            .accounts
+            .look(|accounts| accounts.users().next().is_some());
+        if has_accounts || !self.store.held().is_empty() {
+            return Ok(false);
+        }
+        let silent = |_| Refusal::new(ErrorCode::Unavailable, "another node does not answer");
+        let others = timeout(ALONE_WAIT, self.replicator().figures(None)).await;
+        let mut others = others.map_err(silent)?.into_iter();
+        Ok(others.all(|node| node.events == 0 && Version::of_server(&node.server) >= oldest))
+    }
+}
