@@ -42,6 +42,9 @@ fn reports(space: &Workspace, node: &RunningProgram, log: &[u8]) -> Vec<String> 
         fs::write(&file, format!("#!/bin/sh\n{script}\n")).unwrap();
         fs::set_permissions(&file, fs::Permissions::from_mode(0o755)).unwrap();
     }
+    space
+        .run("chat", &["room", "create", "ops"])
+        .assert_success();
     for recipe in recipes() {
         let ended = std::process::Command::new("sh")
             .args(["-c", &recipe])
