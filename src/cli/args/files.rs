@@ -132,10 +132,19 @@ pub(crate) struct ImportFiles {
 }
 
 #[derive(Debug, Default, Args)]
-pub(crate) struct Confirmation {
+struct Confirmation {
     /// Do not ask before a change
     #[arg(long, short)]
-    pub yes: bool,
+    yes: bool,
+}
+
+/// Adds `--yes` to the released commands that can destroy or expose messages.
+pub(super) fn with_confirmation(command: Command) -> Command {
+    if ["import", "claim", "forget"].contains(&command.get_name()) {
+        Confirmation::augment_args(command)
+    } else {
+        command
+    }
 }
 
 #[derive(Debug, Default, Args)]

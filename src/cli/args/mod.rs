@@ -99,9 +99,7 @@ const AFTER_HELP: &str =
 #[command(mut_subcommand("export", ExportFiles::augment_args))]
 #[command(mut_subcommand("import", ImportFiles::augment_args))]
 #[command(mut_subcommand("claim", ClaimOptions::augment_args))]
-#[command(mut_subcommand("import", files::Confirmation::augment_args))]
-#[command(mut_subcommand("claim", files::Confirmation::augment_args))]
-#[command(mut_subcommand("forget", files::Confirmation::augment_args))]
+#[command(mut_subcommands(files::with_confirmation))]
 #[command(mut_subcommand("backup", backup::with_backup_options))]
 #[command(mut_subcommand("restore", backup::with_restore_options))]
 pub(crate) struct AnyChat {
