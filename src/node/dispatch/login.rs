@@ -217,14 +217,17 @@ pub fn sign_in(session: &mut NodeSession, request: SignIn) -> Answer {
 /// Returns the member with this name and password.
 ///
 /// # Errors
-/// `bad_password`, `rate_limited`; `forbidden`, if no user has set a password yet.
+/// `bad_password`, `rate_limited`; `forbidden`, if the chat is open and nobody has an account yet.
 pub(super) async fn check_password(
     shared: &Shared,
     name: UserName,
     password: Password,
     from: IpAddr,
 ) -> Result<VerifiedUser, Refusal> {
-    if shared.accounts.held().is_empty() {
+    let has_accounts = shared
+        .accounts
+        .look(|accounts| accounts.users().next().is_some());
+    if !has_accounts && !shared.is_invite_only() {
         let message = "nobody in this chat has a password yet: join without one";
         return Err(Refusal::new(ErrorCode::Forbidden, message));
     }
