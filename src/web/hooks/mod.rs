@@ -14,7 +14,7 @@ mod intake;
 mod json;
 mod memory;
 mod mistakes;
-mod secrets;
+pub(crate) mod secrets;
 #[cfg(test)]
 mod tests;
 mod urgency;

@@ -11,37 +11,47 @@ use serde_json::Value;
 
 const HIDDEN: &str = "(hidden)";
 
-/// A name is that of a secret if one of its words ends like this, as in `PGPASSWORD` or `token_prod`.
-const SECRET_WORDS: [&str; 13] = [
+/// A name that has one of these anywhere is that of a secret, as `PGPASSWORD` and `token_prod` are.
+const SECRET_PARTS: [&str; 12] = [
     "password",
     "passwd",
     "passphrase",
     "passcode",
-    "pass",
-    "pwd",
     "secret",
     "token",
     "credential",
-    "key",
-    "auth",
+    "apikey",
     "authorization",
+    "authcode",
+    "authheader",
     "cookie",
 ];
+
+/// A name that ends with one of these may be that of a secret, but also of a status or a count, as in `auth=ok pass=12`.
+const DOUBTFUL_ENDS: [&str; 4] = ["pass", "pwd", "key", "auth"];
+
+/// Under a doubtful name, a shorter value is no secret.
+const DOUBTFUL_CHARS_MIN: usize = 6;
 
 /// These words have such an end by chance.
 const ORDINARY_WORDS: [&str; 4] = ["bypass", "compass", "hotkey", "monkey"];
 
 /// A name with such a last word only describes a secret, as `secret_name` does.
-const DESCRIBING_WORDS: [&str; 22] = [
-    "name", "id", "type", "file", "path", "url", "user", "service", "method", "count", "total",
-    "used", "rate", "size", "expiry", "expires", "expired", "at", "days", "status", "errors",
-    "failures",
+const DESCRIBING_WORDS: [&str; 19] = [
+    "name", "type", "file", "path", "service", "method", "count", "total", "used", "rate", "size",
+    "expiry", "expires", "expired", "at", "days", "status", "errors", "failures",
 ];
 
+/// These only describe a token, as in `token_url`. But Vault's `secret_id` is a secret.
+const TOKEN_DESCRIBING_WORDS: [&str; 3] = ["id", "url", "user"];
+
 /// A key after such a word only identifies something, as `spaceKey` does in a link to Confluence.
-const PUBLIC_KEY_KINDS: [&str; 9] = [
-    "space", "issue", "project", "group", "item", "cache", "object", "sort", "public",
+const PUBLIC_KEY_KINDS: [&str; 8] = [
+    "space", "issue", "group", "item", "cache", "object", "sort", "public",
 ];
+
+/// The schemes of an `Authorization` header that are shown.
+const SCHEMES: [&str; 3] = ["bearer ", "basic ", "token "];
 
 /// The parameters of signed links to S3 and Google's storage, such as Grafana's images. They open only that file.
 const SIGNED_LINK_PREFIXES: [&str; 2] = ["X-Amz-", "X-Goog-"];
@@ -59,25 +69,51 @@ const QUERY_ESCAPES: &AsciiSet = &NON_ALPHANUMERIC
     .remove(b'.')
     .remove(b'_');
 
-pub(super) fn hide_in_json(json: &Value) -> Value {
+/// What a name says about its value.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Secrecy {
+    Public,
+    Doubtful,
+    Secret,
+}
+
+impl Secrecy {
+    fn hides(self, value: &str) -> bool {
+        match self {
+            Secrecy::Public => false,
+            Secrecy::Doubtful => value.chars().count() >= DOUBTFUL_CHARS_MIN,
+            Secrecy::Secret => !value.is_empty(),
+        }
+    }
+}
+
+pub(crate) fn hide_in_json(json: &Value) -> Value {
+    hide_in_value(json, Secrecy::Public)
+}
+
+/// `secrecy` comes from the names of the fields that contain the value.
+fn hide_in_value(json: &Value, secrecy: Secrecy) -> Value {
     match json {
+        Value::String(text) if secrecy.hides(text) => HIDDEN.into(),
+        Value::Number(number) if secrecy.hides(&number.to_string()) => HIDDEN.into(),
+        Value::Array(_) | Value::Object(_) if secrecy == Secrecy::Secret => HIDDEN.into(),
         Value::String(text) => hide_in_text(text).into(),
-        Value::Array(values) => values.iter().map(hide_in_json).collect(),
+        Value::Array(values) => {
+            let shown = values.iter().map(|value| hide_in_value(value, secrecy));
+            shown.collect()
+        }
         Value::Object(fields) => {
-            let name_of_value = NAMING_FIELDS.iter().find_map(|field| json[field].as_str());
+            let title = NAMING_FIELDS.iter().find_map(|field| json[field].as_str());
             let shown = fields.iter().map(|(field, value)| {
-                let is_secret = match field.as_str() {
-                    "value" => name_of_value.is_some_and(is_secret_name),
-                    "key" if fields.contains_key("value") => false,
-                    name => is_secret_name(name),
+                let of_field = match field.as_str() {
+                    "value" => title.map_or(Secrecy::Public, secrecy_of_title),
+                    "key" if fields.contains_key("value") => Secrecy::Public,
+                    name => secrecy_of(name),
                 };
-                let is_filled = !(value.is_null() || value.is_boolean() || value == "");
-                let value = if is_secret && is_filled {
-                    HIDDEN.into()
-                } else {
-                    hide_in_json(value)
-                };
-                (hide_in_text(field), value)
+                (
+                    hide_in_text(field),
+                    hide_in_value(value, secrecy.max(of_field)),
+                )
             });
             shown.collect()
         }
@@ -155,7 +191,8 @@ fn named_secret(text: &str, at: usize) -> Option<Replacement> {
     // Go's errors quote a URL, whose path may end in `/token`.
     let is_json_key = before.ends_with(['"', '\'']) && !before_name.ends_with('/');
     let is_assignment = text[at..].starts_with('=') || is_json_key;
-    if !is_secret_name(name) || !(is_assignment || is_secret_in_prose(name)) {
+    let secrecy = secrecy_of(name);
+    if secrecy == Secrecy::Public || !(is_assignment || is_secret_in_prose(before_name, name)) {
         return None;
     }
     let mut rest = &text[at + 1..];
@@ -163,9 +200,11 @@ fn named_secret(text: &str, at: usize) -> Option<Replacement> {
     if text[at..].starts_with(':') || before.len() < at {
         rest = rest.trim_start_matches([' ', '*', '>']);
     }
-    for scheme in ["Bearer ", "Basic ", "Token "] {
-        rest = rest.strip_prefix(scheme).unwrap_or(rest);
-    }
+    let scheme = SCHEMES.into_iter().find(|scheme| {
+        let start = rest.get(..scheme.len());
+        start.is_some_and(|start| start.eq_ignore_ascii_case(scheme))
+    });
+    rest = &rest[scheme.map_or(0, str::len)..];
     let quote = [r#"\""#, "\"", "'", "`"]
         .into_iter()
         .find(|quote| rest.starts_with(quote));
@@ -175,11 +214,24 @@ fn named_secret(text: &str, at: usize) -> Option<Replacement> {
             quoted_value(rest, quote)
         }
         // A comparison has no secret, and the fields of an object have their own names.
-        None if rest.starts_with(['=', '~', '{']) => return None,
+        None if ["=", "~\"", "{\"", "{\\", "{ ", "{\n"]
+            .iter()
+            .any(|start| rest.starts_with(start)) =>
+        {
+            return None;
+        }
+        // The first word may be a scheme that is not known here.
+        None if scheme.is_none() && name.to_lowercase().ends_with("authorization") => {
+            let first = unquoted_value(rest);
+            let second = rest[first.len()..].strip_prefix(' ').map(unquoted_value);
+            &rest[..first.len() + second.map_or(0, |second| second.len() + 1)]
+        }
         None => unquoted_value(rest),
     };
     let start = text.len() - rest.len();
-    (!value.is_empty()).then(|| (start..start + value.len(), HIDDEN.to_owned()))
+    secrecy
+        .hides(value)
+        .then(|| (start..start + value.len(), HIDDEN.to_owned()))
 }
 
 /// Looks into a parameter of a URL's query. Grafana's link for a silence has all labels there, in percent-encoding.
@@ -211,17 +263,29 @@ fn quoted_value<'a>(text: &'a str, quote: &str) -> &'a str {
     text
 }
 
-/// Leaves out the punctuation that closes a sentence or a Markdown link.
+/// Ends before a query's next parameter. Leaves out the punctuation that closes a sentence or a Markdown link.
 fn unquoted_value(text: &str) -> &str {
-    up_to(text, |c| ends_url(c) || c == '&')
+    let begins_parameter = |rest: &str| {
+        let name = rest.strip_prefix("amp;").unwrap_or(rest);
+        let after_name = name.trim_start_matches(|c| is_name_char(c) || "[]%".contains(c));
+        after_name.starts_with('=')
+    };
+    let mut characters = text.char_indices();
+    let end =
+        characters.find(|(at, c)| ends_url(*c) || (*c == '&' && begins_parameter(&text[at + 1..])));
+    text[..end.map_or(text.len(), |(at, _)| at)]
         .trim_end_matches([',', '.', ';', ')', ']', '}', '*', '\'', '\\'])
 }
 
-fn is_secret_name(name: &str) -> bool {
+fn secrecy_of(name: &str) -> Secrecy {
     let words = words(name);
     let Some((last, earlier)) = words.split_last() else {
-        return false;
+        return Secrecy::Public;
     };
+    let joined = words.concat();
+    let has = |part: &str| joined.contains(part);
+    let describes = DESCRIBING_WORDS.contains(&last.as_str())
+        || (TOKEN_DESCRIBING_WORDS.contains(&last.as_str()) && !has("secret") && !has("password"));
     let is_public_key = last == "key"
         && earlier
             .last()
@@ -229,19 +293,34 @@ fn is_secret_name(name: &str) -> bool {
     let is_of_signed_link = SIGNED_LINK_PREFIXES
         .iter()
         .any(|prefix| name.starts_with(prefix));
-    if is_public_key || is_of_signed_link || DESCRIBING_WORDS.contains(&last.as_str()) {
-        return false;
+    let last = singular(last);
+    if describes || is_public_key || is_of_signed_link {
+        Secrecy::Public
+    } else if SECRET_PARTS.into_iter().any(has) {
+        Secrecy::Secret
+    } else if DOUBTFUL_ENDS.iter().any(|end| last.ends_with(end)) && !ORDINARY_WORDS.contains(&last)
+    {
+        Secrecy::Doubtful
+    } else {
+        Secrecy::Public
     }
-    let mut words = words.iter().map(|word| singular(word));
-    words.any(|word| {
-        SECRET_WORDS.iter().any(|end| word.ends_with(end)) && !ORDINARY_WORDS.contains(&word)
-    })
+}
+
+/// A title is often a sentence, such as "Token service is down". It names a secret only by its last word, in the singular.
+fn secrecy_of_title(title: &str) -> Secrecy {
+    let is_sentence = title.contains(' ');
+    match words(title).last() {
+        Some(last) if is_sentence && singular(last) == last => secrecy_of(last),
+        _ if is_sentence => Secrecy::Public,
+        _ => secrecy_of(title),
+    }
 }
 
 /// Before a bare colon, a single word is mostly prose, as in "invalid token: expired". So is the name of an alert or a
 /// service, as in "token-server: down".
-fn is_secret_in_prose(name: &str) -> bool {
+fn is_secret_in_prose(before_name: &str, name: &str) -> bool {
     match words(name).as_slice() {
+        [only] if only == "key" || only == "token" => before_name.ends_with("API "),
         [only] => [
             "password",
             "passwd",
@@ -250,7 +329,16 @@ fn is_secret_in_prose(name: &str) -> bool {
             "authorization",
         ]
         .contains(&only.as_str()),
-        [.., last] => ["password", "secret", "token", "key"].contains(&last.as_str()),
+        [.., last] => [
+            "password",
+            "pass",
+            "pwd",
+            "secret",
+            "token",
+            "key",
+            "authorization",
+        ]
+        .contains(&last.as_str()),
         [] => false,
     }
 }

@@ -20,6 +20,7 @@ use super::error::ApiError;
 use super::messages::to_markdown;
 use super::{Call, SlackApi, ids};
 use crate::app_session::bot_names;
+use crate::hooks::secrets;
 
 /// Maximum number of messages for one post. At a node's default rate they take less than three seconds.
 pub(super) const PARTS_MAX: usize = 32;
@@ -173,15 +174,22 @@ pub(super) async fn texts(call: &Call) -> Result<Vec<Text>, ApiError> {
         "link_names": arguments.flag("link_names"),
         "parse": arguments.text("parse"),
     });
-    let markdown = match arguments.text("markdown_text") {
-        Some(markdown) => {
-            message["text"] = markdown.into();
-            let bots = bot_names(&call.bot.session.session).await?;
-            convert_guarding_bots(&message, &bots, |message| {
-                message["text"].as_str().unwrap_or_default().to_owned()
-            })
-        }
-        None => to_markdown(&call.bot, &message).await?,
+    let markdown_text = arguments.text("markdown_text");
+    let is_markdown = markdown_text.is_some();
+    if let Some(markdown) = markdown_text {
+        message["text"] = markdown.into();
+    }
+    // An app that only sends is a monitor or a tool like it. A bot may post a login on purpose.
+    if !call.bot.may_read {
+        message = secrets::hide_in_json(&message);
+    }
+    let markdown = if is_markdown {
+        let bots = bot_names(&call.bot.session.session).await?;
+        convert_guarding_bots(&message, &bots, |message| {
+            message["text"].as_str().unwrap_or_default().to_owned()
+        })
+    } else {
+        to_markdown(&call.bot, &message).await?
     };
     match split(&markdown)? {
         parts if parts.is_empty() => Err(ApiError::new(

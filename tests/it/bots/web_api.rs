@@ -59,6 +59,15 @@ async fn a_tool_that_only_sends_posts_answers_itself_updates_and_deletes() {
 }
 
 #[tokio::test]
+async fn the_post_of_a_tool_that_only_sends_loses_its_passwords() {
+    let mut team = Team::start().await;
+    let post = json!({"channel": "#ops", "text": "postgres://app:sesame@db1 is down"});
+    team.cron.clone().call("chat.postMessage", post).await;
+    let messages = team.messages().await;
+    assert_eq!(messages[0]["text"], "postgres://app:(hidden)@db1 is down");
+}
+
+#[tokio::test]
 async fn a_long_post_is_updated_and_deleted_as_one() {
     let mut team = Team::start().await;
     let cron = team.cron.clone();

@@ -3,7 +3,7 @@
 use chat_protocol::requests::AlertKey;
 
 use super::*;
-use crate::hooks::secrets::hide_in_text;
+use crate::hooks::secrets::{hide_in_json, hide_in_text};
 
 const URL: &str = "https://probe:sesame@shop.example/health?api_key=sesame&full=1";
 
@@ -49,7 +49,28 @@ fn a_text_loses_its_secrets() {
         ),
         ("X-Api-Key: sesame", "X-Api-Key: (hidden)"),
         (
-            r#"{"token": "ses\"ame", "pass": 1234}"#,
+            "Authorization: token sesame",
+            "Authorization: token (hidden)",
+        ),
+        (
+            "Authorization: ApiKey sesame\nHost: a",
+            "Authorization: (hidden)\nHost: a",
+        ),
+        (
+            "VAULT_SECRET_ID=s DB_PASS: sesame",
+            "VAULT_SECRET_ID=(hidden) DB_PASS: (hidden)",
+        ),
+        (
+            "passwordhash=s password_for_user=s",
+            "passwordhash=(hidden) password_for_user=(hidden)",
+        ),
+        ("API key: sesame", "API key: (hidden)"),
+        (
+            "password=~ses&ame token={s",
+            "password=(hidden) token=(hidden)",
+        ),
+        (
+            r#"{"token": "ses\"ame", "pass": 123456}"#,
             r#"{"token": "(hidden)", "pass": (hidden)}"#,
         ),
         (r#"{\"secret\":\"sesame\"}"#, r#"{\"secret\":\"(hidden)\"}"#),
@@ -69,10 +90,23 @@ fn ordinary_links_and_prose_stay_as_they_are() {
         "TokenExpiring: invalid token: expired; auth-service: down; duplicate key: users",
         "author=ann secret_name=tls monkey=1 passed=12 token= user=bo token == 0",
         r#"Post "https://id.example/token": dial tcp: timeout, auth_service=id"#,
+        "auth=ok db=up pass=12 fail=2 https://j.example/?key=OPS-1&var-key=cpu",
+        r#"up{password=~"a.*"} token_url=https://id.example/"#,
         "é=é: 密码: ://",
     ] {
         assert_eq!(hide_in_text(text), text);
     }
+}
+
+#[test]
+fn a_title_or_a_status_that_merely_mentions_a_secret_keeps_its_value() {
+    for title in ["Token service is down", "Key metrics", "Expiring keys"] {
+        let field = json!({"title": title, "value": "db1 and db2"});
+        assert_eq!(hide_in_json(&field), field);
+    }
+    let details = json!({"auth": {"status": "down", "basic": "c2VzYW1l"}});
+    let shown = json!({"auth": {"status": "down", "basic": "(hidden)"}});
+    assert_eq!(hide_in_json(&details), shown);
 }
 
 #[test]
