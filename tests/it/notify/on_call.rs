@@ -167,6 +167,18 @@ async fn ignoring_silences_neither_a_monitors_page_nor_a_colleagues_page_to_the_
 }
 
 #[tokio::test]
+async fn an_ignored_colleague_cannot_page_somebody_by_also_naming_another_group() {
+    let mut team = Team::start(300_000).await;
+    team.run("group set leads olga");
+    accepted(&mut team.ann, json!({"type": "notify", "ignore": ["bo"]})).await;
+    let sent = team.bo.say("ops", "@ann @leads wake up").await;
+    accepted(&mut team.bo, json!({"type": "urgent", "id": sent["id"]})).await;
+
+    let pages = accepted(&mut team.ann, json!({"type": "urgent_messages"})).await;
+    assert_eq!(pages["messages"][0]["alert"], "none");
+}
+
+#[tokio::test]
 async fn a_missing_heartbeat_pages_each_hour_until_a_real_one_comes() {
     let mut team = Team::start(200).await;
     team.run("app expect alerts 1s --urgent oncall");

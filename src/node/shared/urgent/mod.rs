@@ -170,7 +170,7 @@ impl Shared {
     pub(crate) fn urgent_alert(&self, urgent_state: &UrgentState, uid: &Uid) -> UrgentAlert {
         if !urgent_state.state.waits()
             || !urgent_state.responders.pages(uid)
-            || self.is_blocked_by(uid, &urgent_state.urgent)
+            || self.is_blocked_by(uid, urgent_state)
         {
             return UrgentAlert::None;
         }
@@ -184,12 +184,12 @@ impl Shared {
         }
     }
 
-    /// Ignoring protects from a person who pages the user by name. A monitor's page and a page to a group ring all the same,
-    /// because the user is on call for them.
-    fn is_blocked_by(&self, uid: &Uid, page: &Urgent) -> bool {
-        let author = page.id.uid();
+    /// Ignoring protects from a person who pages the user by name. A monitor's page rings all the same, and so does
+    /// a page that reaches the user through a group.
+    fn is_blocked_by(&self, uid: &Uid, page: &UrgentState) -> bool {
+        let author = page.urgent.id.uid();
         self.accounts.look(|accounts| {
-            let is_personal = page.cause.groups.is_empty() && !accounts.is_app(&author);
+            let is_personal = !page.responders.on_call.contains(uid) && !accounts.is_app(&author);
             let ignored = accounts.settings(uid).ignore.unwrap_or_default();
             is_personal && ignored.iter().any(|ignored| ignored.uid == author)
         })

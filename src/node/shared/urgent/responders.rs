@@ -25,6 +25,8 @@ pub(crate) struct Responders {
     pub paged: Vec<(Uid, Ts)>,
     /// These people, and all in its groups and in those to which they pass pages. Nobody leaves this set, so an acknowledgement stays valid.
     pub may_acknowledge: HashSet<Uid>,
+    /// The people whom one of its groups pages, whether or not it also names them.
+    pub on_call: HashSet<Uid>,
 }
 
 impl Responders {
@@ -108,6 +110,7 @@ impl Shared {
         let mut responders = Responders {
             paged,
             may_acknowledge,
+            on_call: added.iter().map(|(uid, _)| uid.clone()).collect(),
         };
         added.sort_by_key(|(_, from)| *from);
         for (uid, from) in added {
