@@ -184,6 +184,8 @@ test("a test shows the service's answer; a revoked subscription is replaced, and
   }, "the node has a target again").toPass();
 
   await account(page, "Sign out");
+  await page.getByText("This browser will get no more notifications").waitFor();
+  await page.getByRole("dialog").getByRole("button", { name: "Sign out", exact: true }).click();
   await until("the browser has unsubscribed", () => ended().every(Boolean));
 });
 

@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"c7f2c1876843de52","script":"assets/index-Vlf7oqne.js","assets":["assets/ClosedLinks-BuGQ6ifo.js","assets/CodeForm-Bd3Zgl0r.js","assets/Dialogs-BtbfuYtX.js","assets/EmojiPicker-BHEE1qFh.js","assets/ListPanels-OpECfHMO.js","assets/NewPersonForm-BjRRbQwT.js","assets/SearchPanel-ITNaTF5t.js","assets/SetupSteps-CbxF01sB.js","assets/ShortcutsHelp-Dh9sKMD3.js","assets/Switcher-CnKbHgVr.js","assets/TrialGuide-DygyCGCq.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-223t2InM.js","assets/emoji-BezY9DcB.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-Vlf7oqne.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"ff7e864cee777999","script":"assets/index-BczPRrO0.js","assets":["assets/ClosedLinks-MRIp39sD.js","assets/CodeForm-B0_e-vW9.js","assets/Dialogs-XRu6iC_9.js","assets/EmojiPicker-Bdpd5duW.js","assets/ListPanels-BXRwdS6V.js","assets/NewPersonForm-Cxd8r-Ea.js","assets/SearchPanel-CNHD47hg.js","assets/SetupSteps-Bm00pO6z.js","assets/ShortcutsHelp-CaadBmCg.js","assets/Switcher-Btqqrapi.js","assets/TrialGuide-Dx5UWn0C.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-TyVvDZ0u.js","assets/emoji-Crulh9yO.js","assets/emojiNames-z3O-URvv.js","assets/index-BczPRrO0.js","assets/index-Btl9UnWe.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

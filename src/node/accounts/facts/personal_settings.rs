@@ -88,6 +88,11 @@ impl PersonalSettings {
                     settings.picture = data.map(|data| (decision.fact.ts, data.into()));
                 }
                 Some(ExtensionChange::NotifyTarget { id, to, .. }) => {
+                    // A device may have left a target behind without knowing that it was removed at another node.
+                    let is_left_behind = to.as_ref().is_some_and(|to| to.former_device.is_some());
+                    if is_left_behind && settings.targets.iter().all(|(known, ..)| *known != id) {
+                        continue;
+                    }
                     settings.targets.retain(|(known, ..)| *known != id);
                     settings
                         .targets
@@ -203,10 +208,13 @@ impl Accounts {
         let password_at = target.password_at;
         let check = |at| self.check_device(uid, DeviceSignIn { at, password_at });
         check(target.signed_in_at)?;
-        // The device may turn out to have been a stranger's, for example because its code was used twice.
-        match target.former_device.map(check) {
-            None | Some(Err(SignedOut::ByUser)) => Ok(()),
-            Some(checked) => checked,
+        let Some(former) = target.former_device else {
+            return Ok(());
+        };
+        // Another device may have signed it out meanwhile, or its code may turn out to have been used twice.
+        match check(former) {
+            Err(SignedOut::ByUser) if !self.has_lost_its_targets(uid, former) => Ok(()),
+            checked => checked,
         }
     }
 }

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use chat_protocol::accounts::Access;
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact};
-use chat_protocol::{Ts, Uid};
+use chat_protocol::{ChangeExt, Ts, Uid};
 
 use super::accounts::{Account, Accounts, AppAccount};
 use super::credentials::CredentialKind;
@@ -54,6 +55,8 @@ pub(super) struct SignOuts {
     pub used_ticket_twice: BTreeSet<Ts>,
     /// Devices that the user has signed out.
     by_user: BTreeSet<Ts>,
+    /// Those of them with a sign-out that has left no notification target behind.
+    with_their_targets: BTreeSet<Ts>,
     /// The user's requests to sign out all devices except one: the time of the request, and the device that stayed
     /// signed in.
     others: Vec<(Ts, Ts)>,
@@ -102,7 +105,11 @@ impl Accounts {
                     }
                 }
                 Change::DeviceSignedOut { uid, signed_in_at } => {
-                    self.sign_outs_mut(uid).by_user.insert(*signed_in_at);
+                    let sign_outs = self.sign_outs_mut(uid);
+                    sign_outs.by_user.insert(*signed_in_at);
+                    if !leaves_targets(&decision.fact, *signed_in_at) {
+                        sign_outs.with_their_targets.insert(*signed_in_at);
+                    }
                 }
                 Change::OtherDevicesSignedOut { uid, kept } => {
                     let entry = (decision.fact.ts, *kept);
@@ -115,6 +122,11 @@ impl Accounts {
 
     pub(super) fn sign_outs_mut(&mut self, uid: &Uid) -> &mut SignOuts {
         &mut self.users.entry(uid.clone()).or_default().sign_outs
+    }
+
+    pub(super) fn has_lost_its_targets(&self, uid: &Uid, device: Ts) -> bool {
+        self.get(uid)
+            .is_some_and(|account| account.sign_outs.with_their_targets.contains(&device))
     }
 
     /// Returns when the user last signed out other devices, either explicitly or by changing the password.
@@ -206,6 +218,16 @@ impl Accounts {
             .is_some_and(|maker| self.is_stopped(kind, maker));
         app.token.is_some() && !is_stopped && self.secrets.can_recognise(&app.made)
     }
+}
+
+/// Returns whether the fact keeps notification targets that were added on this device.
+fn leaves_targets(fact: &Fact, device: Ts) -> bool {
+    fact.changes.iter().any(|change| match change.extension() {
+        Some(ExtensionChange::NotifyTarget { to: Some(to), .. }) => {
+            to.former_device == Some(device)
+        }
+        _ => false,
+    })
 }
 
 /// Returns whether the password that `fact` sets lost against a password that another node accepted concurrently. The

@@ -11,6 +11,9 @@ export function SignOutDialog(): JSX.Element {
   return (
     <AccountDialog title="Sign out?">
       <p class="mb-2 text-sm">This deletes your drafts and your offline copy from this browser.</p>
+      <Show when={state.alerts.targets.some(({ kind }) => kind !== "web")}>
+        <p class="mb-2 text-sm">Your ntfy topics and mail addresses still get notifications.</p>
+      </Show>
       <SignOutLosses />
       <div class="mt-5 flex flex-wrap gap-2">
         <Show when={!state.isMember && state.connection.isSecure}>

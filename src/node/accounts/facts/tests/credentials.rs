@@ -133,19 +133,34 @@ fn a_target_outlasts_its_devices_own_sign_out_until_all_other_devices_are_signed
 }
 
 #[test]
-fn a_device_cannot_save_its_target_from_a_sign_out_that_its_node_has_not_heard_of() {
-    let mut cluster = Cluster::with_people(2);
+fn a_device_cannot_save_its_target_from_an_ending_that_its_node_has_not_heard_of() {
     let bob = uid("bob");
-    let stolen = cluster.sign_in(1);
-    cluster.own(1, "bob", target(stolen));
-    let desktop = cluster.sign_in(0);
-    cluster.own(0, "bob", sign_out_others(desktop));
-    let changes = cluster
-        .accounts(1)
-        .sign_out_keeping_targets(&bob, stolen.at);
-    cluster.own(1, "bob", changes);
-    cluster.sync_all();
-    assert!(cluster.accounts(1).targets(&bob).is_empty());
+    for ending in 0..3 {
+        let mut cluster = Cluster::with_people(2);
+        let stolen = cluster.sign_in(1);
+        cluster.own(1, "bob", target(stolen));
+        cluster.sync_all();
+        let desktop = cluster.sign_in(0);
+        let endings = [
+            sign_out_others(desktop),
+            vec![Change::DeviceSignedOut {
+                uid: uid("bob"),
+                signed_in_at: stolen.at,
+            }],
+            vec![ExtensionChange::target_removed(uid("bob"), uid("target")).into_change()],
+        ];
+        cluster.own(0, "bob", endings[ending].clone());
+        let changes = cluster
+            .accounts(1)
+            .sign_out_keeping_targets(&bob, stolen.at);
+        cluster.own(1, "bob", changes);
+        cluster.sync_all();
+        assert!(
+            cluster.accounts(1).targets(&bob).is_empty(),
+            "{:?}",
+            endings[ending]
+        );
+    }
 }
 
 #[test]
