@@ -62,7 +62,7 @@ pub(crate) async fn checkup(shared: &Shared) -> Checkup {
         shared.extra_figures_of_all()
     );
     let files = shared.files.settings();
-    let is_open = shared.accounts.look(|accounts| accounts.access().is_open());
+    let is_open = shared.announced_access().is_open();
     Checkup {
         stats,
         health: Some(health),

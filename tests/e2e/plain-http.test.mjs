@@ -28,7 +28,7 @@ test.beforeAll(async () => {
   space = workspace();
   office = lan(space.folder);
   browser = await launch(office.chromium);
-  on = await stage(browser, { web_listen: `${office.server}:0` });
+  on = await stage(browser, { web_listen: `${office.server}:0`, web_args: ["--open"] });
   url = on.url;
 });
 

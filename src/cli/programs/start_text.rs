@@ -90,7 +90,7 @@ impl Started<'_> {
         if TrialControl::is_running(node) {
             text += &access_notice::of_trial(node, public_url.as_ref()).await;
         }
-        if options.team.is_some() || node.awaits_owner() {
+        if options.team.is_some() || node.is_invite_only() {
             let of_team = access_notice::of_team(node, options, public_url.as_ref()).await;
             let _ = write!(text, "\n{of_team}");
         }

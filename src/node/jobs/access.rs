@@ -16,9 +16,14 @@ const RETRY: Duration = Duration::from_secs(1);
 /// Never returns, because a closing can turn out to be void.
 pub(crate) async fn run(shared: Arc<Shared>) {
     shared.accounts.current().await;
+    let mut has_logged_wait = false;
     loop {
         let revision = shared.accounts.revision();
-        let pending = shared.pending_access();
+        let mut pending = shared.pending_access();
+        if pending == PendingAccess::Closing {
+            shared.look_for_older_guests();
+            pending = shared.pending_access();
+        }
         let alarm = (pending == PendingAccess::OwnersChoice).then(undecided_alarm);
         shared.health.set_alarms("access", Vec::from_iter(alarm));
         let stored = match pending {
@@ -35,7 +40,17 @@ pub(crate) async fn run(shared: Arc<Shared>) {
                 tracing::info!("making the chat invite-only, because other machines can reach it");
                 shared.store_closing(String::new()).await
             }
-            PendingAccess::Closing | PendingAccess::OwnersChoice => Ok(()),
+            PendingAccess::Closing => {
+                let missing = shared.unconfirmed_nodes().join(", ");
+                if !missing.is_empty() && !std::mem::replace(&mut has_logged_wait, true) {
+                    tracing::info!(
+                        missing,
+                        "this node rejects strangers, because other machines can reach it; the whole chat becomes invite-only once all nodes answer"
+                    );
+                }
+                Ok(())
+            }
+            PendingAccess::OwnersChoice => Ok(()),
         };
         if let Err(error) = stored {
             tracing::debug!(%error, "the chat's access cannot be stored yet");

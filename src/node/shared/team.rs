@@ -25,11 +25,13 @@ pub(crate) struct TeamSetup {
     /// False for a node that another program embeds, which has no `--open` and so leaves the access alone.
     decides_access: AtomicBool,
     /// True once the node knows that other machines can reach it, or one of its bridges.
-    is_reachable: AtomicBool,
+    is_reachable_here: AtomicBool,
     /// True if the node, or one of its bridges, has `--open`.
     stays_open: AtomicBool,
     /// Tells the job that one of these two has changed.
     exposure_changed: Notify,
+    /// True once the node has found guests from before the chat's recorded beginning.
+    has_older_guests: AtomicBool,
     pub(super) trial: OnceLock<Arc<TrialControl>>,
 }
 
@@ -58,9 +60,10 @@ impl Shared {
         }
     }
 
+    /// Returns whether other machines can reach this node or any other.
     pub(super) fn is_reachable(&self) -> bool {
         let is_far = |address: &str| !address.is_empty() && !is_loopback(address);
-        self.team.is_reachable.load(Ordering::Relaxed)
+        self.team.is_reachable_here.load(Ordering::Relaxed)
             || self.public_url().is_some_and(|url| !url.is_local())
             || (self.replicator().nodes().iter()).any(|node| is_far(&node.address))
     }
@@ -203,7 +206,7 @@ impl SharedTeam for Shared {
         if let Some(trial) = self.team.trial.get() {
             trial.is_reachable.store(true, Ordering::Relaxed);
         }
-        if self.team.is_reachable.swap(true, Ordering::Relaxed) {
+        if self.team.is_reachable_here.swap(true, Ordering::Relaxed) {
             return;
         }
         self.team.exposure_changed.notify_one();

@@ -383,6 +383,9 @@ impl Decision {
                 format!("set all nodes and bridges to need {version}")
             }
             Decision::EverybodySignedOut => "set everybody to be signed out".to_owned(),
+            Decision::TeamStarted { name } if name.is_empty() => {
+                "set up the team, because other machines can reach the chat".to_owned()
+            }
             Decision::TeamStarted { name } => format!("set up the team {name}"),
             Decision::TeamSet { name, rooms } => team_phrase(name.as_deref(), rooms.as_deref()),
             _ => self.on_call_phrase(user),

@@ -28,7 +28,7 @@ export async function irc_team(browser, on_end, options = {}) {
   const kind = ["-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-noenc", "-days", "2"];
   execFileSync("openssl", ["req", ...kind, ...subject, "-keyout", key, "-out", certificate], { stdio: "pipe" });
   const ports = ["--listen", "--irc", "--irc-tls"].flatMap((option) => [option, "127.0.0.1:0"]);
-  const args = [...ports, "--tls-cert", certificate, "--tls-key", key, "--node", team.listen, "--secret-file", space.secret];
+  const args = [...ports, "--open", "--tls-cert", certificate, "--tls-key", key, "--node", team.listen, "--secret-file", space.secret];
   const bridge = await start("chat-web", args, space);
   closers.push(bridge.kill);
   const [plain_port, tls_port] = [bridge.ready.irc, bridge.ready.irc_tls].map((address) => Number(address.split(":")[1]));

@@ -28,7 +28,7 @@ export async function machines(on_end, names, node_args = []) {
     async add(name) {
       const address = all.length === 0 ? front : await lasting_address();
       const joins = all.slice(0, 1).flatMap(({ node }) => ["--join", node.ready.nodes[0].peer]);
-      const args = ["--name", name, "--peer", "127.0.0.1:0", "--rate", "0", "--data", `${space.folder}/${name}`];
+      const args = ["--name", name, "--peer", "127.0.0.1:0", "--rate", "0", "--open", "--data", `${space.folder}/${name}`];
       const machine = {
         address,
         origin: `http://${name}.localhost:${port_of(address)}`,

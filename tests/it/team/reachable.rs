@@ -1,13 +1,14 @@
 //! Tests that a chat which other machines can reach is invite-only, unless it has `--open` or is older than that rule.
 
-use chat::node::Node;
+use chat::node::config::PeerPort;
+use chat::node::{Node, Tuning};
 use serde_json::{Value, json};
 use tokio::time::{Duration, sleep, timeout};
 
 use super::first_start::{Up, client_of, code_in, output_until, redeem};
 use crate::people_support::{accepted, sign_in};
 use crate::programs::{DEADLINE, RunningProgram, Workspace, path_str};
-use crate::support::config;
+use crate::support::{Client, config, test_secret_text};
 
 const PUBLIC_URL: [&str; 2] = ["--public-url", "https://chat.example/"];
 
@@ -202,4 +203,47 @@ async fn an_older_chat_stays_open_and_has_an_alarm_until_somebody_decides() {
     wait_until(&mut has_alarm).await;
     operate(&space, "n1", &["team", "set", "--access", "open", "--yes"]);
     wait_until(async || !has_alarm().await).await;
+}
+
+#[tokio::test]
+async fn an_older_chat_of_guests_stays_open_after_it_has_found_an_empty_node() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut settings = config(&folder);
+    let an_hour_ago = Tuning {
+        clock_error_us: -3_600_000_000,
+        ..Tuning::default()
+    };
+    let old = Node::start_tuned(settings.clone(), an_hour_ago)
+        .await
+        .unwrap();
+    let mut guest = Client::connect(old.listen).await;
+    guest.user_join(json!({"name": "maya"})).await;
+    drop(guest);
+    old.stop().await;
+
+    let space = Workspace::new();
+    let secret = space.path("secret");
+    std::fs::write(&secret, test_secret_text(b's')).unwrap();
+    let secret = ["--secret-file", path_str(&secret)];
+    let empty = space.node("n2", &secret);
+    settings.peer = Some(PeerPort {
+        address: settings.listen,
+        search: false,
+    });
+    settings.join = vec![empty.peer_address()];
+    let old = Node::start(settings).await.unwrap();
+    wait_until(async || operate(&space, "n2", &["user", "list"]).contains("maya")).await;
+
+    let _bridge = space.bridge(&empty, &[&secret[..], &PUBLIC_URL].concat());
+    let data = space.path("n2");
+    let machines = ["machine", "list", "--data", path_str(&data)];
+    wait_until(async || {
+        space
+            .run("chat", &machines)
+            .err
+            .contains("--access invite-only")
+    })
+    .await;
+    assert!(admits_stranger(&empty.ready).await);
+    old.stop().await;
 }

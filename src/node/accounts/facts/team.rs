@@ -5,7 +5,7 @@ use std::sync::Arc;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, Rank, TicketId};
 use chat_protocol::requests::restore::Restore;
-use chat_protocol::{ChangeExt, Origin, RoomName, Seq};
+use chat_protocol::{ChangeExt, Origin, RoomName, Seq, Ts};
 
 use super::accounts::Accounts;
 use super::decide::Decision;
@@ -22,8 +22,8 @@ pub(crate) struct Team {
     pub is_welcomed: bool,
     pub forbids_offline_copies: bool,
     pub began_as_trial: bool,
-    /// Whether the chat becomes invite-only once others can reach it, unless its access is decided.
-    pub began_locally: bool,
+    /// Set if the chat becomes invite-only once others can reach it, unless its access is decided.
+    pub began_locally_at: Option<Ts>,
     /// The oldest comes first.
     pub restores: Vec<Restore>,
     /// The ticket and the salt of each invitation for the whole team, the oldest first.
@@ -38,7 +38,7 @@ impl Team {
     /// Of the changes of each setting, the last one counts.
     pub(super) fn new(decisions: &[Decision]) -> Team {
         let mut team = Team {
-            began_locally: began_locally(decisions),
+            began_locally_at: local_beginning(decisions),
             ..Team::default()
         };
         for decision in decisions {
@@ -106,7 +106,7 @@ impl Team {
 
 /// An empty node takes itself for a new chat until the other nodes find it. So its beginning does not count for a chat
 /// that has got an owner, or has run as a trial, without knowing of it.
-fn began_locally(decisions: &[Decision]) -> bool {
+fn local_beginning(decisions: &[Decision]) -> Option<Ts> {
     let (beginnings, others): (Vec<_>, Vec<_>) = decisions.iter().partition(|decision| {
         decision.change().extension() == Some(ExtensionChange::BeganLocally {})
     });
@@ -118,7 +118,8 @@ fn began_locally(decisions: &[Decision]) -> bool {
         let mut beginnings = beginnings.iter();
         beginnings.any(|beginning| sign.fact.knew(&beginning.fact))
     };
-    !beginnings.is_empty() && signs_of_use.all(knew_beginning)
+    let first = beginnings.iter().map(|beginning| beginning.fact.ts).min();
+    first.filter(|_| signs_of_use.all(knew_beginning))
 }
 
 impl Accounts {

@@ -26,6 +26,9 @@ use crate::shared::catching_up::readiness::ALONE_WAIT;
 /// reachable keeps those who were seen last.
 const KEPT_GUESTS_MAX: usize = 1000;
 
+/// The clocks of two nodes may differ by this many microseconds without an alarm.
+const CLOCK_SKEW_US: i64 = 2_000_000;
+
 /// What remains to be done about the chat's access.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PendingAccess {
@@ -45,7 +48,7 @@ impl Shared {
         setup.decides_access.store(exposure.is_some(), Relaxed);
         let exposure = exposure.unwrap_or_default();
         let is_reachable = exposure.is_public || !self.listen.ip().is_loopback();
-        setup.is_reachable.store(is_reachable, Relaxed);
+        setup.is_reachable_here.store(is_reachable, Relaxed);
         setup.stays_open.store(exposure.stays_open, Relaxed);
     }
 
@@ -67,20 +70,40 @@ impl Shared {
 
     pub(crate) fn pending_access(&self) -> PendingAccess {
         let setup = &self.team;
-        let (is_decided, began_locally) = self
-            .accounts
-            .look(|accounts| (accounts.team.is_access_decided, accounts.team.began_locally));
+        let (is_decided, began_at) = self.accounts.look(|accounts| {
+            (
+                accounts.team.is_access_decided,
+                accounts.team.began_locally_at,
+            )
+        });
         if is_decided || !setup.decides_access.load(Relaxed) {
             PendingAccess::Nothing
         } else if setup.stays_open.load(Relaxed) {
             PendingAccess::Opening
-        } else if !setup.is_reachable.load(Relaxed) {
+        } else if !setup.is_reachable_here.load(Relaxed) {
             PendingAccess::Nothing
-        } else if began_locally {
+        } else if began_at.is_some() && !setup.has_older_guests.load(Relaxed) {
             PendingAccess::Closing
         } else {
             PendingAccess::OwnersChoice
         }
+    }
+
+    /// An older chat without an owner has no facts that contradict the beginning which an empty node has recorded before the
+    /// others found it. But its guests were there earlier.
+    pub(crate) fn look_for_older_guests(&self) {
+        let people = self.people();
+        let has_older_guests = self.accounts.look(|accounts| {
+            let Some(began_at) = accounts.team.began_locally_at else {
+                return false;
+            };
+            people.names.records().any(|user| {
+                (1..began_at.0 - CLOCK_SKEW_US).contains(&user.claimed_at.0)
+                    && accounts.is_guest(&user.uid)
+                    && !accounts.imported.has_had(&user.uid)
+            })
+        });
+        self.team.has_older_guests.store(has_older_guests, Relaxed);
     }
 
     /// Returns who gets in at this node. With `--team`, a node that is still starting lets nobody expect an open chat.
@@ -107,14 +130,14 @@ impl Shared {
             let _ = self.store_opening().await;
             return Ok(());
         }
-        let is_known = self
-            .accounts
-            .look(|accounts| accounts.team.is_access_decided || accounts.team.began_locally);
+        let is_known = self.accounts.look(|accounts| {
+            accounts.team.is_access_decided || accounts.team.began_locally_at.is_some()
+        });
         let may_begin = !is_own_log && !is_known && self.team.decides_access.load(Relaxed);
         if !may_begin || !self.is_chat_unused(WITH_INVITE_ONLY_DEFAULT).await? {
             return Ok(());
         }
-        if self.team.is_reachable.load(Relaxed) {
+        if self.team.is_reachable_here.load(Relaxed) {
             self.store_closing(String::new()).await
         } else {
             let beginning = ExtensionChange::BeganLocally {}.into_change();

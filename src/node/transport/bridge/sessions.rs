@@ -11,17 +11,18 @@ use chat_protocol::bridge::asks::AskLine;
 use chat_protocol::bridge::entrances::read_entrances;
 use chat_protocol::bridge::{LINK_SESSIONS_MAX, SessionId, ToBridge, ToNode};
 use chat_protocol::presence::LeaveReason;
+use chat_protocol::public_url::PublicUrl;
 use chat_protocol::requests::encode_within_limit;
-use chat_protocol::{RoomName, ServerFrame, Ts, Uid, VersionVector};
+use chat_protocol::{PublicUrlExt, RoomName, ServerFrame, Ts, Uid, VersionVector};
 use tokio::time::Instant;
 
 use super::link::BridgeLink;
 use super::wake_queue::WakeHandle;
 use crate::accounts::facts::SignedOut;
-use crate::dispatch;
 use crate::session::{
     Answer, AnswerQueue, Effect, LostRoom, NodeSession, Reply, too_many_connections,
 };
+use crate::{SharedTeam, dispatch};
 
 /// Maximum frames of one session that wait to be handled. A correct bridge never reaches this limit, because it stops
 /// sending a session's frames while 64 of them are unanswered.
@@ -81,8 +82,11 @@ impl BridgeLink {
                 let expires = Ts(expires.saturating_mul(1_000_000));
                 self.bridge.set_certificate_expiry(expires);
             }
-            Some(ToNode::PublicUrl { url, .. }) => match url.parse() {
+            Some(ToNode::PublicUrl { url, .. }) => match url.parse::<PublicUrl>() {
                 Ok(url) => {
+                    if !url.is_local() {
+                        self.shared.set_reachable();
+                    }
                     self.bridge.set_public_url(url);
                     // The other nodes learn the web app's URL from this node's next heartbeat. This call makes the
                     // node send that heartbeat earlier.

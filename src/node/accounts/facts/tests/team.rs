@@ -78,6 +78,9 @@ fn an_empty_nodes_beginning_counts_only_if_the_first_owner_knew_of_it() {
         cluster.own(0, "ann", account("ann"));
         cluster.at_machine(0, rank("ann", Rank::Owner));
         cluster.sync_all();
-        assert_eq!(cluster.accounts(1).team.began_locally, is_known);
+        assert_eq!(
+            cluster.accounts(1).team.began_locally_at.is_some(),
+            is_known
+        );
     }
 }

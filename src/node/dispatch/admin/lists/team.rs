@@ -81,9 +81,9 @@ fn offline_copies_setting(admin: &Admin<'_>) -> Setting {
 
 fn all_settings(admin: &Admin<'_>) -> [Setting; 6] {
     let team = team::show(admin.shared, admin.actor);
-    let (is_open, is_required, days) = admin.shared.accounts.look(|accounts| {
+    let is_open = admin.shared.announced_access().is_open();
+    let (is_required, days) = admin.shared.accounts.look(|accounts| {
         (
-            accounts.access().is_open(),
             accounts.second_factors.is_required,
             accounts.retention.of(None).map(|limit| limit.days),
         )
