@@ -436,6 +436,9 @@ pub fn refused(state: &mut State, error: &ErrorFrame) {
             state.account.owner_code = owner_code;
             if let Overlay::Password(prompt) = &mut state.overlay {
                 prompt.why.clone_from(&error.message);
+                if prompt.purpose == PasswordPurpose::Current {
+                    prompt.why += ". Begin again with your current password.";
+                }
             }
         }
         Err(why) => state.flash_error(why),

@@ -51,7 +51,7 @@ pub(crate) async fn mute(
     if minutes > 0 && shared.accounts.look(|accounts| accounts.is_app(&uid)) {
         return Err(forbidden(format!(
             "{name} is an app, and silencing it would throw its alerts away: silence the alerts in the monitor that sends them, \
-             or stop the app for good with `chat app revoke {name}`"
+             or revoke the app to stop it for good"
         )));
     }
     let now = shared.now();

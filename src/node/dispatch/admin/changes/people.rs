@@ -57,13 +57,20 @@ pub(super) async fn ban(attempt: &Attempt<'_>, target: Target, reason: &str) -> 
     {
         return Ok(unchanged(format!("{name} is banned already")));
     }
-    attempt.confirm(
-        &format!("Ban {name}"),
-        &format!(
+    let effect = if shared
+        .accounts
+        .look(|accounts| accounts.is_app(&target.uid))
+    {
+        format!(
+            "{name} is an app. All that it sends will be rejected and lost, also its alerts and pages."
+        )
+    } else {
+        format!(
             "{name} will be signed out everywhere, and cannot sign in again. Their messages stay.\n\
-         Invitations that they have created, used or seen will be revoked."
-        ),
-    )?;
+             Invitations that they have created, used or seen will be revoked."
+        )
+    };
+    attempt.confirm(&format!("Ban {name}"), &effect)?;
     let banned = moderation::remove(shared, actor, &target.user(), true, &reason).await?;
     let mut text = format!("Banned {name}.");
     if banned.open {
