@@ -27,7 +27,8 @@ const OVERRUN_MAX = 1.25;
 export async function play(crowd, { team, accounts, size }, node, { share, seconds }) {
   const monitor = await open_script(node.address, { token: accounts[MONITOR].token });
   await monitor.ask({ type: "join", room: ALERT_ROOM, limit: 0 });
-  if (share === 1) node.shell("team", "set", "--retention", String(RETENTION_DAYS.expiring_a_day), "--now", "--yes");
+  if (share === 1)
+    node.shell("team", "set", "--retention", String(RETENTION_DAYS.expiring_a_day), "--now", "--yes");
   node.shell("group", "set", GROUP, ...team.people.slice(0, 3).map(({ name }) => name));
   const plans = make_plans(
     [...ACTIVITIES, ...(size.is_plain ? [] : INCIDENT_AND_BOTS)],
