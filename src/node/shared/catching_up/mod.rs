@@ -20,7 +20,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
-use chat_protocol::health::{Alarm, AlarmKind};
+use chat_protocol::health::{Alarm, AlarmKind, Presence};
 use chat_protocol::{ErrorCode, OriginExt, Refusal, VersionVector, answer};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
@@ -239,12 +239,15 @@ impl Shared {
         let absent = self.surroundings(&[]).absent;
         let is_known = |name: &str| absent.iter().any(|other| other == name);
         let is_all = name == ALL_NODES && !is_known(name);
+        let nodes = self.judge_health().nodes;
         let names = if is_all {
-            absent.clone()
+            // The engine does not list a node that was shut down in order, but still has it in its files.
+            let unlinked = nodes.into_iter().filter(|node| node.state != Presence::Up);
+            let unlinked = unlinked.map(|node| node.name);
+            BTreeSet::from_iter(absent.iter().cloned().chain(unlinked))
         } else {
-            vec![name.to_owned()]
+            BTreeSet::from([name.to_owned()])
         };
-        self.judge_health();
         let named = (!is_all).then_some(name);
         let mut has_forgotten =
             lock(&self.health.record).roster.forget(named, self.now()) || is_all;
