@@ -217,8 +217,6 @@ pub struct Space {
     pub used_bytes: u64,
     /// With less than this free, the node raises an alarm.
     pub reserved_bytes: u64,
-    /// False with `--file-cache`.
-    pub keeps_all_files: bool,
 }
 
 impl NodeExt for Node {
@@ -240,7 +238,6 @@ impl NodeExt for Node {
         let files = &self.shared.files;
         Space {
             used_bytes: store.file_bytes + store.wal_bytes + files.figures().bytes,
-            keeps_all_files: files.settings().cache.is_none(),
             reserved_bytes: files
                 .settings()
                 .keep_free

@@ -166,6 +166,8 @@ check_upgrade_with_lost_node() {
 
 check_restore() {
   step "all machines are destroyed; one backup"
+  expect 2 "does not reach server3" sh -c '! chat backup /root/incomplete'
+  on 2 chat machine forget server3 --yes >/dev/null
   on 2 chat backup /root/backup >/dev/null
   mv "$machines/2/root/backup" "$machines/backup"
   local secret

@@ -9,6 +9,7 @@ use chat_protocol::health::{Backlog, NodeStatus};
 use chat_protocol::text::clean;
 use tokio::time::{sleep, timeout};
 
+use super::backup::other_data::why_stopped_is_behind;
 use super::control_client::ControlClient;
 use crate::cli::process::exit_error::{ExitError, print_notice};
 
@@ -38,22 +39,6 @@ pub(crate) enum WaitState {
     Stuck(String),
     /// With a note on each thing that nobody can supply or report.
     Done(Vec<String>),
-}
-
-pub(crate) struct Shortfall {
-    /// The text is sanitized.
-    pub why: String,
-    pub cause: ShortfallCause,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ShortfallCause {
-    /// The node is stopped, or hangs.
-    NoAnswer,
-    /// The node is catching up, or reaches no majority.
-    Behind,
-    /// The node knows of events that it lacks, and that no node in its reach has.
-    UnavailableEvents,
 }
 
 impl CatchUpWait {
@@ -163,39 +148,16 @@ pub(crate) async fn wait_for_local_node(
 }
 
 /// Returns why the data in this folder may lack something that other nodes have.
-pub(crate) async fn shortfall(data: &PathBuf) -> Option<Shortfall> {
-    let (why, cause) = match timeout(CHECKUP_WAIT_MAX, checkup(data)).await {
-        Ok(Ok(Checkup { stats, health, .. })) => {
-            let health = health?;
-            let own = health.nodes.iter().find(|node| node.name == stats.node)?;
-            let cause = match own.backlog {
-                Some(backlog) if backlog.unavailable_events > 0 => {
-                    ShortfallCause::UnavailableEvents
-                }
-                Some(_) | None => ShortfallCause::Behind,
-            };
-            (health.why_incomplete(&stats.node)?, cause)
-        }
-        Ok(Err(_)) | Err(_) => {
-            let others = Vec::from_iter(super::backup::other_nodes(data).names);
-            let why = format!(
-                "the node does not answer, and {} may have newer data",
-                others.join(", ")
-            );
-            (
-                (!others.is_empty()).then_some(why)?,
-                ShortfallCause::NoAnswer,
-            )
-        }
+pub(crate) async fn why_incomplete(data: &PathBuf) -> Option<String> {
+    let Some(Checkup { stats, health, .. }) = timely_checkup(data).await else {
+        return why_stopped_is_behind(data);
     };
-    Some(Shortfall {
-        why: clean(&why, false),
-        cause,
-    })
+    Some(clean(&health?.why_incomplete(&stats.node)?, false))
 }
 
-pub(crate) async fn why_incomplete(data: &PathBuf) -> Option<String> {
-    shortfall(data).await.map(|shortfall| shortfall.why)
+/// Returns `None` if the node is stopped, or hangs.
+pub(super) async fn timely_checkup(data: &PathBuf) -> Option<Checkup> {
+    timeout(CHECKUP_WAIT_MAX, checkup(data)).await.ok()?.ok()
 }
 
 /// `what` is the copy that the program makes, such as "the backup".

@@ -102,8 +102,20 @@ impl SettingsSource {
         })
     }
 
+    pub(crate) fn is_of_chat_up(&self) -> bool {
+        self.table == "chat"
+    }
+
+    /// Returns whether the node has this setting, from any source.
+    pub(crate) fn has(&self, key: &str) -> bool {
+        self.settings().is_ok_and(|settings| {
+            let table = settings.0.get(&self.table);
+            table.is_some_and(|table| table.get(key).is_some())
+        })
+    }
+
     /// Reads the settings as they are now.
-    pub(crate) fn bundle(&self, with_secrets: bool) -> Result<SettingsBundle, String> {
+    fn settings(&self) -> Result<Settings, String> {
         let mut settings = match &self.file {
             Some(file) => read_for(self.author.as_ref(), file)
                 .and_then(|text| Settings::parse(&text))
@@ -117,6 +129,11 @@ impl SettingsSource {
                 Override::Values(values) => settings.set_all(&self.table, key, values),
             }
         }
+        Ok(settings)
+    }
+
+    pub(crate) fn bundle(&self, with_secrets: bool) -> Result<SettingsBundle, String> {
+        let mut settings = self.settings()?;
         let mut bundle = SettingsBundle::default();
         for (_, _, written) in settings.named_files() {
             let path = super::path_expansion::expand(written.as_ref());
@@ -132,7 +149,7 @@ impl SettingsSource {
                 Err(error) => bundle.unread.push(format!("{written}: {error}")),
             }
         }
-        bundle.is_of_chat_up = self.table == "chat";
+        bundle.is_of_chat_up = self.is_of_chat_up();
         bundle.config = if with_secrets {
             settings.text()
         } else {
@@ -243,11 +260,17 @@ impl Settings {
         self.0.to_string()
     }
 
-    /// Returns whether the operator has set nothing in the package's file.
+    /// Returns whether the operator has set nothing in the package's file. An upgrade keeps that file, so it may be the
+    /// template of an earlier version.
     pub(crate) fn is_as_installed(&self) -> bool {
-        TEMPLATE
-            .parse::<toml::Table>()
-            .is_ok_and(|template| template == self.values())
+        let present = Settings::parse(TEMPLATE).expect("the template is TOML");
+        let mut without_backups = present.clone();
+        without_backups.remove("node", "backup-dir");
+        let mut oldest = without_backups.clone();
+        oldest.set("web", "listen", "127.0.0.1:8080");
+        [present, without_backups, oldest]
+            .iter()
+            .any(|template| self.has_same_values(template))
     }
 
     pub(crate) fn has_same_values(&self, other: &Settings) -> bool {
@@ -353,6 +376,30 @@ mod tests {
         ] {
             assert_eq!(without_logins(urls), bare);
         }
+    }
+
+    #[test]
+    fn the_untouched_settings_of_every_version_count_as_installed() {
+        let is_as_installed = |text: &str| Settings::parse(text).unwrap().is_as_installed();
+        let earlier = r#"
+            [node]
+            name = "$HOSTNAME"
+            listen = "127.0.0.1:9001"
+            peer = "0.0.0.0:9999"
+            secret-file = "/etc/chat/secret"
+            data = "/var/lib/chat/data"
+            [web]
+            node = "127.0.0.1:9001"
+            secret-file = "/etc/chat/secret"
+        "#;
+        assert!(is_as_installed(TEMPLATE) && is_as_installed(earlier));
+        assert!(is_as_installed(&format!(
+            "{earlier}listen = '127.0.0.1:8080'"
+        )));
+        assert!(!is_as_installed(&format!(
+            "{earlier}listen = '0.0.0.0:8080'"
+        )));
+        assert!(!is_as_installed(&TEMPLATE.replace("/var/backups", "/mnt")));
     }
 
     #[test]

@@ -101,7 +101,9 @@ fn a_backup_names_the_files_that_are_missing_or_damaged_and_counts_as_no_backup(
     assert!(chat.space.path("lacking").exists());
     let is_recorded = || chat.data().join("last-backup").exists();
     assert!(!is_recorded());
-    backup(&chat, "on-purpose", &["--without-files"]).assert_success();
+    let output = backup(&chat, "on-purpose", &["--without-files"]);
+    assert!(output.err.contains("no uploaded files"), "{output:?}");
+    output.assert_success();
     assert!(is_recorded());
 }
 

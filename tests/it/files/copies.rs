@@ -111,6 +111,29 @@ async fn a_cache_counts_as_no_copy_and_drops_what_was_read_longest_ago() {
 }
 
 #[tokio::test]
+async fn the_backups_of_a_cache_count_although_they_lack_files() {
+    let chat = start_chat(&[]);
+    chat.post("a", b"seven b");
+    let backups = chat.space.path("backups");
+    let nightly = ["--backup-dir", path_str(&backups), "--alarm-minute", "100"];
+    let _cache = join(
+        &chat,
+        "n2",
+        &[&["--file-cache", "1MB"], &nightly[..]].concat(),
+    );
+    let data = chat.space.path("n2");
+    wait_until("the nightly backup counts", async || {
+        data.join("last-backup").exists()
+    })
+    .await;
+    let file = chat.space.path("by-hand");
+    let by_hand = ["backup", path_str(&file), "--data", path_str(&data)];
+    let output = chat.space.run("chat", &by_hand);
+    assert!(output.err.contains("leaves out 1 file"), "{output:?}");
+    output.assert_success();
+}
+
+#[tokio::test]
 async fn only_an_administrator_gets_the_figures_of_all_nodes() {
     let chat = start_chat(&[]);
     let _other = join(&chat, "n2", &[]);

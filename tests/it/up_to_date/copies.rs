@@ -1,6 +1,8 @@
 //! Exports and backups of a node that may lack data are written, and say so.
 
-use super::{member, shell};
+use serde_json::json;
+
+use super::{member, shell, sign_in, status_wait};
 use crate::cluster::wait_until;
 use crate::programs::{ProgramOutput, Workspace, path_str};
 
@@ -36,24 +38,75 @@ async fn copies_of_a_node_that_is_cut_off_name_the_missing_node_and_the_full_exp
     .await;
     assert_eq!(
         copy_all("part"),
-        [1, 0, 0, 0].map(|code| (Some(code), true))
+        [1, 1, 0, 0].map(|code| (Some(code), true))
     );
-
-    one.stop();
-    let backup = space.path("stopped.backup");
-    let output = shell(&space, "n1", &["backup", path_str(&backup)]);
-    assert_eq!((output.code, warns(&output)), (Some(0), true));
 }
 
 #[tokio::test]
-async fn a_backup_is_written_and_fails_if_the_chat_goes_on_without_its_node() {
+async fn a_backup_of_a_stopped_node_fails_until_the_other_nodes_are_forgotten() {
     let space = Workspace::new();
     let two = space.node("n2", &[]);
     let one = space.node("n1", &["--join", &two.peer_address()]);
-    member(&one, "ann").await.say("ops", "hello").await;
+    let mut ann = member(&two, "ann").await;
+    status_wait(&space, &one);
     one.stop();
+    ann.say("ops", "only n2 has this").await;
+    two.stop();
     let backup = space.path("behind.backup");
     let output = shell(&space, "n1", &["backup", path_str(&backup)]);
     assert_eq!((output.code, warns(&output)), (Some(1), true));
     assert!(backup.exists() && !space.path("n1/last-backup").exists());
+
+    shell(&space, "restored", &["restore", path_str(&backup)]).assert_success();
+    let output = shell(
+        &space,
+        "restored",
+        &["backup", path_str(&space.path("again"))],
+    );
+    assert_eq!((output.code, warns(&output)), (Some(1), true));
+
+    let two = space.node("n2", &[]);
+    let one = space.node("n1", &["--join", &two.peer_address()]);
+    status_wait(&space, &one);
+    one.stop();
+    wait_until("n2 misses n1", async || {
+        shell(&space, "n2", &["audit-log"])
+            .err
+            .contains("does not reach n1")
+    })
+    .await;
+    shell(&space, "n2", &["machine", "forget", "all", "--yes"]).assert_success();
+    two.stop();
+    shell(&space, "n2", &["backup", path_str(&space.path("last"))]).assert_success();
+}
+
+#[tokio::test]
+async fn a_backup_of_a_stopped_chat_up_fails_only_if_another_node_has_run_longer() {
+    let space = Workspace::new();
+    let up = |ports| space.start("chat", &["up", "--ports", ports, "--no-web"]);
+    let back_up = |node: &str, file: &str| {
+        shell(
+            &space,
+            &format!(".local/share/chat/{node}"),
+            &["backup", path_str(&space.path(file))],
+        )
+    };
+    let chat = up("0,0");
+    let mut ann = member(&chat, "ann").await;
+    ann.say("ops", "hello").await;
+    status_wait(&space, &chat);
+    chat.stop();
+    for node in ["n1", "n2"] {
+        let output = back_up(node, &format!("{node}.backup"));
+        assert_eq!((output.code, &output.err[..]), (Some(0), ""));
+    }
+
+    let chat = up("0");
+    let mut ann = sign_in(&chat, json!({"token": ann.session["token"]})).await;
+    ann.say("ops", "only n1 has this").await;
+    chat.stop();
+    back_up("n1", "ahead.backup").assert_success();
+    let output = back_up("n2", "behind.backup");
+    assert_eq!(output.code, Some(1));
+    assert!(output.err.contains("n1 may have newer data"), "{output:?}");
 }

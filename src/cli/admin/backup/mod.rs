@@ -2,7 +2,7 @@
 //! `restore` creates a node's data folder from such a file.
 
 pub(crate) mod nightly;
-mod other_data;
+pub(super) mod other_data;
 mod pipes;
 mod practice;
 mod pruning;
@@ -18,8 +18,8 @@ use chat_node::store::backup::{self, Contents, OtherNodes, Progress, SavedFiles,
 use chat_node::store::provenance;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::{SecretKeys, Ts};
+use serde::{Deserialize, Serialize};
 
-use self::other_data::OtherData;
 use self::pipes::PipedBackup;
 use crate::cli::args::{Backup, BackupOptions};
 use crate::cli::discovery::local_nodes;
@@ -33,22 +33,33 @@ const PROGRAM: &str = "chat backup";
 struct Saved {
     node: String,
     files: SavedFiles,
-    lacking_settings: Option<String>,
+    gaps: Gaps,
     has_rebuilt_index: bool,
-    /// Whether the backup lacks what other nodes have.
-    is_behind: bool,
-    /// Sentences about all that the backup lacks.
+    /// Sentences about all that the backup lacks, also on purpose.
     notices: Vec<String>,
 }
 
-impl Saved {
+/// The data that a backup lacks, other than on purpose. The list of nightly backups stores these fields.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+struct Gaps {
+    /// Names the first setting or file that is missing.
+    lacks: Option<String>,
+    /// True if other nodes may have had more.
+    was_behind: bool,
+}
+
+impl Gaps {
     fn is_complete(&self) -> bool {
-        !self.is_behind && self.files.lacking.is_empty() && self.lacking_settings.is_none()
+        self.lacks.is_none() && !self.was_behind
     }
 }
 
 const INCOMPLETE: &str = "the backup was written, but is incomplete: keep your earlier backups. \
     Back up another node, or fix the cause and try again";
+
+const WHEN_BEHIND: &str =
+    "Back up while all nodes run. If a machine is gone for good, run `chat machine forget NAME`";
 
 const NEEDS_SAME_SECRET: &str = "this backup does not contain the chat's secret. Under another secret, everybody has to sign \
     in again, and authenticator apps, SSH keys, invitations and webhooks stop working";
@@ -74,7 +85,7 @@ pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), E
             "no backup was made: {data} is empty, and its node waits for the chat's data"
         )));
     }
-    let other_data = other_data::judge(&data).await;
+    let why_behind = other_data::why_behind(&data).await;
     let shows_progress = std::io::stderr().is_terminal();
     let mut progress = |part: f64| {
         if shows_progress {
@@ -89,7 +100,7 @@ pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), E
         &file,
         secret.as_ref(),
         !options.without_files,
-        other_data,
+        why_behind,
         &mut progress,
     );
     if shows_progress {
@@ -121,7 +132,7 @@ pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), E
     {
         print_notice(PROGRAM, notice);
     }
-    if saved.is_complete() {
+    if saved.gaps.is_complete() {
         Ok(())
     } else {
         Err(failure(INCOMPLETE))
@@ -130,7 +141,7 @@ pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), E
 
 /// Notes that the node has a new backup, for its status and `chat doctor`. Returns a notice if that fails.
 fn record_if_complete(data: &Path, saved: &Saved) -> Option<String> {
-    if !saved.is_complete() {
+    if !saved.gaps.is_complete() {
         return None;
     }
     let error = backup::record_time(data).err()?;
@@ -145,22 +156,19 @@ fn make(
     file: &Path,
     secret: Option<&Secret>,
     with_files: bool,
-    other_data: OtherData,
+    why_behind: Option<String>,
     progress: Progress<'_>,
 ) -> Result<Saved, backup::BackupError> {
+    let source = SettingsSource::load(data);
     // The messages matter more than the settings, so unreadable ones do not stop the backup.
-    let (settings, lacking) =
-        match SettingsSource::load(data).map(|source| source.bundle(secret.is_some())) {
-            Some(Ok(bundle)) => (Some(serde_json::json!(bundle).to_string()), bundle.unread),
-            Some(Err(why)) => (None, vec![format!("the settings: {why}")]),
-            None => (None, Vec::new()),
-        };
-    let mut notices = Vec::from_iter(
-        lacking
-            .iter()
-            .map(|what| format!("the backup lacks {what}")),
-    );
-    let lacking_settings = lacking.into_iter().next();
+    let (settings, mut lacking) = match source
+        .as_ref()
+        .map(|source| source.bundle(secret.is_some()))
+    {
+        Some(Ok(bundle)) => (Some(serde_json::json!(bundle).to_string()), bundle.unread),
+        Some(Err(why)) => (None, vec![format!("the settings: {why}")]),
+        None => (None, Vec::new()),
+    };
     let contents = Contents {
         secret: secret.map(Secret::as_bytes),
         others: other_nodes(data),
@@ -172,27 +180,43 @@ fn make(
         files,
         has_rebuilt_index,
     } = backup::save_contents(data, file, &contents, progress)?;
-    notices.extend(has_rebuilt_index.then(|| REBUILT_INDEX.to_owned()));
-    let lacking = files.lacking.iter();
-    notices.extend(lacking.map(|missing| {
-        format!("the backup lacks the file {missing}: this node has no intact copy")
-    }));
-    let is_behind = matches!(other_data, OtherData::Lacking(_));
-    if let OtherData::Lacking(why) | OtherData::Stopped(why) = other_data {
-        notices.push(format!("the backup may be incomplete: {why}"));
+    let mut notices = Vec::from_iter(has_rebuilt_index.then(|| REBUILT_INDEX.to_owned()));
+    if !with_files {
+        notices.push("the backup has no uploaded files, because of --without-files".to_owned());
+    } else if source.is_some_and(|source| source.has("file-cache")) && !files.lacking.is_empty() {
+        let bytes = files.lacking.iter().map(|key| key.file.size).sum();
+        notices.push(format!(
+            "the backup leaves out {}, because this node has --file-cache: also back up a node that keeps all files",
+            chat_protocol::files::count(files.lacking.len(), bytes)
+        ));
+    } else {
+        let missing = files.lacking.iter();
+        lacking.extend(missing.map(|key| format!("the file {key}: this node has no intact copy")));
+    }
+    notices.extend(
+        lacking
+            .iter()
+            .map(|what| format!("the backup lacks {what}")),
+    );
+    if let Some(why) = &why_behind {
+        notices.push(format!(
+            "the backup may be incomplete: {why}. {WHEN_BEHIND}"
+        ));
     }
     Ok(Saved {
         node,
         files,
-        lacking_settings,
-        is_behind,
+        gaps: Gaps {
+            lacks: lacking.into_iter().next(),
+            was_behind: why_behind.is_some(),
+        },
         has_rebuilt_index,
         notices,
     })
 }
 
 /// Returns the nodes to which the node with this data folder had a link in the last 30 days.
-pub(super) fn other_nodes(data: &Path) -> OtherNodes {
+fn other_nodes(data: &Path) -> OtherNodes {
     let now = Ts(jiff::Timestamp::now().as_microsecond());
     let saved = SavedPeers::load(data);
     let seen = SeenNodes::load(data, now, saved.names());

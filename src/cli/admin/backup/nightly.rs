@@ -16,8 +16,8 @@ use jiff::civil::Time;
 use jiff::{Timestamp, ToSpan, Zoned};
 use tokio::time::sleep;
 
-use super::other_data::{self, OtherData};
 use super::pruning::{self, Made};
+use super::{Gaps, other_data};
 
 /// The file in the data folder that lists the nightly backups. No other file is ever removed.
 const LIST_FILE: &str = "nightly-backups.json";
@@ -78,7 +78,9 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
         let space = node.space();
         let runtime = tokio::runtime::Handle::current();
         let outcome = tokio::task::spawn_blocking(move || {
-            job.back_up_if_due(space, || runtime.block_on(other_data::judge(&job.data)))
+            job.back_up_if_due(space, || {
+                runtime.block_on(other_data::why_behind(&job.data))
+            })
         })
         .await;
         let failure = outcome
@@ -109,7 +111,7 @@ impl Job {
     fn back_up_if_due(
         &self,
         space: chat_node::Space,
-        judge_other_data: impl FnOnce() -> OtherData,
+        why_behind: impl FnOnce() -> Option<String>,
     ) -> Result<(), Failure> {
         let now = Zoned::now();
         let mut made = read_list(&self.data);
@@ -149,11 +151,13 @@ impl Job {
         let mut new = Made {
             file: self.schedule.folder.join(name),
             at: now_s,
-            was_behind: false,
             has_rebuilt_index: false,
             has_displaced,
             mount_depth: mount_depth(&self.schedule.folder),
-            lacks: Some("its last check, because the node was stopped".to_owned()),
+            gaps: Gaps {
+                lacks: Some("its last check, because the node was stopped".to_owned()),
+                was_behind: false,
+            },
         };
         // A draft marks the entry as unfinished, should the node be stopped now.
         fs::write(draft_of(&new.file), "").map_err(|error| self.unwritable(&error))?;
@@ -163,7 +167,7 @@ impl Job {
             &new.file,
             Some(&self.secret),
             true,
-            judge_other_data(),
+            why_behind(),
             &mut |_| {},
         );
         let saved = saved.map_err(|error| {
@@ -174,22 +178,13 @@ impl Job {
         for notice in saved.notices.iter().chain(&recorded) {
             tracing::warn!("{notice}");
         }
-        if saved.is_complete() {
+        if saved.gaps.is_complete() {
             tracing::info!(file = %new.file.display(), "the nightly backup is complete and verified");
         } else {
             tracing::warn!(file = %new.file.display(), "the nightly backup is incomplete");
         }
-        // A node with `--file-cache` lacks files on purpose, so that raises no alarm.
-        let file = saved
-            .files
-            .lacking
-            .first()
-            .filter(|_| space.keeps_all_files);
         new.has_rebuilt_index = saved.has_rebuilt_index;
-        new.was_behind = saved.is_behind;
-        new.lacks = saved
-            .lacking_settings
-            .or(file.map(|file| format!("the file {file}")));
+        new.gaps = saved.gaps;
         made.push(new);
         let old = pruning::outdated(&self.present(&made), self.schedule.keep);
         self.remove(old.into_iter().cloned().collect(), &mut made)?;
@@ -330,8 +325,9 @@ fn check_newest(made: &[Made]) -> Result<(), Failure> {
     let Some(newest) = made.last() else {
         return Ok(());
     };
-    let is_recent = |backup: &Made| backup.is_complete() && newest.at - backup.at < TWO_NIGHTS_S;
-    let alarm = match &newest.lacks {
+    let is_recent =
+        |backup: &Made| backup.gaps.is_complete() && newest.at - backup.at < TWO_NIGHTS_S;
+    let alarm = match &newest.gaps.lacks {
         _ if newest.has_rebuilt_index => Alarm::new(AlarmKind::LogDamaged, super::REBUILT_INDEX),
         Some(lacks) if !made.iter().any(is_recent) => Alarm::new(
             AlarmKind::BackupFailed,
@@ -341,7 +337,7 @@ fn check_newest(made: &[Made]) -> Result<(), Failure> {
             "chat backup FILE     # on that machine, names all that is missing\n\
                  fix that, or delete the message of a lost file; the complete backups are kept",
         ),
-        _ if newest.was_behind && made.len() > 1 && !made.iter().any(is_recent) => Alarm::new(
+        _ if newest.gaps.was_behind && made.len() > 1 && !made.iter().any(is_recent) => Alarm::new(
             AlarmKind::BackupFailed,
             "the nightly backup may lack the newer data of other nodes",
         )

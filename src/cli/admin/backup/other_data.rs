@@ -1,55 +1,132 @@
-//! Judges whether a backup of this node lacks what other nodes have.
+//! Judges whether a backup of this node may lack what other nodes have. Any node accepts messages while it is alone,
+//! so only a node that hears from all others can know that it lacks nothing.
 
-use std::io::ErrorKind;
-use std::path::PathBuf;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use chat_node::store::backup::OtherNodes;
-use futures_util::future::join_all;
-use tokio::net::TcpStream;
-use tokio::time::{Instant, sleep, timeout};
+use chat_node::cluster::common::seen_nodes::SeenNodes;
+use chat_node::cluster::mesh::saved_peers::SavedPeers;
+use chat_node::store::{backup, provenance};
+use chat_protocol::Ts;
+use chat_protocol::health::{Health, Presence};
+use chat_protocol::text::clean;
+use tokio::time::{Instant, sleep};
 
-use crate::cli::admin::catch_up::{self, Shortfall, ShortfallCause};
-
-/// A machine that runs rejects a connection to a closed port at once.
-const CONNECT_MAX: Duration = Duration::from_secs(2);
+use crate::cli::admin::catch_up;
+use crate::cli::discovery::local_nodes;
+use crate::cli::settings::bundle::SettingsSource;
 
 /// A node that has just started, or has just connected again, gets this long to catch up.
 const CATCH_UP_MAX: Duration = Duration::from_secs(10);
 
 const POLL: Duration = Duration::from_millis(500);
 
-/// The texts say why the node may be behind.
-pub(super) enum OtherData {
-    Included,
-    /// All other nodes are stopped, as when a chat moves. So the chat does not go on without this node, and the backup
-    /// counts as complete.
-    Stopped(String),
-    Lacking(String),
-}
-
-pub(super) async fn judge(data: &PathBuf) -> OtherData {
-    let deadline = Instant::now() + CATCH_UP_MAX;
-    while let Some(Shortfall { why, cause }) = catch_up::shortfall(data).await {
-        if cause != ShortfallCause::UnavailableEvents
-            && are_stopped(&super::other_nodes(data)).await
-        {
-            return OtherData::Stopped(why);
-        }
-        if cause != ShortfallCause::Behind || Instant::now() >= deadline {
-            return OtherData::Lacking(why);
+/// Returns why the node with this data folder may be behind. The text is sanitized.
+pub(super) async fn why_behind(data: &PathBuf) -> Option<String> {
+    let began = Instant::now();
+    loop {
+        let waited = began.elapsed();
+        let Some(checkup) = catch_up::timely_checkup(data).await else {
+            return why_stopped_is_behind(data);
+        };
+        let why = why_running_is_behind(&checkup.health?, &checkup.stats.node, waited)?;
+        if waited >= CATCH_UP_MAX {
+            return Some(clean(&why, false));
         }
         sleep(POLL).await;
     }
-    OtherData::Included
 }
 
-/// A node whose machine does not answer may be running behind a network partition. So may one on NATS, which has no address.
-async fn are_stopped(others: &OtherNodes) -> bool {
-    let is_stopped = async |address: &String| {
-        let connected = timeout(CONNECT_MAX, TcpStream::connect(address)).await;
-        matches!(connected, Ok(Err(error)) if error.kind() == ErrorKind::ConnectionRefused)
-    };
-    let answers = join_all(others.addresses.iter().map(is_stopped)).await;
-    !answers.is_empty() && answers.len() == others.names.len() && !answers.contains(&false)
+/// The node needs all that the others had `waited` ago, when the backup began. Later messages do not count.
+fn why_running_is_behind(health: &Health, node: &str, waited: Duration) -> Option<String> {
+    let others = Vec::from_iter(health.nodes.iter().filter(|status| status.name != node));
+    let absent = others.iter().filter(|status| status.state != Presence::Up);
+    let absent = Vec::from_iter(absent.map(|status| status.name.as_str()));
+    if !absent.is_empty() {
+        return Some(format!("{node} does not reach {}", absent.join(", ")));
+    }
+    if let Some(why) = health.why_incomplete(node) {
+        return Some(why);
+    }
+    let own = health.nodes.iter().find(|status| status.name == node)?;
+    let backlog = own.backlog.filter(|_| !others.is_empty())?;
+    let has_caught_up = backlog.lag_ms.is_some_and(|lag_ms| {
+        backlog.events + backlog.facts == 0 || Duration::from_millis(lag_ms) <= waited
+    });
+    (!has_caught_up).then(|| format!("{node} has not caught up with the other nodes yet"))
+}
+
+/// The same for a node that is stopped, or hangs.
+pub(crate) fn why_stopped_is_behind(data: &Path) -> Option<String> {
+    let mut others = Vec::from_iter(known_nodes(data));
+    others.retain(|other| !has_all_of_sibling(data, other));
+    (!others.is_empty()).then(|| {
+        let others = clean(&others.join(", "), false);
+        format!("the node does not answer, and {others} may have newer data")
+    })
+}
+
+fn known_nodes(data: &Path) -> BTreeSet<String> {
+    let recent = super::other_nodes(data);
+    let mut names = recent.names;
+    if recent.is_unknown {
+        let saved = SavedPeers::load(data);
+        let ever_seen = SeenNodes::load(data, Ts(0), saved.names());
+        names.extend(ever_seen.recent(Ts(0)).map(|(name, _)| name.to_owned()));
+        names.extend(saved.names());
+    }
+    names.extend(provenance::awaited_nodes(data));
+    names
+}
+
+/// `chat up` keeps the folders of its nodes side by side, so their logs can be compared. One of them may have run longer.
+fn has_all_of_sibling(data: &Path, name: &str) -> bool {
+    let sibling = data.join("..").join(name);
+    SettingsSource::load(&sibling).is_some_and(|source| source.is_of_chat_up())
+        && local_nodes::saved_cluster(&sibling) == local_nodes::saved_cluster(data)
+        && backup::includes(data, &sibling)
+}
+
+#[cfg(test)]
+mod tests {
+    use chat_protocol::health::{Backlog, NodeStatus};
+
+    use super::*;
+
+    fn why(third: Presence, lag_ms: Option<u64>, events: u64) -> Option<String> {
+        let node = |name: &str, state| NodeStatus {
+            name: name.to_owned(),
+            state,
+            backlog: Some(Backlog {
+                lag_ms,
+                events,
+                ..Backlog::default()
+            }),
+            ..NodeStatus::default()
+        };
+        let health = Health {
+            nodes: vec![
+                node("n1", Presence::Up),
+                node("n2", Presence::Up),
+                node("n3", third),
+            ],
+            ..Health::default()
+        };
+        why_running_is_behind(&health, "n1", Duration::from_secs(1))
+    }
+
+    #[test]
+    fn a_majority_does_not_know_what_the_other_node_has() {
+        assert_eq!(why(Presence::Up, Some(0), 0), None);
+        let why = why(Presence::Down, Some(0), 0);
+        assert_eq!(why.as_deref(), Some("n1 does not reach n3"));
+    }
+
+    #[test]
+    fn a_node_may_lack_only_the_messages_since_the_backup_began() {
+        assert!(why(Presence::Up, None, 0).is_some());
+        assert!(why(Presence::Up, Some(1001), 5).is_some());
+        assert_eq!(why(Presence::Up, Some(1000), 5), None);
+    }
 }

@@ -5,6 +5,8 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
+use super::Gaps;
+
 /// So many of the newest backups never make room.
 const KEPT_WHEN_SHORT: usize = 2;
 
@@ -14,12 +16,8 @@ pub(super) struct Made {
     pub file: PathBuf,
     /// In seconds since the epoch.
     pub at: i64,
-    /// Says what the backup lacks, if anything.
-    #[serde(default)]
-    pub lacks: Option<String>,
-    /// True if other nodes may have had more.
-    #[serde(default)]
-    pub was_behind: bool,
+    #[serde(flatten)]
+    pub gaps: Gaps,
     /// True if the node's database had a damaged index, which the backup has rebuilt.
     #[serde(default)]
     pub has_rebuilt_index: bool,
@@ -31,12 +29,6 @@ pub(super) struct Made {
     pub mount_depth: usize,
 }
 
-impl Made {
-    pub fn is_complete(&self) -> bool {
-        self.lacks.is_none() && !self.was_behind
-    }
-}
-
 /// Returns the backups that `--backup-keep` does not ask for. An incomplete backup replaces no complete one.
 pub(super) fn outdated<'a>(made: &[&'a Made], keep: usize) -> Vec<&'a Made> {
     beyond(made, keep, keep)
@@ -44,7 +36,7 @@ pub(super) fn outdated<'a>(made: &[&'a Made], keep: usize) -> Vec<&'a Made> {
 
 /// Returns all but the newest `keep` backups and the newest `keep_complete` complete ones. Both lists begin with the oldest.
 fn beyond<'a>(made: &[&'a Made], keep: usize, keep_complete: usize) -> Vec<&'a Made> {
-    let complete = made.iter().rev().filter(|backup| backup.is_complete());
+    let complete = made.iter().rev().filter(|backup| backup.gaps.is_complete());
     let kept = Vec::from_iter(complete.take(keep_complete).map(|backup| &backup.file));
     let old = made[..made.len().saturating_sub(keep)].iter().copied();
     old.filter(|backup| !kept.contains(&&backup.file)).collect()
@@ -76,7 +68,10 @@ mod tests {
         let made = Vec::from_iter(is_complete.iter().zip(1..).map(|(is_complete, at)| Made {
             file: format!("night {at}").into(),
             at,
-            lacks: (!is_complete).then(|| "a file".to_owned()),
+            gaps: Gaps {
+                was_behind: !is_complete,
+                ..Gaps::default()
+            },
             ..Made::default()
         }));
         let old = to_free(&Vec::from_iter(&made), missing_bytes, |_| 10)?;
@@ -88,8 +83,10 @@ mod tests {
         let made = Vec::from_iter((1..=7).map(|at| Made {
             file: format!("night {at}").into(),
             at,
-            lacks: (at == 4).then(|| "a file".to_owned()),
-            was_behind: at > 4,
+            gaps: Gaps {
+                lacks: (at == 4).then(|| "a file".to_owned()),
+                was_behind: at > 4,
+            },
             ..Made::default()
         }));
         let old = outdated(&Vec::from_iter(&made), 2);

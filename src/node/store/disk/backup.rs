@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use chat_common::private_file;
 use chat_protocol::fact::Fact;
-use chat_protocol::{Origin, Ts};
+use chat_protocol::{Origin, Ts, VersionVector};
 use rusqlite::{Connection, OpenFlags};
 use serde::{Deserialize, Serialize};
 
@@ -453,6 +453,22 @@ pub fn inventory(folder: &Path) -> Result<Inventory, BackupError> {
         })
     };
     read().map_err(BackupError::not_readable(folder))
+}
+
+/// Returns whether the log in `folder` has all events and facts of the log in `other`; false if either cannot be read.
+pub fn includes(folder: &Path, other: &Path) -> bool {
+    let held = |folder: &Path| -> Result<_, StoreError> {
+        let log = Reader::new(schema::open_reader(&folder.join(LOG_FILE))?);
+        let mut facts = VersionVector::new();
+        for fact in log.facts()? {
+            facts.advance(&fact.origin, fact.seq);
+        }
+        Ok((log.held()?, facts))
+    };
+    let (Ok((events, facts)), Ok((other_events, other_facts))) = (held(folder), held(other)) else {
+        return false;
+    };
+    events.includes(&other_events) && facts.includes(&other_facts)
 }
 
 /// Creates the data folder `folder` with the log and the files from a backup, and records there that the log is restored.

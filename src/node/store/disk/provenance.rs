@@ -82,6 +82,12 @@ pub fn is_new(folder: &Path) -> bool {
     FolderRecord::load(folder, true).is_ok_and(|record| record.provenance == Provenance::New)
 }
 
+/// Returns the nodes from which a restored node still expects newer data.
+pub fn awaited_nodes(folder: &Path) -> BTreeSet<String> {
+    let record = FolderRecord::load(folder, true).unwrap_or_default();
+    &record.others - &record.forgotten
+}
+
 impl FolderRecord {
     pub(super) fn restored(others: BTreeSet<String>) -> FolderRecord {
         FolderRecord {
