@@ -1,11 +1,11 @@
 //! The files that are attached to posts. A link contains the file's hash, so each file is read before the posts, and again
 //! when the node has them. That needs no space for a copy of all files.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use chat_node::files::prepare_import;
+use chat_node::files::{PreparedFile, prepare_import};
 use chat_protocol::control::{ControlAnswer, ControlRequest};
 use chat_protocol::files::{FileId, FileKey, FileLink, FileMessage, FileName, MESSAGE_FILES_MAX};
 use chat_protocol::limits::TEXT_CHARS_MAX;
@@ -32,6 +32,10 @@ pub(super) struct Attachments {
     /// The keys of which a bundle has a wrong copy.
     damaged: HashSet<String>,
     linked: Vec<(FileKey, Source)>,
+    /// The keys of the files whose location cannot be removed.
+    located: HashSet<String>,
+    /// The names under which posts link to those files.
+    located_names: BTreeSet<String>,
 }
 
 #[derive(Clone)]
@@ -46,6 +50,7 @@ pub(super) struct AttachedFile {
     source: Source,
     id: FileId,
     name: FileName,
+    has_location: bool,
 }
 
 impl Attachments {
@@ -86,22 +91,25 @@ impl Attachments {
             }
             let failed =
                 |error| ReadError::new(&bundle.path_of(&file.name), temporary_file_problem(error));
-            let id = unpacked
-                .map(prepare_import)
-                .transpose()
-                .map_err(failed)?
-                .map(|(_, id)| id);
+            let prepared = unpacked.map(prepare_import).transpose().map_err(failed)?;
             let source = Source::Bundled(self.bundles.len() + ahead, file);
-            self.measured.insert(key, (source, id));
+            self.add_measured(key, source, prepared);
         }
         Ok(())
     }
 
     pub(super) fn measure_downloaded(&mut self, key: &str, path: PathBuf) -> Result<(), ReadError> {
-        let id = prepare_downloaded(&path, self.bytes_max)?.map(|(_, id)| id);
-        self.measured
-            .insert(key.to_owned(), (Source::Downloaded(path), id));
+        let prepared = prepare_downloaded(&path, self.bytes_max)?;
+        self.add_measured(key.to_owned(), Source::Downloaded(path), prepared);
         Ok(())
+    }
+
+    fn add_measured(&mut self, key: String, source: Source, prepared: Option<PreparedFile>) {
+        if prepared.as_ref().is_some_and(|file| file.has_location) {
+            self.located.insert(key.clone());
+        }
+        self.measured
+            .insert(key, (source, prepared.map(|file| file.id)));
     }
 
     pub(super) fn has(&self, key: &str) -> bool {
@@ -126,7 +134,12 @@ impl Attachments {
         let (source, id) = self.measured.get(key).ok_or(missing)?.clone();
         let id = id.ok_or(Skipped::LargeFiles)?;
         let name = FileName::nearest(name);
-        Ok(AttachedFile { source, id, name })
+        Ok(AttachedFile {
+            source,
+            id,
+            name,
+            has_location: self.located.contains(key),
+        })
     }
 
     /// Adds the post with links to its files. Those that do not fit go into further messages. Returns whether the post can
@@ -163,12 +176,25 @@ impl Attachments {
             if !archive.add_post(std::mem::replace(&mut post, next))? {
                 return Ok(false);
             }
-            let added = files
-                .drain(..linked)
-                .map(|file| (message.key(file.id), file.source));
-            self.linked.extend(added);
+            for file in files.drain(..linked) {
+                if file.has_location {
+                    self.located_names.insert(file.name.as_str().to_owned());
+                }
+                self.linked.push((message.key(file.id), file.source));
+            }
         }
         Ok(true)
+    }
+
+    /// Returns a note for the summary, if files keep their location.
+    pub(super) fn location_note(&self) -> Option<String> {
+        let names = Vec::from_iter(self.located_names.iter().map(String::as_str));
+        (!names.is_empty()).then(|| {
+            format!(
+                "these files may reveal where they were recorded, because the chat cannot remove that: {}",
+                names.join(", ")
+            )
+        })
     }
 
     pub(super) async fn send(mut self, args: &Import, host: &impl Host) -> Result<(), ImportError> {
@@ -188,7 +214,7 @@ impl Attachments {
             };
             let unreadable =
                 || file_upload::incomplete(failure(format!("{name} cannot be read again")));
-            Ok(prepared.ok().flatten().ok_or_else(unreadable)?.0)
+            Ok(prepared.ok().flatten().ok_or_else(unreadable)?.file)
         };
         file_upload::send_all(args, &keys, open, host).await
     }
@@ -199,13 +225,13 @@ fn prepare_bundled(
     bundle: &mut Bundle,
     file: &BundledFile,
     bytes_max: u64,
-) -> Result<Option<(File, FileId)>, ReadError> {
+) -> Result<Option<PreparedFile>, ReadError> {
     let unpacked = bundle.unpack(file, bytes_max)?.filter(|_| bytes_max > 0);
     let failed = |error| ReadError::new(&bundle.path_of(&file.name), temporary_file_problem(error));
     unpacked.map(prepare_import).transpose().map_err(failed)
 }
 
-fn prepare_downloaded(path: &Path, bytes_max: u64) -> Result<Option<(File, FileId)>, ReadError> {
+fn prepare_downloaded(path: &Path, bytes_max: u64) -> Result<Option<PreparedFile>, ReadError> {
     let prepare = || {
         let file = File::open(path)?;
         let fits = bytes_max > 0 && file.metadata()?.len() <= bytes_max;

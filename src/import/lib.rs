@@ -45,6 +45,7 @@ pub async fn run(args: &Import, host: &impl Host) -> Result<(), ImportError> {
         ImportFormat::Irc | ImportFormat::Json => Attachments::default(),
     };
     let mut archive = read(args, &mut attachments, downloader.as_ref(), host).await?;
+    archive.notes.extend(attachments.location_note());
     if args.files_folder.is_some() {
         archive.skipped.counts.remove(&Skipped::UnnamedFolder);
     }

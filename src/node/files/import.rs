@@ -14,12 +14,20 @@ use chat_protocol::files::{FileId, FileKey};
 use super::incoming::IncomingFile;
 use super::space::Reservation;
 use super::uploads::not_stored;
-use super::{FileKind, Files};
+use super::{Files, metadata};
 use crate::store::Attachments;
 
 /// The file that is arriving on one connection.
 #[derive(Default)]
 pub(crate) struct FileImport(Option<(IncomingFile, Reservation)>);
+
+/// A file of another chat, as an upload would store it.
+pub struct PreparedFile {
+    pub file: File,
+    pub id: FileId,
+    /// Whether it may still tell where it was made. An upload would be rejected, but an import must lose no file.
+    pub has_location: bool,
+}
 
 impl FileImport {
     /// Takes the next part. The part at offset 0 begins a file, and the hash shows whether all have come.
@@ -56,25 +64,23 @@ impl FileImport {
 }
 
 /// Turns a file of another chat into what an upload would store, so that its link is known before a node has it. Blocks.
-pub fn prepare_import(mut file: File) -> io::Result<(File, FileId)> {
+pub fn prepare_import(source: File) -> io::Result<PreparedFile> {
+    let cleaned = metadata::remove(&source, tempfile::tempfile)?;
+    let mut file = cleaned.copy.unwrap_or(source);
     let mut pixels = None;
-    if let FileKind::Image(format) = FileKind::of(&file)? {
-        let clean = tempfile::tempfile()?;
-        file.rewind()?;
-        if chat_images::copy_without_metadata(format, &file, &clean)? {
-            let image = clean.try_clone()?;
-            pixels = catch_unwind(move || chat_images::pixels(image, format)).unwrap_or_default();
-        }
-        file = clean;
+    if let Some(format) = cleaned.image {
+        let image = file.try_clone()?;
+        pixels = catch_unwind(move || chat_images::pixels(image, format)).unwrap_or_default();
     }
     let mut hasher = blake3::Hasher::new();
     file.rewind()?;
     hasher.update_reader(&file)?;
     file.rewind()?;
-    Ok((
+    Ok(PreparedFile {
         file,
-        FileId::new(&hasher.finalize(), hasher.count(), pixels),
-    ))
+        id: FileId::new(&hasher.finalize(), hasher.count(), pixels),
+        has_location: cleaned.has_location,
+    })
 }
 
 async fn is_wanted(files: &Arc<Files>, key: &FileKey) -> Result<bool, Refusal> {

@@ -2,7 +2,7 @@
 //! this module makes the disk agree with it. Who may upload or read a file is decided in `dispatch::files`.
 //!
 //! Reading order: `uploads`, `copying` (to and from peers, over `peers`), `tidying` (what the log says), `reading`,
-//! `location`, `space`.
+//! `metadata` with `location`, `space`.
 //!
 //! Invariants: A file has its name only when it is whole and on the disk. No byte leaves the node before the file's hash
 //! was checked. Each change of a message's folder holds the lock `usage`, and ends with a look at the log.
@@ -18,6 +18,7 @@ mod import;
 mod incoming;
 mod kind;
 pub mod location;
+mod metadata;
 mod part_size;
 mod peers;
 mod quota;
@@ -38,7 +39,7 @@ use chat_protocol::files::FileKey;
 use tokio::sync::{Semaphore, oneshot};
 
 pub(crate) use self::import::FileImport;
-pub use self::import::prepare_import;
+pub use self::import::{PreparedFile, prepare_import};
 pub(crate) use self::kind::FileKind;
 pub(crate) use self::peers::{FilePeers, PeerRegistration};
 pub(crate) use self::quota::{Payer, Uploader};

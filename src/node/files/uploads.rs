@@ -1,5 +1,6 @@
 //! Takes a file from a client: checks the limits, stores the file, and has other nodes copy it.
 
+use std::fs::File;
 use std::io;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -10,13 +11,13 @@ use chat_protocol::files::{ByteSize, FileKey, FileMessage};
 use chat_protocol::{ErrorCode, Refusal};
 use futures_util::StreamExt;
 use futures_util::stream::BoxStream;
-use image::ImageFormat;
 use tokio::time::timeout;
 
 use super::incoming::IncomingFile;
+use super::metadata::{self, Cleaned};
 use super::quota::Uploader;
 use super::space::Reservation;
-use super::{FileKind, Files, location};
+use super::{FileKind, Files};
 use crate::store::file_folder::Draft;
 
 /// An upload ends if no byte arrives for this long.
@@ -35,15 +36,6 @@ pub(crate) struct StoredFile {
     pub key: FileKey,
     /// The number of disks that have it.
     pub copies: u32,
-}
-
-/// A file as it will be stored.
-struct Inspected {
-    draft: Draft,
-    /// The format of an image that is whole.
-    image: Option<ImageFormat>,
-    /// Whether it may tell where it was made, although the sender has not asked for the original.
-    has_location: bool,
 }
 
 impl Files {
@@ -109,14 +101,15 @@ impl Upload {
         is_original: bool,
     ) -> Result<StoredFile, Refusal> {
         let draft = self.receive(body).await?;
-        let inspect = move |files: &Files| inspect(files, draft, is_original);
+        let source = draft.read().map_err(not_stored)?;
+        let inspect = move |files: &Files| inspect(files, &source, is_original);
         let inspected = self.files.blocking(inspect).await.map_err(not_stored)?;
         if inspected.has_location {
             let message = "this file may reveal where it was recorded, and the chat cannot remove that: export it \
                            without its location, or share it as it is in a ZIP file or with chat send --original";
             return Err(Refusal::new(ErrorCode::Forbidden, message));
         }
-        let draft = inspected.draft;
+        let draft = inspected.copy.unwrap_or(draft);
         let mut pixels = None;
         if let Some(format) = inspected.image {
             let image = draft.read().map_err(not_stored)?;
@@ -166,36 +159,18 @@ impl Drop for Upload {
 }
 
 /// Removes the metadata of an image and the location of a video, unless the sender wants the original. Blocks.
-fn inspect(files: &Files, mut draft: Draft, is_original: bool) -> io::Result<Inspected> {
-    let source = draft.read()?;
-    let mut image = None;
-    let mut has_location = false;
-    match FileKind::of(&source)? {
-        FileKind::Image(format) if is_original => {
-            image =
-                chat_images::copy_without_metadata(format, source, io::sink())?.then_some(format);
-        }
-        FileKind::Image(format) => {
-            // GIF is copied as it is.
-            has_location = format == ImageFormat::Gif && location::find(&source)?.remains;
-            draft = files.folder.draft()?;
-            image =
-                chat_images::copy_without_metadata(format, source, &mut draft)?.then_some(format);
-        }
-        FileKind::Media(_) | FileKind::Other if !is_original => {
-            let finding = location::find(&source)?;
-            has_location = finding.remains;
-            if !finding.blanks.is_empty() {
-                draft = files.folder.draft()?;
-                location::copy_with(&source, finding.blanks, &mut draft)?;
-            }
-        }
-        FileKind::Text(_) | FileKind::Media(_) | FileKind::Other => {}
+fn inspect(files: &Files, source: &File, is_original: bool) -> io::Result<Cleaned<Draft>> {
+    if !is_original {
+        return metadata::remove(source, || files.folder.draft());
     }
-    Ok(Inspected {
-        draft,
+    let mut image = None;
+    if let FileKind::Image(format) = FileKind::of(source)? {
+        image = chat_images::copy_without_metadata(format, source, io::sink())?.then_some(format);
+    }
+    Ok(Cleaned {
+        copy: None,
         image,
-        has_location,
+        has_location: false,
     })
 }
 

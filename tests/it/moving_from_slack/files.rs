@@ -7,6 +7,7 @@ use tokio::net::TcpListener;
 
 use super::*;
 use crate::cli_import::{assert_contains, run_of};
+use crate::cluster::wait_until;
 use crate::files::stored_in;
 
 /// Serves files until the test ends. Returns its address, and the heads of the requests.
@@ -212,4 +213,41 @@ async fn files_come_from_each_of_slackdumps_layouts_under_their_own_names() {
     assert_eq!(stored(&chat), ["F01", "F01", "F02", "F03", "F04", "F05"]);
     let said = said(&mut chat.node.user("kim").await, "ops").await;
     assert_contains(&said[0], &files.map(|(_, name, _)| name));
+}
+
+#[tokio::test]
+async fn a_video_loses_its_location_once_and_one_with_a_gps_track_is_kept_and_named() {
+    let export = |clip: &str| {
+        let files = json!([{"id": "F1", "name": "clip.mov"}, {"id": "F2", "name": "drone.mov"}]);
+        let messages = json!([{"user": "A", "text": "see", "files": files}]);
+        let mut export =
+            Export::new().with("channels", json!({"id": "C1", "name": "ops"}), messages);
+        let video = |metadata: &str| format!("\0\0\0\x0cftypqt  \0\0\0\0moov\0\0\0\0{metadata}");
+        export.0["__uploads/F1/clip.mov"] = video(clip).into();
+        export.0["__uploads/F2/drone.mov"] = video("stsdgpmd\0").into();
+        export
+    };
+    let chat = Move::start().await;
+    // The location stays in an unknown box, as any location did up to version 0.7.0.
+    chat.import(&export("what+48.8584+002.2945/"), &[]).await;
+    assert!(stored(&chat).concat().contains("48.8584"));
+
+    let export = export("loci+48.8584+002.2945/");
+    let summary = chat.import(&export, &[]).await;
+    assert_contains(
+        &summary,
+        &[
+            "messages: 0 new",
+            "stored: 1 file",
+            "cannot remove that: drone.mov\n",
+        ],
+    );
+    wait_until("the earlier copy is gone", async || {
+        !stored(&chat).concat().contains("48.8584")
+    })
+    .await;
+    assert_contains(&chat.import(&export, &[]).await, &["stored: 0 files"]);
+    assert_eq!(stored(&chat).len(), 2);
+    let said = said(&mut chat.node.user("kim").await, "ops").await;
+    assert_eq!((said.len(), said[0].matches("/files/").count()), (1, 2));
 }

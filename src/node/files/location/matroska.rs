@@ -9,7 +9,7 @@ use super::{BOXES_MAX, Blank, big_endian, contains, read};
 pub(super) const SIGNATURE: &[u8] = b"\x1a\x45\xdf\xa3";
 
 /// The names of all tags with a location contain this.
-pub(super) const LOCATION: &[u8] = b"LOCATION";
+const LOCATION: &[u8] = b"LOCATION";
 
 /// The ids of elements.
 const SEGMENT: u64 = 0x1853_8067;
@@ -65,6 +65,19 @@ pub(super) fn blanks(file: &File, size: u64) -> Vec<Blank> {
     blanks
 }
 
+/// Returns whether these bytes have the name of a tag with a location, also where [`blanks`] does not get, as in a
+/// damaged file. A title or another text with the same word does not count.
+pub(super) fn has_location_name(bytes: &[u8]) -> bool {
+    let name_at = |at: usize| {
+        let (_, rest) =
+            split_number(&bytes[at..]).filter(|(id, _)| big_endian(id.iter()) == TAG_NAME)?;
+        let (length, rest) = split_number(rest)?;
+        rest.get(..length_of(length).min(NAME_BYTES_MAX) as usize)
+    };
+    let mut names = (0..bytes.len()).filter_map(name_at);
+    names.any(|name| name.is_ascii() && contains(name, LOCATION))
+}
+
 impl Elements<'_> {
     /// Returns where the values of the tags with a location are.
     fn locations(&mut self, tags: &Element) -> Vec<Range<u64>> {
@@ -112,13 +125,16 @@ fn first_element(file: &File, within: &Range<u64>) -> Option<Element> {
     let (id, rest) = split_number(&head)?;
     let (length, _) = split_number(rest)?;
     let content_start = start + (id.len() + length.len()) as u64;
-    // The highest bit that is set only marks how long the number is.
-    let length = big_endian(length.iter()) ^ (1 << (7 * length.len()));
     Some(Element {
         id: big_endian(id.iter()),
         start,
-        content: content_start..within.end.min(content_start + length),
+        content: content_start..within.end.min(content_start + length_of(length)),
     })
+}
+
+/// The highest bit that is set only marks how long the number is.
+fn length_of(number: &[u8]) -> u64 {
+    big_endian(number.iter()) ^ (1 << (7 * number.len()))
 }
 
 /// A number has one byte, and one more for each leading zero bit.

@@ -1,6 +1,7 @@
-//! Finds the location in the files whose metadata `images` does not remove, and removes it from HEIC, AVIF and
-//! videos. All functions block.
+//! Finds the location in the images and videos whose metadata `images` does not remove, and removes it from HEIC, AVIF
+//! and videos. Archives and documents are not searched. All functions block.
 
+mod flv;
 mod heif;
 mod matroska;
 mod mp4;
@@ -18,8 +19,35 @@ const BOXES_MAX: usize = 100_000;
 /// Bytes that are read at a time. A file of another format is searched only this far.
 const READ_BYTES: u64 = 256 * 1024;
 
-/// A location in XMP, which any format may have.
+/// A location in XMP, which many formats may have.
 const XMP_LOCATIONS: [&[u8]; 2] = [b"exif:GPSLatitude", b"drone-dji:GpsLatitude"];
+
+/// The signatures of the further image and video formats that are searched for XMP, each with its position.
+const FORMATS_WITH_XMP: [(usize, &[u8]); 16] = [
+    (0, b"GIF87a"),
+    (0, b"GIF89a"),
+    // TIFF, BigTIFF and raw photos
+    (0, b"II*\0"),
+    (0, b"MM\0*"),
+    (0, b"II+\0"),
+    (0, b"MM\0+"),
+    (0, b"IIRO\x08"),
+    (0, b"IIU\0"),
+    (0, b"FUJIFILMCCD-RAW"),
+    // JPEG XL, JPEG 2000 and Photoshop
+    (0, b"\0\0\0\x0cJXL "),
+    (0, b"\0\0\0\x0cjP  "),
+    (0, b"8BPS\0"),
+    (0, matroska::SIGNATURE),
+    (0, flv::SIGNATURE),
+    (8, b"AVI LIST"),
+    // Windows Media
+    (0, b"\x30\x26\xb2\x75"),
+];
+
+/// The start of a comment with a location in Ogg, after the lowest byte of its length. Overwriting it would break its
+/// page's checksum.
+const OGG_LOCATIONS: [&[u8]; 2] = [b"\0\0\0location=", b"\0\0\0location-"];
 
 /// The tags of TIFF for the directory with the location, and for the latitude in it.
 const TIFF_GPS: u16 = 0x8825;
@@ -80,10 +108,20 @@ pub fn find(file: &File) -> io::Result<Finding> {
     }
     if start.starts_with(matroska::SIGNATURE) {
         finding.blanks = matroska::blanks(file, size);
-        finding.remains = finding.blanks.is_empty() && contains(&start, matroska::LOCATION);
+        finding.remains = finding.blanks.is_empty() && matroska::has_location_name(&start);
+    } else if start.starts_with(flv::SIGNATURE) {
+        finding.blanks = flv::blanks(&start);
+    } else if start.starts_with(b"OggS\0") {
+        let start = start.to_ascii_lowercase();
+        finding.remains = OGG_LOCATIONS.iter().any(|word| contains(&start, word));
     }
-    finding.remains |= XMP_LOCATIONS.iter().any(|word| contains(&start, word))
-        || tiff_has_location(file, &start) == Some(true);
+    let may_have_xmp = FORMATS_WITH_XMP.iter().any(|(at, signature)| {
+        start
+            .get(*at..)
+            .is_some_and(|rest| rest.starts_with(signature))
+    });
+    finding.remains |= may_have_xmp && XMP_LOCATIONS.iter().any(|word| contains(&start, word));
+    finding.remains |= tiff_has_location(file, &start) == Some(true);
     Ok(finding)
 }
 

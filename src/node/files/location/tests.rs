@@ -72,6 +72,12 @@ fn located_videos() -> Vec<Vec<u8>> {
             element(b"\x18\x53\x80\x67", &tags),
         ]
         .concat(),
+        [
+            b"FLV\x01\x01\0\0\0\x09\0\0\0\0\x12\0\0\x30\0\0\0\0\0\0\0",
+            &b"\0\x04make\x02\0\x08a camera\0\x08location\x02\0\x12"[..],
+            PLACE,
+        ]
+        .concat(),
     ]
 }
 
@@ -178,6 +184,48 @@ fn a_gps_track_and_the_location_of_a_raw_photo_are_found_and_stay() {
         (raw(2), true),
         (raw(0), false),
     ] {
+        assert_eq!(cleaned(&bytes), (bytes, remains));
+    }
+}
+
+#[test]
+fn only_images_and_videos_are_said_to_have_a_location() {
+    let xmp = b"\0\xff\xd8\xff\xe1<exif:GPSLatitude>48,51.5N";
+    for (start, remains) in [
+        (&b"PK\x03\x04"[..], false),
+        (b"%PDF-1.7\n", false),
+        (b"FUJIFILM/a.jpg\0\0\0", false),
+        (b"GIF89a", true),
+        (b"II*\0", true),
+        (b"RIFF\0\0\0\0AVI LIST", true),
+    ] {
+        let bytes = [start, xmp].concat();
+        assert_eq!(cleaned(&bytes), (bytes, remains));
+    }
+}
+
+#[test]
+fn the_word_location_counts_only_as_the_name_of_a_tag() {
+    for (signature, rest, remains) in [
+        (
+            matroska::SIGNATURE,
+            &b"\x80\x7b\xa9\x91LOCATION SCOUTING"[..],
+            false,
+        ),
+        (
+            matroska::SIGNATURE,
+            b"\x80\x45\xa3\x85TITLE\x44\x87\x88LOCATION",
+            false,
+        ),
+        (
+            matroska::SIGNATURE,
+            b"\x80\0\x45\xa3\x88LOCATION\x44\x87\x83+48",
+            true,
+        ),
+        (b"OggS\0", b"\x17\0\0\0title=LOCATION SCOUTING", false),
+        (b"OggS\0", b"\x0c\0\0\0LOCATION=+48", true),
+    ] {
+        let bytes = [signature, rest].concat();
         assert_eq!(cleaned(&bytes), (bytes, remains));
     }
 }
