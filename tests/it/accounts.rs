@@ -2,6 +2,8 @@
 //! else can take a member's name.
 
 use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use chat::node::Tuning;
@@ -10,6 +12,7 @@ use serde_json::{Value, json};
 use tokio::net::TcpSocket;
 
 use crate::cluster::{ClusterNode, linked_pair, wait_until};
+use crate::support::relay::{Fault, Relay};
 use crate::support::{Client, TestNode};
 use crate::web_support::{Browser, bridge_behind_proxy, bridge_to};
 
@@ -219,12 +222,9 @@ async fn the_current_password_is_no_new_one_unless_the_request_has_just_set_it()
 
     let request = change(OTHER, Some(PASSWORD));
     let token = laptop.request(request.clone()).await["token"].clone();
-    let mut again = node.connect().await;
-    again.user_join(json!({"token": token})).await;
-    assert_eq!(again.request(request.clone()).await["type"], "session");
-    for old in [None, Some(OTHER)] {
+    for old in [None, Some(OTHER), Some("wrong wrong wrong")] {
         assert!(
-            is_unchanged(again.request(change(OTHER, old)).await),
+            is_unchanged(laptop.request(change(OTHER, old)).await),
             "{old:?}"
         );
     }
@@ -235,6 +235,52 @@ async fn the_current_password_is_no_new_one_unless_the_request_has_just_set_it()
     later.user_join(json!({"token": token})).await;
     assert!(is_unchanged(later.request(request).await));
     node.stop().await;
+}
+
+#[tokio::test]
+async fn a_change_whose_answer_was_lost_succeeds_at_another_node_after_a_new_sign_in() {
+    const NEW: &str = "coffee at nine";
+    let (one, two) = linked_pair().await;
+    let token = choose_password(&mut one.user("alice").await, PASSWORD).await["token"].clone();
+    let relay = Relay::start(one.node.listen).await;
+    let loses_answers = Arc::new(AtomicBool::new(false));
+    let loses = Arc::clone(&loses_answers);
+    relay.set_filter(Arc::new(move |bytes: &mut Vec<u8>| {
+        if loses.load(Ordering::SeqCst) {
+            bytes.clear();
+        }
+        std::mem::take(bytes)
+    }));
+    let mut laptop = Client::connect(relay.address).await;
+    laptop.user_join(json!({"token": token})).await;
+    loses_answers.store(true, Ordering::SeqCst);
+    let change = json!({"type": "password", "old": PASSWORD, "new": NEW});
+    let facts = one.node.shared().accounts.held();
+    laptop.send(change.clone()).await;
+    wait_until("both nodes have the new password", async || {
+        let held = one.node.shared().accounts.held();
+        held != facts && two.node.shared().accounts.held() == held
+    })
+    .await;
+    relay.set_fault(Fault::Cut);
+
+    let mut laptop = two.connect().await;
+    let rejected = laptop
+        .request(json!({"type": "user_join", "token": token}))
+        .await;
+    assert_eq!(rejected["code"], "bad_token");
+    assert_eq!(sign_in(&mut laptop, "alice", NEW).await["type"], "session");
+    let wrong = json!({"type": "password", "old": "wrong wrong wrong", "new": NEW});
+    assert_eq!(laptop.request(wrong).await["code"], "bad_password");
+    assert_eq!(laptop.request(change.clone()).await["type"], "session");
+    let ended = laptop.request(json!({"type": "end_access"})).await;
+    assert_eq!(ended["type"], "access_ended");
+
+    // A restarted node no longer has the hash of the old password.
+    let one = one.stop().await.start(&[&two]).await;
+    let mut phone = one.connect().await;
+    assert_eq!(sign_in(&mut phone, "alice", NEW).await["type"], "session");
+    assert_eq!(phone.request(change).await["type"], "session");
 }
 
 #[tokio::test]

@@ -3,6 +3,7 @@
 
 mod affected_users;
 mod fact_repair;
+mod replaced_passwords;
 mod unloaded_facts;
 
 use std::collections::BTreeSet;
@@ -16,13 +17,14 @@ use chat_protocol::cluster_secret::Secret;
 use chat_protocol::cluster_secret::SecretKeys;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::index::IndexedFact;
-use chat_protocol::fact::{Author, Change, Fact};
+use chat_protocol::fact::{Author, Change, Fact, PasswordHash};
 use chat_protocol::{ChangeExt, Origin, Ts, Uid, VersionVector};
 
 use super::facts::StricterCause;
 use crate::support::version_gate::VersionGate;
 pub(crate) use fact_repair::DAMAGED_FACTS;
 use fact_repair::{FactPool, FactRepair};
+use replaced_passwords::ReplacedPasswords;
 use tokio::sync::{Notify, watch};
 use unloaded_facts::UnloadedFacts;
 
@@ -112,6 +114,8 @@ pub struct AccountStore {
     repair: watch::Sender<Option<FactRepair>>,
     /// Whether the disk has facts in the form of an earlier version.
     has_old_rows: AtomicBool,
+    /// Locked after `facts`.
+    replaced_passwords: Mutex<ReplacedPasswords>,
     /// It rises before another node can get the fact that raises it.
     pub(crate) gate: Arc<VersionGate>,
 }
@@ -483,12 +487,24 @@ impl AccountStore {
     ) -> Result<(), StoreError> {
         let _writing = self.writing.lock().await;
         let users = users.unwrap_or_else(|| lock(&self.facts).users());
-        let copies = lock(&self.facts).without_spent_hashes(&users, now);
+        let copies = {
+            let facts = lock(&self.facts);
+            lock(&self.replaced_passwords).update(&facts, &users, now);
+            facts.without_spent_hashes(&users, now)
+        };
         if !copies.is_empty() {
             store.store_facts(short_forms(&copies)).await?;
             lock(&self.facts).replace(copies);
         }
         Ok(())
+    }
+
+    /// Returns the password that the user's recent change has replaced. After a restart, the node no longer has it.
+    pub(crate) fn replaced_password(&self, uid: &Uid, changed_at: Ts) -> Option<PasswordHash> {
+        let facts = lock(&self.facts);
+        let replaced = lock(&self.replaced_passwords);
+        let hash = facts.password_before(uid, changed_at);
+        hash.or_else(|| replaced.get(uid, changed_at)).cloned()
     }
 
     /// Writes the facts again if an earlier version has stored them, without a checksum and in the long form.

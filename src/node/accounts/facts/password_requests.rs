@@ -1,13 +1,16 @@
 //! Tells a repeated `password` request from one that offers the current password as the new one.
 //!
 //! A client repeats the request if it has lost the answer, perhaps at another node. The request has no nonce, so a
-//! node recognizes it by the fact that it has caused: the same device asks in the same way, shortly afterwards.
+//! node recognizes it by the fact that it has caused: it asks in the same way, shortly afterwards.
 
-use chat_protocol::fact::{Change, Fact};
+use chat_protocol::fact::{Change, Fact, PasswordHash};
 use chat_protocol::time_units::MINUTE_US;
 use chat_protocol::{FactExt, Ts, Uid};
 
+use super::Facts;
 use super::accounts::Accounts;
+use super::decide::{is_undone, undone_passwords};
+use super::history::Subject;
 use super::sign_outs::DeviceSignIn;
 
 /// How long a client may repeat the request, in microseconds. That is far longer than a failover takes.
@@ -41,27 +44,50 @@ impl PasswordRequest {
 }
 
 impl Accounts {
-    /// Returns whether a request of this device may be the one that has set the user's current password. `has_old` says
-    /// whether it names another password as the old one.
-    pub(crate) fn may_repeat_password_request(
+    /// Returns when the user has changed the password, while a client may repeat that request. Any device may, because
+    /// the lost answer had the new token, so the device has had to sign in again.
+    pub(crate) fn recent_password_change(&self, uid: &Uid, now: Ts) -> Option<Ts> {
+        let (request, set_at) = self.repeatable_request(uid, now)?;
+        (request == PasswordRequest::Change).then_some(set_at)
+    }
+
+    /// Returns whether this device has just set the user's password with a request that had no old one.
+    pub(crate) fn has_just_set_password(&self, uid: &Uid, sign_in: DeviceSignIn, now: Ts) -> bool {
+        match self.repeatable_request(uid, now) {
+            // A first password has signed out all other devices from before it.
+            Some((PasswordRequest::First, set_at)) => sign_in.at <= set_at,
+            Some((PasswordRequest::Lost(device), _)) => sign_in.at == device,
+            Some((PasswordRequest::Change, _)) | None => false,
+        }
+    }
+
+    fn repeatable_request(&self, uid: &Uid, now: Ts) -> Option<(PasswordRequest, Ts)> {
+        let account = self.get(uid)?;
+        let set_at = account.password_set_at;
+        (now.0 - set_at.0 < REPEAT_US).then_some((account.password_request?, set_at))
+    }
+}
+
+impl Facts {
+    /// Returns the password that the user's change of this time has replaced, unless its hash is erased.
+    pub(in crate::accounts) fn password_before(
         &self,
         uid: &Uid,
-        sign_in: DeviceSignIn,
-        has_old: bool,
-        now: Ts,
-    ) -> bool {
-        let Some(account) = self.get(uid) else {
-            return false;
-        };
-        let set_at = account.password_set_at;
-        // Such a password has signed out all other devices from before it.
-        let is_earlier_device = sign_in.at <= set_at;
-        let is_alike = match account.password_request {
-            Some(PasswordRequest::First) => !has_old && is_earlier_device,
-            Some(PasswordRequest::Change) => has_old && is_earlier_device,
-            Some(PasswordRequest::Lost(device)) => !has_old && sign_in.at == device,
-            None => false,
-        };
-        is_alike && now.0 - set_at.0 < REPEAT_US
+        changed_at: Ts,
+    ) -> Option<&PasswordHash> {
+        let counted = self.state.history.counted(&Subject::User(uid.clone()));
+        let undone = undone_passwords(counted);
+        let mut passwords = counted
+            .iter()
+            .rev()
+            .filter_map(|decision| match decision.change() {
+                change @ Change::Password { hash, .. } if !is_undone(change, &undone) => {
+                    Some((&decision.fact, hash))
+                }
+                _ => None,
+            });
+        let (change, _) = passwords.find(|(fact, _)| fact.ts == changed_at)?;
+        let (_, hash) = passwords.find(|(fact, _)| change.knew(fact))?;
+        (!hash.0.is_empty()).then_some(hash)
     }
 }

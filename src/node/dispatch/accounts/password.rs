@@ -221,12 +221,7 @@ impl RequestContext {
         shared.begin_sign_in(&tries)?;
         if is_password_of(shared, new, current, from).await? {
             shared.end_sign_in(&tries);
-            let sign_in = self.user.sign_in();
-            let now = shared.now();
-            let may_repeat = shared.accounts.look(|accounts| {
-                accounts.may_repeat_password_request(uid, sign_in, old.is_some(), now)
-            });
-            if may_repeat && old.as_ref() != Some(new) {
+            if self.is_repeat(new, old.as_ref(), from).await? {
                 return Ok(true);
             }
             return Err(unchanged_password());
@@ -243,6 +238,35 @@ impl RequestContext {
             shared.end_sign_in(&tries);
         }
         Ok(false)
+    }
+
+    /// Returns whether a request for the current password is the one that has just set it.
+    async fn is_repeat(
+        &self,
+        new: &Password,
+        old: Option<&Password>,
+        from: IpAddr,
+    ) -> Result<bool, Refusal> {
+        let shared = &self.shared;
+        let uid = &self.user.uid;
+        let now = shared.now();
+        let Some(old) = old else {
+            let sign_in = self.user.sign_in();
+            return Ok(shared
+                .accounts
+                .look(|accounts| accounts.has_just_set_password(uid, sign_in, now)));
+        };
+        let changed_at = shared
+            .accounts
+            .look(|accounts| accounts.recent_password_change(uid, now));
+        let Some(changed_at) = changed_at.filter(|_| old != new) else {
+            return Ok(false);
+        };
+        match shared.accounts.replaced_password(uid, changed_at) {
+            Some(replaced) => is_password_of(shared, old, &replaced, from).await,
+            // The restart of this node may be the very reason for the repeat.
+            None => Ok(true),
+        }
     }
 
     /// Checks that whoever uses this device knows the member's password.
