@@ -291,9 +291,11 @@ fn run_command(command: ChatCommand, files: &FileOptions) -> Result<(), ExitErro
             let running = people::run(&command, files.is_confirmed);
             run_async(&command.shell().common, "warn", running)
         }
-        ChatCommand::Forward(args) => {
-            run_async(&args.shell.common, "warn", operator::forward(&args))
-        }
+        ChatCommand::Forward(args) => run_async(
+            &args.shell.common,
+            "warn",
+            operator::forward(&args, files.is_confirmed),
+        ),
         ChatCommand::Claim(args) => run_async(
             &args.shell.common,
             "warn",

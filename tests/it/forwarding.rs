@@ -92,7 +92,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Posted<S> {
 
 /// Runs `chat forward` with these arguments.
 async fn forward(data: &Path, arguments: &[&str]) -> ProgramOutput {
-    let all = [&["forward", "--data", path_str(data)], arguments].concat();
+    let all = [&["forward", "--yes", "--data", path_str(data)], arguments].concat();
     let mut command = Workspace::new().command("chat", &all);
     let output = tokio::task::spawn_blocking(move || command.output().unwrap());
     ProgramOutput::from_output(&output.await.unwrap())

@@ -140,7 +140,7 @@ struct Confirmation {
 
 /// Adds `--yes` to the released commands that can destroy or expose messages.
 pub(super) fn with_confirmation(command: Command) -> Command {
-    if ["import", "claim", "forget"].contains(&command.get_name()) {
+    if ["import", "claim", "forget", "forward"].contains(&command.get_name()) {
         Confirmation::augment_args(command)
     } else {
         command

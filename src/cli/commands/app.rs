@@ -1,14 +1,16 @@
 //! `chat app`.
 
-use chat_protocol::UserName;
 use chat_protocol::admin::{Action, AppKind, ChangeReport, Credential, ListName};
 use chat_protocol::control::{ControlAnswer, ControlRequest, ForwardInfo};
+use chat_protocol::{RoomName, UserName};
 use clap::{Args, Subcommand};
 
 use super::{Context, ExitError, Filter, output};
 use crate::cli::exit_error::{failure, usage_error};
 use crate::cli::process::asking::{OLDER_NODE, refused};
 use crate::cli::settings::value_parsers::room_name;
+
+pub(super) const CREATE_OUTGOING: &str = "Create the outgoing webhook";
 
 const EXAMPLES: &str = "Examples:
   chat app list
@@ -230,16 +232,14 @@ async fn create_outgoing(
     };
     let room = room_name(room).map_err(usage_error)?;
     let before = find_outgoing(context, &name).await?;
-    let mut effects = vec![format!("New messages in {room} will be sent to that URL.")];
+    let mut effects = vec![outgoing_effect(&room)];
     effects.extend(before.iter().map(|replaced| {
         format!(
             "This replaces {name}, which posts {} to {}.",
             replaced.room, replaced.to
         )
     }));
-    context
-        .confirm(&effects, "Create the outgoing webhook", before.is_some())
-        .await?;
+    context.confirm(&effects, CREATE_OUTGOING, true).await?;
     let lines = vec![format!(
         "Created the outgoing webhook {name}. Its receiver checks the signatures with this secret."
     )];
@@ -269,6 +269,10 @@ async fn create_outgoing(
         },
         context.options.json,
     )
+}
+
+pub(super) fn outgoing_effect(room: &RoomName) -> String {
+    format!("New messages in {room} will be sent to that URL.")
 }
 
 async fn revoke_outgoing(context: &Context, name: UserName) -> Result<(), ExitError> {

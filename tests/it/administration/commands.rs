@@ -96,6 +96,14 @@ async fn nothing_destroys_or_exposes_messages_without_a_confirmation() {
         ("machine confirm-time", "--yes"),
         ("import claim --joined", "--yes"),
         ("claim --joined", "--yes"),
+        (
+            "app create out --room ops --post-to http://127.0.0.1:9/ --allow 127.0.0.1",
+            "--yes",
+        ),
+        (
+            "forward out --room ops --to http://127.0.0.1:9/ --allow 127.0.0.1",
+            "--yes",
+        ),
     ] {
         let ran = team.shell(line);
         assert!(
@@ -237,7 +245,7 @@ async fn the_other_verbs_do_what_they_say() {
             "ops, design",
         ),
         (
-            "app create out --room ops --post-to http://127.0.0.1:9/ --allow 127.0.0.1",
+            "app create out --room ops --post-to http://127.0.0.1:9/ --allow 127.0.0.1 --yes",
             "app",
             "outgoing",
         ),

@@ -87,7 +87,7 @@ async fn small_pages_give_the_same_rows_as_one_page() {
 #[tokio::test(flavor = "multi_thread")]
 async fn looking_changes_nothing_and_shows_no_credential() {
     let mut team = Team::start().await;
-    let mut secrets = vec!["s3cr3t".to_owned(), team.shell("app create out --room ops --post-to http://u:s3cr3t@127.0.0.1:9/s3cr3t --allow 127.0.0.1").assert_success().trim().to_owned()];
+    let mut secrets = vec!["s3cr3t".to_owned(), team.shell("app create out --room ops --post-to http://u:s3cr3t@127.0.0.1:9/s3cr3t --allow 127.0.0.1 --yes").assert_success().trim().to_owned()];
     for change in [
         new_app("pager", "webhook", &["ops"]),
         json!({"action": "invite"}),

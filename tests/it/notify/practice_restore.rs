@@ -23,6 +23,7 @@ async fn a_practice_copy_serves_the_backup_and_contacts_nobody_even_if_its_setti
     let chat = |words: &[&str]| real.space.run("chat", words).assert_success();
     chat(&[
         "forward",
+        "--yes",
         "bot",
         "--room",
         "deploys",

@@ -207,6 +207,17 @@ async fn a_new_file_that_gets_a_backup_a_token_or_an_export_becomes_private() {
         ("backup --stdout", "", 0o600),
         ("app create cron --room ops", "", 0o600),
         ("app create monitor --room ops --json", "", 0o600),
+        (
+            "app create out --room ops --post-to http://127.0.0.1:9/ --allow 127.0.0.1 --yes",
+            "",
+            0o600,
+        ),
+        (
+            "forward old --room ops --to http://127.0.0.1:9/ --allow 127.0.0.1 --yes",
+            "",
+            0o600,
+        ),
+        ("forward", "", 0o644),
         ("invitation create", "", 0o600),
         ("invite", "", 0o600),
         ("export", "", 0o600),

@@ -12,10 +12,16 @@ use crate::cli::args::{
     EndAccessArgs, ForwardArgs, GroupAction, GroupArgs, SecondFactorArgs, Shell, SignOnLinksArgs,
     TestMailArgs,
 };
+use crate::cli::commands::app::{CREATE_OUTGOING, outgoing_effect};
+use crate::cli::commands::prompt;
 use crate::cli::commands::team::ended_access_lines;
 use crate::cli::process::exit_error::{ExitError, failure, print_output, usage_error};
+use crate::cli::process::private_output::keep_output_private;
 
-pub(crate) async fn forward(args: &ForwardArgs) -> Result<(), ExitError> {
+pub(crate) async fn forward(args: &ForwardArgs, is_confirmed: bool) -> Result<(), ExitError> {
+    if let Some(room) = args.room.as_ref().filter(|_| !is_confirmed) {
+        prompt::confirm(&[outgoing_effect(room)], CREATE_OUTGOING, true).await?;
+    }
     let request = match (args.name.clone(), args.room.clone(), args.to.clone()) {
         (None, ..) => ControlRequest::Forwards,
         (Some(name), Some(room), Some(url)) => ControlRequest::Forward {
@@ -115,6 +121,9 @@ async fn run_with(
 ) -> Result<(), ExitError> {
     let mut node = ControlClient::connect(shell.data.as_ref()).await?;
     let answer = node.control(request).await?;
+    if matches!(answer, ControlAnswer::Forwarding { .. }) {
+        keep_output_private();
+    }
     if shell.json {
         print_output(&(serde_json::to_string(&answer).map_err(failure)? + "\n")).map(drop)
     } else {

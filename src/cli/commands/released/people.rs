@@ -57,13 +57,11 @@ pub(crate) async fn run(command: &PeopleCommand, is_confirmed: bool) -> Result<(
         PeopleCommand::Forget { .. } => node.checkup().await.ok(),
         _ => None,
     };
-    if let (PeopleCommand::Forget { node: name, .. }, Some(before)) = (command, &before)
-        && forget::gives_up_data(name, before)
-        && !is_confirmed
-    {
-        let effects = forget::effects(name, before);
-        prompt::confirm(&effects, &format!("Forget {name}"), true).await?;
-        // The node closes a connection that was idle during a long prompt.
+    if let PeopleCommand::Forget { node: name, .. } = command {
+        if !is_confirmed && let Some(effects) = forget::severe_effects(name, before.as_ref()) {
+            prompt::confirm(&effects, &format!("Forget {name}"), true).await?;
+        }
+        // The node closes a connection that was idle during a long prompt, and a failed checkup may have left its answer.
         node = ControlClient::connect(shell.data.as_ref()).await?;
     }
     let answer = match request(command) {
