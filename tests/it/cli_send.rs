@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use tokio::task::spawn_blocking;
 
 use crate::people_support::{PASSWORD, room_with};
-use crate::programs::{RunningProgram, Workspace, path_str, pause_between_runs};
+use crate::programs::{ProgramOutput, RunningProgram, Workspace, path_str, pause_between_runs};
 use crate::support::Client;
 use crate::support::fixture::{Chat, ChatBuilder};
 
@@ -389,6 +389,9 @@ async fn an_open_chat_gets_a_new_room_only_by_its_sign_or_the_option() {
     let send = |words: &[&str]| chat.space.run("chat", &[&["send"], words, &["x"]].concat());
     send(&["lead"]).assert_error(1, &["no room lead", "&leads", "'#lead'"]);
     send(&["bo"]).assert_error(1, &["no room bo", "@bo"]);
+    let mut by_setting = chat.space.command("chat", &["send", "x"]);
+    let ended = by_setting.env("CHAT_ROOM", "opps").output().unwrap();
+    ProgramOutput::from_output(&ended).assert_error(1, &["no room opps", "--room opps"]);
     send(&["#design"]).assert_success();
     send(&["--room", "launch"]).assert_success();
     assert_eq!(public_rooms(&mut bo).await, ["design", "launch", "ops"]);
@@ -435,6 +438,41 @@ async fn a_page_that_leaves_somebody_out_reaches_the_others_and_fails() {
     page("@bo @cy db2 is down").assert_error(1, &["not to everybody", "@cy"]);
     let pages = bo.request(json!({"type": "urgent_messages"})).await;
     assert_eq!(pages["messages"].as_array().unwrap().len(), 2);
+}
+
+#[tokio::test]
+async fn a_page_fails_for_a_person_or_a_group_without_a_device_and_a_session() {
+    let (chat, mut bo) = chat_of_ann(ChatBuilder::default()).await;
+    let run = |line: &str| chat.space.run("chat", &Vec::from_iter(line.split(' ')));
+    let page = |room, text| chat.space.run("chat", &["send", room, "--urgent", text]);
+    let mut cy = Client::connect(chat.node.address().parse().unwrap()).await;
+    cy.user_join(json!({"name": "cy"})).await;
+    cy.request(json!({"type": "password", "new": PASSWORD}))
+        .await;
+    cy.join("ops").await;
+    for line in [
+        "group set dba cy",
+        "group set all-ops bo cy",
+        "group rotate nights cy bo --yes",
+    ] {
+        run(line).assert_success();
+    }
+    page("@cy", "db1 is down").assert_success();
+    cy.send(json!({"type": "quit"})).await;
+    bo.next_where("cy leaves", |frame| {
+        frame["type"] == "user_leave" && frame["user"] == "cy"
+    })
+    .await;
+
+    for (room, text, name) in [
+        ("ops", "@bo @cy db2 is down", "@cy"),
+        ("@cy", "db3 is down", "@cy"),
+        ("ops", "@dba db4 is down", "@dba"),
+    ] {
+        page(room, text).assert_error(1, &["sent as a page", &format!("nothing rings for {name}")]);
+    }
+    page("ops", "@all-ops db5 is down").assert_success();
+    page("ops", "@nights db6 is down").assert_success();
 }
 
 #[tokio::test]

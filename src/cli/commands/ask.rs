@@ -1,5 +1,6 @@
 //! `chat ask`.
 
+use std::io::stdout;
 use std::os::unix::process::parent_id;
 use std::time::Duration;
 
@@ -7,6 +8,7 @@ use chat_protocol::text::clean_to_edit;
 use chat_protocol::times::parse_seconds;
 use chat_protocol::{MessageId, RoomRef};
 use clap::Args;
+use rustix::fs::{FileType, fstat};
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
@@ -69,7 +71,7 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
     } else {
         Kind::Approval
     };
-    if kind == Kind::Approval {
+    if kind == Kind::Approval && !is_output_a_file() {
         tokio::spawn(stop_when_orphaned(parent, script.stop.clone()));
     }
     let mut warn = |warning: String| print_notice(PROGRAM, &warning);
@@ -110,11 +112,20 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
     }
 }
 
-/// An approval is an exit code, which nobody gets once the calling script has been killed.
+/// Somebody can read a file after the calling script has exited.
+fn is_output_a_file() -> bool {
+    fstat(stdout()).is_ok_and(|file| FileType::from_raw_mode(file.st_mode) == FileType::RegularFile)
+}
+
+/// An approval is an exit code, which nobody gets once the calling script has exited.
 async fn stop_when_orphaned(parent: u32, stop: CancellationToken) {
     while parent_id() == parent {
         sleep(PARENT_POLL).await;
     }
+    print_notice(
+        PROGRAM,
+        "the calling script has exited; to wait in the background, redirect the output to a file",
+    );
     stop.cancel();
 }
 

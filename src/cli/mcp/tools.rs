@@ -255,10 +255,18 @@ impl<'a> Tools<'a> {
     async fn wait(
         &self,
         script: &mut ScriptClient,
-        question: Question,
+        mut question: Question,
         deadline: Instant,
     ) -> Result<String, ExitError> {
-        let outcome = question.await_outcome(script, deadline).await?;
+        let outcome = match question.await_outcome(script, deadline).await {
+            Ok(outcome) => outcome,
+            Err(error) => {
+                // The question may still be open, or this call may have closed it before it failed.
+                question.may_be_used = true;
+                self.open_questions.insert(question);
+                return Err(error);
+            }
+        };
         let mut text = format!("-- {}", outcome.transcript());
         if outcome.verdict == Verdict::Unanswered {
             let id = &question.id;

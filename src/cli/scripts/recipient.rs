@@ -4,17 +4,17 @@ use chat_protocol::accounts::UserRef;
 use chat_protocol::{FIRST_ROOM, RoomRef, request};
 
 use super::script_client::ScriptClient;
+use crate::cli::args::RoomSource;
 use crate::cli::process::asking::Ask;
 use crate::cli::process::exit_error::{ExitError, failure};
 
-/// Fails for a public room that does not exist, unless the chat is open and the name is not bare. A bare name has neither
-/// `#` nor `--room`, so a person or a private room may be meant.
+/// Fails for a public room that does not exist, unless the chat is open and the command has `#name` or `--room`.
 pub(super) async fn check_room(
     script: &mut ScriptClient,
     room: &RoomRef,
-    is_bare_name: bool,
+    source: RoomSource,
 ) -> Result<(), ExitError> {
-    let may_create = script.is_open_chat && !is_bare_name;
+    let may_create = script.is_open_chat && source == RoomSource::Explicit;
     if may_create || !is_unknown_public_room(script, room).await? {
         return Ok(());
     }
@@ -27,10 +27,10 @@ pub(super) async fn check_room(
     } else {
         format!(" Write {}.", meanings.join(", or "))
     };
-    let creating = if script.is_open_chat {
-        format!("write '#{room}'")
-    } else {
-        format!("run `chat room create {room}`")
+    let creating = match source {
+        _ if !script.is_open_chat => format!("run `chat room create {room}`"),
+        RoomSource::Setting => format!("write --room {room}"),
+        RoomSource::BareName | RoomSource::Explicit => format!("write '#{room}'"),
     };
     Err(failure(format!(
         "not sent: there is no room {room}.{meant} To create a public room, {creating}"

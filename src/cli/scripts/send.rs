@@ -57,8 +57,7 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
     let sign_in = args.token_file.clone().map_or(SignIn::Brief, SignIn::App);
     let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
     script.outlast_restart().await?;
-    let is_bare_name = options.room_source == RoomSource::BareName;
-    check_room(&mut script, &args.room, is_bare_name).await?;
+    check_room(&mut script, &args.room, options.room_source).await?;
     if (!is_markdown(args) || texts.len() > 1)
         && texts
             .iter()
@@ -128,9 +127,9 @@ fn reject_room_as_text(args: &Send) -> Result<(), ExitError> {
 pub(crate) async fn check_room(
     script: &mut ScriptClient,
     room: &RoomRef,
-    is_bare_name: bool,
+    source: RoomSource,
 ) -> Result<(), ExitError> {
-    let checking = recipient::check_room(script, room, is_bare_name);
+    let checking = recipient::check_room(script, room, source);
     let checked = timeout(SEND_TIMEOUT, checking).await;
     checked.map_err(|_| failure("no node answers any more; nothing was sent"))?
 }
@@ -222,11 +221,17 @@ pub(crate) async fn deliver(
         return Ok(first);
     }
     let paged = make_urgent(script, first.clone()).await;
+    // A direct page is for the whole conversation, whomever its text names.
     if paged.is_err() || room.is_direct() {
         report_uncalled(script, mentioning, warn).await;
-        return paged.map(|()| first);
     }
-    check_all_paged(script, first.clone(), unpaged).await?;
+    paged?;
+    let reasons = if room.is_direct() {
+        Vec::new()
+    } else {
+        unpaged
+    };
+    check_all_paged(script, room, &first, reasons).await?;
     Ok(first)
 }
 
@@ -256,17 +261,14 @@ fn names_that_page_nobody(texts: &[Text], sender: &str) -> Vec<String> {
 /// Fails if the page has left out somebody whom it names. `reasons` has those that the sender knows itself.
 async fn check_all_paged(
     script: &mut ScriptClient,
-    id: MessageId,
+    room: &RoomRef,
+    id: &MessageId,
     mut reasons: Vec<String>,
 ) -> Result<(), ExitError> {
-    match fetch(script, request::Uncalled { id }).await {
-        Ok(uncalled) => reasons.extend(uncalled.words.into_iter().map(|word| word.text)),
-        Err(_) => {
-            return Err(failure(
-                "sent as a page, but no node has confirmed that it reaches everybody whom it names",
-            ));
-        }
-    }
+    let found = reasons_of_node(script, room, id).await;
+    reasons.extend(found.map_err(|_| {
+        failure("sent as a page, but no node has confirmed that it reaches everybody whom it names")
+    })?);
     if reasons.is_empty() {
         return Ok(());
     }
@@ -274,6 +276,31 @@ async fn check_all_paged(
         "sent as a page, but not to everybody: {}",
         reasons.join("; ")
     )))
+}
+
+/// Returns a sentence for each person or group that the page does not reach.
+async fn reasons_of_node(
+    script: &mut ScriptClient,
+    room: &RoomRef,
+    id: &MessageId,
+) -> Result<Vec<String>, ExitError> {
+    let mut uncalled = Vec::new();
+    if !room.is_direct() {
+        uncalled = fetch(script, request::Uncalled { id: id.clone() })
+            .await?
+            .words;
+    }
+    let answer = ask_in_time(script, request::Unreached { id: id.clone() }).await?;
+    let mut unreached = unless_too_old(answer)?.map_or(Vec::new(), |unreached| unreached.names);
+    unreached.retain(|name| uncalled.iter().all(|word| fold_name(&word.word) != *name));
+    let unreached = unreached.iter().map(|name| {
+        format!("nothing rings for @{name}, who is offline without a notification device, or has silenced pages")
+    });
+    Ok(uncalled
+        .into_iter()
+        .map(|word| word.text)
+        .chain(unreached)
+        .collect())
 }
 
 /// A node takes a reply to any id, because that message may still be on its way. An app that only sends cannot check.

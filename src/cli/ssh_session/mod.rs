@@ -30,6 +30,7 @@ use super::process::ready_notice::ReadyNotifier;
 use super::programs::tui_state;
 use super::scripts::script_client::ScriptClient;
 use super::scripts::{send, stdin, tail};
+use crate::cli::args::RoomSource;
 
 /// The name in front of the messages that a visitor gets.
 const PROGRAM: &str = "chat";
@@ -97,7 +98,12 @@ async fn serve(start: Start) -> Result<(), ExitError> {
             plain,
         } => {
             let mut script = ScriptClient::sign_in_over_ssh(PROGRAM, identity).await?;
-            send::check_room(&mut script, &room, is_bare_name).await?;
+            let source = if is_bare_name {
+                RoomSource::BareName
+            } else {
+                RoomSource::Explicit
+            };
+            send::check_room(&mut script, &room, source).await?;
             let texts = match text.filter(|text| text != "-") {
                 Some(text) => send::into_messages(&text, true, !plain, false),
                 None => send::into_messages(

@@ -1,12 +1,13 @@
 //! The requests `find_writers` and `reactions`, with which a script learns who can answer its question, and who has.
 //! A message's own `reactions` cannot decide that: they have only names, and a name can pass to somebody else.
+//! With `sync_nodes`, the script learns whether another run has used the answer.
 
 use std::collections::BTreeSet;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::requests::Reaction;
-use chat_protocol::{Refusal, Uid, answer, request};
+use chat_protocol::{ErrorCode, MessageId, Refusal, Uid, answer, request};
 
 use super::message_links::readable_message;
 use super::{RequestContext, RequestError};
@@ -46,6 +47,22 @@ pub(super) async fn reactions(
     Ok(answer::Reactions {
         reactions: reactions.collect(),
     })
+}
+
+pub(super) async fn sync_nodes(
+    context: &RequestContext,
+    id: MessageId,
+) -> Result<answer::Done, RequestError> {
+    let shared = &context.shared;
+    shared.sync_with_all_nodes().await?;
+    let (_, question) = readable_message(context, &id).await?;
+    if let Some(node) = shared.node_forgotten_since(question.ts) {
+        let why = format!(
+            "{node} was forgotten after the question, and may have had replies that no other node has"
+        );
+        return Err(Refusal::new(ErrorCode::Forbidden, why).into());
+    }
+    Ok(answer::Done {})
 }
 
 /// Leaves out unknown users, guests, apps and banned people.

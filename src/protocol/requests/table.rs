@@ -215,6 +215,8 @@ requests! {
         "uncalled" Uncalled { id: MessageId } -> Uncalled => AppSends, Other, NoRoom, Forward;
         /// Makes the user's own message urgent; with `on` false, resolves it. `continued` says that it replaces an unanswered one.
         "urgent" Urgent { id: MessageId, on: Option<bool>, continued: Option<bool> } -> UrgentMessages => AppSends, Other, NoRoom, Forward;
+        /// Finds the people and groups whom the user's own page names, but for whom nothing rings.
+        "unreached" Unreached { id: MessageId } -> Unpageable => AppSends, Other, NoRoom, Forward;
         /// Finds those of these people and groups that would page nobody in the room.
         "unpageable" Unpageable { room: RoomRef, names: Vec<String> } -> Unpageable => AppSends, Other, Joined(room), Forward;
         /// Lists an app's messages that have open alerts of this group, the oldest first.
@@ -264,8 +266,9 @@ requests! {
         "reactions" Reactions { id: MessageId, users: Vec<UserRef> } -> Reactions => AppReads, Other, NoRoom, Forward;
         /// Finds those of these users who have an account, and can write in the room. Apps are left out.
         "find_writers" FindWriters { room: RoomRef, users: Vec<UserRef> } -> Writers => AppReads, Other, Names(room), Forward;
-        /// Waits until this node has the events of every other node, and each of them has this node's.
-        "sync_nodes" SyncNodes {} -> Done => AppReads, Other, NoRoom, Forward;
+        /// Waits until this node has the events of every other node, and each of them has this node's. Fails if a node was
+        /// forgotten after the message `id`.
+        "sync_nodes" SyncNodes { id: MessageId } -> Done => AppReads, Other, NoRoom, Forward;
         /// Reads the pins and newest messages of these rooms, and the saved messages; with `have` and `since`, their changes.
         /// With `threads`, replies have limits of their own.
         "offline_copy" OfflineCopy { rooms: Vec<String>, have: Option<Vec<String>>, since: Option<VersionVector>, after: Option<String>, threads: Option<bool> }

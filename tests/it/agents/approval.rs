@@ -1,7 +1,7 @@
 //! Only a 👍 by an asked person, for the text that was asked, lets `chat ask` succeed.
 
 use std::io::{BufRead, BufReader};
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 use super::*;
 use crate::people_support::sign_in;
@@ -237,9 +237,8 @@ async fn a_signal_ends_the_wait_and_the_thread_says_so() {
     assert!(text(&team.thread(&id).await[1]["text"]).starts_with("The script has stopped waiting"));
 }
 
-#[tokio::test]
-async fn the_wait_ends_when_the_calling_script_is_killed() {
-    let mut team = Team::start().await;
+/// Lets a shell script ask, and kills the script.
+async fn ask_in_killed_script(team: &mut Team, output: Stdio) -> Asking {
     let token = team.chat.space.path("deploy");
     let ask = [
         "ask",
@@ -260,10 +259,34 @@ async fn the_wait_ends_when_the_calling_script_is_killed() {
         ask.get_envs()
             .filter_map(|(name, value)| Some((name, value?))),
     );
+    script.stdout(output).stderr(Stdio::piped());
     let mut asking = Asking::new(script.spawn().unwrap(), &mut team.bo).await;
     asking.program.kill().unwrap();
     asking.program.wait().unwrap();
+    asking
+}
+
+#[tokio::test]
+async fn the_wait_ends_when_the_calling_script_is_killed() {
+    let mut team = Team::start().await;
+    let asking = ask_in_killed_script(&mut team, Stdio::null()).await;
     team.wait_for_end_of_waiting(&asking.id()).await;
+    let ended = asking.finish();
+    assert!(
+        ended.err.contains("the calling script has exited"),
+        "{ended:?}"
+    );
+}
+
+#[tokio::test]
+async fn an_answer_reaches_its_file_after_the_calling_script_has_gone() {
+    let mut team = Team::start().await;
+    let path = team.chat.space.path("answer");
+    let asking = ask_in_killed_script(&mut team, fs::File::create(&path).unwrap().into()).await;
+    react(&mut team.bo, &asking.id(), "👍").await;
+    // This waits until `chat ask` has closed its standard error.
+    asking.finish();
+    assert_eq!(fs::read_to_string(path).unwrap(), "Approved by bo.\n");
 }
 
 #[tokio::test]

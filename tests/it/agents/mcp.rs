@@ -268,3 +268,28 @@ async fn a_question_says_that_its_agent_no_longer_calls_wait() {
     team.wait_for_end_of_waiting(&asking.id()).await;
     asking.finish().assert_success();
 }
+
+#[tokio::test]
+async fn a_question_says_that_its_agent_has_gone_after_a_wait_that_failed() {
+    let space = Workspace::with_timers("sync-nodes=100");
+    let first = space.node("n1", &[]);
+    let second = space.node("n2", &["--join", &first.peer_address()]);
+    let mut team = Team::start_with(ChatBuilder::default().running_node(space, first)).await;
+    let mut asking = team.ask(&["--to", "bo"]).await;
+    let id = asking.id();
+    let has_reactions = |frame: &Value| frame["reactions"]["👎"] == json!(["deploy"]);
+    team.bo.next_where("the reactions", has_reactions).await;
+    asking.program.kill().unwrap();
+    asking.finish();
+    react(&mut team.bo, &id, "👍").await;
+    second.stop();
+
+    let params = json!({"name": "wait", "arguments": {"id": id}});
+    let call = json!({"id": 1, "method": "tools/call", "params": params});
+    let mut agent = team.start_agent("", call.to_string().as_bytes());
+    let mut output = BufReader::new(agent.stdout.as_mut().unwrap()).lines();
+    let answer = output.next().unwrap().unwrap();
+    assert!(answer.contains("cannot tell whether"), "{answer}");
+    finish(agent).assert_success();
+    team.wait_for_end_of_waiting(&id).await;
+}

@@ -111,8 +111,8 @@ async fn approved_on_three_nodes() -> (Team, [RunningProgram; 2], String) {
 }
 
 #[tokio::test]
-async fn a_resumed_run_names_a_node_that_is_down_and_approves_once_that_is_forgotten() {
-    let (team, [_second, third], id) = approved_on_three_nodes().await;
+async fn a_resumed_run_names_a_node_that_is_down_or_was_forgotten_after_the_question() {
+    let (mut team, [_second, third], id) = approved_on_three_nodes().await;
     third.stop();
     let resume = ["ask", "--resume", &id, "--node", &team.chat.node.address()];
     assert_fails(
@@ -123,6 +123,20 @@ async fn a_resumed_run_names_a_node_that_is_down_and_approves_once_that_is_forgo
     let data = team.chat.data();
     team.run_as_ann(&["machine", "forget", "n3", "--data", path_str(&data)])
         .assert_success();
+    assert_fails(
+        &team.run_as_app(&resume),
+        "n3 was forgotten after the question",
+    );
+
+    let later = unanswered(&mut team).await;
+    react(&mut team.bo, &later, "👍").await;
+    let resume = [
+        "ask",
+        "--resume",
+        &later,
+        "--node",
+        &team.chat.node.address(),
+    ];
     assert_eq!(
         team.run_as_app(&resume).assert_success(),
         "Approved by bo.\n"

@@ -5,11 +5,11 @@ use std::time::Duration;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::requests::Reaction;
 use chat_protocol::server::Message;
-use chat_protocol::{ErrorCode, Nonce, Text, request};
+use chat_protocol::{ErrorCode, MessageId, Nonce, Refusal, Text, request};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::{APPROVE, Kind, Question, REFUSE, nonce};
-use crate::cli::process::asking::Ask;
+use crate::cli::process::asking::{Ask, Asked};
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::scripts::reading::printed_text;
 use crate::cli::scripts::requests::{ask_patiently, enter, explain};
@@ -19,6 +19,7 @@ use crate::cli::scripts::send;
 pub(super) const EDITED: &str = "the question was edited, so no answer counts for it; ask again";
 const USED: &str =
     "the answer to this question was reported already, and counts only once; ask again";
+const IN_DOUBT: &str = "cannot tell whether the approval was used, because";
 const NO_NODE: &str = "no node answers any more";
 
 /// Reading again needs no record of the events that a failover has skipped.
@@ -72,9 +73,11 @@ impl Question {
         self.note(script, "late", text).await;
     }
 
-    /// Like [`Question::report_end_of_waiting`], on another connection than the one that has waited.
+    /// Like [`Question::report_end_of_waiting`], on another connection than the one that has waited. Fails if no
+    /// answer can count any more.
     pub(crate) async fn abandon(&self, script: &mut ScriptClient) -> Result<(), ExitError> {
         enter(script, &self.room).await?;
+        self.read_answer(script).await?;
         self.report_end_of_waiting(script).await;
         Ok(())
     }
@@ -124,12 +127,17 @@ impl Question {
 
     /// Another run may have used the approval at any node. A failure here leaves the approval for a later run.
     async fn read_again_after_sync(&self, script: &mut ScriptClient) -> Result<Outcome, ExitError> {
-        let in_doubt = |why: &str| {
-            failure(format!(
-                "cannot tell whether the approval was used, because {why}; resume later, or ask again"
-            ))
-        };
-        sync_nodes(script).await?.map_err(|why| in_doubt(&why))?;
+        let in_doubt = |why: &str| failure(format!("{IN_DOUBT} {why}; resume later, or ask again"));
+        match sync_nodes(script, &self.id).await? {
+            Ok(()) => {}
+            Err(refusal) if refusal.code == ErrorCode::Forbidden => {
+                return Err(failure(format!(
+                    "{IN_DOUBT} {}; ask again",
+                    refusal.message
+                )));
+            }
+            Err(refusal) => return Err(in_doubt(&refusal.message)),
+        }
         match timeout(send::SEND_TIMEOUT, self.read_answer(script)).await {
             Ok(read) => read?.ok_or_else(|| in_doubt("this node lacks the question")),
             Err(_) => Err(in_doubt(NO_NODE)),
@@ -260,7 +268,9 @@ impl Question {
         let own = nonce::of_decision(&self.id.nonce());
         self.reply(script, own.clone(), &outcome.summary()).await?;
         if outcome.verdict == Verdict::Approved && self.may_be_used {
-            sync_nodes(script).await?.map_err(|why| unused(&why))?;
+            sync_nodes(script, &self.id)
+                .await?
+                .map_err(|refusal| unused(&refusal.message))?;
         }
         let thread = timeout(send::SEND_TIMEOUT, self.read_thread(script)).await;
         let thread = thread.map_err(|_| unused(NO_NODE))??;
@@ -308,26 +318,28 @@ impl Outcome {
 }
 
 /// Waits until the node has the replies that all other nodes have, and they have its own. The inner error says why not.
-async fn sync_nodes(script: &mut ScriptClient) -> Result<Result<(), String>, ExitError> {
-    let mut why = String::new();
+async fn sync_nodes(script: &mut ScriptClient, question: &MessageId) -> Asked<()> {
+    let mut failed = Refusal::new(ErrorCode::Unavailable, NO_NODE);
     for _ in 0..SYNC_ATTEMPTS {
-        let Ok(answer) = timeout(send::SEND_TIMEOUT, script.ask(request::SyncNodes {})).await
+        let id = question.clone();
+        let Ok(answer) = timeout(send::SEND_TIMEOUT, script.ask(request::SyncNodes { id })).await
         else {
-            return Ok(Err(NO_NODE.to_owned()));
+            break;
         };
         match answer? {
             Ok(_) => return Ok(Ok(())),
             Err(refusal) if refusal.code == ErrorCode::UnknownType => {
                 let node = script.session().await?.1.node;
-                return Ok(Err(format!("{node} or its bridge is older than 0.8.0")));
+                let why = format!("{node} or its bridge is older than 0.8.0");
+                return Ok(Err(Refusal::new(refusal.code, why)));
             }
             Err(refusal) => {
                 sleep(Duration::from_millis(refusal.retry_after_ms.unwrap_or(0))).await;
-                why = refusal.message;
+                failed = refusal;
             }
         }
     }
-    Ok(Err(why))
+    Ok(Err(failed))
 }
 
 /// 👎 wins over 👍.

@@ -15,7 +15,7 @@ use chat_protocol::{
 
 use crate::accounts::facts::Urgent;
 use crate::dispatch::accounts::wait_for_confirmations;
-use crate::dispatch::message_links::visible_message;
+use crate::dispatch::message_links::{readable_message, visible_message};
 use crate::dispatch::writes::new_nonce;
 use crate::dispatch::{RequestContext, RequestError};
 use crate::shared::Shared;
@@ -93,17 +93,7 @@ async fn begin(
     let author = &message.id.uid();
     shared.check_may_page(author, room)?;
     check_limits(shared, author).await?;
-    let to = match shared.conversation_people(room, author) {
-        Some(others) => Addressees {
-            people: others.into_iter().map(|other| other.uid).collect(),
-            groups: Vec::new(),
-        },
-        None => shared.addressees(
-            signed_mentions(message.text.as_deref().unwrap_or_default())
-                .into_iter()
-                .flatten(),
-        ),
-    };
+    let to = addressees(shared, room, message);
     let people = shared.first_paged(&to, room, author);
     let is_app = shared.accounts.look(|accounts| accounts.is_app(author));
     let waited_us = if is_app && !continued {
@@ -129,6 +119,20 @@ async fn begin(
         _ => Err(forbidden(&format!(
             "a page can mention {PEOPLE_MAX} people at most"
         ))),
+    }
+}
+
+fn addressees(shared: &Shared, room: &RoomKey, message: &Message) -> Addressees {
+    match shared.conversation_people(room, &message.id.uid()) {
+        Some(others) => Addressees {
+            people: others.into_iter().map(|other| other.uid).collect(),
+            groups: Vec::new(),
+        },
+        None => shared.addressees(
+            signed_mentions(message.text.as_deref().unwrap_or_default())
+                .into_iter()
+                .flatten(),
+        ),
     }
 }
 
@@ -182,6 +186,31 @@ async fn check_limits(shared: &Arc<Shared>, uid: &Uid) -> Result<(), Refusal> {
         }
     }
     Ok(())
+}
+
+/// Answers `unreached`. It leaves out the people who cannot read the page, whom `uncalled` names.
+pub(in crate::dispatch) async fn unreached(
+    context: &RequestContext,
+    id: MessageId,
+) -> Result<answer::Unpageable, RequestError> {
+    let shared = &context.shared;
+    let author = &context.user.uid;
+    if id.uid() != *author {
+        return Err(forbidden("only its author can ask whom a page has not reached").into());
+    }
+    let (room, message) = readable_message(context, &id).await?;
+    let Addressees {
+        mut people,
+        mut groups,
+    } = addressees(shared, &room, &message);
+    people.retain(|uid| {
+        uid != author && shared.can_be_notified(uid, &room) && !shared.can_ring(uid, author, &room)
+    });
+    groups.retain(|group| !shared.can_ring_group(group, author, &room));
+    let people = people.iter().map(|uid| shared.named_user(uid).name);
+    Ok(answer::Unpageable {
+        names: people.chain(groups).collect(),
+    })
 }
 
 /// Answers `urgent_messages`.

@@ -6,8 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use chat_common::lock::lock;
 use chat_common::timers::Timer;
-use chat_protocol::{ErrorCode, Refusal, VersionVector};
+use chat_protocol::health::Role;
+use chat_protocol::{ErrorCode, Refusal, Ts, VersionVector};
 use tokio::time::sleep;
 
 use crate::shared::Shared;
@@ -64,6 +66,13 @@ impl Shared {
             ));
         }
         Ok(())
+    }
+
+    /// Returns the name of a node that was forgotten at this time or later.
+    pub(crate) fn node_forgotten_since(&self, time: Ts) -> Option<String> {
+        let forgotten = lock(&self.health.record).roster.forgotten();
+        let mut nodes = forgotten.into_iter().filter(|gone| gone.role == Role::Node);
+        nodes.find(|node| node.at >= time).map(|node| node.name)
     }
 
     /// The roster may have been lost, so the engine and the data folder are asked too.

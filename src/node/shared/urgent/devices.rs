@@ -1,11 +1,12 @@
-//! The devices of the people who are paged: when one was last confirmed, and the notice that a service has ended one.
+//! The devices of the people who are paged: whether any can ring, when one was last confirmed, and the notice that a service has ended one.
 
 use chat_protocol::fact::targets::{Target, TargetId};
-use chat_protocol::time_units::DAY_US;
-use chat_protocol::{Refusal, Ts, Uid};
+use chat_protocol::requests::UrgentAlert;
+use chat_protocol::time_units::{DAY_US, HOUR_US};
+use chat_protocol::{Refusal, RoomKey, Ts, Uid};
 
 use crate::clock::is_future;
-use crate::on_call::NEVER;
+use crate::on_call::{NEVER, Reach};
 use crate::shared::Shared;
 
 /// Before a shift, a person is asked for a test if their last confirmation is older than this.
@@ -20,6 +21,30 @@ pub(crate) const TEST_REQUEST: &str = "None of your devices was confirmed in the
 impl Shared {
     pub(crate) fn has_device(&self, uid: &Uid) -> bool {
         !self.usable_targets(uid).is_empty()
+    }
+
+    /// Returns whether a page would ring for the person, on a device or in an open client. It does not reveal whom they ignore.
+    pub(crate) fn can_ring(&self, uid: &Uid, author: &Uid, room: &RoomKey) -> bool {
+        let is_online = self.people().presence.is_here(uid);
+        (is_online || self.has_device(uid))
+            && self.alert_by_settings(uid, author, room) == UrgentAlert::Notify
+    }
+
+    /// Returns whether a page for the group would ring for anybody within its hour, also by escalation.
+    pub(crate) fn can_ring_group(&self, group: &str, author: &Uid, room: &RoomKey) -> bool {
+        let can_ring = |uid: &Uid| self.can_ring(uid, author, room);
+        let reach = |uid: &Uid| {
+            if can_ring(uid) {
+                Reach::Reachable
+            } else {
+                Reach::Unreachable
+            }
+        };
+        let now = self.now();
+        let paged = self
+            .roster(group)
+            .paged(now, now, Ts(now.0 + HOUR_US), reach);
+        paged.iter().any(|(uid, _)| can_ring(uid))
     }
 
     /// Returns when a notification's button was last pressed on the device, unless a wrong clock has dated that ahead.
