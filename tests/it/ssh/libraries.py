@@ -24,7 +24,7 @@ def run(client, command, text=""):
 with connect(known) as client:
     for _ in range(40):
         assert run(client, "help")[1] == 0
-    assert run(client, "send ops --markdown", "**done**")[1] == 0
+    assert run(client, "send '#ops' --markdown", "**done**")[1] == 0
 
 with connect(unknown) as client:
     said, code = run(client, "send ops hello")

@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::support::{Person, node_and_bridge, quit};
+use crate::cluster::wait_until;
 use crate::people_support::{PASSWORD, accepted, ranked};
 use crate::programs::path_str;
 use crate::support::texts;
@@ -32,6 +33,14 @@ async fn an_external_member_reaches_only_their_room_also_by_its_former_name_unti
         !screen.contains("lobby") && !screen.contains("finance")
     });
     quit(terminal);
+    wait_until(
+        "the bridge has heard that the chat is invite-only",
+        async || {
+            let answer = cleo.run_with(&bridge, &["send", "nowhere"], "hello");
+            answer.err.contains("chat room create")
+        },
+    )
+    .await;
     for command in ["tail", "tail -f", "send"] {
         let [hidden, lobby, missing] = ["finance", "lobby", "nowhere"].map(|room| {
             let answer = cleo.run_with(&bridge, &[command, room], "hello");

@@ -3,11 +3,11 @@
 use chat::node::config::PeerPort;
 use chat::node::{Node, Tuning};
 use serde_json::{Value, json};
-use tokio::time::{Duration, sleep, timeout};
 
 use super::first_start::{Up, client_of, code_in, output_until, redeem};
+use crate::cluster::wait_until;
 use crate::people_support::{accepted, sign_in};
-use crate::programs::{DEADLINE, RunningProgram, Workspace, path_str};
+use crate::programs::{RunningProgram, Workspace, path_str};
 use crate::support::{Client, config, test_secret_text};
 
 const PUBLIC_URL: [&str; 2] = ["--public-url", "https://chat.example/"];
@@ -43,15 +43,6 @@ fn operate(space: &Workspace, node: &str, arguments: &[&str]) -> String {
     let data = space.path(node);
     let arguments = [arguments, &["--data", path_str(&data)]].concat();
     space.run("chat", &arguments).assert_success()
-}
-
-async fn wait_until(mut is_true: impl AsyncFnMut() -> bool) {
-    let waiting = async {
-        while !is_true().await {
-            sleep(Duration::from_millis(100)).await;
-        }
-    };
-    timeout(DEADLINE, waiting).await.unwrap();
 }
 
 #[tokio::test]
@@ -179,7 +170,10 @@ async fn a_node_that_may_lack_a_decision_rejects_strangers_but_does_not_close_th
     let two = public_node(&space, "n2", &[]);
     assert!(!admits_stranger(&two.ready).await);
     let _one = space.node("n1", &["--join", &two.peer_address()]);
-    wait_until(async || admits_stranger(&two.ready).await).await;
+    wait_until("the decision has arrived", async || {
+        admits_stranger(&two.ready).await
+    })
+    .await;
 }
 
 #[tokio::test]
@@ -200,9 +194,9 @@ async fn an_older_chat_stays_open_and_has_an_alarm_until_somebody_decides() {
         let health = accepted(&mut maya, json!({"type": "health"})).await;
         health["alarms"].to_string().contains("open_to_strangers")
     };
-    wait_until(&mut has_alarm).await;
+    wait_until("the alarm has begun", &mut has_alarm).await;
     operate(&space, "n1", &["team", "set", "--access", "open", "--yes"]);
-    wait_until(async || !has_alarm().await).await;
+    wait_until("the alarm has ended", async || !has_alarm().await).await;
 }
 
 #[tokio::test]
@@ -232,12 +226,15 @@ async fn an_older_chat_of_guests_stays_open_after_it_has_found_an_empty_node() {
     });
     settings.join = vec![empty.peer_address()];
     let old = Node::start(settings).await.unwrap();
-    wait_until(async || operate(&space, "n2", &["user", "list"]).contains("maya")).await;
+    wait_until("the guest has arrived", async || {
+        operate(&space, "n2", &["user", "list"]).contains("maya")
+    })
+    .await;
 
     let _bridge = space.bridge(&empty, &[&secret[..], &PUBLIC_URL].concat());
     let data = space.path("n2");
     let machines = ["machine", "list", "--data", path_str(&data)];
-    wait_until(async || {
+    wait_until("the owners are asked", async || {
         space
             .run("chat", &machines)
             .err
