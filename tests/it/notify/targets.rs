@@ -242,7 +242,14 @@ async fn a_removed_address_and_all_settings_of_an_erased_person_leave_every_disk
         wait_gone(folder, "zanzibar4711").await;
         assert!(!files_with(folder, "quagga0815").is_empty());
     }
-    let erase = ["user", "erase", "ann", "--yes", "--data", path_str(&folders[0])];
+    let erase = [
+        "user",
+        "erase",
+        "ann",
+        "--yes",
+        "--data",
+        path_str(&folders[0]),
+    ];
     scene.space.run("chat", &erase).assert_success();
     for folder in &folders {
         for text in ["quagga0815", "Ann Okapi", "axolotl", "narwhal"] {
