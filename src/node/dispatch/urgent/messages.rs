@@ -195,10 +195,10 @@ pub(in crate::dispatch) async fn unreached(
 ) -> Result<answer::Unpageable, RequestError> {
     let shared = &context.shared;
     let author = &context.user.uid;
+    let (room, message) = readable_message(context, &id).await?;
     if id.uid() != *author {
         return Err(forbidden("only its author can ask whom a page has not reached").into());
     }
-    let (room, message) = readable_message(context, &id).await?;
     let Addressees {
         mut people,
         mut groups,
