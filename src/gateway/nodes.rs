@@ -26,6 +26,9 @@ const DISCOVERY_INTERVAL: Duration = Duration::from_secs(2);
 /// several times while a cluster starts.
 const SETTLE_DELAY: Duration = Duration::from_millis(100);
 
+/// For so many seconds after its start, a node may not know the addresses of nodes that are restarting too.
+const JUST_STARTED_S: u64 = 120;
+
 /// Maximum number of discovered nodes.
 const DISCOVERED_MAX: usize = 32;
 
@@ -118,7 +121,13 @@ impl Nodes {
                 && (is_here || !address.ip().is_loopback());
             can_be_reached.then(|| node.address.clone())
         });
-        let cluster: Vec<String> = std::iter::once(from.to_owned()).chain(others).collect();
+        let mut cluster: Vec<String> = std::iter::once(from.to_owned()).chain(others).collect();
+        let mut earlier = self.cluster.borrow().clone();
+        // In a rolling restart, this node may stop again before it has named the others, and the bridge needs them then.
+        if told.uptime_s < JUST_STARTED_S && cluster.len() < earlier.len() {
+            earlier.retain(|address| !cluster.contains(address));
+            cluster.append(&mut earlier);
+        }
         self.set_discovered(cluster.clone());
         self.cluster.send_if_modified(|old| {
             let is_new = *old != cluster;
@@ -216,6 +225,19 @@ mod tests {
         let both = [("n1", "127.0.0.1:9001"), ("n2", "127.0.0.1:9002")];
         here.update_from_stats("127.0.0.1:9001", &told("n1", &both), &[]);
         assert_eq!(here.all(), ["127.0.0.1:9001", "127.0.0.1:9002"]);
+    }
+
+    #[test]
+    fn a_node_that_has_just_started_makes_the_bridge_forget_no_other() {
+        let all = ["10.0.0.1:9001", "10.0.0.2:9001"];
+        let nodes = Nodes::new(&[all[0].to_owned()], Vec::new());
+        nodes.update_from_stats(all[0], &told("n1", &[("n2", all[1])]), &[]);
+        let mut alone = told("n1", &[]);
+        nodes.update_from_stats(all[0], &alone, &[]);
+        assert_eq!(nodes.all(), all);
+        alone.uptime_s = JUST_STARTED_S;
+        nodes.update_from_stats(all[0], &alone, &[]);
+        assert_eq!(nodes.all(), all[..1]);
     }
 
     #[test]
