@@ -215,7 +215,8 @@ test("all tabs reconnect after a restart, and one shows and sends the unsent mes
   await second.close();
   await chat.start_bridge();
   await is(third, "online");
-  await shows(third, ["written in the first", "written in the second"]);
+  // The browser may report the closed tabs in either order, and each tab's messages are sent when it does.
+  for (const text of ["written in the first", "written in the second"]) await shows(third, [text]);
   await expect
     .poll(() => third.evaluate(() => Object.keys(localStorage).filter((key) => key.includes("deed")).length))
     .toBe(0);
