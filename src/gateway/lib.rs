@@ -69,7 +69,7 @@ pub struct Gateway {
     /// The certificate that the entrance shows to its users, if it has one.
     pub certificate: Option<Arc<dyn Certificate>>,
     pub ports: Arc<OpenPorts>,
-    /// What the node is told about who can reach this gateway.
+    /// The gateway tells the node these settings in its handshake.
     pub exposure: Exposure,
 }
 

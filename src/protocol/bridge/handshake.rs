@@ -57,7 +57,7 @@ pub struct BridgeHello {
     pub exposure: Exposure,
 }
 
-/// What the settings of a node or a bridge say about who may get in.
+/// The settings of a node or a bridge that decide whether the chat is invite-only.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Exposure {

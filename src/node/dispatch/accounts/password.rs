@@ -75,7 +75,7 @@ pub(super) async fn is_password_of(
     Ok(when_queue_has_room(find).await?.is_some())
 }
 
-/// Whoever knows the current password could sign in again, so it does not count as a new one.
+/// The current password does not count as a new one, because a thief who knows it could sign in again.
 pub(super) fn unchanged_password() -> Refusal {
     Refusal::new(
         ErrorCode::BadPassword,

@@ -29,7 +29,7 @@ const KEPT_GUESTS_MAX: usize = 1000;
 /// The clocks of two nodes may differ by this many microseconds without an alarm.
 const CLOCK_SKEW_US: i64 = 2_000_000;
 
-/// What remains to be done about the chat's access.
+/// The decision about the chat's access that is not stored yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PendingAccess {
     Nothing,
