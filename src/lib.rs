@@ -8,16 +8,13 @@
 //! | serve the web app | [`web`] |
 //! | link nodes by your own transport | [`node::replicator`] |
 //!
-//! Later releases keep compiling your program. That also holds for the internals that earlier releases have exported.
-//! They are hidden here, and new programs should not use them.
+//! Programs that are written like these examples keep compiling with later releases. Other types can change in any
+//! release. Messages on the wire and stored data stay readable.
 
 #[cfg(test)]
 mod architecture_tests;
-#[doc(hidden)]
-pub mod cli;
-mod deprecated_aliases;
+mod cli;
 mod public_api;
 
+pub use cli::{Program, run};
 pub use public_api::{client, node, protocol, web};
-#[doc(hidden)]
-pub use public_api::{listen, starttls, tui};

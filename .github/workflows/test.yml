@@ -34,7 +34,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [lints, licences, web, rust-all, examples, readme, e2e, browsers, clusters, api]
+        part: [lints, licences, web, rust-all, examples, readme, e2e, browsers, clusters, comments]
     steps:
       - uses: actions/checkout@v5
         with:

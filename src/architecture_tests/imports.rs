@@ -10,11 +10,6 @@ pub(super) fn module_of(file: &Path) -> Vec<String> {
     names.map(String::from).collect()
 }
 
-/// Returns whether the path leads to former names, which are in no layer.
-pub(super) fn is_alias(path: &[String]) -> bool {
-    path.iter().any(|name| name == "deprecated_aliases")
-}
-
 /// Returns every path in the code of `module` that begins with `crate` or `super`, as a path below `src`. A group
 /// such as `super::{a, b::C}` gives one path for each member.
 pub(super) fn used_paths(module: &[String], code: &str) -> Vec<Vec<String>> {

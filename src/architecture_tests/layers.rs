@@ -1,6 +1,6 @@
 //! The order of the modules within the large parts, which keeps their imports free of cycles.
 
-use super::imports::{is_alias, module_of, used_paths};
+use super::imports::{module_of, used_paths};
 use super::{code_without_comments, source_files};
 
 /// Folders, each with its modules from the bottom to the top. A module may use only those before it.
@@ -80,15 +80,12 @@ fn modules_use_only_modules_in_lower_layers() {
     for file in source_files() {
         let module = module_of(&file);
         let is_test = |name: &String| name.ends_with("tests") || name == "test_support";
-        if module.iter().any(is_test) || is_alias(&module) {
+        if module.iter().any(is_test) {
             continue;
         }
         let code = code_without_comments(&file);
         let code = code.split("#[cfg(test)]\nmod tests {").next().unwrap();
         for used in used_paths(&module, code) {
-            if is_alias(&used) {
-                continue;
-            }
             for (folder, layers) in LAYERS {
                 let heights = [&module, &used].map(|path| height(path, folder, layers));
                 if matches!(heights, [Some(own), Some(other)] if other > own) {

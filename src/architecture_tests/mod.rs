@@ -10,8 +10,6 @@ mod shared_build;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use self::imports::{is_alias, module_of};
-
 /// Libraries, and the only folders or files that may use them.
 const LIBRARY_FOLDERS: &[(&str, &[&str])] = &[
     ("rusqlite::", &["src/node/store/"]),
@@ -124,22 +122,6 @@ fn the_terminal_client_starts_no_program_that_its_confinement_does_not_know() {
 }
 
 #[test]
-fn live_code_only_re_exports_the_deprecated_aliases() {
-    for file in source_files() {
-        let text = code_without_comments(&file);
-        let mut lines = text
-            .lines()
-            .filter(|line| line.contains("deprecated_aliases::"));
-        let is_re_export = |line: &str| line.starts_with("pub use crate::deprecated_aliases::");
-        assert!(
-            is_alias(&module_of(&file)) || lines.all(is_re_export),
-            "{} uses a deprecated alias",
-            file.display()
-        );
-    }
-}
-
-#[test]
 fn the_node_and_the_mesh_meet_only_at_the_engine_interface() {
     for file in source_files() {
         let text = code_without_comments(&file);
@@ -148,10 +130,7 @@ fn the_node_and_the_mesh_meet_only_at_the_engine_interface() {
             for hidden in HIDDEN_FROM_ENGINES {
                 assert!(!text.contains(hidden), "{path} names {hidden}");
             }
-        } else if path.starts_with("src/node/")
-            && path != DEFAULT_ENGINE_FILE
-            && !is_alias(&module_of(&file))
-        {
+        } else if path.starts_with("src/node/") && path != DEFAULT_ENGINE_FILE {
             assert!(!text.contains("cluster::"), "{path} names the mesh");
         }
     }

@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
-use chat::cli::{self, Program};
+use chat::Program;
 
 fn main() -> ExitCode {
-    cli::run(Program::Node)
+    chat::run(Program::Node)
 }

@@ -4,7 +4,7 @@
 
 use std::process::ExitCode;
 
-use chat::cli::{self, Program};
+use chat::Program;
 
 /// With musl's own allocator, a delivery to a browser costs more than twice as much.
 #[cfg(target_env = "musl")]
@@ -13,5 +13,5 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     let called = std::env::args_os().next();
-    cli::run(Program::from_command_name(called.as_deref()))
+    chat::run(Program::from_command_name(called.as_deref()))
 }

@@ -31,15 +31,13 @@ use self::args::{
 };
 use self::commands::released::{imports, operator, people, rooms, team};
 use self::commands::routing::{self, Route};
-pub use self::process::exit_error;
-use self::process::exit_error::{ExitError, failure};
+use self::process::exit_error::{self, ExitError, failure};
 use self::process::{logging, open_files};
 use self::programs::{node, tui, up, web};
 use self::scripts::files::get;
 use self::scripts::{export, send, status, tail};
 use self::settings::bundle::SettingsSource;
 use self::settings::config_layers::{ConfigLayers, with_default_command};
-pub use crate::deprecated_aliases::cli::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Program {

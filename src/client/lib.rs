@@ -6,7 +6,6 @@
 
 pub mod bridge_stream;
 pub mod connection;
-mod deprecated_aliases;
 mod dialing;
 pub mod event;
 pub mod extensions;
@@ -26,5 +25,3 @@ pub use connection::{Busy, Client, ClientExt, Handle, HandleExt};
 pub use event::{ClientEvent, Command, Found, Options, Seek};
 pub use known_keys::KnownKeys;
 pub use resume_point::ResumePoint;
-
-pub use crate::deprecated_aliases::client::*;

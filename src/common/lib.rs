@@ -4,7 +4,6 @@ pub mod authorities;
 pub mod backoff;
 pub mod crashes;
 pub mod debounce;
-mod deprecated_aliases;
 pub mod dial;
 pub mod host;
 pub mod json_text;

@@ -3,7 +3,6 @@
 
 use std::sync::Arc;
 
-use chat_protocol::BridgeReadyExt;
 use chat_protocol::bridge::entrances::{EntranceFigures, write_entrances};
 use chat_protocol::bridge::{BridgeReady, ToNode};
 use chat_protocol::public_url::PublicUrl;

@@ -2,7 +2,6 @@
 
 use std::net::Ipv4Addr;
 
-use chat_protocol::BridgeReadyExt;
 use chat_protocol::ErrorCode;
 use chat_protocol::bridge::asks::AskLine;
 use chat_protocol::bridge::{BridgeHello, BridgeReady, Challenge, LinkNonce};

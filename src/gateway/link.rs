@@ -12,7 +12,6 @@ use chat_common::dial;
 use chat_common::packet_size::probe_bytes;
 use chat_common::starttls::{self, cluster_fingerprint};
 use chat_common::ticks;
-use chat_protocol::BridgeReadyExt;
 use chat_protocol::accounts::Access;
 use chat_protocol::bridge::NO_NODE_FRAME;
 use chat_protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use chat_markup::slack_markup;
 use chat_protocol::limits::{NAME_CHARS_MAX, ROOM_CHARS_MAX};
 use chat_protocol::requests::PIN;
-use chat_protocol::{NameKey, Refusal, RoomName, RoomNameExt, UserName};
+use chat_protocol::{NameKey, Refusal, RoomName, UserName};
 use unicode_normalization::char::is_combining_mark;
 
 /// Replaces a name that has no letter or digit.

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 use chat_protocol::control::{ControlAnswer, ControlRequest, FoundRoom, OtherRoom};
 use chat_protocol::fact::imports::ImportedAccess;
-use chat_protocol::{RoomKey, RoomName, RoomNameExt, Ts};
+use chat_protocol::{RoomKey, RoomName, Ts};
 
 use super::history::ImportedHistory;
 use super::upload::other_version;

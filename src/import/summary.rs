@@ -1,8 +1,8 @@
 //! Tells the operator what an import has brought, or will bring.
 
+use chat_protocol::RoomKey;
 use chat_protocol::control::ImportCounts;
 use chat_protocol::text::clean;
-use chat_protocol::{RoomKey, RoomNameExt};
 
 use super::history::ImportedHistory;
 use super::skipped::Skipped;

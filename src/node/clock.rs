@@ -293,16 +293,6 @@ impl NodeClock {
         self.clock_count.load(Ordering::Acquire)
     }
 
-    #[deprecated(note = "renamed to `record_offset`")]
-    pub fn heard(&self, node: &str, offset_us: i64) {
-        self.record_offset(node, offset_us);
-    }
-
-    #[deprecated(note = "renamed to `clock_count`")]
-    pub fn voices(&self) -> usize {
-        self.clock_count()
-    }
-
     /// Returns a warning if the wall clock is far from the node's time.
     pub fn alarm(&self) -> Option<String> {
         self.machine_alarm().map(|alarm| alarm.text)

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use chat_protocol::cluster_secret::Secret;
 
-/// The settings of one node. `chat::cli` reads them from command-line options, environment variables and files.
+/// The settings of one node. The programs read them from command-line options, environment variables and files.
 #[derive(Clone, Debug)]
 pub struct Config {
     /// The node's name, such as `n1`. It consists of letters, digits and `-`. The node's folder has the same name, and

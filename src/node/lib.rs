@@ -21,7 +21,6 @@ mod apps;
 pub mod clock;
 pub mod cluster;
 pub mod config;
-mod deprecated_aliases;
 pub mod dispatch;
 #[cfg(test)]
 mod facts_between_nodes_tests;
@@ -55,11 +54,9 @@ use futures_util::future::BoxFuture;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
-pub use self::accounts::facts::AccountsExt;
 pub use self::accounts::{account_store, admin, facts, tokens};
 use self::cluster::both_engines::BothEngines;
 use self::cluster::mesh::{Mesh, MeshEngine};
-pub use self::cluster::nats::NatsServerExt;
 use self::cluster::nats::{NatsEngine, NatsServer};
 pub use self::config::Config;
 pub use self::monitoring::{busy_rooms, metrics};
@@ -69,7 +66,7 @@ use self::shared::catching_up::ALL_NODES;
 pub use self::shared::catching_up::EarlierChat;
 use self::shared::replicator_trait::Alone;
 pub use self::shared::trial::TrialControl;
-pub use self::shared::{Shared, SharedCatchUp, SharedTeam, Tuning};
+pub use self::shared::{Shared, Tuning};
 pub use self::start::Features;
 pub use self::start::StartError;
 pub use self::transport::control_socket::FILE_NAME as CONTROL_SOCKET;
@@ -175,65 +172,33 @@ impl Node {
     }
 
     /// Returns the built-in mesh, or `None` if this node is standalone or uses another replication engine.
-    #[doc(hidden)]
     pub fn mesh(&self) -> Option<&Mesh> {
         let replicator: &dyn Any = self.shared.replicator();
         replicator.downcast_ref()
     }
 
     /// Returns the state that the node's parts share, for callers in the same process.
-    #[doc(hidden)]
     pub fn shared(&self) -> &Arc<Shared> {
         &self.shared
     }
-}
-
-/// Methods of [`Node`] that are not in the public API.
-pub trait NodeExt {
-    /// Starts a node with the engines that its peer port and the NATS servers call for.
-    fn start_built_in(
-        config: Config,
-        tuning: Tuning,
-        nats: Option<&[NatsServer]>,
-        features: Features,
-    ) -> BoxFuture<'_, Result<Node, StartError>>;
 
     /// Adds the alarms of a job that runs beside the node. The function must not block.
-    fn add_alarms(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static);
-
-    fn space(&self) -> Space;
-
-    /// Returns whether the node is far behind the nodes in its reach, and is catching up.
-    fn is_fetching(&self) -> bool;
-
-    /// Changes `Tuning::clock_error_us` while the node runs, as if the machine's clock were set; for tests.
-    fn set_clock_error(&self, error_us: i64);
-}
-
-/// The disk space that a node uses.
-#[derive(Clone, Copy, Debug)]
-pub struct Space {
-    /// The log and the files, which a backup copies.
-    pub used_bytes: u64,
-    /// With less than this free, the node raises an alarm.
-    pub reserved_bytes: u64,
-}
-
-impl NodeExt for Node {
-    fn add_alarms(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static) {
+    pub fn add_alarms(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static) {
         self.shared.health.add_job(alarms);
     }
 
-    fn set_clock_error(&self, error_us: i64) {
+    /// Changes `Tuning::clock_error_us` while the node runs, as if the machine's clock were set; for tests.
+    pub fn set_clock_error(&self, error_us: i64) {
         self.shared.clock.set_error(error_us);
     }
 
-    fn is_fetching(&self) -> bool {
+    /// Returns whether the node is far behind the nodes in its reach, and is catching up.
+    pub fn is_fetching(&self) -> bool {
         let backlog = self.shared.backlog();
         backlog.is_some_and(|backlog| backlog.overdue().is_some() && !backlog.is_stuck)
     }
 
-    fn space(&self) -> Space {
+    pub fn space(&self) -> Space {
         let store = self.shared.store.figures();
         let files = &self.shared.files;
         Space {
@@ -245,9 +210,10 @@ impl NodeExt for Node {
         }
     }
 
+    /// Starts a node with the engines that its peer port and the NATS servers call for.
     // The caller's crate would compile an `async fn` again, with all the request handlers that it reaches.
     #[inline(never)]
-    fn start_built_in(
+    pub fn start_built_in(
         config: Config,
         tuning: Tuning,
         nats: Option<&[NatsServer]>,
@@ -273,4 +239,13 @@ impl NodeExt for Node {
             }
         })
     }
+}
+
+/// The disk space that a node uses.
+#[derive(Clone, Copy, Debug)]
+pub struct Space {
+    /// The log and the files, which a backup copies.
+    pub used_bytes: u64,
+    /// With less than this free, the node raises an alarm.
+    pub reserved_bytes: u64,
 }

@@ -145,7 +145,6 @@ pub(super) async fn start(
     tasks.spawn_boxed(health::answer_peers(Arc::clone(&shared)));
     start_engine(&shared, engine, opened.incarnation).await?;
     let peer = shared.replicator().address();
-    shared.hub.delivery.use_current_runtime();
     start_publishing(&shared, opened.commits, &tasks);
     start_upkeep(&shared);
     let problems = forwarding::Problems::default();

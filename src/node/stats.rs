@@ -3,15 +3,14 @@
 use std::sync::{Mutex, OnceLock};
 
 use chat_common::lock::lock;
+use chat_protocol::RoomName;
 use chat_protocol::checkup::{AlarmDelivery, Checkup, OwnerReach};
 use chat_protocol::fact::Rank;
 use chat_protocol::notify::TargetKind;
 use chat_protocol::stats::{NodeFigures, NodeInfo, Quantiles, RoomFigures, Stats};
-use chat_protocol::{AccessExt, RoomName};
 use sysinfo::{Pid, ProcessRefreshKind, ProcessesToUpdate, System};
 
 use super::shared::{SERVER, Shared};
-use crate::SharedTeam;
 use crate::health::AlarmRoom;
 
 /// Maximum rooms in the list of the busiest ones.

@@ -308,17 +308,10 @@ impl Change {
             _ => None,
         }
     }
-}
 
-/// Methods of [`Change`] that are not in the public API.
-pub trait ChangeDamage {
     /// Returns whether an unknown change is rather a damaged one: its kind is missing, known, or one letter from a known
     /// one. Only for facts that were stored without a checksum.
-    fn looks_damaged(&self) -> bool;
-}
-
-impl ChangeDamage for Change {
-    fn looks_damaged(&self) -> bool {
+    pub fn looks_damaged(&self) -> bool {
         let Change::Unknown(fields) = self else {
             return false;
         };

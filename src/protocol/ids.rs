@@ -144,29 +144,20 @@ text_id!(
 /// The prefix of logs that hold another chat's history. No node's name contains a colon.
 const IMPORT_PREFIX: &str = "import:";
 
-/// Methods of [`Origin`] that are not in the public API.
-pub trait OriginExt {
+impl Origin {
     /// Returns the name of the log into which one import writes. `id` makes the name unique.
-    fn of_import(id: &Uid) -> Origin;
-
-    /// Returns the id from which [`Origin::of_import`] has made this name.
-    fn import_id(&self) -> Option<&str>;
-
-    /// Returns whether the log holds another chat's history. Its events appear in pages and searches, but they are not
-    /// delivered live, and never count as missed or unread.
-    fn is_of_import(&self) -> bool;
-}
-
-impl OriginExt for Origin {
-    fn of_import(id: &Uid) -> Origin {
+    pub fn of_import(id: &Uid) -> Origin {
         Origin(format!("{IMPORT_PREFIX}{id}").into())
     }
 
-    fn import_id(&self) -> Option<&str> {
+    /// Returns the id from which [`Origin::of_import`] has made this name.
+    pub fn import_id(&self) -> Option<&str> {
         self.0.strip_prefix(IMPORT_PREFIX)
     }
 
-    fn is_of_import(&self) -> bool {
+    /// Returns whether the log holds another chat's history. Its events appear in pages and searches, but they are not
+    /// delivered live, and never count as missed or unread.
+    pub fn is_of_import(&self) -> bool {
         self.0.starts_with(IMPORT_PREFIX)
     }
 }
@@ -259,24 +250,15 @@ impl VersionVector {
         }
         Ok(self)
     }
-}
-
-/// Methods of [`VersionVector`] that are not in the public API.
-pub trait VersionVectorExt {
-    /// Makes clones of this vector cheap: they share most entries with it.
-    fn share(&mut self);
 
     /// Returns the entries that `other` does not cover.
-    fn beyond(&self, other: &VersionVector) -> VersionVector;
-}
-
-impl VersionVectorExt for VersionVector {
-    fn beyond(&self, other: &VersionVector) -> VersionVector {
+    pub fn beyond(&self, other: &VersionVector) -> VersionVector {
         let entries = self.0.beyond(&other.0);
         entries.map(|(origin, seq)| (origin.clone(), seq)).collect()
     }
 
-    fn share(&mut self) {
+    /// Makes clones of this vector cheap: they share most entries with it.
+    pub fn share(&mut self) {
         self.0.share();
     }
 }

@@ -5,7 +5,6 @@
 pub mod admin;
 pub mod bridge;
 mod cluster;
-mod deprecated_aliases;
 #[cfg(test)]
 mod docs_tests;
 pub mod fact;
@@ -30,8 +29,8 @@ mod typescript;
 
 // These modules have the same paths here as in the public API.
 pub use cluster::{cluster_secret, event, peer, presence, retired, soft, version};
+use frames::telnet;
 pub use frames::{client, decode, error, line, server};
-use frames::{response_id, telnet};
 pub use operating::{checkup, control, extra_figures, public_url, stats};
 use people::audit_text;
 pub use people::{account_text, accounts, audit, erasure, notify, password, ticket_code};
@@ -39,27 +38,12 @@ pub use texts::{
     cutting, dates, message_link, outgoing_text, printed, text, times, typed_line, zones,
 };
 
-pub use crate::deprecated_aliases::protocol::*;
-pub use accounts::AccessExt;
-pub use bridge::handshake::BridgeReadyExt;
 pub use client::{Claim, ClientFrame, HistoryRange, Re, Request};
-pub use cluster_secret::SecretKeys;
-pub use dates::TsExt;
-pub use erasure::{BodyErasure, ChangeErasure};
 pub use error::{ErrorCode, Refusal};
-pub use event::{Body, Event, Tombstone};
-pub use fact::ChangeDamage;
-pub use fact::extensions::{ChangeExt, FactExt, TicketIdExt};
-pub use ids::{MessageId, Nonce, Origin, OriginExt, Seq, Ts, Uid, VersionVector, VersionVectorExt};
-pub use names::{
-    FIRST_ROOM, NameKey, NameProposal, RoomKey, RoomKeyExt, RoomName, RoomNameExt, RoomRef,
-    UserName, UserNameExt, is_name_char,
-};
-pub use password::PasswordExt;
-pub use peer::PieceExt;
-pub use public_url::PublicUrlExt;
+pub use event::{Body, Event};
+pub use ids::{MessageId, Nonce, Origin, Seq, Ts, Uid, VersionVector};
+pub use names::{FIRST_ROOM, NameKey, RoomKey, RoomName, RoomRef, UserName, is_name_char};
 pub use requests::{ClientFrameExt, answer, table as request};
-pub use response_id::ServerFrameExt;
 pub use server::ServerFrame;
 pub use text::Text;
 pub use texts::plural::counted;

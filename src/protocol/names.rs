@@ -22,10 +22,8 @@ use super::error::{ErrorCode, Refusal};
 use super::ids::Uid;
 use super::limits::{NAME_CHARS_MAX, ROOM_CHARS_MAX};
 use super::text::is_visible;
-pub use labels::RoomNameExt;
 use letters::{JOINER, NON_JOINER};
 pub use letters::{is_letter, is_name_char};
-pub use proposal::NameProposal;
 
 /// The room that users enter if they have not chosen one.
 pub const FIRST_ROOM: &str = "lobby";
@@ -142,26 +140,17 @@ impl UserName {
         let kept = kept.trim_end_matches([JOINER, NON_JOINER]);
         UserName(format!("{kept}{tail}").into())
     }
-}
 
-/// Methods of [`UserName`] that are not in the public API.
-pub trait UserNameExt {
     /// Parses a name in the encoded form in which nodes store and exchange it.
-    fn from_stored(text: &str) -> Result<UserName, Refusal>;
-
-    /// Returns the name in the encoded form in which nodes store and exchange it.
-    fn stored(&self) -> Cow<'_, str>;
-}
-
-impl UserNameExt for UserName {
-    fn from_stored(text: &str) -> Result<UserName, Refusal> {
+    pub fn from_stored(text: &str) -> Result<UserName, Refusal> {
         match parse_legacy(text, NAME_CHARS_MAX) {
             Some(name) => Ok(UserName(name.into())),
             None => UserName::parse(text),
         }
     }
 
-    fn stored(&self) -> Cow<'_, str> {
+    /// Returns the name in the encoded form in which nodes store and exchange it.
+    pub fn stored(&self) -> Cow<'_, str> {
         stored_encoding::encode(&self.0)
     }
 }
@@ -311,26 +300,17 @@ impl RoomKey {
             RoomKey::Direct(..) | RoomKey::Room(_) => None,
         }
     }
-}
 
-/// Methods of [`RoomKey`] that are not in the public API.
-pub trait RoomKeyExt {
     /// Parses a room's key in the form that nodes store and exchange.
-    fn from_stored(text: &str) -> Result<RoomKey, Refusal>;
-
-    /// Returns the key in the form that nodes store and exchange.
-    fn stored(&self) -> String;
-}
-
-impl RoomKeyExt for RoomKey {
-    fn from_stored(text: &str) -> Result<RoomKey, Refusal> {
+    pub fn from_stored(text: &str) -> Result<RoomKey, Refusal> {
         match text.strip_prefix('@') {
             None => RoomName::from_stored(text).map(RoomKey::Room),
             Some(pair) => RoomKey::parse_pair(pair),
         }
     }
 
-    fn stored(&self) -> String {
+    /// Returns the key in the form that nodes store and exchange.
+    pub fn stored(&self) -> String {
         match self {
             RoomKey::Room(name) => name.stored().into_owned(),
             RoomKey::Direct(..) => self.to_string(),

@@ -36,25 +36,4 @@
 //! # }
 //! ```
 
-pub use chat_client::{
-    Busy, Client, ClientEvent, Command, Found, Handle, KnownKeys, Options, Seek,
-};
-#[doc(hidden)]
-pub use chat_client::{Held, ResumePoint, event, held, known_keys, machine, resume_point};
-
-/// The connection to a node through a web bridge (`chat-web`), the server that connects browsers with nodes.
-#[doc(hidden)]
-pub mod bridge_stream {
-    pub use chat_client::bridge_stream::{is_bridge, trust_only};
-}
-
-/// Does the I/O for the client's state machine.
-#[doc(hidden)]
-pub mod connection {
-    pub use chat_client::connection::{Busy, Client, Handle, new_nonce};
-}
-
-/// Asks one node for its greeting or its statistics, without a session.
-pub mod query {
-    pub use chat_client::query::{QUERY_TIMEOUT, QueryError, greeting, stats};
-}
+pub use chat_client::{Busy, Client, ClientEvent, Handle, Options};

@@ -29,12 +29,7 @@
 //! # }
 //! ```
 
-#[doc(hidden)]
-pub use chat_node::{
-    CONTROL_SOCKET, Shared, accept, account_store, admin, bridge, busy_rooms, connection, names,
-    people, presence, rooms, session, stats, text_mode, tokens,
-};
-pub use chat_node::{Config, Node, StartError, Tuning, config};
+pub use chat_node::{Config, Node, StartError, Tuning};
 
 /// Links nodes by a transport of your own.
 ///
@@ -84,77 +79,15 @@ pub use chat_node::{Config, Node, StartError, Tuning, config};
 /// # }
 /// ```
 pub mod replicator {
-    #[doc(hidden)]
-    pub use chat_node::replicator::Together;
+    pub use chat_node::clock::NodeClock;
     pub use chat_node::replicator::{
         Alone, COPIES_WAIT_MAX, Engine, EngineError, Later, NodeHandle, Replicator, Typist,
     };
 }
 
-/// The node's time, which an engine compares with that of the other nodes.
-pub mod clock {
-    pub use chat_node::clock::NodeClock;
-    #[doc(hidden)]
-    pub use chat_node::clock::{Discipline, OWN_LOG_AHEAD_US};
-}
-
-/// The counters that an engine keeps for the monitor.
-pub mod metrics {
-    pub use chat_node::metrics::PeerPortRefusals;
-    #[doc(hidden)]
-    pub use chat_node::metrics::{Counted, DeliveryLatencies, GaugeGuard, Latencies, Metrics};
-}
-
-/// The built-in engines.
-pub mod cluster {
-    #[doc(hidden)]
-    pub use chat_node::cluster::{both_engines, links, membership, replication};
-
-    /// Connects this node with every other node that it can reach, and exchanges events and other data with them.
-    #[doc(hidden)]
-    pub mod mesh {
-        pub use chat_node::cluster::mesh::{FILE_NAME, Mesh, MeshEngine, MeshError};
-    }
-
-    /// The engine for large clusters.
-    pub mod nats {
-        pub use chat_node::cluster::nats::{NatsEngine, NatsServer};
-    }
-}
-
-/// Accounts and ranks.
-#[doc(hidden)]
-pub mod facts {
-    pub use chat_node::facts::{
-        Account, Accounts, DeviceSignIn, Facts, FormerUserRecords, ImportedPeople, NotReplaced,
-        PrivateRoom, PrivateRoomMember, PrivateRooms, Retention, RetentionLimit, SignedOut, Ticket,
-    };
-}
-
-/// The state that all parts of one node share.
-#[doc(hidden)]
-pub mod shared {
-    pub use chat_node::shared::{Parts, SERVER, Shared, Tuning};
-}
-
 /// The data that an engine exchanges with the node's store.
 pub mod store {
-    #[doc(hidden)]
-    pub use chat_node::store::{
-        Answering, Clock, Commits, Deed, Early, Expired, Figures, Found, HeldLogs, MARKS,
-        ManualClock, NewEvent, Page, PendingReceipt, Placed, Query, Reader, Replay, Replayed,
-        Retirement, RoomSummary, Scope, SearchHits, SincePage, Slot, Store, Ticket, Topic,
-        UpdateKind, by_hand, clock, message_bytes,
-    };
     pub use chat_node::store::{
         BeforeCommit, Committed, Ingested, Outcome, SoftPage, SoftRow, StoreError, WriteReceipt,
     };
-
-    /// Backs up a running node's event log to a single file, and restores a log from a backup.
-    #[doc(hidden)]
-    pub mod backup {
-        pub use chat_node::store::backup::{
-            BackupError, BackupInfo, Progress, check, restore, save,
-        };
-    }
 }

@@ -21,13 +21,4 @@
 //! # }
 //! ```
 
-pub use chat_web::{
-    BadBasePath, BasePath, Bridge, BridgeOptions, Config, FileContent, StartError, Tls, TlsError,
-    Tuning,
-};
-
-/// The configuration of a web bridge.
-#[doc(hidden)]
-pub mod config {
-    pub use chat_web::config::{BridgeOptions, Config, NODES_DEFAULT, Tuning};
-}
+pub use chat_web::{Bridge, Config, StartError, Tls};

@@ -1,6 +1,5 @@
 //! The host key. It follows from the cluster's secret, so any bridge may answer for the chat's name.
 
-use chat_protocol::SecretKeys;
 use chat_protocol::cluster_secret::Secret;
 use russh::keys::ssh_key::private::Ed25519Keypair;
 use russh::keys::{HashAlg, PrivateKey};

@@ -4,7 +4,6 @@ use chat_common::nearest_word::nearest;
 use chat_protocol::typed_line::TypedLine;
 
 use self::support::{reject, split_word};
-pub use crate::deprecated_aliases::shared_type_names::commands::*;
 pub use crate::model::outcome::Outcome;
 use crate::model::state::{Overlay, State};
 mod account_security;

@@ -2,8 +2,6 @@
 
 use ratatui::layout::{Margin, Rect};
 
-pub use crate::deprecated_aliases::tui::layout::*;
-
 /// Maximum number of rows of the composer. It also never takes more than a third of the screen.
 const COMPOSER_ROWS_MAX: u16 = 8;
 

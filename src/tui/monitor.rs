@@ -22,7 +22,6 @@ pub use super::model::monitor::{
 use super::model::state::{ConnectionState, State};
 use super::view::monitor::detail;
 use crate::ClusterExt;
-pub use crate::deprecated_aliases::tui_monitor::root::*;
 use crate::model::state::asking::{Failure, Topic};
 
 /// Milliseconds between two updates of the nodes' statistics.

@@ -10,7 +10,7 @@ use axum::response::IntoResponse;
 use chat_common::lock::lock;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::paging::AckToken;
-use chat_protocol::{ErrorCode, Refusal, SecretKeys, Ts};
+use chat_protocol::{ErrorCode, Refusal, Ts};
 
 use crate::app::App;
 use crate::body;

@@ -15,7 +15,7 @@ use super::base_path::BasePath;
 use super::signon;
 use super::tls::Tls;
 
-/// The required settings of a web bridge. `chat::cli` builds them from command-line options, environment variables
+/// The required settings of a web bridge. The programs build them from command-line options, environment variables
 /// and files such as the secret file.
 #[derive(Clone, Debug)]
 pub struct Config {

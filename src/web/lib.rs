@@ -67,9 +67,8 @@ use self::app::App;
 pub use self::base_path::{BadBasePath, BasePath};
 pub use self::config::BridgeFeatures;
 pub use self::config::{BridgeOptions, Config, Tuning};
-pub use self::files::over_ssh::SshDownloads;
 use self::origin_guard::OriginGuard;
-pub use self::tls::{FileContent, Tls, TlsError, TlsExt};
+pub use self::tls::{FileContent, Tls, TlsError};
 
 /// How long browsers have to receive the last frame when the web bridge stops.
 const STOP_DEADLINE: Duration = Duration::from_secs(2);
@@ -278,27 +277,8 @@ impl Bridge {
             tracing::warn!("the connection to the node did not close in time");
         }
     }
-}
 
-/// Methods of [`Bridge`] that are not in the public API.
-pub trait BridgeExt {
-    fn start_with_features(
-        config: Config,
-        options: BridgeOptions,
-        features: BridgeFeatures,
-    ) -> impl Future<Output = Result<Bridge, StartError>> + Send;
-
-    /// Lets the server of another protocol use the bridge's link. It stops with the bridge.
-    fn add_entrance(&self, kind: EntranceKind, address: SocketAddr) -> Arc<Entrance>;
-
-    fn entrances(&self) -> Vec<EntranceFigures>;
-
-    /// Adds an alarm to all later reports of the bridge.
-    fn add_lasting_alarm(&self, alarm: chat_protocol::health::Alarm);
-}
-
-impl BridgeExt for Bridge {
-    async fn start_with_features(
+    pub async fn start_with_features(
         config: Config,
         options: BridgeOptions,
         features: BridgeFeatures,
@@ -306,7 +286,8 @@ impl BridgeExt for Bridge {
         Bridge::launch(config, options, features, Purpose::Chat).await
     }
 
-    fn add_entrance(&self, kind: EntranceKind, address: SocketAddr) -> Arc<Entrance> {
+    /// Lets the server of another protocol use the bridge's link. It stops with the bridge.
+    pub fn add_entrance(&self, kind: EntranceKind, address: SocketAddr) -> Arc<Entrance> {
         Arc::new(Entrance {
             gateway: Arc::clone(&self.app.gateway),
             stop: self.app.stop.clone(),
@@ -317,11 +298,12 @@ impl BridgeExt for Bridge {
         })
     }
 
-    fn entrances(&self) -> Vec<EntranceFigures> {
+    pub fn entrances(&self) -> Vec<EntranceFigures> {
         self.app.gateway.ports.figures()
     }
 
-    fn add_lasting_alarm(&self, alarm: chat_protocol::health::Alarm) {
+    /// Adds an alarm to all later reports of the bridge.
+    pub fn add_lasting_alarm(&self, alarm: chat_protocol::health::Alarm) {
         self.app.cluster.add_lasting_alarm(alarm);
     }
 }

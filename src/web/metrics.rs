@@ -18,7 +18,6 @@ use prometheus_client::registry::Registry;
 
 use super::app::App;
 use super::{files, node_metrics};
-use crate::TlsExt;
 
 /// The content type for readers that ask for OpenMetrics, as Prometheus does.
 const OPEN_METRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";

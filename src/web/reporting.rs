@@ -10,17 +10,17 @@ use chat_common::ticks;
 use chat_common::{crashes, output};
 use chat_gateway::Certificate;
 use chat_gateway::switchboard;
+use chat_protocol::Ts;
 use chat_protocol::bridge::asks::Ask;
 use chat_protocol::health::{
     Alarm, AlarmCount, AlarmKind, BridgeReport, CertificateOrder, ClusterView, Member, Role,
     certificate_alarm,
 };
 use chat_protocol::public_url::PublicUrl;
-use chat_protocol::{PublicUrlExt, Ts};
 use tokio::time::timeout;
 
 use super::app::App;
-use super::tls::{Tls, TlsExt};
+use super::tls::Tls;
 
 const REPORT_EVERY: Duration = Duration::from_secs(2);
 

@@ -183,23 +183,14 @@ impl Tls {
             }
         }
     }
-}
 
-/// Methods of [`Tls`] that are not in the public API.
-pub trait TlsExt {
     /// Shows the same certificate on a port of another protocol, which has this name in ALPN.
-    fn acceptor_for(&self, protocol: &[u8]) -> TlsAcceptor;
-
-    /// Returns `None` if the certificate comes from the operator's files.
-    fn as_ordered(&self) -> Option<&Ordered>;
-}
-
-impl TlsExt for Tls {
-    fn acceptor_for(&self, protocol: &[u8]) -> TlsAcceptor {
+    pub fn acceptor_for(&self, protocol: &[u8]) -> TlsAcceptor {
         TlsAcceptor::from(server_config(self.resolver.clone(), protocol))
     }
 
-    fn as_ordered(&self) -> Option<&Ordered> {
+    /// Returns `None` if the certificate comes from the operator's files.
+    pub fn as_ordered(&self) -> Option<&Ordered> {
         match &self.source {
             Source::Files(_) => None,
             Source::Ordered(ordered) => Some(ordered),

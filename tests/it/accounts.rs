@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use chat::node::Tuning;
-use chat::protocol::UserName;
+use chat_node::Tuning;
+use chat_protocol::UserName;
 use serde_json::{Value, json};
 use tokio::net::TcpSocket;
 
@@ -426,7 +426,7 @@ async fn a_user_takes_another_name_and_everybody_sees_it() {
         let people = one.node.shared().people();
         people
             .presence
-            .total(&chat::protocol::RoomName::parse("lobby").unwrap())
+            .total(&chat_protocol::RoomName::parse("lobby").unwrap())
             == 2
     })
     .await;

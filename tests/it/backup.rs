@@ -4,7 +4,7 @@ use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
-use chat::node::store::backup;
+use chat_node::store::backup;
 use serde_json::{Value, json};
 
 use crate::programs::{Workspace, path_str};
@@ -227,7 +227,7 @@ async fn a_node_with_a_damaged_page_says_so_and_is_not_backed_up() {
     );
     assert!(!file.exists());
 
-    let node = chat::node::Node::start(crate::support::config(&folder))
+    let node = chat_node::Node::start(crate::support::config(&folder))
         .await
         .unwrap();
     let node = TestNode { node, folder };
@@ -272,7 +272,7 @@ async fn a_log_that_is_empty_or_cut_never_starts() {
     ];
     for length in lengths.into_iter().chain([0]) {
         std::fs::write(&log, &whole[..length]).unwrap();
-        let started = chat::node::Node::start(crate::support::config(&folder)).await;
+        let started = chat_node::Node::start(crate::support::config(&folder)).await;
         let error = started.map(|_| length).unwrap_err().to_string();
         assert!(
             error.contains("chat restore") && error.contains("--join"),

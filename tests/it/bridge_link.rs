@@ -4,8 +4,8 @@
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
-use chat::node::Tuning;
-use chat::protocol::bridge::{
+use chat_node::Tuning;
+use chat_protocol::bridge::{
     Auth, BridgeHello, BridgeReady, Challenge, LINK_SESSIONS_MAX, LinkNonce,
 };
 use serde_json::{Value, json};

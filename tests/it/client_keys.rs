@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use chat::client::{Client, ClientEvent, Options};
-use chat::node::Tuning;
-use chat::protocol::{ServerFrame, UserName};
-use chat::starttls::ClusterKey;
+use chat_client::{Client, ClientEvent, Options};
+use chat_common::starttls::ClusterKey;
+use chat_node::Tuning;
+use chat_protocol::{ServerFrame, UserName};
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
@@ -20,7 +20,7 @@ use crate::support::relay::Relay;
 use crate::support::{DEADLINE, TestNode, test_secret};
 
 async fn node_on(machine: &RemoteMachine, secret: u8) -> TestNode {
-    let change = |config: &mut chat::node::Config| {
+    let change = |config: &mut chat_node::Config| {
         config.listen = (machine.here, 0).into();
         config.secret = test_secret(secret);
     };
@@ -98,7 +98,7 @@ async fn a_changed_secret_signs_nobody_out_while_the_nodes_name_the_former_one()
 
     let new = test_secret(b'n');
     let new = new.replacing(test_secret(b's'));
-    let change = |config: &mut chat::node::Config| {
+    let change = |config: &mut chat_node::Config| {
         config.listen = (machine.here, 0).into();
         config.secret = new;
     };

@@ -5,9 +5,9 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use chat::node::Tuning;
-use chat::starttls::{self, ClusterKey};
-use chat::web::Bridge;
+use chat_common::starttls::{self, ClusterKey};
+use chat_node::Tuning;
+use chat_web::Bridge;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, copy_bidirectional};
 use tokio::net::{TcpListener, TcpStream};

@@ -4,9 +4,9 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use chat::node::config::PeerPort;
-use chat::node::{Config, Node, StartError, Tuning};
 use chat_common::timers::Timers;
+use chat_node::config::PeerPort;
+use chat_node::{Config, Node, StartError, Tuning};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep, timeout};

@@ -5,8 +5,8 @@ use std::net::SocketAddr;
 use std::path::Path;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use chat::node::config::PeerPort;
-use chat::node::{Node, Tuning};
+use chat_node::config::PeerPort;
+use chat_node::{Node, Tuning};
 use serde_json::json;
 use tempfile::TempDir;
 

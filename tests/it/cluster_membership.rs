@@ -1,8 +1,8 @@
 //! Tests how nodes find each other, at first and after interruptions.
 
-use chat::node::Tuning;
-use chat::node::cluster::mesh::FILE_NAME;
-use chat::node::config::{Config, PeerPort};
+use chat_node::Tuning;
+use chat_node::cluster::mesh::FILE_NAME;
+use chat_node::config::{Config, PeerPort};
 use serde_json::json;
 
 use crate::cluster::{ClusterNode, linked_pair, wait_linked, wait_same_history, wait_until};

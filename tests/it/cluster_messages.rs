@@ -1,6 +1,6 @@
 //! Tests that messages, edits, deletions and reactions reach all nodes.
 
-use chat::protocol::{RoomKey, RoomName};
+use chat_protocol::{RoomKey, RoomName};
 use serde_json::json;
 
 use crate::cluster::{history, linked_pair, wait_linked, wait_same_history, wait_until};

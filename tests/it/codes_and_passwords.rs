@@ -1,7 +1,7 @@
 //! Tests sign-in codes, invitations and passwords: how long they are valid, and who can sign in with them.
 
-use chat::node::Node;
-use chat::protocol::accounts::APP_TOKEN_PREFIX;
+use chat_node::Node;
+use chat_protocol::accounts::APP_TOKEN_PREFIX;
 use serde_json::{Value, json};
 
 use crate::cluster::{cut_link, linked_pair, wait_until};
@@ -124,7 +124,7 @@ async fn guessing_stops_neither_a_code_nor_a_new_password() {
     let mut alice = ranked(&node, "alice", "member").await;
     let code =
         accepted(&mut alice, json!({"type": "ticket", "for": "device"})).await["ticket"].clone();
-    let name = chat::protocol::UserName::parse("alice").unwrap().key();
+    let name = chat_protocol::UserName::parse("alice").unwrap().key();
     while node.node.shared().begin_sign_in(&name).is_ok() {}
     let session = sign_in(&mut node.connect().await, json!({"ticket": code})).await;
     assert_eq!(session["user"], "alice", "{session}");

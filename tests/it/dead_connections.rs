@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use chat::{node, web};
 use futures_util::SinkExt;
 use serde_json::{Value, json};
 use tokio_tungstenite::client_async;
@@ -18,9 +17,9 @@ const DEAD_AFTER: Duration = Duration::from_secs(2);
 
 /// Starts a node that the simulated second machine can reach.
 async fn reachable_node(machine: &RemoteMachine) -> TestNode {
-    let tuning = node::Tuning {
+    let tuning = chat_node::Tuning {
         vanished_after: DEAD_AFTER,
-        ..node::Tuning::default()
+        ..chat_node::Tuning::default()
     };
     TestNode::start_with(|config| config.listen = (machine.here, 0).into(), tuning).await
 }
@@ -61,11 +60,11 @@ async fn a_browser_whose_machine_disappears_leaves_its_rooms() {
     let mut watcher = node.user_in("watcher", "lobby").await;
     let mut config = config(&[node.node.listen]);
     config.listen = (machine.here, 0).into();
-    let tuning = web::Tuning {
+    let tuning = chat_web::Tuning {
         vanished_after: DEAD_AFTER,
-        ..web::Tuning::default()
+        ..chat_web::Tuning::default()
     };
-    let bridge = web::Bridge::start_tuned(config, tuning).await.unwrap();
+    let bridge = chat_web::Bridge::start_tuned(config, tuning).await.unwrap();
     let stream = machine.connect(bridge.address).await;
     let url = format!("ws://{}/ws", bridge.address);
     let (mut browser, _) = client_async(url, stream).await.unwrap();

@@ -226,7 +226,7 @@ async fn a_node_that_cannot_store_acknowledges_nothing() {
 
 #[test]
 fn a_damaged_store_is_reported_as_an_internal_error() {
-    let damaged = chat::node::store::StoreError::Damaged("page 5".to_owned());
-    let refusal = chat::protocol::Refusal::from(damaged);
-    assert_eq!(refusal.code, chat::protocol::ErrorCode::Internal);
+    let damaged = chat_node::store::StoreError::Damaged("page 5".to_owned());
+    let refusal = chat_protocol::Refusal::from(damaged);
+    assert_eq!(refusal.code, chat_protocol::ErrorCode::Internal);
 }

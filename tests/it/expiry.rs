@@ -1,9 +1,9 @@
 //! Tests time limits of minutes and days. The tests cannot wait that long, so they write users with old timestamps into
 //! the node's store.
 
-use chat::node::store::SoftRow;
-use chat::protocol::presence::UserRecord;
-use chat::protocol::{Ts, Uid, UserName};
+use chat_node::store::SoftRow;
+use chat_protocol::presence::UserRecord;
+use chat_protocol::{Ts, Uid, UserName};
 use serde_json::json;
 
 use crate::support::{Client, TestNode};

@@ -39,7 +39,7 @@ async fn history(client: &mut Client, room: &str) -> Value {
 }
 
 async fn wait_until_gone(node: &ClusterNode, uid: &str) {
-    let uid = chat::protocol::Uid::parse(uid).unwrap();
+    let uid = chat_protocol::Uid::parse(uid).unwrap();
     wait_until("the guest has left", async || {
         !node.node.shared().people().presence.is_here(&uid)
     })
@@ -187,7 +187,7 @@ async fn a_copied_token_takes_nothing_away_from_the_guests_owner() {
         texts(&history(&mut owner, "@bob").await),
         ["for carol alone"]
     );
-    let uid = chat::protocol::Uid::parse(&owner.uid()).unwrap();
+    let uid = chat_protocol::Uid::parse(&owner.uid()).unwrap();
     drop(owner);
     wait_until("carol has left", async || {
         !node.node.shared().people().presence.is_here(&uid)

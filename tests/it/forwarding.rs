@@ -5,8 +5,8 @@ use std::time::{Duration, SystemTime};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use chat::node::{Node, Tuning};
-use chat::protocol::{Origin, RoomKey};
+use chat_node::{Node, Tuning};
+use chat_protocol::{Origin, RoomKey};
 use ring::hmac;
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
@@ -332,7 +332,7 @@ async fn a_webhook_that_has_to_wait_long_is_an_alarm_until_it_is_changed() {
     let later = httpdate::fmt_http_date(SystemTime::now() + Duration::from_secs(3600));
     let header = format!("retry-after: {later}");
     receiver.next().await.answer_with(429, &header).await;
-    let alarms = || chat::node::stats::own_figures(node.node.shared()).alarms;
+    let alarms = || chat_node::stats::own_figures(node.node.shared()).alarms;
     wait_until("there is an alarm", async || !alarms().is_empty()).await;
     assert_eq!(
         alarms(),

@@ -81,7 +81,7 @@ async fn closing_lists_recent_guests_and_names_nodes_that_are_down() {
     let (one, two) = linked_pair().await;
     let shell = one.node.shared().config.data.clone();
     let early = one.user_in("early", "lobby").await;
-    let uid = chat::protocol::Uid::parse(&early.uid()).unwrap();
+    let uid = chat_protocol::Uid::parse(&early.uid()).unwrap();
     let app = json!({"type": "app", "name": "cron", "rooms": ["lobby"]});
     let token = at_shell(&shell, app).await["token"].clone();
     sign_in(&mut one.connect().await, json!({"token": token})).await;

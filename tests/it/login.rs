@@ -1,6 +1,6 @@
 //! Tests how clients log in: with a name, with a token, and as the administrator.
 
-use chat::node::Tuning;
+use chat_node::Tuning;
 use serde_json::json;
 use std::time::Duration;
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use chat::protocol::presence::UserRecord;
-use chat::protocol::soft::{DeviceRecord, SoftRow};
-use chat::protocol::{RoomName, Ts, Uid, UserName};
+use chat_protocol::presence::UserRecord;
+use chat_protocol::soft::{DeviceRecord, SoftRow};
+use chat_protocol::{RoomName, Ts, Uid, UserName};
 use serde_json::{Value, json};
 
 use crate::people_support::{PASSWORD, accepted, data, ranked, room_with};
@@ -183,7 +183,7 @@ async fn many_calls_of_a_script_are_listed_once() {
 async fn chat_audit_reads_more_entries_than_one_page_has() {
     let node = TestNode::start().await;
     let _gus = node.user("gus").await;
-    let socket = tokio::net::UnixStream::connect(data(&node).join(chat::node::CONTROL_SOCKET));
+    let socket = tokio::net::UnixStream::connect(data(&node).join(chat_node::CONTROL_SOCKET));
     let mut shell = tokio::io::BufReader::new(socket.await.unwrap());
     for n in 0..230 {
         use tokio::io::{AsyncBufReadExt, AsyncWriteExt};

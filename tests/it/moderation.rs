@@ -241,7 +241,7 @@ async fn a_removed_person_is_out_on_every_node_and_can_be_let_in_again() {
         let people = one.node.shared().people();
         people
             .presence
-            .total(&chat::protocol::RoomName::parse("lobby").unwrap())
+            .total(&chat_protocol::RoomName::parse("lobby").unwrap())
             == 2
     })
     .await;
@@ -530,8 +530,8 @@ async fn somebody_who_is_muted_is_told_at_once_and_makes_no_rooms() {
     }
 }
 
-fn uid(client: &Client) -> chat::protocol::Uid {
-    chat::protocol::Uid::parse(&client.uid()).unwrap()
+fn uid(client: &Client) -> chat_protocol::Uid {
+    chat_protocol::Uid::parse(&client.uid()).unwrap()
 }
 
 #[tokio::test]

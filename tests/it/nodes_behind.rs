@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use chat::node::replicator::{Engine, EngineError, Later, NodeHandle, Replicator, Typist};
-use chat::node::store::{Committed, WriteReceipt, backup};
-use chat::node::{Config, Node, Tuning};
-use chat::protocol::VersionVector;
-use chat::protocol::presence::PresenceChanges;
-use chat::protocol::stats::NodeInfo;
+use chat_node::replicator::{Engine, EngineError, Later, NodeHandle, Replicator, Typist};
+use chat_node::store::{Committed, WriteReceipt, backup};
+use chat_node::{Config, Node, Tuning};
+use chat_protocol::VersionVector;
+use chat_protocol::presence::PresenceChanges;
+use chat_protocol::stats::NodeInfo;
 use serde_json::{Value, json};
 
 use crate::cluster::wait_until;

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use chat::node::Tuning;
+use chat_node::Tuning;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -61,7 +61,7 @@ async fn a_removed_person_loses_browser_telnet_script_and_a_session_that_is_just
         let people = three.node.shared().people();
         people
             .presence
-            .is_local(&chat::protocol::Uid::parse(&script.uid()).unwrap())
+            .is_local(&chat_protocol::Uid::parse(&script.uid()).unwrap())
     })
     .await;
 

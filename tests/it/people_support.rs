@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use chat::node::Tuning;
+use chat_node::Tuning;
 use serde_json::{Value, json};
 
 use crate::cluster::{ClusterNode, wait_linked, wait_until};

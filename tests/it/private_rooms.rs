@@ -1,7 +1,7 @@
 //! Tests that only the members of a private room see anything of it, on every node.
 
-use chat::protocol::Uid;
-use chat::protocol::fact::{Author, Change};
+use chat_protocol::Uid;
+use chat_protocol::fact::{Author, Change};
 use serde_json::{Value, json};
 
 use crate::cluster::{cut_link, linked_pair, wait_until};

@@ -1,8 +1,8 @@
 //! Tests the public URL of the web app, which nodes learn from the web bridge. With this URL, terminals can show links
 //! beside sign-in codes and invitations.
 
-use chat::node::Node;
-use chat::web::Bridge;
+use chat_node::Node;
+use chat_web::Bridge;
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;

@@ -4,7 +4,7 @@ mod one_too_many;
 
 use std::time::Duration;
 
-use chat::node::Tuning;
+use chat_node::Tuning;
 use serde_json::{Value, json};
 
 use crate::support::{Client, TestNode};

@@ -1,6 +1,6 @@
 //! Tests the limits on how long messages are kept: who sets them, who is told, and what is deleted where.
 
-use chat::node::Tuning;
+use chat_node::Tuning;
 use serde_json::{Value, json};
 
 use crate::cluster::{ClusterNode, cut_link, history, linked_pair, wait_linked, wait_until};

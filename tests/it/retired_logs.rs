@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use chat::node::Node;
-use chat::node::store::Clock;
-use chat::protocol::limits::SINCE_ORIGINS_MAX;
-use chat::protocol::{Event, RoomKey, RoomName, Uid};
+use chat_node::Node;
+use chat_node::store::Clock;
+use chat_protocol::limits::SINCE_ORIGINS_MAX;
+use chat_protocol::{Event, RoomKey, RoomName, Uid};
 use serde_json::{Value, json};
 
 use crate::cli_import::chat;

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::support::{Client, DEADLINE, TestNode, config, fill, texts};
 use crate::web_support::{Browser, PollSession, node_and_bridge};
-use chat::node::Node;
+use chat_node::Node;
 
 async fn search(client: &mut Client, query: &str) -> Vec<String> {
     texts(&search_when_indexed(client, &json!({"type": "search", "query": query})).await)

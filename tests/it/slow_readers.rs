@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use chat::node::Tuning;
+use chat_node::Tuning;
 use serde_json::{Value, json};
 use socket2::SockRef;
 

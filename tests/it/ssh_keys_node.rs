@@ -1,6 +1,6 @@
 //! Tests the node's part of SSH keys. The tests ask on the link, as a bridge does for a key that has signed.
 
-use chat::node::Node;
+use chat_node::Node;
 use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::Message;
 

@@ -1,12 +1,12 @@
 //! Tests how a node starts and stops: one clear error line if it cannot start, and a `disconnect` frame to clients when
 //! it stops.
 
-use chat::node::{Node, StartError};
+use chat_node::{Node, StartError};
 use serde_json::json;
 
 use crate::support::{TestNode, config, texts};
 
-async fn start_error(change: impl FnOnce(&mut chat::node::Config)) -> (StartError, String) {
+async fn start_error(change: impl FnOnce(&mut chat_node::Config)) -> (StartError, String) {
     let folder = tempfile::tempdir().unwrap();
     let mut config = config(&folder);
     change(&mut config);

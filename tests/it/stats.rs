@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use chat::node::Tuning;
+use chat_node::Tuning;
 use serde_json::{Value, json};
 
 use crate::support::{Client, DEADLINE, TestNode};
@@ -214,8 +214,8 @@ async fn the_count_of_rooms_has_empty_open_rooms_and_no_private_ones() {
 
 #[tokio::test]
 async fn a_node_that_listens_on_all_interfaces_names_an_address_that_can_be_dialled() {
-    let everywhere = |config: &mut chat::node::Config| config.listen = "0.0.0.0:0".parse().unwrap();
-    let node = TestNode::start_with(everywhere, chat::node::Tuning::default()).await;
+    let everywhere = |config: &mut chat_node::Config| config.listen = "0.0.0.0:0".parse().unwrap();
+    let node = TestNode::start_with(everywhere, chat_node::Tuning::default()).await;
     let address = format!("127.0.0.1:{}", node.node.listen.port());
     let mut client = crate::support::Client::connect(address.parse().unwrap()).await;
     let stats = client.request(json!({"type": "stats"})).await;

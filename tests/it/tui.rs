@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use chat::node::Node;
+use chat_node::Node;
 use serde_json::json;
 
 use crate::cluster::linked_pair;

@@ -412,7 +412,7 @@ async fn pages_of_other_sites_are_refused_unless_their_origin_is_configured() {
 #[tokio::test]
 async fn health_says_which_nodes_are_up() {
     let (node, bridge) = node_and_bridge().await;
-    let health = async |bridge: &chat::web::Bridge, wanted: &str| {
+    let health = async |bridge: &chat_web::Bridge, wanted: &str| {
         timeout(DEADLINE, async {
             loop {
                 let answer = get(bridge.address, "/health").await;

@@ -1,7 +1,7 @@
 //! Tests the web bridge behind a proxy: how it learns the client's IP address, and the web app's URL and path.
 
-use chat::node::Tuning;
-use chat::web::{Bridge, BridgeOptions};
+use chat_node::Tuning;
+use chat_web::{Bridge, BridgeOptions};
 use serde_json::{Value, json};
 
 use crate::support::TestNode;

@@ -17,7 +17,7 @@ struct FailoverSetup {
     first: Option<ClusterNode>,
     second: ClusterNode,
     relay: Relay,
-    bridge: chat::web::Bridge,
+    bridge: chat_web::Bridge,
 }
 
 impl FailoverSetup {
@@ -315,7 +315,7 @@ async fn browser_sessions_survive_a_restart_of_the_only_node() {
     alice.send(frame.clone()).await;
     let mut config = crate::support::config(&folder);
     config.listen = listen;
-    let node = chat::node::Node::start(config).await.unwrap();
+    let node = chat_node::Node::start(config).await.unwrap();
     // On a busy machine the node may start too late for this message. Then the test sends the message again.
     while alice.next_where("an answer", is_response).await["type"] != "sent" {
         alice.send(frame.clone()).await;

@@ -3,7 +3,7 @@
 
 use std::net::SocketAddr;
 
-use chat::web::Bridge;
+use chat_web::Bridge;
 use serde_json::{Value, json};
 
 use crate::support::{Client, TestNode};

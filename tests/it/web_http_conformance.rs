@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use chat::web::Tuning;
+use chat_web::Tuning;
 use serde_json::json;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;

@@ -2,8 +2,7 @@
 
 use std::time::Duration;
 
-use chat::node::Tuning;
-use chat::web;
+use chat_node::Tuning;
 use serde_json::{Value, json};
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
@@ -84,9 +83,9 @@ async fn a_body_of_65536_bytes_is_accepted_and_a_longer_body_refused() {
 #[tokio::test]
 async fn a_request_whose_body_arrives_too_slowly_times_out() {
     let node = TestNode::start().await;
-    let tuning = web::Tuning {
+    let tuning = chat_web::Tuning {
         body: Duration::from_millis(300),
-        ..web::Tuning::default()
+        ..chat_web::Tuning::default()
     };
     let bridge = bridge_with_tuning(&[node.node.listen], tuning).await;
     let mut slow = TcpStream::connect(bridge.address).await.unwrap();
@@ -183,7 +182,7 @@ async fn responses_come_with_their_request_and_not_again_in_a_poll() {
 
 #[test]
 fn the_default_timeouts_of_the_bridge_have_their_documented_values() {
-    let tuning = web::Tuning::default();
+    let tuning = chat_web::Tuning::default();
     let hello = tuning.hello.as_secs();
     let ping = tuning.ping_every.as_secs();
     let poll = tuning.poll_session_idle.as_secs();
@@ -198,9 +197,9 @@ fn the_default_timeouts_of_the_bridge_have_their_documented_values() {
 async fn an_idle_poll_session_ends_and_its_user_can_resume_by_token() {
     let node = TestNode::start().await;
     let idle = Duration::from_secs(1);
-    let tuning = web::Tuning {
+    let tuning = chat_web::Tuning {
         poll_session_idle: idle,
-        ..web::Tuning::default()
+        ..chat_web::Tuning::default()
     };
     let bridge = bridge_with_tuning(&[node.node.listen], tuning).await;
     let mut alice = node.user_in("alice", "lobby").await;
@@ -231,9 +230,9 @@ async fn an_idle_poll_session_ends_and_its_user_can_resume_by_token() {
 #[tokio::test]
 async fn the_bridge_pings_browsers_to_keep_their_connections_open() {
     let node = TestNode::start().await;
-    let tuning = web::Tuning {
+    let tuning = chat_web::Tuning {
         ping_every: Duration::from_millis(100),
-        ..web::Tuning::default()
+        ..chat_web::Tuning::default()
     };
     let bridge = bridge_with_tuning(&[node.node.listen], tuning).await;
     let mut alice = Browser::user_in(bridge.address, "alice", "lobby").await;
@@ -248,9 +247,9 @@ async fn the_bridge_pings_browsers_to_keep_their_connections_open() {
 #[tokio::test]
 async fn a_browser_that_does_not_log_in_is_disconnected() {
     let node = TestNode::start().await;
-    let tuning = web::Tuning {
+    let tuning = chat_web::Tuning {
         hello: Duration::from_secs(2),
-        ..web::Tuning::default()
+        ..chat_web::Tuning::default()
     };
     let bridge = bridge_with_tuning(&[node.node.listen], tuning).await;
     let signing_in = Browser::user_in(bridge.address, "alice", "lobby");

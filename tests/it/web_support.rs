@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 use std::net::SocketAddr;
 
-use chat::web::{Bridge, BridgeOptions, Config, Tuning};
+use chat_web::{Bridge, BridgeOptions, Config, Tuning};
 use futures_util::{SinkExt, StreamExt};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use chat::web::{Bridge, Tls, Tuning};
+use chat_web::{Bridge, Tls, Tuning};
 use futures_util::{SinkExt, StreamExt};
 use rcgen::{CertificateParams, KeyPair, date_time_ymd};
 use rustls::pki_types::{CertificateDer, ServerName};

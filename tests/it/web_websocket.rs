@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use chat::web::Tuning;
+use chat_web::Tuning;
 use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::protocol::frame::Frame;

@@ -1,4 +1,4 @@
-# what CI runs: `lints`, `licences`, `web`, `rust-all`, `examples`, `readme`, `e2e`, `browsers`, `clusters` and `api` (as root)
+# what CI runs: `lints`, `licences`, `web`, `rust-all`, `examples`, `readme`, `e2e`, `browsers`, `clusters` and `comments` (as root)
 need_root
 export CHAT_THOROUGH=1
 
@@ -18,10 +18,10 @@ part readme
 find_fault_program
 check_rust() {
   part clippy
-  part api
+  part comments
 }
 in_background check_rust
 part e2e
 part browsers
 part clusters
-finish_background "Rust: lints and the public API"
+finish_background "Rust: lints, and the links in comments"

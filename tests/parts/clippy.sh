@@ -1,3 +1,3 @@
 # the lints of Rust
 step "Rust: lints"
-cargo clippy --quiet --locked --all-targets --test faults --test api -- -D warnings
+cargo clippy --quiet --locked --all-targets --test faults -- -D warnings

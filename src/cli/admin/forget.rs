@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use chat_protocol::checkup::Checkup;
+use chat_protocol::counted;
 use chat_protocol::health::{AlarmKind, BridgeStatus, Health, Presence};
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::text::clean;
-use chat_protocol::{PublicUrlExt, counted};
 use tokio::net::lookup_host;
 use tokio::time::timeout;
 

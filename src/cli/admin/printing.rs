@@ -1,7 +1,7 @@
 //! Prints the answers of a node for the operator.
 
+use chat_protocol::Ts;
 use chat_protocol::text::clean;
-use chat_protocol::{Ts, TsExt};
 use jiff::tz::TimeZone;
 
 use crate::cli::process::exit_error::{ExitError, print_output};

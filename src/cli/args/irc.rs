@@ -4,7 +4,6 @@ use std::net::SocketAddr;
 use std::sync::OnceLock;
 
 use chat_irc::Settings;
-use chat_protocol::PublicUrlExt;
 use clap::Args;
 
 use super::Reached;

@@ -65,9 +65,8 @@ pub(crate) use self::team::{AnyOwner, TeamArgs, TeamCommandArgs};
 pub(crate) use self::tui::AnyTui;
 pub use self::tui::Tui;
 pub(crate) use self::web::{AnyWeb, BridgeArgs, encrypted_network};
-pub use self::web::{Https, Reached, Web};
+pub use self::web::{Https, Reached};
 use super::settings::value_parsers::{listen_address, log_filter, node_or_bridge_address, port};
-pub use crate::deprecated_aliases::args::*;
 
 /// A chat for small teams that stays up: any node serves everyone, and each holds every message.
 #[derive(Debug, Parser)]

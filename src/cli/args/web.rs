@@ -5,7 +5,6 @@
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 
-use chat_protocol::PublicUrlExt;
 use chat_protocol::public_url::PublicUrl;
 use chat_web::acme::HostName;
 use chat_web::{BasePath, Bridge, BridgeOptions};

@@ -2,8 +2,8 @@
 
 use chat_protocol::admin::{Cell, ListName};
 use chat_protocol::control::ControlRequest;
+use chat_protocol::request;
 use chat_protocol::requests::TrialStep;
-use chat_protocol::{TsExt, request};
 use clap::{Args, Subcommand};
 use jiff::tz::TimeZone;
 

@@ -2,9 +2,9 @@
 
 use std::io::{IsTerminal, Write};
 
+use chat_protocol::Ts;
 use chat_protocol::admin::{Action, Cell, ChangeReport, Column, Row, RowDetails, Table};
 use chat_protocol::text::clean;
-use chat_protocol::{Ts, TsExt};
 use jiff::tz::TimeZone;
 use serde_json::{Map, Value, json};
 use unicode_width::UnicodeWidthStr;

@@ -7,7 +7,7 @@ use chat_protocol::checkup::{Checkup, SLOW_ERASING, SLOW_ERASING_FIX};
 use chat_protocol::files::ByteSize;
 use chat_protocol::health::{Alarm, AlarmKind, AlarmLevel};
 use chat_protocol::public_url::PublicUrl;
-use chat_protocol::{PublicUrlExt, Ts, counted};
+use chat_protocol::{Ts, counted};
 
 use super::report::{Finding, Topic};
 use super::web_app;

@@ -17,10 +17,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use chat_common::timers::Timer;
+use chat_protocol::Ts;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::health::{Alarm, AlarmKind, RecentLoad, released};
 use chat_protocol::public_url::PublicUrl;
-use chat_protocol::{PublicUrlExt, Ts};
 use tokio::time::timeout;
 
 use self::report::{Finding, Level, Topic};

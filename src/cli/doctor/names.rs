@@ -5,10 +5,10 @@ use std::io::ErrorKind;
 use std::net::{IpAddr, SocketAddr};
 
 use chat_client::query::{self, QUERY_TIMEOUT, Route};
+use chat_protocol::Ts;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::health::{BridgeStatus, Presence};
 use chat_protocol::public_url::PublicUrl;
-use chat_protocol::{PublicUrlExt, Ts};
 use futures_util::future::join_all;
 use tokio::net::TcpStream;
 use tokio::time::timeout;

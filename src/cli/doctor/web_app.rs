@@ -13,7 +13,7 @@ use chat_protocol::checkup::Checkup;
 use chat_protocol::files::ByteSize;
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::time_units::DAY_US;
-use chat_protocol::{PublicUrlExt, Ts, counted};
+use chat_protocol::{Ts, counted};
 use futures_util::{StreamExt, stream};
 use http::{Request, StatusCode, header};
 use http_body_util::{BodyExt, Limited};

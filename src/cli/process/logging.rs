@@ -6,8 +6,6 @@ use chat_common::output::Stream;
 use chat_protocol::text::clean;
 use tracing_subscriber::EnvFilter;
 
-use super::moved_modules::with_current_paths;
-
 /// Sends the diagnostic log to standard error. Each entry is one line without control characters.
 pub(crate) fn start_log(filter: &str) {
     // The operator of `chat up --https` waits for the certificate, and so reads how the order goes.
@@ -15,7 +13,6 @@ pub(crate) fn start_log(filter: &str) {
         "warn" => "warn,chat_web::acme=info",
         other => other,
     };
-    let filter = with_current_paths(filter);
     // The library for NATS logs each attempt to connect, and the one for SSH each odd request of a stranger. The programs
     // say what matters themselves. A filter that names a library comes later, and wins.
     let filter =

@@ -4,7 +4,6 @@ pub(crate) mod asking;
 pub mod exit_error;
 pub(super) mod how_to_run;
 pub(super) mod logging;
-mod moved_modules;
 pub(super) mod open_files;
 pub(super) mod port_check;
 pub(crate) mod private_output;

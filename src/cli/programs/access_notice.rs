@@ -5,12 +5,12 @@ use std::time::Duration;
 use chat_client::query::{self, QUERY_TIMEOUT};
 use chat_common::output::Stream;
 use chat_node::accounts::facts::Accounts;
-use chat_node::{AccountsExt, Shared, SharedTeam, dispatch};
+use chat_node::{Shared, dispatch};
 use chat_protocol::accounts::{TicketCode, TicketInfo};
 use chat_protocol::public_url::PublicUrl;
+use chat_protocol::request;
 use chat_protocol::requests::OPEN_WARNING;
 use chat_protocol::text::clean;
-use chat_protocol::{AccessExt, request};
 use tokio::time::{sleep, timeout};
 
 use crate::cli::admin::printing::local_time;

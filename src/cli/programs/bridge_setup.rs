@@ -4,13 +4,12 @@ use std::collections::BTreeMap;
 use std::iter;
 use std::net::SocketAddr;
 
-use chat_protocol::PublicUrlExt;
 use chat_protocol::bridge::entrances::EntranceKind;
 use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::public_url::PublicUrl;
 use chat_web::acme::{Acme, HostName};
-use chat_web::{Bridge, BridgeExt, BridgeFeatures, BridgeOptions, Config, Tls};
+use chat_web::{Bridge, BridgeFeatures, BridgeOptions, Config, Tls};
 
 use super::entrances::EntranceSetup;
 use super::tls;

@@ -8,7 +8,7 @@ use chat_common::private_file;
 use chat_node::accounts::facts::Accounts;
 use chat_node::config::Config;
 use chat_node::store::{backup, provenance};
-use chat_node::{AccountsExt, EarlierChat, Node};
+use chat_node::{EarlierChat, Node};
 
 use crate::cli::args::HealthArgs;
 

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use chat_protocol::bridge::entrances::EntranceKind;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::health::{Alarm, AlarmKind};
-use chat_web::{Bridge, BridgeExt, SshDownloads, Tls, TlsExt};
+use chat_web::{Bridge, Tls};
 use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
 

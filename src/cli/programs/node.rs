@@ -12,7 +12,7 @@ use chat_common::timers::Timers;
 use chat_node::cluster::nats::NatsServer;
 use chat_node::config::{Config, PeerPort};
 use chat_node::store::MARKS;
-use chat_node::{Features, NatsServerExt, Node, NodeExt, Tuning, practice};
+use chat_node::{Features, Node, Tuning, practice};
 use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::text::clean;

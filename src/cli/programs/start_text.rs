@@ -4,8 +4,7 @@ use std::fmt::Write as _;
 use std::net::SocketAddr;
 
 use chat_common::dial::dialable_address;
-use chat_node::{Node, SharedCatchUp, SharedTeam, TrialControl};
-use chat_protocol::PublicUrlExt;
+use chat_node::{Node, TrialControl};
 use chat_protocol::bridge::entrances::EntranceKind;
 use chat_protocol::public_url::PublicUrl;
 use chat_web::Bridge;

@@ -1,7 +1,7 @@
 //! Loads the web bridge's TLS certificate and key at startup and at each SIGHUP. `--tls-cert` and `--tls-key` name the
 //! files.
 
-use chat_web::{Tls, TlsError, TlsExt};
+use chat_web::{Tls, TlsError};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 

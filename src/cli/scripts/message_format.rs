@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use chat_protocol::server::Message;
 use chat_protocol::text::{clean, clean_to_edit};
-use chat_protocol::{ServerFrame, TsExt, outgoing_text};
+use chat_protocol::{ServerFrame, outgoing_text};
 use jiff::Zoned;
 use jiff::civil::Date;
 

@@ -16,8 +16,7 @@ use chat_protocol::health::{Fitness, Health};
 use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionBody};
 use chat_protocol::server::{Role, Session};
 use chat_protocol::{
-    ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, ServerFrameExt,
-    UserName, request,
+    ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName, request,
 };
 use chat_tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
 use tokio::sync::mpsc;

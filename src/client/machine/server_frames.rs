@@ -5,9 +5,7 @@ use chat_protocol::error::ErrorCode;
 use chat_protocol::health::Fitness;
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame, RoomCounts};
 use chat_protocol::server::{Done, ErrorFrame, Place, Sent, ServerFrame, Session, TopicChanged};
-use chat_protocol::{
-    ClientFrame, Nonce, Re, Refusal, RoomRef, ServerFrameExt, Uid, UserName, request,
-};
+use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName, request};
 
 use super::outbox::RETRY_WRITE_MS;
 use super::rooms::{PartnerStatus, RETRY_JOIN_MS, RoomRequestKind};

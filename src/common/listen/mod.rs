@@ -6,7 +6,6 @@
 
 mod connection_counts;
 
-pub use crate::deprecated_aliases::listen::*;
 use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;

@@ -10,7 +10,7 @@ use chat_protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
 use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::requests::Relay;
 use chat_protocol::server::{self, CloseReason, Renamed};
-use chat_protocol::{RoomName, RoomNameExt, ServerFrame, VersionVector};
+use chat_protocol::{RoomName, ServerFrame, VersionVector};
 use serde::Deserialize;
 
 use super::core::{BridgeRoom, Core, LinkedRoom, deliver_answer};

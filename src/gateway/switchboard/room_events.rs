@@ -1,9 +1,9 @@
 //! Delivers a room's lines to its sessions. Events that the node has sent together reach each outbox together, so that
 //! its connection wakes once and sends them in one write.
 
+use chat_protocol::VersionVector;
 use chat_protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
 use chat_protocol::requests::on_demand::is_presence_of_crowd;
-use chat_protocol::{RoomNameExt, VersionVector};
 
 use super::core::{BridgeRoom, Core, LinkedRoom};
 use super::outbox::{Frame, RoomEvent};

@@ -10,9 +10,7 @@ use chat_protocol::fact::imports::{ImportedAccess, ImportedProfile};
 use chat_protocol::files::NAMED_FILE_PREFIX;
 use chat_protocol::limits::TOPIC_CHARS_MAX;
 use chat_protocol::text::{clean, parse_emoji, parse_topic};
-use chat_protocol::{
-    MessageId, Nonce, RoomKey, RoomName, RoomNameExt, Ts, Uid, UserName, outgoing_text,
-};
+use chat_protocol::{MessageId, Nonce, RoomKey, RoomName, Ts, Uid, UserName, outgoing_text};
 
 pub(super) use self::lists::{Listing, Profile, newest};
 use super::files::Bundle;

@@ -12,9 +12,9 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use chat_node::store::file_folder::{FileFolder, is_intact};
+use chat_protocol::Ts;
 use chat_protocol::control::{ControlAnswer, ControlRequest, ExportedRoom};
 use chat_protocol::files::FileLink;
-use chat_protocol::{Ts, TsExt};
 use jiff::tz::TimeZone;
 use serde_json::Value;
 use zip::write::SimpleFileOptions;

@@ -3,7 +3,7 @@
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::requests::{Membership, RoomCounts, RoomUnread};
 use chat_protocol::server::{Message, RoomInfo};
-use chat_protocol::{FIRST_ROOM, HistoryRange, OriginExt, RoomRef, Ts, VersionVector};
+use chat_protocol::{FIRST_ROOM, HistoryRange, RoomRef, Ts, VersionVector};
 
 use super::Translator;
 use super::channels::Joining;

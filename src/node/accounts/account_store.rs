@@ -14,11 +14,10 @@ use std::sync::{Arc, Mutex};
 use affected_users::{AffectedUsers, affects_nobody};
 use chat_common::lock::lock;
 use chat_protocol::cluster_secret::Secret;
-use chat_protocol::cluster_secret::SecretKeys;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::index::IndexedFact;
 use chat_protocol::fact::{Author, Change, Fact, PasswordHash};
-use chat_protocol::{ChangeExt, Origin, Ts, Uid, VersionVector};
+use chat_protocol::{Origin, Ts, Uid, VersionVector};
 
 use super::facts::StricterCause;
 use crate::support::version_gate::VersionGate;

@@ -9,7 +9,7 @@ use chat_protocol::limits::{
     MEMBER_DECISIONS_PER_DAY, PASSWORD_CHANGES_PER_DAY, RENAMES_PER_DAY, SETTINGS_PER_DAY,
 };
 use chat_protocol::time_units::DAY_US;
-use chat_protocol::{ChangeExt, ErrorCode, Refusal, Ts, Uid};
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 
 use super::facts::{Accounts, Facts};
 

@@ -13,7 +13,7 @@ use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::Rank;
 use chat_protocol::names::UserName;
 use chat_protocol::presence::UserRecord;
-use chat_protocol::{ErrorCode, Refusal, SecretKeys, Ts, Uid};
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 use serde::{Deserialize, Serialize};
 
 use super::facts::DeviceSignIn;

@@ -1,9 +1,9 @@
 //! Tells the operator what is wrong with the time, and blames a clock only if a majority contradicts it.
 
 use chat_common::lock::lock;
+use chat_protocol::Ts;
 use chat_protocol::health::units::duration;
 use chat_protocol::health::{Alarm, AlarmKind};
-use chat_protocol::{Ts, TsExt};
 use jiff::tz::TimeZone;
 
 use super::discipline::Vote;

@@ -253,26 +253,6 @@ impl Discipline {
     pub fn correction_us(&self) -> i64 {
         self.correction
     }
-
-    #[deprecated(note = "renamed to `record_offset`")]
-    pub fn heard(&mut self, now: Moment, node: &str, offset_us: i64) {
-        self.record_offset(now, node, offset_us);
-    }
-
-    #[deprecated(note = "renamed to `clock_count`")]
-    pub fn voices(&self) -> usize {
-        self.clock_count()
-    }
-
-    #[deprecated(note = "renamed to `slew_towards`")]
-    pub fn draw(&mut self, now: Moment, ahead_us: i64) {
-        self.slew_towards(now, ahead_us);
-    }
-
-    #[deprecated(note = "renamed to `slewed_us`")]
-    pub fn drawn_us(&self) -> i64 {
-        self.slewed_us()
-    }
 }
 
 fn agree(one_us: i64, other_us: i64) -> bool {

@@ -17,5 +17,3 @@ pub mod nats;
 pub mod replication;
 #[cfg(test)]
 mod simulation;
-
-pub use crate::deprecated_aliases::node::cluster::*;

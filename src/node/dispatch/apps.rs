@@ -8,9 +8,7 @@ use chat_protocol::accounts::{APP_TOKEN_PREFIX, AccountAnswer, TicketCode, UserR
 use chat_protocol::fact::{Author, Change, Rank, TokenId};
 use chat_protocol::limits::APP_ROOMS_MAX;
 use chat_protocol::presence::UserRecord;
-use chat_protocol::{
-    ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Ts, Uid, UserName,
-};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid, UserName};
 
 use super::accounts::moderation::{end_access, wait_for_confirmations};
 use super::accounts::tickets::{hash_of, hashes_of, random_code, random_uid};

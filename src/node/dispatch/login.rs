@@ -29,7 +29,6 @@ use crate::session::{
     VerifiedUser, signed_out_message,
 };
 use crate::shared::Shared;
-use crate::{SharedCatchUp, SharedTeam};
 
 /// After this many wrong tickets, the session ends.
 const WRONG_TICKETS_MAX: u8 = 3;

@@ -56,9 +56,7 @@ use chat_protocol::{
     Uid, UserName,
 };
 pub(super) use extensions::administrate_extension;
-pub(crate) use incoming::{
-    handle_line, handle_rejected, handle_request, handle_skipped, repeated_stats,
-};
+pub(crate) use incoming::{handle_line, handle_request, handle_skipped, repeated_stats};
 pub(super) use login::sign_in;
 pub(crate) use node_status::pong_frame;
 pub(crate) use priority::look_ahead;

@@ -3,7 +3,7 @@
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::requests::PIN;
 use chat_protocol::{
-    Body, ErrorCode, MessageId, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Ts, Uid, answer,
+    Body, ErrorCode, MessageId, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid, answer,
 };
 
 use super::writes::new_nonce;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use chat_protocol::limits::{HISTORY_DEFAULT, HISTORY_MAX};
 use chat_protocol::server::{History, Message, MessageUpdate, OtherSide};
-use chat_protocol::{HistoryRange, RoomKey, RoomNameExt, RoomRef, ServerFrame, Uid, VersionVector};
+use chat_protocol::{HistoryRange, RoomKey, RoomRef, ServerFrame, Uid, VersionVector};
 
 use super::published_changes::PublishedChanges;
 use super::rooms::own_rooms;

@@ -12,7 +12,7 @@ use chat_markup::Mentions;
 use chat_protocol::register::Register;
 use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::Message;
-use chat_protocol::{OriginExt, RoomKey, RoomName, RoomNameExt, Ts, Uid};
+use chat_protocol::{RoomKey, RoomName, Ts, Uid};
 use tokio::sync::mpsc;
 
 use crate::dispatch::{reply_effect, states_for_followers};

@@ -31,9 +31,6 @@ thread_local! {
     static WRITES: Cell<u32> = const { Cell::new(0) };
 }
 
-pub use crate::deprecated_aliases::node::metrics::*;
-pub use crate::deprecated_aliases::shared_type_names::metrics::*;
-
 pub struct Metrics {
     registry: Registry,
     pub connections: Gauge,
@@ -79,19 +76,6 @@ pub struct Metrics {
 pub struct PeerPortRefusals {
     /// Connections from programs that do not know the cluster's secret, and frames that could not be read.
     pub links: Counter,
-    #[deprecated(note = "nodes speak by TCP alone: it stays 0")]
-    pub forged: Counter,
-    #[deprecated(note = "nodes speak by TCP alone: it stays 0")]
-    pub replayed: Counter,
-    #[deprecated(note = "nodes speak by TCP alone: it stays 0")]
-    pub unreadable: Counter,
-}
-
-impl PeerPortRefusals {
-    #[deprecated(note = "nodes speak by TCP alone: it is 0")]
-    pub fn datagrams(&self) -> u64 {
-        0
-    }
 }
 
 /// Adds one to a gauge for as long as this value exists.

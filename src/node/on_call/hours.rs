@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
+use chat_protocol::Ts;
 use chat_protocol::fact::on_call::Window;
 use chat_protocol::times::parse_weekday;
-use chat_protocol::{Ts, TsExt};
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, ToSpan};

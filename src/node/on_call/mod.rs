@@ -14,8 +14,8 @@ mod schedule;
 #[cfg(test)]
 pub(crate) mod tests;
 
+use chat_protocol::Ts;
 use chat_protocol::fact::on_call::Expectation;
-use chat_protocol::{Ts, TsExt};
 use jiff::tz::TimeZone;
 
 pub(crate) use self::escalation::Reach;

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use chat_protocol::fact::on_call::{Rotation, ScheduleEdit, WorkingHours};
 use chat_protocol::zones::find_zone;
-use chat_protocol::{Ts, TsExt, Uid};
+use chat_protocol::{Ts, Uid};
 use jiff::Span;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;

@@ -16,6 +16,4 @@ pub(crate) use super::shared::catching_up::{Announcement, PeerLink};
 pub(crate) use super::shared::catching_up::{
     Knowledge, KnownNames, Need, OwnState, Progress, survey, writers_of,
 };
-#[expect(deprecated, reason = "for engines that were written against it")]
-pub use super::shared::replicator_trait::Together;
 pub use super::shared::replicator_trait::{Alone, COPIES_WAIT_MAX, Later, Replicator, Typist};

@@ -262,12 +262,6 @@ impl NodeHandle {
         self.shared.store.read(read).await
     }
 
-    #[expect(deprecated, reason = "for engines that were written against it")]
-    #[deprecated(note = "answers are written as they come; holding it does nothing")]
-    pub fn answer_together(&self) -> crate::shared::replicator_trait::Together {
-        crate::shared::replicator_trait::Together
-    }
-
     /// Registers the callback `early`, which gets each event that this node creates while the local disk is still
     /// writing it. Other nodes can then write the event in parallel. Call this at most once, and only if the engine
     /// sends events before their commit.

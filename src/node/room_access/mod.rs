@@ -17,7 +17,7 @@ use std::sync::{Mutex, MutexGuard};
 use chat_common::lock::lock;
 use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::MemberInfo;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Uid};
 
 pub(crate) use self::shared_rooms::SharedRooms;
 use crate::accounts::ALARMS_APP;

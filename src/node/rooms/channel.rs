@@ -9,13 +9,12 @@ use std::task::Poll;
 // Programs import `lock` from here, its former place.
 pub use chat_common::lock::lock;
 use chat_protocol::names::PRIVATE_PREFIX;
-use chat_protocol::{RoomName, RoomNameExt, Uid, VersionVector};
+use chat_protocol::{RoomName, Uid, VersionVector};
 use futures_util::task::AtomicWaker;
 use smallvec::SmallVec;
 
 use super::ring::{Cursor, Reach, Ring, RingLine};
 use super::subscriptions::SubscriptionId;
-pub use crate::deprecated_aliases::node::rooms::{Member, Slots};
 
 /// Identifies a channel.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -101,8 +100,6 @@ pub struct Signal {
     /// not in the processor's cache, and each further allocation would cost every delivery a cache miss.
     ready: Mutex<SmallVec<[SubscriptionId; 2]>>,
     pub(crate) task: AtomicWaker,
-    /// Only for the deprecated `Signal::to_delivery`.
-    pub(crate) ticket: Option<Arc<super::Ticket>>,
 }
 
 impl Channel {

@@ -27,8 +27,6 @@ pub use ring::{Cursor, Except, Reach, RingLine};
 pub use subscriptions::{Drained, SubscriptionId, SubscriptionStart, Subscriptions};
 
 // Programs import `lock` from here, its former place.
-pub use crate::deprecated_aliases::node::rooms::*;
-pub use crate::deprecated_aliases::shared_type_names::rooms::*;
 
 /// The channels of this node, and the version vector of the events that were published in them.
 ///
@@ -39,9 +37,6 @@ pub struct Hub {
     /// are pushed, so that nobody subscribes in between.
     published: Mutex<Arc<VersionVector>>,
     channels: Mutex<HashMap<ChannelKey, Arc<Channel>>>,
-    /// Only for programs that still implement the deprecated `Link`.
-    #[doc(hidden)]
-    pub delivery: Delivery,
 }
 
 impl Hub {

@@ -4,7 +4,6 @@ use chat_protocol::server::{Message, MessageUpdate, TopicChanged};
 use chat_protocol::{Body, Event, ServerFrame};
 
 use super::ring::RingLine;
-pub use crate::deprecated_aliases::signatures::render::*;
 use crate::online::people::RoomView;
 use crate::store::{Outcome, UpdateKind};
 

@@ -11,9 +11,6 @@ use std::time::Instant;
 use bytes::Bytes;
 use chat_protocol::{Origin, Seq, Uid, VersionVector};
 
-pub use crate::deprecated_aliases::node::rooms::Piece;
-#[allow(deprecated)]
-pub use crate::deprecated_aliases::shared_type_names::rooms::Line;
 use crate::online::presence::SessionId;
 
 /// Maximum frames that the ring buffer of a room or a user keeps. Readers that need older ones read the log. At 50

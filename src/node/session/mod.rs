@@ -48,7 +48,6 @@ use super::rooms::{ChannelKey, Except};
 use super::shared::Shared;
 use crate::accounts::facts::Denial;
 use crate::accounts::facts::KnownFactor;
-pub use crate::deprecated_aliases::shared_type_names::session::*;
 
 /// Maximum entries in a session's `known_former_users`. When a user first writes to a guest who has moved to another
 /// account, the node sends a notice and adds the guest to that list. Once the list is full, the notice is repeated for
@@ -119,8 +118,6 @@ pub struct User {
     /// Whether the session is brief: it only sends a message or two, and its user does not appear
     /// online.
     pub stay: Stay,
-    #[deprecated = "always false: the node no longer treats a new user differently"]
-    pub new: bool,
     sign_in: Mutex<DeviceSignIn>,
     /// The user's second factor, as this node knew it when it last found the session in order.
     known_factor: Mutex<KnownFactor>,
@@ -405,8 +402,6 @@ impl NodeSession {
             uid: device.uid.clone(),
             admin,
             stay,
-            #[allow(deprecated)]
-            new: false,
             sign_in: Mutex::new(sign_in),
             known_factor: Mutex::new(known_factor),
             watches_people: AtomicBool::new(false),

@@ -12,7 +12,6 @@ use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
-use chat_protocol::ChangeExt;
 use chat_protocol::accounts::{Access, AccountAnswer};
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::BY_IMPORT;
@@ -22,7 +21,7 @@ use chat_protocol::password::Password;
 use chat_protocol::presence::UserRecord;
 use chat_protocol::server::UserListUpdate;
 use chat_protocol::{
-    ErrorCode, NameKey, Refusal, RoomKey, RoomName, RoomNameExt, ServerFrame, Ts, Uid, UserName,
+    ErrorCode, NameKey, Refusal, RoomKey, RoomName, ServerFrame, Ts, Uid, UserName,
 };
 
 use super::Shared;

@@ -7,7 +7,7 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, Rank};
 use chat_protocol::requests::on_demand::CROWDED_ABOVE;
 use chat_protocol::requests::{ExtensionBody, NamedUser, Person, PersonPresence};
-use chat_protocol::{ChangeExt, RoomKey, RoomName, RoomNameExt, Ts, Uid};
+use chat_protocol::{RoomKey, RoomName, Ts, Uid};
 
 use super::Shared;
 use crate::accounts::facts::Accounts;

@@ -8,7 +8,7 @@ use chat_common::lock::lock;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, RoomRole};
 use chat_protocol::version::FOR_ROOM_ACCESS;
-use chat_protocol::{AccessExt, ChangeExt, ErrorCode, Refusal, RoomName, Uid};
+use chat_protocol::{ErrorCode, Refusal, RoomName, Uid};
 
 use super::Shared;
 use crate::accounts::facts::Accounts;

@@ -9,7 +9,6 @@ mod directory;
 mod erasing;
 mod external_members;
 mod health;
-mod marked;
 mod named_people;
 mod notifications;
 mod open_members;
@@ -53,10 +52,8 @@ use crate::apps::{AppFeeds, RateLimits};
 use crate::online::receipts::Receipts;
 use crate::store::RoomIndex;
 
-pub use self::catching_up::SharedCatchUp;
 use self::replicator_trait::{Alone, Replicator, Typist};
 pub(crate) use self::team::PendingAccess;
-pub use self::team::SharedTeam;
 pub use self::tuning::Tuning;
 use super::accounts::account_store::AccountStore;
 use super::accounts::admin::AdminToken;
@@ -98,8 +95,6 @@ pub struct Shared {
     pub(crate) files: Arc<Files>,
     pub hub: Hub,
     pub tokens: Tokens,
-    #[doc(hidden)]
-    pub marked: marked::Marked,
     pub admin: AdminToken,
     /// The key with which the node serves TLS on its client port.
     pub tls: ClusterKey,
@@ -189,7 +184,6 @@ impl Shared {
             files: Files::new(&config, store.clone()),
             app_feeds: Mutex::default(),
             app_limits: Mutex::new(RateLimits::new(config.rate)),
-            marked: marked::Marked,
             metrics: Metrics::new(&config.name),
             bridge_warnings: Warnings::default(),
             timers: OnceLock::new(),
@@ -247,7 +241,6 @@ impl Shared {
         self.stopping.store(true, Ordering::SeqCst);
         self.stop.cancel();
         self.hub.wake_all();
-        self.hub.delivery.stop_links();
     }
 
     pub fn is_stopping(&self) -> bool {

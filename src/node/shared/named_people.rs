@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use chat_markup::full_names::{FullName, FullNameMention, full_name_mentions};
 use chat_markup::{fold_name, group_words, signed_mentions};
-use chat_protocol::OriginExt;
 use chat_protocol::requests::on_demand::WHOLE_LIST_MAX;
 use chat_protocol::requests::{Group, UncalledWord};
 use chat_protocol::server::Message;

@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::SharedTeam;
 use crate::clock::is_future;
-use chat_protocol::TsExt;
 use chat_protocol::accounts::TicketInfo;
 use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
@@ -13,12 +11,11 @@ use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
 use chat_protocol::health::is_alarm_message;
 use chat_protocol::notify::{NotifySettings, TargetInfo, TargetKind};
 use chat_protocol::paging::AckToken;
-use chat_protocol::public_url::PublicUrlExt;
 use chat_protocol::register::{Preference, RoomFlag, Stamped};
 use chat_protocol::requests::{ExtensionBody, IgnoredUser, UserPreferences};
 use chat_protocol::soft::SoftRow;
 use chat_protocol::version::WITH_ACK_BUTTON;
-use chat_protocol::{ErrorCode, MessageId, Refusal, SecretKeys, Ts, Uid};
+use chat_protocol::{ErrorCode, MessageId, Refusal, Ts, Uid};
 use jiff::tz::TimeZone;
 
 use super::Shared;

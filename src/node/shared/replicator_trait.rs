@@ -45,12 +45,6 @@ impl From<Typist> for PeerFrame {
     }
 }
 
-/// A guard that does nothing. It remains only so that older replication engines, which hold it while they write
-/// responses, still compile.
-#[deprecated(note = "answers are written as they come; holding it does nothing")]
-#[derive(Debug)]
-pub struct Together;
-
 /// Sends this node's data to the other nodes.
 ///
 /// Many tasks call these functions at the same time, some of them while they hold locks of the node. So functions that

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use chat_protocol::fact::Fact;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame, RoomState};
-use chat_protocol::{ChangeExt, RoomKey, RoomName, Uid};
+use chat_protocol::{RoomKey, RoomName, Uid};
 
 use super::Shared;
 use crate::rooms::{ChannelKey, RingLine};

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use chat_protocol::Uid;
 use chat_protocol::fact::{Change, Fact};
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
-use chat_protocol::{ChangeExt, Uid};
 
 use super::Shared;
 use crate::accounts::facts::SignOnLimit;

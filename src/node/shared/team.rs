@@ -10,13 +10,13 @@ use chat_common::dial::is_loopback;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, Rank};
 use chat_protocol::requests::{ExtensionBody, TeamInfo};
-use chat_protocol::{AccessExt, ChangeErasure, ChangeExt, PublicUrlExt, RoomName, Uid};
+use chat_protocol::{RoomName, Uid};
 use tokio::sync::Notify;
 
 pub(crate) use self::admission::PendingAccess;
 use super::trial::TrialControl;
 use super::{Shared, own_rooms};
-use crate::accounts::facts::{Accounts, AccountsExt};
+use crate::accounts::facts::Accounts;
 
 #[derive(Default)]
 pub(crate) struct TeamSetup {
@@ -177,32 +177,14 @@ impl Shared {
             }
         }
     }
-}
 
-/// Methods of [`Shared`] that are not in the public API.
-pub trait SharedTeam {
-    fn team_name(&self) -> Option<String>;
-
-    /// Records that other machines can reach the chat.
-    fn set_reachable(&self);
-
-    /// Returns whether the chat is open, and other machines can reach it.
-    fn is_exposed(&self) -> bool;
-
-    /// Returns whether strangers are kept out.
-    fn is_invite_only(&self) -> bool;
-
-    /// Returns whether a node has made the chat invite-only, and nobody has become its owner yet.
-    fn awaits_owner(&self) -> bool;
-}
-
-impl SharedTeam for Shared {
-    fn team_name(&self) -> Option<String> {
+    pub fn team_name(&self) -> Option<String> {
         self.accounts
             .look(|accounts| accounts.team.name().map(str::to_owned))
     }
 
-    fn set_reachable(&self) {
+    /// Records that other machines can reach the chat.
+    pub fn set_reachable(&self) {
         if let Some(trial) = self.team.trial.get() {
             trial.is_reachable.store(true, Ordering::Relaxed);
         }
@@ -215,15 +197,18 @@ impl SharedTeam for Shared {
         }
     }
 
-    fn is_exposed(&self) -> bool {
+    /// Returns whether the chat is open, and other machines can reach it.
+    pub fn is_exposed(&self) -> bool {
         !self.is_invite_only() && self.is_reachable()
     }
 
-    fn is_invite_only(&self) -> bool {
+    /// Returns whether strangers are kept out.
+    pub fn is_invite_only(&self) -> bool {
         !self.announced_access().is_open()
     }
 
-    fn awaits_owner(&self) -> bool {
+    /// Returns whether a node has made the chat invite-only, and nobody has become its owner yet.
+    pub fn awaits_owner(&self) -> bool {
         let (is_started, has_owner) = self
             .accounts
             .look(|accounts| (accounts.team.is_started(), accounts.has_owner()));

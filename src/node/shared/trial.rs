@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use chat_common::timers::Timer;
 use chat_protocol::requests::Trial;
-use chat_protocol::{AccessExt, ErrorCode, FIRST_ROOM, MessageId, Refusal, RoomKey, RoomName};
+use chat_protocol::{ErrorCode, FIRST_ROOM, MessageId, Refusal, RoomKey, RoomName};
 use tokio::sync::watch;
 
 use super::Shared;

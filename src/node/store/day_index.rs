@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use chat_protocol::retired::{EpochDay, RetiredEntry};
-use chat_protocol::{Event, Origin, OriginExt, Seq, Ts, VersionVector};
+use chat_protocol::{Event, Origin, Seq, Ts, VersionVector};
 use rusqlite::Connection;
 
 use super::error::StoreError;

@@ -4,10 +4,7 @@ use std::collections::HashSet;
 
 use chat_protocol::control::ImportRun;
 use chat_protocol::requests::PIN;
-use chat_protocol::{
-    Event, MessageId, Nonce, Origin, OriginExt, RoomKey, Ts, Uid, UserName, UserNameExt,
-    VersionVector,
-};
+use chat_protocol::{Event, MessageId, Nonce, Origin, RoomKey, Ts, Uid, UserName, VersionVector};
 
 use super::erasing::duplicates;
 use super::reading::reader::event_at;

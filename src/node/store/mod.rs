@@ -97,8 +97,6 @@ pub(crate) use threads::{Broadcasts, Participant, Thread, ThreadMessage};
 use tokio::sync::{Notify, mpsc, oneshot, watch};
 pub use writing::clock::{Clock, ManualClock};
 pub use writing::commit::BeforeCommit;
-#[doc(hidden)]
-pub use writing::commit::BeforeCommit as Early;
 pub use writing::commit::{
     Commits, Committed, Ingested, NewEvent, Outcome, UpdateKind, WriteReceipt,
 };
@@ -110,9 +108,7 @@ use writing::writer::{self, COMMITS_WAITING_MAX, QUEUE_MAX, SharedState, WriteRe
 pub(crate) use self::disk::damage;
 pub use self::disk::{backup, file_folder, provenance, replacement};
 pub(crate) use self::erasing::has_page_access;
-pub use self::writing::{by_hand, clock};
-pub use crate::deprecated_aliases::node::store::*;
-pub use crate::deprecated_aliases::shared_type_names::store::*;
+pub use self::writing::clock;
 
 /// A handle to the store. Clones are cheap and refer to the same store.
 #[derive(Clone)]
@@ -477,11 +473,6 @@ impl Store {
                 "the store already has a receiver of its events; the second is not used"
             );
         }
-    }
-
-    #[deprecated(note = "renamed to `set_before_commit`")]
-    pub fn set_early(&self, early: impl BeforeCommit) {
-        self.set_before_commit(early);
     }
 
     /// Returns a counter that rises with every change of soft state.

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex};
 
 use chat_common::lock::lock;
 use chat_protocol::retired::{EpochDay, RETIRED, RetiredEntry};
-use chat_protocol::{Origin, Seq, Ts, VersionVector, VersionVectorExt};
+use chat_protocol::{Origin, Seq, Ts, VersionVector};
 
 use super::day_index::DayIndex;
 

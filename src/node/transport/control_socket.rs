@@ -28,7 +28,7 @@ use crate::files::FileImport;
 use crate::jobs::forwarding::{self, Problems};
 use crate::jobs::import::{self, ImportState, undo};
 use crate::shared::Shared;
-use crate::{SharedCatchUp, stats};
+use crate::stats;
 
 /// The name of the socket's file in the node's data folder.
 pub const FILE_NAME: &str = "control.sock";

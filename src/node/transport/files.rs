@@ -11,7 +11,7 @@ use std::time::Duration;
 use chat_common::listen::CountedConnection;
 use chat_protocol::files::{FilesAnswer, FilesHello};
 use chat_protocol::server::ErrorFrame;
-use chat_protocol::{ErrorCode, Refusal, SecretKeys, ServerFrame};
+use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use futures_util::FutureExt;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;

@@ -19,7 +19,6 @@ use serde::{Deserialize, Serialize};
 
 use super::asks::ASKS;
 use crate::cluster_secret::Secret;
-pub use crate::deprecated_aliases::bridge::*;
 
 /// A web bridge appends this to its name if it wanted TLS on this connection, but saw no offer of TLS from the node. If
 /// the node did offer TLS, the suffix reveals that an attacker has stripped the offer. The attacker cannot strip the
@@ -114,25 +113,6 @@ pub struct BridgeReady {
     pub(crate) entrances: bool,
 }
 
-/// Fields of [`BridgeReady`] that are not in the public API.
-pub trait BridgeReadyExt {
-    /// Removes and returns the questions that the node answers.
-    fn take_asks(&mut self) -> Vec<String>;
-
-    /// Returns whether the web bridge may report its ports for SSH and IRC.
-    fn accepts_entrances(&self) -> bool;
-}
-
-impl BridgeReadyExt for BridgeReady {
-    fn take_asks(&mut self) -> Vec<String> {
-        std::mem::take(&mut self.asks)
-    }
-
-    fn accepts_entrances(&self) -> bool {
-        self.entrances
-    }
-}
-
 impl LinkNonce {
     pub fn new(random: [u8; 16]) -> LinkNonce {
         LinkNonce(random)
@@ -196,6 +176,16 @@ impl BridgeReady {
             &self.mac,
             mac(secret, "node", hello, challenge.nonce, &self.node),
         )
+    }
+
+    /// Removes and returns the questions that the node answers.
+    pub fn take_asks(&mut self) -> Vec<String> {
+        std::mem::take(&mut self.asks)
+    }
+
+    /// Returns whether the web bridge may report its ports for SSH and IRC.
+    pub fn accepts_entrances(&self) -> bool {
+        self.entrances
     }
 }
 

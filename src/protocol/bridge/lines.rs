@@ -45,7 +45,6 @@
 use std::io::Write as _;
 use std::net::IpAddr;
 
-pub use crate::deprecated_aliases::protocol_bridge::*;
 use crate::ids::{Origin, Seq, VersionVector};
 use crate::limits::PEER_ORIGINS_MAX;
 use crate::names::RoomName;

@@ -15,9 +15,6 @@ pub use lines::{EventPosition, Handle, SessionId, ToBridge, ToNode};
 
 use super::limits::SERVER_LINE_BYTES_MAX;
 
-pub use crate::deprecated_aliases::bridge::*;
-pub use crate::deprecated_aliases::protocol_bridge::*;
-
 /// Greatest length in bytes of a line on the link, in either direction: the longest frame plus the ids of the sessions
 /// that receive it.
 pub const LINK_LINE_BYTES_MAX: usize = SERVER_LINE_BYTES_MAX + 64 * 1024;

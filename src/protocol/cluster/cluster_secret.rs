@@ -87,73 +87,50 @@ impl Secret {
     fn derive(&self, context: &str) -> [u8; 32] {
         blake3::derive_key(context, &self.bytes)
     }
-}
 
-/// Methods of [`Secret`] that are not in the public API.
-pub trait SecretKeys {
     /// Returns the seed of the SSH host key, which all bridges share.
-    fn ssh_host_seed(&self) -> [u8; 32];
-
-    /// Returns the key that encrypts what nodes publish on NATS.
-    fn nats_key(&self) -> [u8; 32];
-
-    /// Returns the key that a bridge shows to a node, inside TLS, on a connection for files.
-    fn files_key(&self) -> blake3::Hash;
-
-    /// Returns the key from which the ids of members follow who come by single sign-on.
-    fn sign_on_key(&self) -> [u8; 32];
-
-    /// Returns the key that signs the cookies with which browsers read files.
-    fn file_pass_key(&self) -> [u8; 32];
-
-    /// Returns the key with which the nodes sign the requests of the outgoing webhook `id`.
-    fn webhook_key(&self, id: &str) -> [u8; 32];
-
-    /// Returns the key from which the seeds of second factors follow.
-    fn seed_key(&self) -> [u8; 32];
-
-    /// Returns the key that signs the tokens with which notifications acknowledge pages.
-    fn ack_key(&self) -> [u8; 32];
-
-    /// Returns the secret itself, for a backup.
-    fn as_bytes(&self) -> &[u8];
-}
-
-impl SecretKeys for Secret {
-    fn ssh_host_seed(&self) -> [u8; 32] {
+    pub fn ssh_host_seed(&self) -> [u8; 32] {
         self.derive("chat 2026 ssh host key v1")
     }
 
-    fn nats_key(&self) -> [u8; 32] {
+    /// Returns the key that encrypts what nodes publish on NATS.
+    pub fn nats_key(&self) -> [u8; 32] {
         self.derive("chat 2026 nats message v1")
     }
 
-    fn files_key(&self) -> blake3::Hash {
+    /// Returns the key that a bridge shows to a node, inside TLS, on a connection for files.
+    pub fn files_key(&self) -> blake3::Hash {
         self.derive("chat 2026 bridge files v1").into()
     }
 
-    fn sign_on_key(&self) -> [u8; 32] {
+    /// Returns the key from which the ids of members follow who come by single sign-on.
+    pub fn sign_on_key(&self) -> [u8; 32] {
         self.derive("chat 2026 sign-on user v1")
     }
 
-    fn file_pass_key(&self) -> [u8; 32] {
+    /// Returns the key that signs the cookies with which browsers read files.
+    pub fn file_pass_key(&self) -> [u8; 32] {
         self.derive("chat 2026 file pass v1")
     }
 
-    fn webhook_key(&self, id: &str) -> [u8; 32] {
+    /// Returns the key with which the nodes sign the requests of the outgoing webhook `id`.
+    pub fn webhook_key(&self, id: &str) -> [u8; 32] {
         let key = self.derive("chat 2026 outgoing webhook v1");
         blake3::keyed_hash(&key, id.as_bytes()).into()
     }
 
-    fn seed_key(&self) -> [u8; 32] {
+    /// Returns the key from which the seeds of second factors follow.
+    pub fn seed_key(&self) -> [u8; 32] {
         self.derive("chat 2026 second factor v1")
     }
 
-    fn ack_key(&self) -> [u8; 32] {
+    /// Returns the key that signs the tokens with which notifications acknowledge pages.
+    pub fn ack_key(&self) -> [u8; 32] {
         self.derive("chat 2027 page acknowledgement v1")
     }
 
-    fn as_bytes(&self) -> &[u8] {
+    /// Returns the secret itself, for a backup.
+    pub fn as_bytes(&self) -> &[u8] {
         &self.bytes
     }
 }

@@ -46,24 +46,17 @@ pub enum Body {
     Topic { topic: String },
 }
 
-/// Methods of [`Body`] that are not in the public API.
-pub trait Tombstone {
+impl Body {
     /// Returns the body that replaces an expired event's content. The event itself stays, because a log has no gaps. No
     /// real message has an empty text.
-    fn tombstone() -> Body;
-
-    fn is_tombstone(&self) -> bool;
-}
-
-impl Tombstone for Body {
-    fn tombstone() -> Body {
+    pub fn tombstone() -> Body {
         Body::Message {
             text: Text::stored(String::new()),
             reply_to: None,
         }
     }
 
-    fn is_tombstone(&self) -> bool {
+    pub fn is_tombstone(&self) -> bool {
         matches!(self, Body::Message { text, .. } if text.as_str().is_empty())
     }
 }

@@ -173,22 +173,15 @@ pub struct Piece {
 /// Separates the two parts of the hash of a piece with expired events.
 const EXPIRED_MARK: &str = " expired ";
 
-/// Methods of [`Piece`] that are not in the public API.
-pub trait PieceExt {
+impl Piece {
     /// Returns the hash of a piece in which some events have expired. `expired` is a hash of their numbers.
-    fn hash_with_expired(hash: &str, expired: &str) -> String;
-
-    /// Returns whether another node's hash of this piece shows that the two copies differ. Each node deletes expired
-    /// events at its own pace, so copies compare only if the same events have expired in both.
-    fn differs_from(&self, hash: &str) -> bool;
-}
-
-impl PieceExt for Piece {
-    fn hash_with_expired(hash: &str, expired: &str) -> String {
+    pub fn hash_with_expired(hash: &str, expired: &str) -> String {
         format!("{hash}{EXPIRED_MARK}{expired}")
     }
 
-    fn differs_from(&self, hash: &str) -> bool {
+    /// Returns whether another node's hash of this piece shows that the two copies differ. Each node deletes expired
+    /// events at its own pace, so copies compare only if the same events have expired in both.
+    pub fn differs_from(&self, hash: &str) -> bool {
         let [ours, theirs] = [&*self.hash, hash].map(|hash| hash.split(EXPIRED_MARK).nth(1));
         ours == theirs && self.hash != hash
     }

@@ -10,6 +10,9 @@ pub const VERSION_MARK: &str = "+v";
 /// The peer protocol that a node names once its chat requires a version. Nodes up to 0.3.0 refuse it, and log that.
 pub const PEER_PROTOCOL_WITH_REQUIREMENT: u32 = 3;
 
+/// The oldest version of a node or a bridge with which this version works.
+pub const OLDEST_SUPPORTED: Version = Version(0, 7, 0);
+
 /// Older nodes would let a password alone in.
 pub const FOR_SECOND_FACTOR: Requirement = Requirement {
     version: Version(0, 4, 0),
@@ -84,6 +87,21 @@ impl Version {
             _ => Version::default(),
         }
     }
+}
+
+/// Checks the field `server` of a greeting, such as `chat/0.7.0`.
+///
+/// # Errors
+/// Returns a sentence for the user if the server is older than [`OLDEST_SUPPORTED`].
+pub fn check_server(server: &str) -> Result<(), String> {
+    let version = Version::of_server(server);
+    if version >= OLDEST_SUPPORTED {
+        return Ok(());
+    }
+    Err(format!(
+        "the server runs {version}, which is too old for this client; ask its operator to upgrade it to \
+         {OLDEST_SUPPORTED} or later"
+    ))
 }
 
 impl fmt::Display for Version {

@@ -433,42 +433,28 @@ impl ExtensionChange {
     }
 }
 
-/// Methods of [`TicketId`] that are not in the public API.
-pub trait TicketIdExt {
+impl TicketId {
     /// Returns the id of a ticket whose first user becomes the owner. `hash` is that of its code.
-    fn of_owner_link(hash: &str) -> TicketId;
-
-    fn is_of_owner_link(&self) -> bool;
-}
-
-impl TicketIdExt for TicketId {
-    fn of_owner_link(hash: &str) -> TicketId {
+    pub fn of_owner_link(hash: &str) -> TicketId {
         TicketId(format!("{hash}{OWNER_LINK_MARK}"))
     }
 
-    fn is_of_owner_link(&self) -> bool {
+    pub fn is_of_owner_link(&self) -> bool {
         self.0.ends_with(OWNER_LINK_MARK)
     }
 }
 
-/// Methods of [`Change`] that are not in the public API.
-pub trait ChangeExt {
+impl Change {
     /// Returns `None` for a released kind of change, and for one that only a newer version knows.
-    fn extension(&self) -> Option<ExtensionChange>;
-
-    /// Returns the user who signs on by this change, or whose links it ends.
-    fn sign_on_user(&self) -> Option<Uid>;
-}
-
-impl ChangeExt for Change {
-    fn extension(&self) -> Option<ExtensionChange> {
+    pub fn extension(&self) -> Option<ExtensionChange> {
         match self {
             Change::Unknown(fields) => ExtensionChange::deserialize(fields).ok(),
             _ => None,
         }
     }
 
-    fn sign_on_user(&self) -> Option<Uid> {
+    /// Returns the user who signs on by this change, or whose links it ends.
+    pub fn sign_on_user(&self) -> Option<Uid> {
         match self.extension()? {
             ExtensionChange::SignOn(SignedOn { uid, .. })
             | ExtensionChange::SignOnUnlinked { uid } => Some(uid),
@@ -477,14 +463,9 @@ impl ChangeExt for Change {
     }
 }
 
-/// Methods of [`Fact`] that are not in the public API.
-pub trait FactExt {
+impl Fact {
     /// Returns whether a sign-on has caused this fact: the member's own, or for a lapse somebody else's.
-    fn is_of_sign_on(&self) -> bool;
-}
-
-impl FactExt for Fact {
-    fn is_of_sign_on(&self) -> bool {
+    pub fn is_of_sign_on(&self) -> bool {
         let mut changes = self.changes.iter().filter_map(Change::extension);
         changes.any(|change| {
             matches!(

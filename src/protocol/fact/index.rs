@@ -8,7 +8,6 @@ use std::collections::HashMap;
 use std::sync::{Arc, LazyLock};
 
 use super::Fact;
-use crate::VersionVectorExt;
 use crate::ids::{Origin, Seq, VersionVector};
 
 /// No node's name contains a colon, so no log has this name.

@@ -3,14 +3,9 @@
 use crate::client::Re;
 use crate::server::ServerFrame;
 
-/// Methods of [`ServerFrame`] that are not in the public API.
-pub trait ServerFrameExt {
+impl ServerFrame {
     /// Returns the id of the request that the frame responds to.
-    fn re(&self) -> Option<&Re>;
-}
-
-impl ServerFrameExt for ServerFrame {
-    fn re(&self) -> Option<&Re> {
+    pub fn re(&self) -> Option<&Re> {
         match self {
             ServerFrame::Session(answer) => answer.re.as_ref(),
             ServerFrame::Room(answer) => answer.re.as_ref(),

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::AccessExt;
 use crate::accounts::{Access, AccountAnswer};
 use crate::client::Re;
 use crate::error::{ErrorCode, Refusal};

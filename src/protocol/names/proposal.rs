@@ -6,23 +6,16 @@ use super::{UserName, name_error};
 use crate::limits::NAME_CHARS_MAX;
 use crate::text::is_visible;
 
-/// Methods of [`UserName`] that are not in the public API.
-pub trait NameProposal {
+impl UserName {
     /// Returns the name that comes closest to a full name, an e-mail address or the like.
-    fn propose(text: &str) -> Option<UserName>;
-
-    /// Returns the full name to keep for somebody who has typed this text and accepts the proposal.
-    fn full_name_in(text: &str) -> Option<String>;
-}
-
-impl NameProposal for UserName {
-    fn propose(text: &str) -> Option<UserName> {
+    pub fn propose(text: &str) -> Option<UserName> {
         let end = text.char_indices().skip(1).find(|(_, c)| *c == '@');
         let before_host = end.map_or(text, |(at, _)| &text[..at]);
         joined(before_host, ".", NAME_CHARS_MAX).map(|name| UserName(name.into()))
     }
 
-    fn full_name_in(text: &str) -> Option<String> {
+    /// Returns the full name to keep for somebody who has typed this text and accepts the proposal.
+    pub fn full_name_in(text: &str) -> Option<String> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let is_full_name = words.len() > 1 && !text.contains('@');
         (is_full_name && UserName::propose(text).is_some()).then(|| words.join(" "))

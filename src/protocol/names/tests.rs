@@ -1,7 +1,6 @@
 use unicode_security::GeneralSecurityProfile;
 
 use super::*;
-use crate::{RoomKeyExt, UserNameExt};
 
 /// The test cases that the browser's tests use too: typed names and their normalized forms.
 #[derive(Deserialize)]

@@ -44,22 +44,13 @@ impl PublicUrl {
         let urls = urls.into_iter();
         urls.min_by_key(|url| (url.0.scheme() != "https", url.to_string()))
     }
-}
 
-/// Methods of [`PublicUrl`] that are not in the public API.
-pub trait PublicUrlExt {
-    fn host(&self) -> &str;
-
-    /// Returns whether the URL leads only to the machine on which somebody opens it.
-    fn is_local(&self) -> bool;
-}
-
-impl PublicUrlExt for PublicUrl {
-    fn host(&self) -> &str {
+    pub fn host(&self) -> &str {
         self.0.host_str().unwrap_or_default()
     }
 
-    fn is_local(&self) -> bool {
+    /// Returns whether the URL leads only to the machine on which somebody opens it.
+    pub fn is_local(&self) -> bool {
         match self.0.host() {
             Some(url::Host::Domain(name)) => name == "localhost",
             Some(url::Host::Ipv4(address)) => address.is_loopback(),

@@ -228,13 +228,8 @@ pub enum Access {
     Closed,
 }
 
-/// Methods of [`Access`] that are not in the public API.
-pub trait AccessExt {
-    fn is_open(&self) -> bool;
-}
-
-impl AccessExt for Access {
-    fn is_open(&self) -> bool {
+impl Access {
+    pub fn is_open(&self) -> bool {
         *self == Access::Open
     }
 }

@@ -1,6 +1,5 @@
 //! The placeholder for erased texts, and the change that erases a person.
 
-use crate::ChangeExt;
 use crate::event::Body;
 use crate::fact::Change;
 use crate::fact::extensions::ExtensionChange;
@@ -13,20 +12,13 @@ pub const ERASED_TEXT: &str = " ";
 /// Readers see this for a message whose text was erased, until the edit or deletion reaches their node too.
 const TEXT_TO_FOLLOW: &str = "…";
 
-/// Methods of [`Change`] that are not in the public API.
-pub trait ChangeErasure {
-    fn erase(uid: Uid) -> Change;
-
-    /// Returns the user whom this change erases.
-    fn erased_user(&self) -> Option<Uid>;
-}
-
-impl ChangeErasure for Change {
-    fn erase(uid: Uid) -> Change {
+impl Change {
+    pub fn erase(uid: Uid) -> Change {
         ExtensionChange::Erased { uid }.into_change()
     }
 
-    fn erased_user(&self) -> Option<Uid> {
+    /// Returns the user whom this change erases.
+    pub fn erased_user(&self) -> Option<Uid> {
         match self.extension()? {
             ExtensionChange::Erased { uid } => Some(uid),
             _ => None,
@@ -34,14 +26,9 @@ impl ChangeErasure for Change {
     }
 }
 
-/// Methods of [`Body`] that are not in the public API.
-pub trait BodyErasure {
+impl Body {
     /// Returns whether the event's text or emoji was erased.
-    fn is_erased(&self) -> bool;
-}
-
-impl BodyErasure for Body {
-    fn is_erased(&self) -> bool {
+    pub fn is_erased(&self) -> bool {
         match self {
             Body::Message { text, .. } | Body::Edit { text, .. } => text.as_str() == ERASED_TEXT,
             Body::React { emoji, .. } => emoji == ERASED_TEXT,

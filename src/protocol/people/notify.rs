@@ -9,7 +9,7 @@ use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
 use crate::requests::IgnoredUser;
-use crate::{RoomKey, RoomNameExt, Ts};
+use crate::{RoomKey, Ts};
 
 /// Which messages of a room notify a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -79,16 +79,9 @@ impl Password {
     pub fn as_bytes(&self) -> &[u8] {
         self.0.as_bytes()
     }
-}
 
-/// Methods of [`Password`] that are not in the public API.
-pub trait PasswordExt {
     /// Does the same with another least length.
-    fn check_new_with(&self, user: &UserName, chars_min: usize) -> Result<(), Refusal>;
-}
-
-impl PasswordExt for Password {
-    fn check_new_with(&self, user: &UserName, chars_min: usize) -> Result<(), Refusal> {
+    pub fn check_new_with(&self, user: &UserName, chars_min: usize) -> Result<(), Refusal> {
         if self.0.chars().count() < chars_min {
             let message = format!(
                 "a password needs at least {chars_min} characters; try a few words in a row"

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::accounts::{Access, AccountAnswer, AccountRequest, DeviceInfo, PersonInfo};
 use crate::limits::SERVER_LINE_BYTES_MAX;
 use crate::server::{ErrorFrame, RoomInfo};
-use crate::{ErrorCode, Re, Refusal, ServerFrame, ServerFrameExt, Ts, answer, request};
+use crate::{ErrorCode, Re, Refusal, ServerFrame, Ts, answer, request};
 
 /// Returns whether an answer to `rooms` may lack rooms. Nodes of version 0.2.0 cut the list when this estimate of its
 /// bytes reaches the length of a line. The estimate is never too low, so it also covers nodes that count exactly.

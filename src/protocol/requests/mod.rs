@@ -58,7 +58,6 @@ pub use self::team::*;
 pub use self::typed::*;
 use super::decode::{Rejected, decode};
 use super::{ClientFrame, ErrorCode, Re, RoomName, RoomRef, ServerFrame};
-use crate::ServerFrameExt;
 use crate::accounts::AccountRequest;
 
 /// A request's row in the table.

@@ -207,17 +207,9 @@ pub(super) fn parse_day(day: &str, zone: &TimeZone, now: Ts) -> Option<Date> {
     }
 }
 
-/// Methods of [`Ts`] that are not in the public API.
-pub trait TsExt {
+impl Ts {
     /// Returns the time as a clock in `zone` shows it, or `None` if it is outside the years that a calendar has.
-    fn in_zone(self, zone: &TimeZone) -> Option<Zoned>;
-
-    /// Formats the time in `zone`. `form` is a pattern of `strftime`, such as `%H:%M`.
-    fn format(self, zone: &TimeZone, form: &str) -> String;
-}
-
-impl TsExt for Ts {
-    fn in_zone(self, zone: &TimeZone) -> Option<Zoned> {
+    pub fn in_zone(self, zone: &TimeZone) -> Option<Zoned> {
         Some(
             Timestamp::from_microsecond(self.0)
                 .ok()?
@@ -225,7 +217,8 @@ impl TsExt for Ts {
         )
     }
 
-    fn format(self, zone: &TimeZone, form: &str) -> String {
+    /// Formats the time in `zone`. `form` is a pattern of `strftime`, such as `%H:%M`.
+    pub fn format(self, zone: &TimeZone, form: &str) -> String {
         self.in_zone(zone)
             .map_or("--:--".to_owned(), |at| at.strftime(form).to_string())
     }

@@ -4,7 +4,6 @@ use crossterm::event::KeyEvent;
 
 use super::actions::{interrupt_twice, perform};
 use super::message_actions;
-pub use crate::deprecated_aliases::tui::selection::*;
 use crate::input::bindings::FeatureAction;
 use crate::input::bindings::KeyAction::{Feature, Released};
 use crate::input::keys::{Action, MessageAction, typed};

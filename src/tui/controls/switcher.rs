@@ -13,8 +13,6 @@ use super::submit::with_signs;
 use super::switcher_list::update_switcher;
 pub use super::switcher_list::{apply_rooms, in_sight, open, open_with};
 use crate::commands::GUARDED_COMMANDS;
-pub use crate::deprecated_aliases::shared_type_names::switcher::*;
-pub use crate::deprecated_aliases::tui::switcher::*;
 use crate::input::bindings::KeyAction;
 use crate::input::keys::Action;
 use crate::model::event::Effect;

@@ -10,7 +10,6 @@ use chat_protocol::{Ts, request};
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
-pub use crate::deprecated_aliases::tui::search::*;
 use crate::input::keys::Action;
 use crate::layout;
 use crate::model::event::Effect;

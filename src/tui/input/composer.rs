@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 
 use self::rows::RowCountCache;
 use self::snapshot::StashedText;
-pub use crate::deprecated_aliases::tui::composer::*;
 use crate::text::file_lines::{self, FileLine};
 
 mod editing;

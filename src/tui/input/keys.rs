@@ -5,8 +5,6 @@ use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
 use super::key::{Key, alt, ctrl, ctrl_code, plain, shift};
 
-pub use crate::deprecated_aliases::tui::keys::*;
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
     Send,

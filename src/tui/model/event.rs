@@ -10,8 +10,6 @@ use serde::{Deserialize, Serialize};
 
 use super::former_user::FormerUser;
 use super::quiet::Quiet;
-pub use crate::deprecated_aliases::shared_type_names::event::*;
-pub use crate::deprecated_aliases::tui::event::*;
 
 /// An input of the state machine, `update`. The state machine reads no clock: it learns the time from
 /// [`TuiEvent::Tick`].

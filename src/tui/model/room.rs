@@ -15,8 +15,6 @@ use super::ignored::IgnoredUsers;
 use super::room_details::RoomDetails;
 use super::timeline::{HistoryEdge, ItemPosition, Timeline};
 use super::unread::UnreadCount;
-pub use crate::deprecated_aliases::shared_type_names::room::*;
-pub use crate::deprecated_aliases::tui::room::*;
 use crate::input::composer::Composer;
 use crate::text::sanitize::sanitize_text;
 

@@ -9,7 +9,7 @@ use chat_protocol::accounts::{DeviceInfo, TicketCode};
 use chat_protocol::fact::Rank;
 use chat_protocol::password::Password;
 use chat_protocol::server::UserInfo;
-use chat_protocol::{ClientFrame, MessageId, Ts, TsExt, Uid, UserName};
+use chat_protocol::{ClientFrame, MessageId, Ts, Uid, UserName};
 use jiff::tz::TimeZone;
 
 use super::device_settings::DeviceSettings;
@@ -32,8 +32,6 @@ use super::selection::Selection;
 use super::switcher::Switcher;
 use super::timeline::HistoryEdge;
 use super::unread::{CountSource, Counting, Mention};
-pub use crate::deprecated_aliases::requests::PendingRequest;
-pub use crate::deprecated_aliases::tui::state::*;
 use crate::input::composer::Composer;
 use crate::input::input_history::InputHistory;
 use crate::input::keymap::Keymap;
@@ -202,8 +200,6 @@ pub struct State {
     pub completion: Option<Completion>,
     /// The names of the rooms in the node's latest room list, which Tab completes.
     pub known_rooms: Vec<String>,
-    /// The unanswered requests of [`State::send_request`], by their id. The client itself does not use it.
-    pub asked: HashMap<i64, PendingRequest>,
     pub(crate) requests: asking::Requests,
     pub(crate) account: account::Account,
     pub(crate) ssh: account::Ssh,
@@ -409,7 +405,6 @@ impl State {
             memo: MarkupCache::default(),
             completion: None,
             known_rooms: Vec::new(),
-            asked: HashMap::new(),
             requests: Default::default(),
             account: Default::default(),
             ssh: Default::default(),

@@ -11,7 +11,6 @@ use chat_protocol::{MessageId, Origin, Ts};
 
 use self::live_buffer::LiveBuffer;
 use super::ignored::IgnoredUsers;
-pub use crate::deprecated_aliases::tui::timeline::*;
 
 pub(crate) mod folded;
 mod live_buffer;

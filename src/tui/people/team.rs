@@ -1,10 +1,10 @@
 //! The team's name and settings, the owner's welcome, and the warning of an open chat.
 
+use chat_protocol::UserName;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::fact::Rank;
 use chat_protocol::request;
 use chat_protocol::requests::{Hidden, OPEN_WARNING, TeamInfo};
-use chat_protocol::{NameProposal, UserName};
 
 use crate::model::outcome::Outcome;
 use crate::model::state::State;

@@ -6,7 +6,6 @@ mod composing;
 mod conversations;
 mod delayed_responses;
 mod formatting;
-mod former_requests;
 mod history_window;
 mod ignore_and_whois;
 mod keyboard;

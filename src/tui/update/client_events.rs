@@ -9,7 +9,7 @@ use chat_protocol::accounts::{Access, AccountAnswer};
 use chat_protocol::error::ErrorCode;
 use chat_protocol::requests::AnyFrame;
 use chat_protocol::server::{ErrorFrame, Role, ServerFrame, Session};
-use chat_protocol::{FIRST_ROOM, RoomRef, ServerFrameExt, Ts, UserName, VersionVector};
+use chat_protocol::{FIRST_ROOM, RoomRef, Ts, UserName, VersionVector};
 
 use super::{extensions, incoming, retention, user_activity};
 use crate::dialogs::{answers, former_user, password_prompt};

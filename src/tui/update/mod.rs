@@ -24,7 +24,7 @@ use chat_protocol::limits::NAME_CHARS_MAX;
 use chat_protocol::request;
 use chat_protocol::requests::ExtensionFrame;
 use chat_protocol::server::ServerFrame;
-use chat_protocol::{NameProposal, Ts, Uid, UserName};
+use chat_protocol::{Ts, Uid, UserName};
 use crossterm::event::KeyCode;
 use crossterm::event::{KeyEvent, KeyEventKind, KeyModifiers};
 
@@ -35,7 +35,6 @@ use super::model::event::{Effect, TuiEvent};
 use crate::commands;
 use crate::controls::typing;
 use crate::controls::{back, message_actions, panel, removing, selection, switcher};
-pub use crate::deprecated_aliases::tui::update::*;
 use crate::dialogs::{password_prompt, reaction_picker, search};
 use crate::files::{attaching, opening, uploading};
 use crate::input::bindings::FeatureAction;

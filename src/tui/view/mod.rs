@@ -40,7 +40,6 @@ pub use rooms::first_in_sight as first_room_in_sight;
 pub(crate) use status::room_tab_at;
 
 pub use super::text::unread_label::unread_label;
-pub use crate::deprecated_aliases::tui::view::*;
 
 pub fn draw(state: &State, frame: &mut Frame<'_>) {
     state.links.on_screen.begin_screen();

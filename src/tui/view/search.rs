@@ -1,7 +1,7 @@
 //! Draws the search: the input line and the results.
 
+use chat_protocol::Ts;
 use chat_protocol::server::Message;
-use chat_protocol::{Ts, TsExt};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;

@@ -5,7 +5,6 @@ use std::net::{Ipv4Addr, SocketAddr};
 use axum::http::{HeaderMap, HeaderValue};
 use chat_common::starttls::address_proof::CHALLENGE_HEADER;
 use chat_protocol::Refusal;
-use chat_protocol::public_url::PublicUrlExt;
 
 use super::{NONCE_BYTES_MAX, is_own_name_checked};
 use crate::app::App;

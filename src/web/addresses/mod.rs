@@ -28,8 +28,6 @@ use chat_protocol::{ErrorCode, Refusal};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::tls::TlsExt;
-
 pub use self::former::FormerAddresses;
 use self::proof::ProofKey;
 use super::app::App;

@@ -19,10 +19,10 @@ use chat_client::files::{ByteStream, FileConnection, FilesError};
 use chat_common::lock::lock;
 use chat_common::starttls::cluster_fingerprint;
 use chat_gateway::switchboard::LinkState;
+use chat_protocol::ErrorCode;
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::files::{SECURE_HEADER, WEB_URL_HEADER};
-use chat_protocol::{ErrorCode, SecretKeys};
 use futures_util::{StreamExt, TryStreamExt, stream};
 
 use super::app::App;

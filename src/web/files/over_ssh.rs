@@ -17,16 +17,11 @@ use tokio::net::UnixStream;
 use crate::Bridge;
 use crate::trusted_proxies::{AddressSource, Caller};
 
-/// Methods of [`Bridge`] that are not in the public API.
-pub trait SshDownloads {
+impl Bridge {
     /// Returns a function that answers one request for `/files/…` on a connection, for the SSH client with this address.
-    fn downloads_over_ssh(
+    pub fn downloads_over_ssh(
         &self,
-    ) -> impl Fn(UnixStream, IpAddr) -> BoxFuture<'static, ()> + Send + Sync + use<Self>;
-}
-
-impl SshDownloads for Bridge {
-    fn downloads_over_ssh(&self) -> impl Fn(UnixStream, IpAddr) -> BoxFuture<'static, ()> + use<> {
+    ) -> impl Fn(UnixStream, IpAddr) -> BoxFuture<'static, ()> + use<> {
         let routes = Router::new().route("/files/{*path}", get(super::handle).put(super::handle));
         // The client's `Host` is not the web app's address, and must not get into the link to a copy.
         let routes = routes.layer(map_request(async |mut request: Request| {

@@ -64,7 +64,7 @@ impl Split {
                 .node
                 .shared()
                 .accounts
-                .facts_before(chat::protocol::Ts(i64::MAX))
+                .facts_before(chat_protocol::Ts(i64::MAX))
         };
         wait_until(reason, async || {
             facts().iter().any(|it| it.why.contains(reason))

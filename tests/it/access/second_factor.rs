@@ -45,7 +45,7 @@ async fn a_code_that_two_nodes_get_at_the_same_time_works_once() {
     let (one, two) = linked_pair().await;
     let (_ann, mut app) = ann_with_app(one.node.listen).await;
     for code in [app.next_code(), app.recovery_code()] {
-        let at = |node: &chat::node::Node| try_with_code(node.listen, &code, by_password("ann"));
+        let at = |node: &chat_node::Node| try_with_code(node.listen, &code, by_password("ann"));
         let answers: [Value; 2] = tokio::join!(at(&one.node), at(&two.node)).into();
         let sessions = answers.iter().filter(|it| it["type"] == "session");
         assert_eq!(sessions.count(), 1, "{answers:?}");

@@ -1,7 +1,7 @@
 //! Tries each cell of the table "What revokes sessions, keys and tokens" of `docs/reference/ACCESS.md`. Each test is one column: ann has every
 //! kind of credential, the occasion comes, and the test tries each credential.
 
-use chat::node::{Config, Node, Tuning};
+use chat_node::{Config, Node, Tuning};
 
 use super::*;
 use crate::files::at_node;

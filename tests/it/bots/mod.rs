@@ -11,7 +11,7 @@ mod web_api;
 
 use std::net::SocketAddr;
 
-use chat::web::Bridge;
+use chat_web::Bridge;
 use serde_json::{Value, json};
 
 use crate::people_support::accepted;

@@ -1,6 +1,6 @@
 //! Tests what follows when a person cannot get in: for their private rooms, for messages to them, and after a reset.
 
-use chat::protocol::UserName;
+use chat_protocol::UserName;
 use serde_json::{Value, json};
 
 use crate::cluster::{cut_link, linked_pair, wait_until};

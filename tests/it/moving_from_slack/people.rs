@@ -228,7 +228,7 @@ async fn erasing_and_undoing_leave_no_address_and_no_full_name() {
             .node
             .shared()
             .accounts
-            .facts_before(chat::protocol::Ts(i64::MAX));
+            .facts_before(chat_protocol::Ts(i64::MAX));
         format!("{facts:?}").contains(text)
     };
     chat.member("ann").await;

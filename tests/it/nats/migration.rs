@@ -2,9 +2,9 @@
 
 use std::net::SocketAddr;
 
-use chat::node::cluster::nats::NatsServer;
-use chat::node::config::PeerPort;
-use chat::node::{Config, Node, Tuning};
+use chat_node::cluster::nats::NatsServer;
+use chat_node::config::PeerPort;
+use chat_node::{Config, Node, Tuning};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
-use chat::node::cluster::nats::NatsServer;
+use chat_node::cluster::nats::NatsServer;
 
 use super::documented_config::server_url;
 use crate::support::relay::{Fault, Relay};

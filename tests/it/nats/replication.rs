@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use chat::node::Node;
+use chat_node::Node;
 use serde_json::{Value, json};
 
 use crate::cluster::wait_until;

@@ -1,6 +1,5 @@
 //! A notification's Acknowledge button, from the push to the bridge's `POST /ack`.
 
-use chat_protocol::SecretKeys;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::paging::AckToken;
 use chat_protocol::time_units::DAY_US;

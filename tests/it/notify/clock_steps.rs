@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use chat::node::config::PeerPort;
-use chat::node::{Node, Tuning};
 use chat_common::timers::Timers;
-use chat_node::{Features, NodeExt};
+use chat_node::Features;
+use chat_node::config::PeerPort;
+use chat_node::{Node, Tuning};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

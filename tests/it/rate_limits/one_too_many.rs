@@ -1,9 +1,9 @@
 //! Tests one step past the limits of invitations, rooms, devices and reactions, and what no limit may refuse.
 
-use chat::node::Tuning;
-use chat::node::store::NewEvent;
-use chat::protocol::soft::{DeviceRecord, SoftRow};
-use chat::protocol::{Body, MessageId, Nonce, RoomKey, RoomName, Ts, Uid, UserName};
+use chat_node::Tuning;
+use chat_node::store::NewEvent;
+use chat_protocol::soft::{DeviceRecord, SoftRow};
+use chat_protocol::{Body, MessageId, Nonce, RoomKey, RoomName, Ts, Uid, UserName};
 use futures_util::future::join_all;
 use serde_json::json;
 

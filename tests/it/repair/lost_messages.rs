@@ -18,7 +18,7 @@ async fn copy_after(client: &mut Client, earlier: &Value) -> Value {
 
 fn lost_texts(restore: &Value, copy: &Value) -> Vec<String> {
     let restore: Restore = serde_json::from_value(restore.clone()).unwrap();
-    let messages: Vec<chat::protocol::server::Message> =
+    let messages: Vec<chat_protocol::server::Message> =
         serde_json::from_value(copy["rooms"][0]["messages"].clone()).unwrap();
     let lost = messages.into_iter().filter(|it| restore.has_lost(it));
     lost.filter_map(|it| it.text).collect()

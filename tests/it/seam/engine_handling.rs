@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
-use chat::node::replicator::{Alone, Engine, EngineError, Later, NodeHandle, Replicator, Typist};
-use chat::node::store::{Committed, SoftRow, WriteReceipt};
-use chat::node::{Config, Node, StartError, Tuning};
-use chat::protocol::presence::PresenceChanges;
-use chat::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
+use chat_node::replicator::{Alone, Engine, EngineError, Later, NodeHandle, Replicator, Typist};
+use chat_node::store::{Committed, SoftRow, WriteReceipt};
+use chat_node::{Config, Node, StartError, Tuning};
+use chat_protocol::presence::PresenceChanges;
+use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 
 use crate::support::{Client, config, reusable_address};
 

@@ -7,8 +7,8 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use chat::node::{Config, Node, StartError, Tuning};
 use chat_common::timers::Timers;
+use chat_node::{Config, Node, StartError, Tuning};
 use futures_util::future::join_all;
 use serde_json::{Value, json};
 use tempfile::TempDir;

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Mutex;
 
-use chat::node::config::PeerPort;
-use chat::node::{Config, Node, StartError, Tuning};
 use chat_common::timers::Timers;
+use chat_node::config::PeerPort;
+use chat_node::{Config, Node, StartError, Tuning};
 
 use super::harness::EngineUnderTest;
 use crate::support::start_with_timers;

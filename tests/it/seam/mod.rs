@@ -1,4 +1,4 @@
-//! Scenarios that every engine must pass. An engine connects a node with the other nodes; [`chat::node::replicator`] is
+//! Scenarios that every engine must pass. An engine connects a node with the other nodes; [`chat_node::replicator`] is
 //! its contract.
 //!
 //! A scenario uses an [`EngineUnderTest`], which can start nodes, cut one off and reconnect it. Each scenario runs on

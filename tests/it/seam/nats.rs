@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use chat::node::{Config, Node, StartError, Tuning};
 use chat_common::timers::Timers;
+use chat_node::{Config, Node, StartError, Tuning};
 
 use super::harness::EngineUnderTest;
 use crate::nats::relay::NatsRelay;

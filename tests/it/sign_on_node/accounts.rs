@@ -190,7 +190,7 @@ async fn after_an_unlink_or_an_erasure_the_person_is_unknown_and_gets_another_ac
         .node
         .shared()
         .accounts
-        .facts_before(chat::protocol::Ts(i64::MAX));
+        .facts_before(chat_protocol::Ts(i64::MAX));
     let facts: String = facts.iter().map(|fact| json!(**fact).to_string()).collect();
     assert_eq!(facts.matches(r#""subject":"alice""#).count(), 1, "{facts}");
     let third = sign_on_with(&node.node, "alice", json!({"choice": {"name": "alicia"}})).await;

@@ -132,7 +132,7 @@ async fn erasing_keeps_a_ban_but_not_a_lapse_and_no_subject() {
         .node
         .shared()
         .accounts
-        .facts_before(chat::protocol::Ts(i64::MAX));
+        .facts_before(chat_protocol::Ts(i64::MAX));
     let facts: String = facts.iter().map(|fact| json!(**fact).to_string()).collect();
     assert!(!facts.contains(r#""subject":"bob""#), "{facts}");
     assert_eq!(facts.matches("person_hash").count(), 3, "{facts}");

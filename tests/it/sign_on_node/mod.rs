@@ -5,7 +5,7 @@ mod accounts;
 mod imported;
 mod leavers;
 
-use chat::node::{Node, Tuning};
+use chat_node::{Node, Tuning};
 use serde_json::{Value, json};
 
 use crate::bridge_link::Link;

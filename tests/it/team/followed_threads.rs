@@ -163,7 +163,7 @@ async fn the_upgrade_makes_no_earlier_reply_a_notification() {
     store.execute("DELETE FROM soft_reads WHERE oid IN (SELECT oid FROM origins WHERE name GLOB 'mark:*')", []).unwrap();
     drop(store);
     let node = TestNode {
-        node: chat::node::Node::start(config).await.unwrap(),
+        node: chat_node::Node::start(config).await.unwrap(),
         folder,
     };
     for client in [&mut maya, &mut ben] {

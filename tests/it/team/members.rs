@@ -1,7 +1,7 @@
 //! The directory, and the members of rooms, online or not.
 
-use chat::node::store::SoftRow;
-use chat::protocol::{RoomName, Uid};
+use chat_node::store::SoftRow;
+use chat_protocol::{RoomName, Uid};
 use serde_json::{Value, json};
 
 use super::{counts, entry, names};

@@ -1,8 +1,8 @@
 //! Tests that clients of a large chat can load people and rooms on demand, and that the whole lists stay whole.
 
-use chat::protocol::RoomName;
-use chat::protocol::fact::Author;
-use chat::protocol::soft::SoftRow;
+use chat_protocol::RoomName;
+use chat_protocol::fact::Author;
+use chat_protocol::soft::SoftRow;
 use serde_json::{Value, json};
 
 use crate::people_support::{accepted, ranked};

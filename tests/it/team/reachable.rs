@@ -1,7 +1,7 @@
 //! Tests that a chat which other machines can reach is invite-only, unless it has `--open` or is older than that rule.
 
-use chat::node::config::PeerPort;
-use chat::node::{Node, Tuning};
+use chat_node::config::PeerPort;
+use chat_node::{Node, Tuning};
 use serde_json::{Value, json};
 
 use super::first_start::{Up, client_of, code_in, output_until, redeem};

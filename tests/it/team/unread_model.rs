@@ -3,9 +3,9 @@
 
 use std::collections::HashMap;
 
-use chat::node::store::SoftRow;
-use chat::protocol::{Origin, RoomKey, RoomName, Seq, Ts, Uid};
 use chat_common::rng::Rng;
+use chat_node::store::SoftRow;
+use chat_protocol::{Origin, RoomKey, RoomName, Seq, Ts, Uid};
 use serde_json::{Value, json};
 
 use crate::cluster::{ClusterNode, cut_link, linked_pair, wait_until};

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use chat::node::config::PeerPort;
-use chat::node::{Node, Tuning};
+use chat_node::config::PeerPort;
+use chat_node::{Node, Tuning};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::time::sleep;

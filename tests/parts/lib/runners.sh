@@ -42,7 +42,7 @@ finish_background() {
   rm "$background_log"
 }
 
-build_tests() { cargo test --locked --no-run --lib --test it --test faults --test api; }
+build_tests() { cargo test --locked --no-run --lib --test it --test faults; }
 
 # Calls cargo only once, also for the parts that this one starts.
 build_programs() {

@@ -16,8 +16,8 @@ use chat_node::cluster::common::seen_nodes::SeenNodes;
 use chat_node::cluster::mesh::saved_peers::SavedPeers;
 use chat_node::store::backup::{self, Contents, OtherNodes, Progress, SavedFiles, Written};
 use chat_node::store::provenance;
+use chat_protocol::Ts;
 use chat_protocol::cluster_secret::Secret;
-use chat_protocol::{SecretKeys, Ts};
 use serde::{Deserialize, Serialize};
 
 use self::pipes::PipedBackup;

@@ -8,7 +8,7 @@ use std::{fs, io};
 
 use chat_common::lock::lock;
 use chat_common::private_file;
-use chat_node::{Node, NodeExt};
+use chat_node::Node;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::files::ByteSize;
 use chat_protocol::health::{Alarm, AlarmKind};

@@ -2,7 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use chat_node::AccountsExt;
 use chat_node::accounts::facts::Facts;
 use chat_node::store::backup::{self, Label};
 use chat_node::store::replacement::{Occupant, Replaced, Replacement};

@@ -6,7 +6,6 @@ use std::net::{IpAddr, SocketAddr};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use chat_common::dial::is_loopback;
-use chat_protocol::SecretKeys;
 use chat_protocol::health::{Health, Presence};
 
 use super::Export;

@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use chat_common::host::host_name;
-use chat_protocol::PublicUrlExt;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::health::{AlarmKind, Presence};
 use chat_protocol::public_url::PublicUrl;

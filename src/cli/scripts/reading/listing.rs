@@ -5,10 +5,10 @@
 
 use std::collections::HashSet;
 
+use chat_protocol::MessageId;
 use chat_protocol::message_link::link_to;
 use chat_protocol::server::Message;
 use chat_protocol::text::{clean, clean_to_edit};
-use chat_protocol::{MessageId, TsExt};
 use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;

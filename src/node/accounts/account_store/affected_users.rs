@@ -4,9 +4,9 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use chat_protocol::Uid;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact};
-use chat_protocol::{ChangeExt, RoomNameExt, Uid};
 
 /// The revisions of the accounts that last affected everybody, and single users.
 #[derive(Debug, Default)]

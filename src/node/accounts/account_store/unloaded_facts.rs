@@ -10,7 +10,7 @@ use std::sync::atomic::Ordering;
 use chat_common::lock::lock;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact};
-use chat_protocol::{ChangeExt, MessageId, Ts, VersionVector};
+use chat_protocol::{MessageId, Ts, VersionVector};
 
 use super::AccountStore;
 use crate::accounts::facts::Urgent;

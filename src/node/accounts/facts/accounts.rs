@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::Bound;
 use std::sync::Arc;
 
-use chat_protocol::AccessExt;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::on_call::Expectation;

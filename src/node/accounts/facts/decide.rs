@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::{Author, Change, Fact, Rank, TicketId};
-use chat_protocol::{AccessExt, NameKey, RoomName, Ts, Uid};
+use chat_protocol::{NameKey, RoomName, Ts, Uid};
 
 use super::room_roles::RoomRules;
 use super::team::{is_closing_start, makes_owner, void_starts_beside_an_owner};

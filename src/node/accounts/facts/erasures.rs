@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use chat_protocol::Uid;
 use chat_protocol::fact::Fact;
-use chat_protocol::{ChangeErasure, Uid};
 
 use super::decide::Decisions;
 

@@ -8,7 +8,7 @@ use chat_markup::fold_name;
 use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
 use chat_protocol::fact::{Author, RoomRole};
 use chat_protocol::fact::{Change, Fact, TicketId};
-use chat_protocol::{ChangeExt, MessageId, RoomName, Uid};
+use chat_protocol::{MessageId, RoomName, Uid};
 
 use super::decide::register_of;
 use super::decide::{Decision, Decisions, decisions};

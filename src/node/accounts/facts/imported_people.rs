@@ -12,7 +12,7 @@ use std::ops::Bound;
 use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport};
 use chat_protocol::fact::imports::{ImportedAccess, ImportedProfile, ImportedRoom};
 use chat_protocol::fact::{Change, Fact, ImportedPerson};
-use chat_protocol::{ChangeExt, Origin, RoomName, RoomNameExt, Ts, Uid, UserName};
+use chat_protocol::{Origin, RoomName, Ts, Uid, UserName};
 
 use super::decide::{Decision, Decisions};
 use super::history::Subject;

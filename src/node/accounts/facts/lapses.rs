@@ -1,11 +1,10 @@
 //! A member who has not signed on for too long *lapses*: a node removes them, and their next sign-on lifts that. Only
 //! somebody else's sign-on causes a lapse, so nobody is removed while the provider is down.
 
-use chat_protocol::fact::extensions::ChangeExt;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Rank};
 use chat_protocol::time_units::{DAY_US, HOUR_US};
-use chat_protocol::{ChangeErasure, Ts, Uid};
+use chat_protocol::{Ts, Uid};
 
 use super::accounts::Accounts;
 use super::decide::Decision;

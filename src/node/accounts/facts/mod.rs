@@ -46,7 +46,7 @@ pub(crate) use accounts::{AppAccount, AppStop};
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::index::{FactIndex, IndexedFact, is_short_form};
 use chat_protocol::fact::{Author, Change, Fact};
-use chat_protocol::{Origin, Ts, Uid, VersionVector, VersionVectorExt};
+use chat_protocol::{Origin, Ts, Uid, VersionVector};
 pub(crate) use credentials::{CredentialKind, Occasion, app_ending, link_ending};
 use decide::Judge;
 pub use former_users::FormerUserRecords;
@@ -66,7 +66,6 @@ pub(crate) use sign_ons::{is_same_issuer, person_hash};
 pub use sign_outs::{DeviceSignIn, SignedOut};
 pub(crate) use standing::sessions::Denial;
 pub(crate) use standing::stricter_outcomes::StricterCause;
-pub use team::AccountsExt;
 pub use tickets::Ticket;
 
 /// Maximum facts that are applied one by one. That happens under the lock of the accounts, a recalculation does not.

@@ -10,7 +10,7 @@ use chat_markup::fold_name;
 use chat_protocol::fact::extensions::{ExtensionChange, PageCause};
 use chat_protocol::fact::on_call::{Expectation, ScheduleChange, ScheduleEdit};
 use chat_protocol::fact::{Author, Change, Fact};
-use chat_protocol::{ChangeExt, MessageId, RoomKey, Ts, Uid};
+use chat_protocol::{MessageId, RoomKey, Ts, Uid};
 
 use super::Accounts;
 use super::decide::Decisions;

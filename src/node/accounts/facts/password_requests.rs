@@ -5,7 +5,7 @@
 
 use chat_protocol::fact::{Change, Fact, PasswordHash};
 use chat_protocol::time_units::MINUTE_US;
-use chat_protocol::{FactExt, Ts, Uid};
+use chat_protocol::{Ts, Uid};
 
 use super::Facts;
 use super::accounts::Accounts;

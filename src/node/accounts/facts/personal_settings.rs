@@ -7,7 +7,7 @@ use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::{ExtensionChange, Ignored};
 use chat_protocol::fact::targets::{PushKey, Target, TargetId};
 use chat_protocol::notify::{QuietHours, TargetKind};
-use chat_protocol::{ChangeExt, Ts, Uid};
+use chat_protocol::{Ts, Uid};
 
 use super::accounts::Accounts;
 use super::decide::{Decision, Decisions};

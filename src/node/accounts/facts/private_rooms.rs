@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, RoomRole};
-use chat_protocol::{ChangeExt, RoomName, RoomNameExt, Ts, Uid};
+use chat_protocol::{RoomName, Ts, Uid};
 
 use super::decide::Decisions;
 use super::history::{History, Subject};

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, RoomRole};
-use chat_protocol::{ChangeExt, RoomName, RoomNameExt, Uid};
+use chat_protocol::{RoomName, Uid};
 
 use super::decide::{Decision, RankHistory, decisions, winner};
 

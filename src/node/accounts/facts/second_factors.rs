@@ -4,9 +4,9 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use chat_protocol::Ts;
+use chat_protocol::Uid;
 use chat_protocol::fact::Fact;
 use chat_protocol::fact::extensions::{ExtensionChange, UsedCode};
-use chat_protocol::{ChangeExt, Uid};
 
 use super::accounts::Accounts;
 use super::credentials::CredentialKind;

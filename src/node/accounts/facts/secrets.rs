@@ -10,7 +10,6 @@ use std::sync::Arc;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact};
-use chat_protocol::{ChangeExt, SecretKeys};
 
 use super::decide::Decisions;
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use chat_protocol::fact::Change;
 use chat_protocol::fact::Fact;
 use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
-use chat_protocol::{ChangeExt, Ts, Uid};
+use chat_protocol::{Ts, Uid};
 
 use super::Facts;
 use super::accounts::Accounts;

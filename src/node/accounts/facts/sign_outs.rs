@@ -6,7 +6,7 @@ use std::sync::Arc;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact};
-use chat_protocol::{ChangeExt, Ts, Uid};
+use chat_protocol::{Ts, Uid};
 
 use super::accounts::{Account, Accounts, AppAccount};
 use super::credentials::CredentialKind;

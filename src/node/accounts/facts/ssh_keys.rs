@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::Uid;
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::{ChangeExt, Uid};
 
 use super::accounts::Accounts;
 use super::decide::{Decision, Decisions};

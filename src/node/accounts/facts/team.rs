@@ -5,7 +5,7 @@ use std::sync::Arc;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, Rank, TicketId};
 use chat_protocol::requests::restore::Restore;
-use chat_protocol::{ChangeExt, Origin, RoomName, Seq, Ts};
+use chat_protocol::{Origin, RoomName, Seq, Ts};
 
 use super::accounts::Accounts;
 use super::decide::Decision;
@@ -134,25 +134,16 @@ impl Accounts {
         };
         self.team.owner_facts.iter().all(is_earlier) && !self.has_owner()
     }
-}
-
-/// Methods of [`Accounts`] that are not in the public API.
-pub trait AccountsExt {
-    fn has_owner(&self) -> bool;
 
     /// Counts the people with a password or single sign-on who are not banned.
-    fn member_count(&self) -> usize;
-}
-
-impl AccountsExt for Accounts {
-    fn member_count(&self) -> usize {
+    pub fn member_count(&self) -> usize {
         let accounts = self.users.values();
         accounts
             .filter(|account| account.password.is_some() && !account.removed)
             .count()
     }
 
-    fn has_owner(&self) -> bool {
+    pub fn has_owner(&self) -> bool {
         let mut accounts = self.users.values();
         accounts.any(|account| account.rank == Rank::Owner && !account.removed)
     }

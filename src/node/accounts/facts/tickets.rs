@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use chat_protocol::fact::extensions::ExternalTerms;
 use chat_protocol::fact::{Change, Fact, Rank, TicketId, TicketPurpose};
-use chat_protocol::{AccessExt, RoomName, TicketIdExt, Ts, Uid};
+use chat_protocol::{RoomName, Ts, Uid};
 
 use super::accounts::Accounts;
 use super::credentials::CredentialKind;

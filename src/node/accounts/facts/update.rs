@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Rank};
-use chat_protocol::{ChangeExt, FactExt, Ts, Uid, UserName};
+use chat_protocol::{Ts, Uid, UserName};
 
 use super::accounts::{Account, Accounts, AppAccount};
 use super::decide::{Decision, Decisions, author_of};

@@ -48,9 +48,6 @@ use tokio_util::task::TaskTracker;
 
 use super::replication::LinkId;
 use crate::clock::NodeClock;
-pub use crate::deprecated_aliases::node::cluster_links::*;
-pub use crate::deprecated_aliases::shared_type_names::links::*;
-pub use crate::deprecated_aliases::signatures::links::*;
 use crate::monitoring::metrics::PeerPortRefusals;
 use crate::replicator::PeerSearch;
 use crate::replicator::direct_frames::DirectFrames;

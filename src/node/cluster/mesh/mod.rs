@@ -248,9 +248,6 @@ impl Mesh {
         self.links.cut(node);
     }
 
-    #[deprecated(note = "nodes speak by TCP alone: `cut` is all there is")]
-    pub fn cut_datagrams(&self, _cut: bool) {}
-
     /// Allows links to the node with this name again, after `cut`.
     pub fn mend(&self, node: &str) {
         self.links.mend(node);

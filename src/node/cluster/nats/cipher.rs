@@ -11,7 +11,6 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use chat_protocol::SecretKeys;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::version::NEWEST_FORMAT;
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};

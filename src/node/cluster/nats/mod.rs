@@ -54,7 +54,7 @@ use intake::Intake;
 use outbox::PacketOutbox;
 use parts::EngineParts;
 use replicator::NatsReplicator;
-pub use server::{NatsServer, NatsServerExt};
+pub use server::NatsServer;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;

@@ -66,19 +66,12 @@ impl NatsServer {
     pub fn host_and_port(&self) -> &str {
         self.address.rsplit('/').next().unwrap_or_default()
     }
-}
 
-/// Methods of [`NatsServer`] that are not in the public API.
-pub trait NatsServerExt {
     /// Makes the node sign in with the login in this file.
     ///
     /// # Errors
     /// If the URL has a login too, or the file has none.
-    fn use_credentials_file(&mut self, path: &Path) -> Result<(), String>;
-}
-
-impl NatsServerExt for NatsServer {
-    fn use_credentials_file(&mut self, path: &Path) -> Result<(), String> {
+    pub fn use_credentials_file(&mut self, path: &Path) -> Result<(), String> {
         if self.credentials.is_some() {
             return Err(format!(
                 "{}: --nats has a login too; remove one of them",

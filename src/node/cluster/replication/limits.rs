@@ -5,8 +5,6 @@ use std::time::Duration;
 
 use chat_protocol::Seq;
 
-pub use crate::deprecated_aliases::node::replication_limits::*;
-
 /// All sequence numbers are smaller than this, so that every JSON parser reads them exactly. The node ignores events
 /// and requests whose sequence numbers are out of range.
 pub const SEQ_END: Seq = 1 << 53;

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use chat_protocol::peer::Piece;
-use chat_protocol::{Origin, PieceExt, Seq, VersionVector};
+use chat_protocol::{Origin, Seq, VersionVector};
 
 use super::limits::PIECE_EVENTS;
 use super::{LinkId, Moment};

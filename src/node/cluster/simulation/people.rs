@@ -5,7 +5,7 @@ use chat_common::rng::Rng;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, PasswordHash, Rank, RoomRole, TicketId, TicketPurpose};
-use chat_protocol::{RoomName, RoomNameExt, Ts, Uid, UserName};
+use chat_protocol::{RoomName, Ts, Uid, UserName};
 
 use crate::accounts::facts::{Account, Accounts, DeviceSignIn};
 

@@ -3,7 +3,7 @@
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::{Change, Rank};
 use chat_protocol::requests::{ACKNOWLEDGED, EndedInvitations, Erased, PIN};
-use chat_protocol::{ChangeErasure, ErrorCode, Refusal, Uid, answer};
+use chat_protocol::{ErrorCode, Refusal, Uid, answer};
 
 use super::credentials::removal_endings;
 use super::find_person;

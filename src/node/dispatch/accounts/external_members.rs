@@ -7,9 +7,7 @@ use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
 use chat_protocol::limits::INVITATION_ROOMS_MAX;
 use chat_protocol::requests::{EndedInvitations, ExternalInvitation, ExternalMember, ExternalSet};
-use chat_protocol::{
-    ErrorCode, Refusal, RoomName, RoomNameExt, RoomRef, Ts, Uid, UserName, answer, request,
-};
+use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName, answer, request};
 
 use super::credentials::removal_endings;
 use super::moderation::wait_for_confirmations;

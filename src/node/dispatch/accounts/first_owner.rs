@@ -1,7 +1,7 @@
 //! `become_owner`: somebody who is in the chat already uses the owner's link, and keeps their account.
 
 use chat_protocol::accounts::TicketCode;
-use chat_protocol::{ErrorCode, Refusal, TicketIdExt, answer};
+use chat_protocol::{ErrorCode, Refusal, answer};
 
 use super::tickets::{find, grant};
 use crate::dispatch::RequestContext;

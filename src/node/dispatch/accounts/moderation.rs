@@ -14,7 +14,6 @@ use chat_protocol::{Refusal, Ts, Uid, UserName, answer};
 
 use super::credentials::removal_endings;
 use super::{AccountOutcome, external_members, find_person, find_user, tickets};
-use crate::AccountsExt;
 use crate::accounts::facts::{Accounts, DeviceSignIn, Occasion};
 use crate::dispatch::actor::{Actor, forbidden};
 use crate::dispatch::pages::{self, PAGE_ITEMS_MAX, Page};

@@ -7,8 +7,8 @@ use std::time::Duration;
 use super::credentials::tell_of_team_link;
 use chat_protocol::fact::{Author, Change, PasswordHash};
 use chat_protocol::password::Password;
+use chat_protocol::server;
 use chat_protocol::{ErrorCode, Refusal, ServerFrame, Ts, UserName};
-use chat_protocol::{PasswordExt, server};
 use tokio::time::{Instant, sleep};
 
 use super::moderation::{end_access, wait_for_confirmations};

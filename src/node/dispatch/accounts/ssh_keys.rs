@@ -10,7 +10,6 @@ use chat_protocol::soft::DeviceRecord;
 use chat_protocol::{Refusal, Uid};
 
 use super::second_factor::{check_token, issue_token};
-use crate::SharedCatchUp;
 use crate::dispatch::actor::forbidden;
 use crate::shared::Shared;
 

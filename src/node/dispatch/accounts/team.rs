@@ -7,11 +7,10 @@ use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::{INVITATION_USES_MAX, TEAM_ROOMS_MAX};
 use chat_protocol::requests::{InvitationAction, TeamInvitation, parse_team_name};
 use chat_protocol::time_units::DAY_US;
-use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomName, RoomRef, TicketIdExt, Ts, answer};
+use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomName, RoomRef, Ts, answer};
 
 use super::moderation::wait_for_confirmations;
 use super::tickets::{CLICKED_CHARS, check_invitation_rooms, describe, hash, hash_of, random_code};
-use crate::AccountsExt;
 use crate::accounts::facts::Accounts;
 use crate::dispatch::actor::{Actor, forbidden};
 use crate::dispatch::rooms::create_room;

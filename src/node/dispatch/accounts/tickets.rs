@@ -11,9 +11,7 @@ use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::{INVITATION_DAYS_MAX, INVITATION_ROOMS_MAX, INVITATION_USES_MAX};
 use chat_protocol::password::Password;
 use chat_protocol::time_units::{DAY_US, MINUTE_US};
-use chat_protocol::{
-    ErrorCode, PasswordExt, Refusal, RoomName, RoomRef, TicketIdExt, Ts, Uid, UserName,
-};
+use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName};
 
 use super::credentials::tell_of_team_link;
 use super::devices::make_room_for_device;
@@ -23,7 +21,6 @@ use super::moderation::{check_not_removed, end_access, wait_for_confirmations};
 use super::password::when_queue_has_room;
 use super::password::{is_password_of, unchanged_password};
 use super::{AccountOutcome, find_user, second_factor};
-use crate::SharedTeam;
 use crate::accounts::facts::{Accounts, Occasion, Ticket};
 use crate::dispatch::actor::{Actor, forbidden};
 use crate::online::names::new_uid;

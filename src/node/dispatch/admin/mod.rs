@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::Rank;
-use chat_protocol::{ErrorCode, Refusal, RoomName, RoomNameExt, RoomRef, Ts, TsExt, Uid, UserName};
+use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName};
 use jiff::tz::TimeZone;
 
 use super::accounts::find_user;

@@ -4,7 +4,7 @@ use chat_protocol::dates::parse_time;
 use chat_protocol::fact::on_call::{Expectation, Rotation};
 use chat_protocol::times::{self, parse_future_time};
 use chat_protocol::zones::find_zone;
-use chat_protocol::{Refusal, Ts, TsExt, Uid, counted};
+use chat_protocol::{Refusal, Ts, Uid, counted};
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;

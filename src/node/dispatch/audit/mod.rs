@@ -11,10 +11,7 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::AUDIT_PAGE_MAX;
 use chat_protocol::names::PRIVATE_PREFIX;
-use chat_protocol::{
-    ChangeExt, FIRST_ROOM, FactExt, OriginExt, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef,
-    TicketIdExt, Ts, TsExt, Uid,
-};
+use chat_protocol::{FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid};
 use jiff::tz::TimeZone;
 
 use super::accounts::AccountOutcome;

@@ -1,9 +1,9 @@
 //! The audit log's entries about groups, rotations, covers and heartbeats.
 
+use chat_protocol::Uid;
 use chat_protocol::audit::Decision;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::on_call::{ScheduleChange, ScheduleEdit};
-use chat_protocol::{TsExt, Uid};
 use jiff::tz::TimeZone;
 
 use crate::on_call::hours;

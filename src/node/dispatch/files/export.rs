@@ -3,7 +3,7 @@
 use chat_protocol::control::ControlAnswer;
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::server::RoomInfo;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, Ts};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, Ts};
 
 use crate::shared::Shared;
 

@@ -25,7 +25,6 @@ use http_body_util::combinators::UnsyncBoxBody;
 use http_body_util::{BodyExt, Full};
 use hyper::body::Incoming;
 
-use crate::SharedCatchUp;
 use crate::shared::Shared;
 
 type FileResponse = Response<UnsyncBoxBody<Bytes, io::Error>>;

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use chat_protocol::fact::{Change, RoomRole};
-use chat_protocol::{RoomName, RoomNameExt, Ts, Uid};
+use chat_protocol::{RoomName, Ts, Uid};
 
 use crate::accounts::facts::{Accounts, DeviceSignIn, PrivateRoomMember};
 use crate::accounts::tokens::TOKEN_VALID_US;

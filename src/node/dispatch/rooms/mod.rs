@@ -15,7 +15,7 @@ use chat_protocol::limits::{
 use chat_protocol::register::{Register, Switch};
 use chat_protocol::server::{self, MemberInfo, Message, MessageUpdate, UserInfo, UserListUpdate};
 use chat_protocol::{
-    ErrorCode, OriginExt, Refusal, RoomKey, RoomName, RoomRef, ServerFrame, Uid, VersionVector,
+    ErrorCode, Refusal, RoomKey, RoomName, RoomRef, ServerFrame, Uid, VersionVector,
 };
 
 use self::managers::appoint_manager;

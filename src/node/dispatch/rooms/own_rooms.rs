@@ -2,7 +2,7 @@
 //! user opens them. Everybody is a member of the lobby and of their private rooms until they leave them.
 
 use chat_protocol::register::{Register, Switch};
-use chat_protocol::{RoomKey, RoomName, RoomNameExt, VersionVector};
+use chat_protocol::{RoomKey, RoomName, VersionVector};
 
 use crate::dispatch::RequestContext;
 use crate::online::names::Stay;

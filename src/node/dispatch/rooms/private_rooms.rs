@@ -4,9 +4,7 @@ use std::sync::Arc;
 
 use chat_protocol::accounts::{Access, AccountAnswer, PersonInfo, UserRef};
 use chat_protocol::fact::{Author, Change, Rank, RoomRole};
-use chat_protocol::{
-    ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid, request,
-};
+use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Uid, request};
 
 use super::managers::{appoint_manager, is_shut_out};
 use crate::dispatch::accounts::moderation::{listed, wait_for_confirmations};

@@ -6,9 +6,7 @@ use chat_protocol::fact::{Author, Rank};
 use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::requests::{RoomArchived, RoomState};
 use chat_protocol::version::FOR_ROOM_ACCESS;
-use chat_protocol::{
-    ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomNameExt, RoomRef, Uid, answer,
-};
+use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Uid, answer};
 
 use crate::dispatch::accounts::moderation::wait_for_confirmations;
 use crate::dispatch::actor::{Actor, forbidden};

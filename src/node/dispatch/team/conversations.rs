@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::{Author, Change, RoomRole};
 use chat_protocol::limits::{CONVERSATION_PEOPLE_MAX, ROOM_CHARS_MAX};
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, Uid, answer};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, Uid, answer};
 
 use super::{check_may_add, find_recipient};
 use crate::dispatch::accounts::find_person;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use chat_protocol::control::{ExportedKind, ExportedRoom};
 use chat_protocol::fact::imports::ImportedAccess;
-use chat_protocol::{RoomKey, RoomName, RoomNameExt, Uid};
+use chat_protocol::{RoomKey, RoomName, Uid};
 
 use super::present_account;
 use crate::accounts::ALARMS_APP;

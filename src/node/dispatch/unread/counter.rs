@@ -12,9 +12,7 @@ use std::rc::Rc;
 use chat_protocol::limits::UNREAD_MAX;
 use chat_protocol::register::{Register, Switch, UnreadMarks};
 use chat_protocol::requests::{FirstUnread, Membership};
-use chat_protocol::{
-    FIRST_ROOM, MessageId, Origin, OriginExt, RoomKey, RoomName, RoomNameExt, Seq, Ts, Uid,
-};
+use chat_protocol::{FIRST_ROOM, MessageId, Origin, RoomKey, RoomName, Seq, Ts, Uid};
 
 use super::MessageFilter;
 use super::following::{UserThread, following_since};

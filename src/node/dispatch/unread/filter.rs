@@ -6,7 +6,7 @@ use chat_markup::{Mentions, group_words};
 use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::{IGNORED_MAX, KEYWORD_CHARS_MAX, KEYWORDS_MAX};
 use chat_protocol::text::parse_line;
-use chat_protocol::{ErrorCode, NameKey, Refusal, Ts, Uid, UserName, UserNameExt};
+use chat_protocol::{ErrorCode, NameKey, Refusal, Ts, Uid, UserName};
 
 use crate::dispatch::RequestContext;
 use crate::shared::Shared;

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::ops::{ControlFlow, Range};
 
-use chat_protocol::{MessageId, OriginExt, RoomKey, Ts, answer};
+use chat_protocol::{MessageId, RoomKey, Ts, answer};
 
 use super::counter::{NEVER, ReadState};
 use super::{Counter, MessageFilter, with_counter};

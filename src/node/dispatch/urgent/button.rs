@@ -10,7 +10,7 @@ use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::paging::AckToken;
 use chat_protocol::time_units::{DAY_US, HOUR_US};
-use chat_protocol::{ErrorCode, Refusal, SecretKeys, counted};
+use chat_protocol::{ErrorCode, Refusal, counted};
 use tokio::time::timeout;
 
 use super::acknowledging::acknowledge_as;

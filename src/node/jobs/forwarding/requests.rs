@@ -5,7 +5,7 @@ use base64::engine::general_purpose::STANDARD;
 use chat_common::outbound::{Destination, DestinationError, Proxy};
 use chat_protocol::control::ForwardInfo;
 use chat_protocol::fact::{Author, Change, Forward};
-use chat_protocol::{ErrorCode, Refusal, RoomName, SecretKeys, UserName};
+use chat_protocol::{ErrorCode, Refusal, RoomName, UserName};
 
 use super::Problems;
 use crate::dispatch::random_uid;

@@ -11,7 +11,7 @@ use chat_protocol::RoomName;
 use chat_protocol::fact::{Change, Forward};
 use chat_protocol::register::Register;
 use chat_protocol::server::Message;
-use chat_protocol::{RoomKey, SecretKeys, UserName, VersionVector};
+use chat_protocol::{RoomKey, UserName, VersionVector};
 use tokio::time::{sleep, timeout};
 
 use super::post::{PostError, post};

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use chat_common::ticks;
-use chat_protocol::TicketIdExt;
 use chat_protocol::fact::TicketId;
 use chat_protocol::health::{Alarm, AlarmKind};
 

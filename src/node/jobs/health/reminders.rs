@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use chat_protocol::fact::Rank;
 use chat_protocol::time_units::DAY_US;
-use chat_protocol::{Ts, TsExt, Uid};
+use chat_protocol::{Ts, Uid};
 use jiff::tz::TimeZone;
 use tokio::time::sleep;
 

@@ -16,10 +16,7 @@ use chat_protocol::fact::Author;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::files::{FileKey, FileMessage};
 use chat_protocol::limits::SINCE_ORIGINS_MAX;
-use chat_protocol::{
-    BodyErasure, ErrorCode, Event, MessageId, Origin, OriginExt, Refusal, RoomKey, Seq, Tombstone,
-    Ts, TsExt,
-};
+use chat_protocol::{ErrorCode, Event, MessageId, Origin, Refusal, RoomKey, Seq, Ts};
 use jiff::tz::TimeZone;
 
 use self::ids::ImportIds;

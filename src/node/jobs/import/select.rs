@@ -9,9 +9,7 @@ use chat_protocol::control::{ImportCounts, ImportedEvent, ImportedPin};
 use chat_protocol::files::{FileLink, FileMessage, FileName, NAMED_FILE_PREFIX};
 use chat_protocol::limits::TEXT_CHARS_MAX;
 use chat_protocol::requests::PIN;
-use chat_protocol::{
-    Body, MessageId, OriginExt, RoomKey, RoomName, Text, Ts, Uid, UserName, is_name_char,
-};
+use chat_protocol::{Body, MessageId, RoomKey, RoomName, Text, Ts, Uid, UserName, is_name_char};
 
 use super::ids::{ImportIds, derived_nonce};
 use crate::store::{Reader, StoreError};

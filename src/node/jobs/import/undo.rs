@@ -9,9 +9,7 @@ use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport};
 use chat_protocol::fact::imports::BY_IMPORT;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::register::Register;
-use chat_protocol::{
-    ErrorCode, Origin, OriginExt, Refusal, RoomKey, RoomName, RoomNameExt, Ts, Uid,
-};
+use chat_protocol::{ErrorCode, Origin, Refusal, RoomKey, RoomName, Ts, Uid};
 
 use crate::dispatch::imported_people::{archived_by_imports, imported_people, people_with_code};
 use crate::dispatch::random_uid;

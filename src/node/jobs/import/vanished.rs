@@ -6,7 +6,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use chat_protocol::{MessageId, Origin, OriginExt, RoomKey, RoomName, Ts, TsExt, Uid};
+use chat_protocol::{MessageId, Origin, RoomKey, RoomName, Ts, Uid};
 use jiff::tz::TimeZone;
 
 use crate::dispatch::imported_people::ImportedLists;

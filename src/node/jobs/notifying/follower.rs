@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use chat_protocol::{Event, Origin, OriginExt, Seq, Ts, VersionVector};
+use chat_protocol::{Event, Origin, Seq, Ts, VersionVector};
 use tokio::sync::mpsc;
 
 use super::noting::{Noting, Source};

@@ -7,9 +7,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use chat_markup::Mentions;
 use chat_protocol::notify::{NotifyLevel, TargetKind};
 use chat_protocol::server::Message;
-use chat_protocol::{
-    Body, BodyErasure, Event, MessageId, RoomKey, RoomNameExt, Tombstone, Ts, Uid,
-};
+use chat_protocol::{Body, Event, MessageId, RoomKey, Ts, Uid};
 
 use super::paging::is_unanswered_reply;
 use crate::clock::{is_future, unless_future};

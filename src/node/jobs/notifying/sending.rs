@@ -11,7 +11,7 @@ use chat_protocol::notify::{NotifyLevel, TargetKind};
 use chat_protocol::register::Register;
 use chat_protocol::server::Message;
 use chat_protocol::soft::SoftRow;
-use chat_protocol::{FIRST_ROOM, RoomKey, RoomNameExt, Ts, Uid, UserName, VersionVector};
+use chat_protocol::{FIRST_ROOM, RoomKey, Ts, Uid, UserName, VersionVector};
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt, StreamExt};
 use tokio::sync::mpsc;

@@ -14,7 +14,7 @@ use chat_protocol::health::units::duration;
 use chat_protocol::health::{Alarm, AlarmKind, Fitness};
 use chat_protocol::register::Register;
 use chat_protocol::requests::{URGENT_SIGN, Urgency};
-use chat_protocol::{MessageId, Refusal, RoomKey, Ts, TsExt, Uid};
+use chat_protocol::{MessageId, Refusal, RoomKey, Ts, Uid};
 use jiff::tz::TimeZone;
 
 use crate::accounts::ALARMS_APP;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use chat_protocol::presence::UserRecord;
 use chat_protocol::server::Message;
-use chat_protocol::{MessageId, OriginExt, RoomName, Ts, Uid, UserName};
+use chat_protocol::{MessageId, RoomName, Ts, Uid, UserName};
 
 use super::{BRIEF_SEEN_AGE_US, Names};
 use crate::accounts::facts::ImportedPeople;

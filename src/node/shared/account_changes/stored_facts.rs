@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chat_common::ticks;
+use chat_protocol::Uid;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact};
-use chat_protocol::{ChangeErasure, ChangeExt, Uid};
 
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;

@@ -21,7 +21,7 @@ use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_protocol::health::{Alarm, AlarmKind, Presence};
-use chat_protocol::{ErrorCode, OriginExt, Refusal, VersionVector, answer};
+use chat_protocol::{ErrorCode, Refusal, VersionVector, answer};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 
@@ -455,19 +455,12 @@ impl Shared {
         }
         true
     }
-}
 
-/// Methods of [`Shared`] that are not in the public API.
-pub trait SharedCatchUp {
     /// Waits until people may sign in, and the operator may decide about them.
     ///
     /// # Errors
     /// `unavailable` with the reason, if that takes long.
-    fn wait_until_current(&self) -> impl Future<Output = Result<(), Refusal>> + Send;
-}
-
-impl SharedCatchUp for Shared {
-    async fn wait_until_current(&self) -> Result<(), Refusal> {
+    pub async fn wait_until_current(&self) -> Result<(), Refusal> {
         let mut status = self.catch_up.status.subscribe();
         let is_late = status.borrow().is_logged;
         tokio::select! {

@@ -17,7 +17,6 @@ use chat_protocol::version::{Version, WITH_INVITE_ONLY_DEFAULT};
 use chat_protocol::{ErrorCode, Refusal, Uid};
 use tokio::time::timeout;
 
-use super::SharedTeam;
 use crate::accounts::facts::Accounts;
 use crate::shared::Shared;
 use crate::shared::catching_up::readiness::ALONE_WAIT;

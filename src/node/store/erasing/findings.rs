@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use chat_protocol::erasure::ERASED_TEXT;
 use chat_protocol::server::Message;
-use chat_protocol::{Body, BodyErasure, Event, MessageId, Nonce, Uid};
+use chat_protocol::{Body, Event, MessageId, Nonce, Uid};
 use rusqlite::{OptionalExtension, Row};
 
 use super::duplicates::duplicates;

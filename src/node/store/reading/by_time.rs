@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use chat_protocol::{Body, Event, MessageId, Origin, OriginExt, RoomKey, Seq, Ts, VersionVector};
+use chat_protocol::{Body, Event, MessageId, Origin, RoomKey, Seq, Ts, VersionVector};
 
 use super::reader::Reader;
 use crate::store::error::StoreError;

@@ -5,9 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use chat_protocol::server::Message;
-use chat_protocol::{
-    BodyErasure, Event, MessageId, Origin, OriginExt, RoomKey, Seq, VersionVector,
-};
+use chat_protocol::{Event, MessageId, Origin, RoomKey, Seq, VersionVector};
 
 use super::current_message::{message_without_reactions, new_message};
 use super::pages::Page;

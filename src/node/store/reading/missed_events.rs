@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
 use chat_protocol::server::MessageUpdate;
-use chat_protocol::{MessageId, Origin, OriginExt, RoomKey, Seq, VersionVector, VersionVectorExt};
+use chat_protocol::{MessageId, Origin, RoomKey, Seq, VersionVector};
 
 use super::current_message;
 use super::reader::Reader;

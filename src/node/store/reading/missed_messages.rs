@@ -5,7 +5,7 @@ use std::collections::hash_map::Entry;
 
 use chat_protocol::limits::{HISTORY_MAX, PAGE_BYTES};
 use chat_protocol::server::{Message, MessageUpdate};
-use chat_protocol::{OriginExt, RoomKey, Seq, Ts, VersionVector};
+use chat_protocol::{RoomKey, Seq, Ts, VersionVector};
 
 use super::current_message::{self, message_bytes, update_bytes};
 use super::missed_events::{MissedEvents, VisibleChange};

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use chat_protocol::limits::HISTORY_MAX;
-use chat_protocol::{MessageId, OriginExt, RoomKey, Ts, Uid, UserName, UserNameExt};
+use chat_protocol::{MessageId, RoomKey, Ts, Uid, UserName};
 
 use super::pages::Page;
 use super::reader::Reader;

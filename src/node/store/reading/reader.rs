@@ -9,10 +9,7 @@ use std::sync::Arc;
 use chat_protocol::names::name_from_stored;
 use chat_protocol::peer::{Piece, event_bytes_max};
 use chat_protocol::server::{Message, Place};
-use chat_protocol::{
-    BodyErasure, Event, MessageId, Origin, OriginExt, PieceExt, RoomKey, Seq, Tombstone, Ts, Uid,
-    VersionVector,
-};
+use chat_protocol::{Event, MessageId, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
 use rusqlite::Connection;
 
 use super::current_message;

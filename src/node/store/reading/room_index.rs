@@ -6,7 +6,7 @@ use std::ops::Bound;
 use std::sync::Mutex;
 
 use chat_common::lock::lock;
-use chat_protocol::{RoomKey, RoomKeyExt, RoomName, RoomNameExt};
+use chat_protocol::{RoomKey, RoomName};
 
 use crate::store::tables::interner::Rid;
 use crate::store::{Reader, StoreError};

@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use chat_protocol::{RoomKey, Seq, VersionVector, VersionVectorExt};
+use chat_protocol::{RoomKey, Seq, VersionVector};
 use rusqlite::OptionalExtension;
 
 use super::reader::Reader;

@@ -6,9 +6,9 @@ use std::cell::Cell;
 use std::collections::HashSet;
 
 use chat_markup::link_addresses;
+use chat_protocol::UserName;
 use chat_protocol::files::FileMessage;
 use chat_protocol::server::Message;
-use chat_protocol::{UserName, UserNameExt};
 use rusqlite::Connection;
 
 use super::Scope;

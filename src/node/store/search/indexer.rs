@@ -7,9 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use chat_protocol::limits::QUERY_PREFIX_CHARS_MIN;
-use chat_protocol::{
-    MessageId, Origin, RoomKey, RoomKeyExt, Seq, UserName, UserNameExt, VersionVector,
-};
+use chat_protocol::{MessageId, Origin, RoomKey, Seq, UserName, VersionVector};
 use rusqlite::{Connection, OptionalExtension};
 
 use super::index_file::{self, IDS_PER_TS, IndexError, first_id_at};

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::register::Switch;
 use chat_protocol::retired::{RETIRED, RetiredEntry};
-use chat_protocol::{Origin, RoomKey, Seq, Uid, VersionVector, VersionVectorExt};
+use chat_protocol::{Origin, RoomKey, Seq, Uid, VersionVector};
 use rusqlite::OptionalExtension;
 
 use super::unread_logs::UnreadLogs;

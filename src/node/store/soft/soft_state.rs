@@ -10,10 +10,7 @@ use chat_protocol::presence::UserRecord;
 use chat_protocol::register::{self, Preference, Register, Switch, Value};
 use chat_protocol::retired::{RETIRED, RetiredEntry};
 use chat_protocol::soft::{SoftPage, SoftRow};
-use chat_protocol::{
-    NameKey, Origin, RoomKey, RoomName, RoomNameExt, Seq, Ts, Uid, UserName, UserNameExt,
-    VersionVector,
-};
+use chat_protocol::{NameKey, Origin, RoomKey, RoomName, Seq, Ts, Uid, UserName, VersionVector};
 use rusqlite::{Connection, OptionalExtension, Row};
 
 use super::device_rows;

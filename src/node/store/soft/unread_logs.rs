@@ -3,7 +3,7 @@
 
 use chat_protocol::register::{OWN_ROOMS, Switch};
 use chat_protocol::retired::RETIRED;
-use chat_protocol::{Origin, OriginExt, RoomKey, Seq, Uid, VersionVector};
+use chat_protocol::{Origin, RoomKey, Seq, Uid, VersionVector};
 
 use super::read_markers::HeldLogs;
 use crate::store::tables::interner::Oid;

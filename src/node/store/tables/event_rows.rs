@@ -1,9 +1,6 @@
 //! Converts events to table rows and back.
 
-use chat_protocol::{
-    Body, Event, MessageId, Nonce, RoomKey, RoomKeyExt, Text, Tombstone, Ts, Uid, UserName,
-    UserNameExt,
-};
+use chat_protocol::{Body, Event, MessageId, Nonce, RoomKey, Text, Ts, Uid, UserName};
 use rusqlite::{Connection, Row};
 
 use super::interner::{Interner, Oid, Rid};

@@ -7,11 +7,10 @@
 
 use std::sync::Arc;
 
-use chat_protocol::ChangeExt;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::index::FactIndex;
 use chat_protocol::fact::{Change, Fact};
-use chat_protocol::{ChangeDamage, Origin, Seq};
+use chat_protocol::{Origin, Seq};
 use rusqlite::Connection;
 
 use super::interner::Oid;
@@ -58,7 +57,7 @@ impl Log {
         raise_version(&self.conn, CHECKED_FACTS_VERSION)?;
         let mut has_replaced = false;
         for fact in facts {
-            for change in fact.changes.iter().filter_map(ChangeExt::extension) {
+            for change in fact.changes.iter().filter_map(Change::extension) {
                 if let ExtensionChange::VersionRequired(requirement) = change {
                     raise_version(&self.conn, requirement.format.into())?;
                 }

@@ -4,7 +4,7 @@
 use std::cell::RefCell;
 use std::collections::HashMap;
 
-use chat_protocol::{Origin, RoomKey, RoomKeyExt};
+use chat_protocol::{Origin, RoomKey};
 use rusqlite::{Connection, OptionalExtension};
 
 use crate::store::error::StoreError;

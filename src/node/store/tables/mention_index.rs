@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use chat_markup::{fold_name, is_unspaced, signed_names};
 use chat_protocol::text::clean;
-use chat_protocol::{MessageId, OriginExt, RoomKey, Ts};
+use chat_protocol::{MessageId, RoomKey, Ts};
 use rusqlite::{Connection, OptionalExtension};
 
 use super::event_rows::kind::{DELETE, EDIT, MESSAGE};

@@ -2,7 +2,6 @@
 
 use std::fs;
 
-use chat_protocol::PieceExt;
 use chat_protocol::peer::Piece;
 use chat_protocol::soft::DeviceRecord;
 

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use chat_markup::signed_mentions;
-use chat_protocol::{MessageId, OriginExt};
+use chat_protocol::MessageId;
 use rusqlite::Connection;
 
 use super::Tid;

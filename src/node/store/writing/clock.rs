@@ -10,7 +10,6 @@ use std::sync::atomic::{AtomicI64, Ordering};
 use chat_protocol::Ts;
 use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
 
-pub use crate::deprecated_aliases::node::store_clock::*;
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// The source of the store's time. Tests and simulations supply their own.

@@ -14,7 +14,7 @@
 //!   if it does not have the message yet.
 
 use chat_protocol::limits::LATE_AFTER_US;
-use chat_protocol::{Body, Event, OriginExt, Tombstone, Ts};
+use chat_protocol::{Body, Event, Ts};
 use rusqlite::{Connection, OptionalExtension};
 
 use super::commit::{Outcome, UpdateKind};

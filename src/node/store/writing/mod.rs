@@ -1,7 +1,5 @@
 //! The writer's thread: it gives events their positions, applies them to the tables, and commits them.
 
-#[doc(hidden)]
-pub mod by_hand;
 pub mod clock;
 pub(super) mod commit;
 pub(super) mod deferred_sync;

@@ -2,7 +2,7 @@
 //! decides which of them users see. It stores the result: the latest edit of a message, whether the message is deleted,
 //! each user's reaction with each emoji, and a room's topic.
 
-use chat_protocol::{Body, BodyErasure, Event, MessageId, RoomKey, RoomKeyExt, UserNameExt};
+use chat_protocol::{Body, Event, MessageId, RoomKey};
 use rusqlite::{Connection, OptionalExtension};
 
 use super::merge::Merge;

@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use chat_protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
-use chat_protocol::{Origin, RoomName, RoomNameExt, Seq, Uid, VersionVector};
+use chat_protocol::{Origin, RoomName, Seq, Uid, VersionVector};
 
 use crate::online::presence;
 use crate::rooms::{ChannelKey, Except, RingLine, SubscriptionId};

@@ -25,7 +25,6 @@ use std::sync::Arc;
 use chat_protocol::bridge::BridgeHello;
 
 use super::client_socket::ClientSocket;
-pub use crate::deprecated_aliases::signatures::bridge::*;
 use crate::shared::Shared;
 
 /// Serves a connection whose first line was a web bridge's `hello`, until either side ends it or the node

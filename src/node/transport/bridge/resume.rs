@@ -7,7 +7,7 @@ use std::sync::Arc;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::bridge::{SessionId, ToBridge};
 use chat_protocol::server::Gap;
-use chat_protocol::{RoomName, RoomNameExt, RoomRef, ServerFrame, VersionVector};
+use chat_protocol::{RoomName, RoomRef, ServerFrame, VersionVector};
 
 use super::channels::{AheadSessions, link_position};
 use super::link::BridgeLink;

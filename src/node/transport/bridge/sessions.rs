@@ -13,16 +13,16 @@ use chat_protocol::bridge::{LINK_SESSIONS_MAX, SessionId, ToBridge, ToNode};
 use chat_protocol::presence::LeaveReason;
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::requests::encode_within_limit;
-use chat_protocol::{PublicUrlExt, RoomName, ServerFrame, Ts, Uid, VersionVector};
+use chat_protocol::{RoomName, ServerFrame, Ts, Uid, VersionVector};
 use tokio::time::Instant;
 
 use super::link::BridgeLink;
 use super::wake_queue::WakeHandle;
 use crate::accounts::facts::SignedOut;
+use crate::dispatch;
 use crate::session::{
     Answer, AnswerQueue, Effect, LostRoom, NodeSession, Reply, too_many_connections,
 };
-use crate::{SharedTeam, dispatch};
 
 /// Maximum frames of one session that wait to be handled. A correct bridge never reaches this limit, because it stops
 /// sending a session's frames while 64 of them are unanswered.

@@ -32,7 +32,6 @@ use tracing::Instrument;
 
 use self::deadlines::JoinDeadline;
 use self::input::InputBuffer;
-pub(crate) use self::run_loop::greeting;
 use super::client_socket::ClientSocket;
 use super::output::Output;
 use super::replay::LogReplay;

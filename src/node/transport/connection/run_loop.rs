@@ -17,6 +17,7 @@ use super::deadlines::JoinDeadline;
 use super::input::InputBuffer;
 use super::{Connection, ConnectionPhase, Mode, OUTPUT_BYTES_HIGH};
 use crate::accounts::facts::SignedOut;
+use crate::dispatch;
 use crate::rooms::{Drained, Subscriptions};
 use crate::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession, Reply};
 use crate::shared::{SERVER, Shared};
@@ -24,7 +25,6 @@ use crate::transport::client_socket::{ClientSocket, ReceiveOutcome};
 use crate::transport::output::Output;
 use crate::transport::replay::{LogReplay, ReplayPage};
 use crate::transport::text_mode::greeting::{hint, write_connect};
-use crate::{SharedTeam, dispatch};
 
 /// The event that woke the loop.
 enum Wakeup {
@@ -52,7 +52,7 @@ enum Round {
 }
 
 /// Returns the `connect` frame, without what depends on the connection.
-pub(crate) fn greeting(shared: &Shared) -> Connect {
+fn greeting(shared: &Shared) -> Connect {
     let access = shared.announced_access();
     Connect {
         protocol: PROTOCOL_VERSION,

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::Ts;
 use chat_protocol::server::UserInfo;
 use chat_protocol::text::clean;
-use chat_protocol::{Ts, TsExt};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 

@@ -2,7 +2,6 @@ use proptest::prelude::*;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::TsExt;
 
 fn cases(kind: &str) -> Vec<Value> {
     let cases: Value =

@@ -9,7 +9,6 @@ use chat_protocol::health::{Alarm, Health, LoadSample};
 use chat_protocol::stats::{NodeFigures, NodeInfo, Stats};
 
 use super::events::{ClusterEvent, ClusterEventKind, record, record_caught_up};
-pub use crate::deprecated_aliases::tui_monitor::cluster::*;
 
 mod health;
 mod monitored_node;

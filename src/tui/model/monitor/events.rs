@@ -9,7 +9,6 @@ use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 
 use super::cluster::{Cluster, MonitoredNode, NodeState};
 use super::format;
-pub use crate::deprecated_aliases::tui_monitor::events::*;
 
 /// Maximum number of events that are kept.
 pub const EVENTS_MAX: usize = 500;

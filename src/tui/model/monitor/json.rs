@@ -6,8 +6,6 @@ use super::alarms::alarms;
 use super::cluster::{Cluster, MonitoredNode};
 use super::events::ClusterEvent;
 
-pub use crate::deprecated_aliases::tui_monitor::json::*;
-
 /// Returns one object with the nodes, the alarms, and the events whose number is greater than `told` (0 for all
 /// events). The JSON has no line breaks. Times are microseconds since the epoch, as everywhere in the protocol.
 pub fn to_json_line(cluster: &Cluster, told: u64) -> String {

@@ -6,7 +6,6 @@ use super::alarms::{Alarm, alarms};
 use super::cluster::{Cluster, MonitoredNode, NodeState};
 use super::columns::{self, Column, LINKS, NODES, ROOMS};
 use super::format;
-pub use crate::deprecated_aliases::tui_monitor::report::*;
 use crate::text::sanitize::{pad, sanitize_text, width};
 
 /// Maximum number of rooms that are printed.

@@ -166,11 +166,7 @@ impl State {
 
     pub(crate) fn take_pending(&mut self, re: Option<&Re>) -> Option<Pending> {
         match re {
-            Some(Re::Number(re)) => self
-                .requests
-                .pending
-                .remove(re)
-                .or_else(|| self.take_asked(*re)),
+            Some(Re::Number(re)) => self.requests.pending.remove(re),
             Some(Re::Text(_)) | None => None,
         }
     }

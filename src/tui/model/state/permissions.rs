@@ -1,6 +1,5 @@
 //! Which messages the user may change.
 
-use chat_protocol::OriginExt;
 use chat_protocol::fact::Rank;
 use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::server::Message;

@@ -189,19 +189,16 @@ impl State {
                 Handler::Room(room, about) => keep(room, about),
                 Handler::Function(_) => true,
             });
-        self.retain_asked(keep);
     }
 
     fn rooms_asking(&self, wanted: &RoomRequest) -> impl Iterator<Item = &String> {
-        let own = self
-            .requests
+        self.requests
             .pending
             .values()
             .filter_map(|pending| match &pending.handler {
                 Handler::Room(room, about) => Some((room, about)),
                 Handler::Function(_) => None,
-            });
-        own.chain(self.asked_in_rooms())
+            })
             .filter_map(move |(room, about)| (about == wanted).then_some(room))
     }
 }

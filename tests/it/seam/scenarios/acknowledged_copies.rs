@@ -2,9 +2,9 @@
 
 use std::time::{Duration, Instant};
 
-use chat::node::Node;
-use chat::node::replicator::COPIES_WAIT_MAX;
-use chat::protocol::MessageId;
+use chat_node::Node;
+use chat_node::replicator::COPIES_WAIT_MAX;
+use chat_protocol::MessageId;
 use serde_json::{Value, json};
 
 use crate::cluster::wait_until;

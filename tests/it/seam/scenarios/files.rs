@@ -10,7 +10,7 @@ pub async fn a_file_is_on_two_disks_and_reaches_nodes_that_come_later(
     engine: impl EngineUnderTest,
 ) {
     let mut cluster = Cluster::start_nodes(engine, &["n1", "n2"]).await;
-    let stored = |node: &chat::node::Node| stored_in(&node.shared().config.data).len();
+    let stored = |node: &chat_node::Node| stored_in(&node.shared().config.data).len();
     let mut ann = cluster.user_in("n1", "ann", "ops").await;
     let bytes = content(1_000_001);
     let file = at_node::post(cluster.node("n1").listen, &mut ann, "ops", "a", &bytes).await;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use chat::node::Node;
+use chat_node::Node;
 
 use crate::cluster::wait_until;
 use crate::seam::harness::{Cluster, EngineUnderTest, wait_same_history};

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use chat::node::Node;
-use chat::protocol::{
+use chat_node::Node;
+use chat_protocol::{
     Body, Event, MessageId, Nonce, Origin, RoomKey, RoomName, Seq, Text, Ts, Uid, UserName,
 };
 use serde_json::{Value, json};

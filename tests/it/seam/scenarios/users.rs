@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use chat::node::Tuning;
-use chat::protocol::{RoomKey, RoomName};
+use chat_node::Tuning;
+use chat_protocol::{RoomKey, RoomName};
 use serde_json::{Value, json};
 
 use crate::cluster::{wait_for_clock, wait_until};

@@ -3,7 +3,7 @@
 
 use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::{ChangeExt, RoomName, Ts, Uid};
+use chat_protocol::{RoomName, Ts, Uid};
 
 use crate::accounts::facts::accounts::AppAccount;
 use crate::accounts::facts::decide::Decisions;

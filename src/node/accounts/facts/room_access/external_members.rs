@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
 use chat_protocol::fact::{Change, Fact, RoomRole};
-use chat_protocol::{ChangeExt, FactExt, RoomName, RoomNameExt, Ts, Uid};
+use chat_protocol::{RoomName, Ts, Uid};
 
 use crate::accounts::facts::accounts::Accounts;
 use crate::accounts::facts::credentials::Occasion;

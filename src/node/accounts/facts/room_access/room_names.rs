@@ -9,7 +9,7 @@
 use std::collections::{HashMap, HashSet};
 
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::{ChangeExt, RoomName, RoomNameExt, Ts};
+use chat_protocol::{RoomName, Ts};
 
 use crate::accounts::facts::decide::{Decisions, latest};
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::Change;
-use chat_protocol::fact::extensions::{ChangeExt, ExtensionChange};
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::{Ts, Uid};
 
 use crate::accounts::facts::decide::winner;

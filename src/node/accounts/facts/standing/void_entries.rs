@@ -2,9 +2,7 @@
 //! make them a full member, although nobody has validly let them in. So they count as an external member without rooms,
 //! until an administrator decides otherwise.
 
-use chat_protocol::AccessExt;
 use chat_protocol::Uid;
-use chat_protocol::fact::extensions::FactExt;
 use chat_protocol::fact::{Change, Fact, Rank};
 
 use crate::accounts::facts::decide::Decision;

@@ -2,7 +2,7 @@
 //! reset turns out void, but whoever has used it may have added another credential meanwhile. Such an account is locked until
 //! its member gets a valid reset link.
 
-use chat_protocol::fact::extensions::{ChangeExt, ExtensionChange};
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, PasswordHash, TicketId};
 use chat_protocol::{Ts, Uid};
 

@@ -1,6 +1,6 @@
 //! Tests of private rooms on nodes that are cut off from each other.
 
-use chat_protocol::{RoomName, RoomNameExt};
+use chat_protocol::RoomName;
 
 use super::*;
 

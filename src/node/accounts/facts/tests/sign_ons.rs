@@ -1,6 +1,5 @@
 //! Tests of the links that single sign-on makes, and of who lapses when.
 
-use chat_protocol::ChangeErasure;
 use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
 use chat_protocol::time_units::{DAY_US, HOUR_US};
 

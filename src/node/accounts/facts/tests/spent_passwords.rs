@@ -1,7 +1,6 @@
 //! Tests of which password hashes a node erases, and when.
 
 use super::*;
-use chat_protocol::ChangeErasure;
 use chat_protocol::time_units::DAY_US;
 
 impl Cluster {

@@ -1,6 +1,5 @@
 //! Tests whom an SSH key signs in.
 
-use chat_protocol::ChangeErasure;
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use chat_protocol::fact::extensions::ExtensionChange;
 

@@ -6,7 +6,7 @@ use chat_protocol::fact::on_call::{Expectation, ScheduleChange, ScheduleEdit};
 use chat_protocol::fact::targets::{PushKey, Target, TargetAddress};
 use chat_protocol::fact::{ImportedPerson, TokenId};
 use chat_protocol::notify::TargetText;
-use chat_protocol::{ChangeErasure, MessageId, OriginExt, RoomName};
+use chat_protocol::{MessageId, RoomName};
 use proptest::sample::select;
 
 use super::private_rooms::{role, room, with_room};

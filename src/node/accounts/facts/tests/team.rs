@@ -3,7 +3,6 @@
 use chat_protocol::fact::extensions::ExtensionChange;
 
 use super::*;
-use crate::AccountsExt;
 
 fn start(name: &str) -> Vec<Change> {
     let name = name.to_owned();

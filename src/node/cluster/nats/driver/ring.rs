@@ -10,7 +10,6 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use chat_common::lock::lock;
-use chat_protocol::PieceExt;
 use chat_protocol::peer::{PeerFrame, Piece};
 use chat_protocol::soft::{SoftPage, SoftRow};
 

@@ -1,7 +1,6 @@
 //! Random decisions about invitations, external members, sign-on, claims and names, each as a node would allow it.
 
 use chat_common::rng::Rng;
-use chat_protocol::AccessExt;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms, SignedOn};
 use chat_protocol::fact::{Author, Change, ImportedPerson, Rank, TicketId, TicketPurpose};

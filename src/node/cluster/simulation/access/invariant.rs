@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
-use chat_protocol::AccessExt;
 use chat_protocol::accounts::Access;
-use chat_protocol::fact::extensions::{ChangeExt, ExtensionChange, FactExt};
+use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, Rank};
 use chat_protocol::{RoomName, Ts, Uid};
 

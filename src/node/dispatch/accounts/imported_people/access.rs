@@ -8,7 +8,7 @@ use chat_protocol::fact::imports::{BY_IMPORT, ImportedAccess};
 use chat_protocol::fact::{Author, Change, Rank, RoomRole};
 use chat_protocol::register::{Register, Switch};
 use chat_protocol::soft::SoftRow;
-use chat_protocol::{Refusal, RoomKey, RoomName, RoomNameExt, Ts, Uid};
+use chat_protocol::{Refusal, RoomKey, RoomName, Ts, Uid};
 
 use crate::accounts::facts::{Accounts, ImportedPeople};
 use crate::accounts::facts::{DecidedHere, Decider};

@@ -10,7 +10,7 @@ use chat_protocol::fact::imports::{ImportedAccess, ImportedRoom};
 use chat_protocol::fact::{Author, Change, ImportedPerson, PasswordHash, Rank};
 use chat_protocol::register::Register;
 use chat_protocol::version::FOR_ROOM_ACCESS;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomNameExt, Ts, Uid};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, Ts, Uid};
 
 use super::access::{self, Holder, Lists};
 use super::landing;

@@ -8,7 +8,7 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::{BY_IMPORT, ImportedAccess, ImportedRoom};
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::limits::CONVERSATION_PEOPLE_MAX;
-use chat_protocol::{FIRST_ROOM, Origin, Refusal, RoomKey, RoomName, RoomNameExt, Ts, Uid};
+use chat_protocol::{FIRST_ROOM, Origin, Refusal, RoomKey, RoomName, Ts, Uid};
 
 use super::access::Lists;
 use super::overview::people_with_code;

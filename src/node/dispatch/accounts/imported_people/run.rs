@@ -9,7 +9,7 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::ImportedProfile;
 use chat_protocol::fact::{Author, Change, ImportedPerson, TicketPurpose};
 use chat_protocol::version::FOR_ROOM_ACCESS;
-use chat_protocol::{Origin, Refusal, RoomName, RoomNameExt, Uid};
+use chat_protocol::{Origin, Refusal, RoomName, Uid};
 
 use super::access::{self, Holder, Lists};
 use super::overview::{owner, people_with_code};

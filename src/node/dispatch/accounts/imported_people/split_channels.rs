@@ -7,7 +7,7 @@
 use chat_protocol::control::{OtherRoom, RoomListing};
 use chat_protocol::fact::Change;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::{FIRST_ROOM, OriginExt, Refusal, RoomKey, RoomName, RoomNameExt};
+use chat_protocol::{FIRST_ROOM, Refusal, RoomKey, RoomName};
 
 use super::listings::Batch;
 use crate::accounts::facts::DecidedHere;

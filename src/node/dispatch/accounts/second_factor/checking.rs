@@ -6,11 +6,10 @@ use chat_protocol::fact::extensions::{ExtensionChange, UsedCode};
 use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::requests::FactorSetup;
 use chat_protocol::time_units::DAY_US;
-use chat_protocol::{ErrorCode, NameKey, Refusal, SecretKeys, Uid, UserName};
+use chat_protocol::{ErrorCode, NameKey, Refusal, Uid, UserName};
 use tokio::time::{Instant, sleep};
 
 use super::totp::{self, CODE_CHARS, Enrolment, RECOVERY_CODES};
-use crate::SharedTeam;
 use crate::accounts::facts::SecondFactor;
 use crate::dispatch::accounts::moderation::wait_for_confirmations;
 use crate::dispatch::accounts::tickets::random_code;

@@ -7,7 +7,7 @@ use chat_protocol::bridge::asks::{SignOn, SignOnAnswer, SignOnChoice};
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::{ImportedPerson, PasswordHash};
 use chat_protocol::password::Password;
-use chat_protocol::{ErrorCode, NameProposal, Refusal, SecretKeys, Ts, Uid, UserName};
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid, UserName};
 
 use crate::accounts::facts;
 use crate::accounts::facts::Accounts;

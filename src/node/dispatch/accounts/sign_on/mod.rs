@@ -23,7 +23,6 @@ pub(crate) use links::{move_issuer, sign_on_links, unlink};
 use self::claims::Claim;
 use super::devices::make_room_for_device;
 use super::password::not_secure;
-use crate::SharedCatchUp;
 use crate::accounts::facts::DeviceSignIn;
 use crate::shared::Shared;
 

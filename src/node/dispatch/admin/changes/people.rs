@@ -13,7 +13,7 @@ use super::{
     Admin, Attempt, Outcome, Target, invalid, line_with, report, unchanged, unconfirmed_line,
     with_link,
 };
-use crate::accounts::facts::{Accounts, AccountsExt};
+use crate::accounts::facts::Accounts;
 use crate::dispatch::accounts::{
     devices, erasing, moderation, muting, names, second_factor, tickets,
 };

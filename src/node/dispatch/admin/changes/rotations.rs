@@ -11,7 +11,7 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::on_call::{Rotation, ScheduleChange, ScheduleEdit};
 use chat_protocol::version::{FOR_LINKED_ROTATIONS, FOR_ON_CALL};
 use chat_protocol::zones::zone_name;
-use chat_protocol::{ErrorCode, Refusal, Ts, TsExt, Uid, UserName};
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid, UserName};
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 

@@ -6,7 +6,7 @@ use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::time_units::{DAY_US, HOUR_US};
 use chat_protocol::times::parse_days;
-use chat_protocol::{AccessExt, FIRST_ROOM, RoomKey, RoomName, RoomRef, Ts, counted};
+use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, RoomRef, Ts, counted};
 
 use super::{
     Admin, Attempt, Outcome, invalid, line_with, parse_rooms, report, unchanged, unconfirmed_line,

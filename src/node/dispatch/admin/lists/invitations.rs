@@ -1,9 +1,9 @@
 //! The list of invitations, with the reset links and sign-in codes that the person may revoke.
 
+use chat_protocol::Refusal;
 use chat_protocol::admin::FieldKind::{Date, OneOf, Rooms, Text};
 use chat_protocol::admin::{Action, Cell, Form, Row, RowDetails, Table};
 use chat_protocol::fact::{TicketId, TicketPurpose};
-use chat_protocol::{Refusal, TicketIdExt};
 
 use super::{PRIVATE_ROOMS_NOTE, some_names};
 use crate::accounts::facts::Ticket;

@@ -1,11 +1,11 @@
 //! The team's settings, and the status of its nodes and bridges.
 
+use chat_protocol::Refusal;
 use chat_protocol::admin::FieldKind::{Rooms, SomeOf, Text};
 use chat_protocol::admin::{Action, Cell, Form, Row, RowDetails, Table};
 use chat_protocol::fact::Rank;
 use chat_protocol::files::ByteSize;
 use chat_protocol::health::{Alarm, AlarmLevel, Presence};
-use chat_protocol::{AccessExt, Refusal};
 
 use super::{retention_field, retention_text};
 use crate::dispatch::accounts::{moderation, team};

@@ -6,7 +6,7 @@ use chat_common::backoff::Backoff;
 use chat_protocol::fact::Rank;
 use chat_protocol::health::{ALARM_NONCE_PREFIX, Fitness};
 use chat_protocol::requests::Urgency;
-use chat_protocol::{MessageId, Nonce, Refusal, RoomKey, RoomNameExt, Ts};
+use chat_protocol::{MessageId, Nonce, Refusal, RoomKey, Ts};
 use tokio::time::sleep;
 
 use crate::accounts::ALARMS_APP;
