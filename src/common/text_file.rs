@@ -1,41 +1,62 @@
-//! Decodes text files as editors, shells and spreadsheets save them: UTF-8 or UTF-16, with or without a byte-order
-//! mark, with Unix or Windows line ends.
+//! Decodes text as editors and shells save it: UTF-8, or UTF-16 with a byte order mark, with any line ends.
 
 use std::io;
 use std::path::Path;
 
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
 
-/// Some editors put this mark at the start of a file. If somebody joins such files with `cat`, it also appears at the
-/// start of later lines. `decode` removes it in both places.
-const BYTE_ORDER_MARK: char = '\u{feff}';
-
-/// The reason why a file is not valid text, with the number of the line, counted from 1.
+/// The reason why bytes are not read as text.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DecodeError {
-    #[error(
-        "line {line} has a character that is not UTF-8 (byte {byte:#04x}): save the file as UTF-8"
-    )]
-    InvalidUtf8 { line: usize, byte: u8 },
-    #[error("line {line} is broken UTF-16: save the file as UTF-8")]
-    InvalidUtf16 { line: usize },
+    /// Lines are counted from 1.
+    #[error("line {line} is not valid {encoding}: save the file as UTF-8")]
+    Malformed { line: usize, encoding: &'static str },
+    #[error("it looks like UTF-16 without a byte order mark: save the file as UTF-8")]
+    UnmarkedUtf16,
+    #[error("it is in UTF-32: save the file as UTF-8")]
+    Utf32,
 }
 
-/// Decodes a file's content. The text has no byte-order marks, and its lines end with `\n`.
+/// Decodes a file's content. The text has no byte order mark, and its lines end with `\n`.
+///
+/// The cluster's secret is read this way, so the result for a given file must never change.
 ///
 /// # Errors
-/// If the bytes are neither UTF-8 nor recognizable UTF-16.
+/// If the bytes are neither UTF-8 nor UTF-16 with a byte order mark.
 pub fn decode(bytes: &[u8]) -> Result<String, DecodeError> {
-    let text = match bytes {
-        [0xff, 0xfe, rest @ ..] => decode_utf16(rest, u16::from_le_bytes)?,
-        [0xfe, 0xff, rest @ ..] => decode_utf16(rest, u16::from_be_bytes)?,
-        _ => match utf16_without_bom(bytes) {
-            Some(text) => text,
-            None => decode_utf8(bytes)?.to_owned(),
-        },
+    check_supported(bytes)?;
+    let (text, encoding, is_malformed) = UTF_8.decode(bytes);
+    if is_malformed {
+        let valid = text.split(char::REPLACEMENT_CHARACTER).next();
+        return Err(DecodeError::Malformed {
+            line: valid.unwrap_or_default().matches('\n').count() + 1,
+            encoding: encoding.name(),
+        });
+    }
+    // When iconv converts a file to UTF-16, it keeps the file's mark behind its own.
+    let text = match text.strip_prefix('\u{feff}') {
+        Some(rest) if encoding != UTF_8 => rest,
+        _ => &text,
     };
-    let text = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(&text);
+    // In files that were joined with `cat`, a mark also stands at the start of later lines.
     Ok(text.replace("\r\n", "\n").replace("\n\u{feff}", "\n"))
+}
+
+/// Rejects the encodings that a decoder would misread without an error, because zero bytes are valid characters.
+///
+/// # Errors
+/// If a file that begins with these bytes is in UTF-32, or in UTF-16 without a byte order mark.
+pub fn check_supported(start: &[u8]) -> Result<(), DecodeError> {
+    // In UTF-16, every other byte of a Latin text is zero. A log or a random secret may have some zero bytes too.
+    let (pairs, _) = start.as_chunks::<2>();
+    let is_mostly_zero =
+        |nth: usize| pairs.iter().filter(|pair| pair[nth] == 0).count() * 2 > pairs.len();
+    match start {
+        [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => Err(DecodeError::Utf32),
+        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => Ok(()),
+        _ if is_mostly_zero(0) != is_mostly_zero(1) => Err(DecodeError::UnmarkedUtf16),
+        _ => Ok(()),
+    }
 }
 
 /// Reads a text file in UTF-8 or UTF-16, with any line ends. Use this instead of `std::fs::read_to_string` for files
@@ -54,14 +75,11 @@ pub fn read(path: &Path) -> io::Result<String> {
     Ok(text.replace('\r', "\n"))
 }
 
-/// Guesses the encoding of a file that begins with these bytes; `None` if it is not text. The last character may be cut off.
+/// Guesses the encoding of an uploaded file that begins with these bytes; `None` if it is not text. Nobody can be asked,
+/// and the guess only decides how the file is shown. The last character may be cut off.
 pub fn guess_encoding(start: &[u8]) -> Option<&'static Encoding> {
-    let (pairs, _) = start.as_chunks::<2>();
-    let most = |nth: usize| pairs.iter().filter(|pair| pair[nth] == 0).count() * 2 > pairs.len();
     let encoding = match Encoding::for_bom(start) {
         Some((marked, _)) => marked,
-        None if most(1) => UTF_16LE,
-        None if most(0) => UTF_16BE,
         None => guess_byte_encoding(start)?,
     };
     let (text, _) = encoding.decode_with_bom_removal(start);
@@ -89,47 +107,10 @@ fn guess_byte_encoding(start: &[u8]) -> Option<&'static Encoding> {
     (invalid <= 2 * letters.count()).then_some(WINDOWS_1252)
 }
 
-fn decode_utf8(bytes: &[u8]) -> Result<&str, DecodeError> {
-    std::str::from_utf8(bytes).map_err(|error| {
-        let (good, rest) = bytes.split_at(error.valid_up_to());
-        let line = good.iter().filter(|byte| **byte == b'\n').count() + 1;
-        let byte = rest.first().copied().unwrap_or_default();
-        DecodeError::InvalidUtf8 { line, byte }
-    })
-}
-
-fn decode_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, DecodeError> {
-    let (pairs, half) = bytes.as_chunks::<2>();
-    let mut text = String::with_capacity(pairs.len());
-    let mut chars = char::decode_utf16(pairs.iter().copied().map(unit));
-    let whole = chars.try_for_each(|c| c.map(|c| text.push(c)));
-    if whole.is_ok() && half.is_empty() {
-        return Ok(text);
-    }
-    let line = text.matches('\n').count() + 1;
-    Err(DecodeError::InvalidUtf16 { line })
-}
-
-/// Decodes UTF-16 without a byte-order mark, or returns `None` if the bytes do not look like UTF-16. The function
-/// recognizes UTF-16 by its zero bytes: one of the two bytes of each Latin letter is zero, while UTF-8 text has no zero
-/// bytes.
-fn utf16_without_bom(bytes: &[u8]) -> Option<String> {
-    let (pairs, half) = bytes.as_chunks::<2>();
-    if !half.is_empty() || !bytes.contains(&0) {
-        return None;
-    }
-    let most = |nth: usize| pairs.iter().filter(|pair| pair[nth] == 0).count() * 2 > pairs.len();
-    let unit = match (most(0), most(1)) {
-        (false, true) => u16::from_le_bytes,
-        (true, false) => u16::from_be_bytes,
-        _ => return None,
-    };
-    let text = decode_utf16(bytes, unit).ok()?;
-    (!text.contains('\0')).then_some(text)
-}
-
 #[cfg(test)]
 mod tests {
+    use encoding_rs::{UTF_16BE, UTF_16LE};
+
     use super::*;
 
     fn utf16_le(text: &str) -> Vec<u8> {
@@ -141,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn text_files_read_the_same_with_any_unicode_encoding_and_line_ends() {
+    fn text_files_read_the_same_in_utf8_and_utf16_with_any_line_ends() {
         let text = "name = \"Zoë\"\nroom = \"ops\"\n";
         let windows = text.replace('\n', "\r\n");
         let marked = format!("\u{feff}{windows}");
@@ -151,8 +132,6 @@ mod tests {
             marked.as_bytes().to_vec(),
             utf16_le(&marked),
             utf16_be(&marked),
-            utf16_le(&windows),
-            utf16_be(text),
         ] {
             assert_eq!(decode(&saved).as_deref(), Ok(text), "{saved:?}");
         }
@@ -174,7 +153,7 @@ mod tests {
             (b"Gr\xc3\xb6\xc3\x9fe \xff.", Some(UTF_8)),
             (b"M\xfcller;5 \x80\r\n", Some(WINDOWS_1252)),
             (&utf16_le("\u{feff}Привет"), Some(UTF_16LE)),
-            (&utf16_be("Müller")[..11], Some(UTF_16BE)),
+            (&utf16_be("\u{feff}Müller")[..11], Some(UTF_16BE)),
             (b"\xcf\xf0\xe8\xe2\xe5\xf2!", None),
             (b"\x1f\x8b\x08name", None),
             (b"\x01\0\x02\0", None),
@@ -191,21 +170,29 @@ mod tests {
     }
 
     #[test]
+    fn utf16_without_a_mark_and_utf32_are_refused_but_some_zero_bytes_are_not() {
+        for saved in [utf16_le("Müller\n"), utf16_be("plain\n")] {
+            assert_eq!(decode(&saved), Err(DecodeError::UnmarkedUtf16));
+        }
+        assert_eq!(decode(b"\xff\xfe\0\0a\0\0\0"), Err(DecodeError::Utf32));
+        for text in ["one\0two\0", "\0\0\0\0\0\0\0\0log"] {
+            assert_eq!(decode(text.as_bytes()).as_deref(), Ok(text));
+        }
+    }
+
+    #[test]
     fn a_file_with_an_invalid_encoding_is_refused_with_the_line_number() {
-        let latin = DecodeError::InvalidUtf8 {
-            line: 2,
-            byte: 0xe9,
-        };
-        assert_eq!(decode(b"one\ncaf\xe9\n"), Err(latin));
+        let in_line_2 = |encoding| Err(DecodeError::Malformed { line: 2, encoding });
+        assert_eq!(decode(b"one\ncaf\xe9\n"), in_line_2("UTF-8"));
         let mut cut = utf16_le("\u{feff}one\ntwo");
         cut.pop();
-        assert_eq!(decode(&cut), Err(DecodeError::InvalidUtf16 { line: 2 }));
+        assert_eq!(decode(&cut), in_line_2("UTF-16LE"));
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("file");
         std::fs::write(&path, b"caf\xe9").unwrap();
         let error = read(&path).unwrap_err();
         assert_eq!(error.kind(), io::ErrorKind::InvalidData);
-        let why = "line 1 has a character that is not UTF-8 (byte 0xe9): save the file as UTF-8";
+        let why = "line 1 is not valid UTF-8: save the file as UTF-8";
         assert_eq!(error.to_string(), why);
         std::fs::write(&path, "one\rtwo\r").unwrap();
         assert_eq!(read(&path).unwrap(), "one\ntwo\n");

@@ -9,6 +9,7 @@ use axum::body::{Body, to_bytes};
 use axum::http::{HeaderMap, StatusCode, header};
 use chat_common::json_text;
 use chat_protocol::ErrorCode;
+use encoding_rs::UTF_8;
 use flate2::read::{DeflateDecoder, MultiGzDecoder, ZlibDecoder};
 use serde_json::{Map, Value};
 use tokio::time::timeout;
@@ -55,7 +56,7 @@ pub(super) fn text(
     headers: &HeaderMap,
     bytes: Vec<u8>,
 ) -> Result<String, HttpError> {
-    let text = decode_text(bytes_max, decompressed(bytes_max, headers, bytes)?)?;
+    let text = decode_text(bytes_max, &decompressed(bytes_max, headers, bytes)?)?;
     if media_type(headers) == "multipart/form-data" && !is_json(&text) {
         let message =
             "multipart forms are not supported: send JSON, or a URL-encoded form (curl -d, not -F)";
@@ -170,41 +171,21 @@ fn encoding_mismatch(coding: &str) -> HttpError {
 
 /// Returns the text without its byte order mark. Besides UTF-8, it accepts UTF-16 with a byte order mark, which the
 /// Windows shell writes.
-fn decode_text(bytes_max: usize, bytes: Vec<u8>) -> Result<String, HttpError> {
-    let mut text = match &bytes[..] {
-        [0xff, 0xfe, rest @ ..] => decode_utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => decode_utf16(rest, u16::from_be_bytes),
-        _ => String::from_utf8(bytes)
-            .or_else(|error| replace_invalid_utf8(bytes_max, error.as_bytes()))?,
-    };
-    if text.starts_with('\u{feff}') {
-        text.remove(0);
-    }
-    Ok(text)
-}
-
-fn decode_utf16(bytes: &[u8], read: fn([u8; 2]) -> u16) -> String {
-    let (units, _) = bytes.as_chunks::<2>();
-    let chars = char::decode_utf16(units.iter().copied().map(read));
-    chars
-        .map(|decoded| decoded.unwrap_or(char::REPLACEMENT_CHARACTER))
-        .collect()
-}
-
+///
 /// # Errors
 /// If the bytes are binary data, as when a compressed body lacks its header.
-fn replace_invalid_utf8(bytes_max: usize, bytes: &[u8]) -> Result<String, HttpError> {
-    if bytes.contains(&0) && !bytes.starts_with(b"{") {
+fn decode_text(bytes_max: usize, bytes: &[u8]) -> Result<String, HttpError> {
+    let (text, encoding, is_malformed) = UTF_8.decode(bytes);
+    if is_malformed && encoding == UTF_8 && bytes.contains(&0) && !bytes.starts_with(b"{") {
         return Err(HttpError::new(
             ErrorCode::NotUtf8,
             "the body is binary data; send text in UTF-8",
         ));
     }
-    let text = String::from_utf8_lossy(bytes);
-    if text.len() > bytes_max {
+    if is_malformed && text.len() > bytes_max {
         return Err(too_long(bytes_max, " in UTF-8"));
     }
-    Ok(text.into_owned())
+    Ok(text.trim_start_matches('\u{feff}').to_owned())
 }
 
 /// Converts a form such as `name=cron&room=ops&text=backup+done` to a JSON object.

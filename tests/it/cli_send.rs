@@ -132,7 +132,7 @@ fn chat_send_converts_text_from_other_encodings_or_sends_nothing() {
     let (code, said_why) = send_stdin(&space, &node, &[], latin);
     assert_eq!(code, Some(1));
     assert!(
-        said_why.contains("byte 3 is 0xfc") && said_why.contains("--encoding"),
+        said_why.contains("is not UTF-8 in line 1") && said_why.contains("--encoding"),
         "{said_why}"
     );
     assert_eq!(

@@ -2,7 +2,7 @@
 
 use std::io::Read;
 
-use chat_common::text_file;
+use chat_common::text_file::{self, DecodeError};
 use encoding_rs::{Encoding, UTF_8};
 
 use crate::cli::process::exit_error::{ExitError, failure};
@@ -25,8 +25,10 @@ pub(crate) fn read(encoding: Option<&'static Encoding>) -> Result<String, ExitEr
 /// As [`read`].
 pub(crate) fn read_unicode(bytes_max: u64) -> Result<String, ExitError> {
     let bytes = read_bytes(bytes_max)?;
-    let advice = "Convert it first, such as with iconv -f windows-1252 -t utf-8";
-    text_file::decode(&bytes).map_err(|_| failure(encoding_error(&bytes, advice)))
+    text_file::decode(&bytes).map_err(|error| {
+        let advice = "Convert it first with iconv -f ENCODING -t utf-8";
+        failure(format!("{}. {advice}", encoding_error(&error)))
+    })
 }
 
 fn read_bytes(bytes_max: u64) -> Result<Vec<u8>, ExitError> {
@@ -42,8 +44,8 @@ fn read_bytes(bytes_max: u64) -> Result<Vec<u8>, ExitError> {
     Ok(bytes)
 }
 
-/// Decodes the bytes with the encoding from `--encoding`. Without that option, decodes them as UTF-8 or UTF-16 if they
-/// look like either, and otherwise with the locale's encoding.
+/// Decodes the bytes with the encoding from `--encoding`. Without that option, decodes them as UTF-8 if they are valid,
+/// and otherwise with the locale's encoding. A byte order mark overrides all of these.
 fn decode(
     bytes: &[u8],
     named: Option<&'static Encoding>,
@@ -57,26 +59,31 @@ fn decode(
             )
         });
     }
-    if let Ok(text) = text_file::decode(bytes) {
-        return Ok(text);
-    }
-    let text = of_locale.and_then(|encoding| decode_as(bytes, encoding));
-    text.ok_or_else(|| encoding_error(bytes, "Name its encoding, such as --encoding windows-1252"))
+    text_file::decode(bytes).or_else(|error| {
+        let (text, advice) = match error {
+            DecodeError::Malformed { .. } => {
+                let text = of_locale.and_then(|encoding| decode_as(bytes, encoding));
+                (text, "Name its encoding, such as --encoding windows-1252")
+            }
+            DecodeError::UnmarkedUtf16 => (None, "Add --encoding utf-16le or utf-16be"),
+            DecodeError::Utf32 => (None, "Convert it first with iconv -f utf-32 -t utf-8"),
+        };
+        text.ok_or_else(|| format!("{}. {advice}", encoding_error(&error)))
+    })
 }
 
 fn decode_as(bytes: &[u8], encoding: &'static Encoding) -> Option<String> {
-    let (text, has_errors) = encoding.decode_with_bom_removal(bytes);
-    (!has_errors).then(|| text.into_owned())
+    let (text, _, is_malformed) = encoding.decode(bytes);
+    (!is_malformed).then(|| text.into_owned())
 }
 
-fn encoding_error(bytes: &[u8], advice: &str) -> String {
-    let place = std::str::from_utf8(bytes).map_or_else(|error| error.valid_up_to(), str::len);
-    let byte = bytes.get(place).copied().unwrap_or_default();
-    let line = bytes[..place].iter().filter(|b| **b == b'\n').count() + 1;
-    format!(
-        "standard input is not UTF-8: byte {} is {byte:#04x}, in line {line}; nothing was sent. {advice}",
-        place + 1
-    )
+fn encoding_error(error: &DecodeError) -> String {
+    let cause = match error {
+        DecodeError::Malformed { line, encoding } => format!("is not {encoding} in line {line}"),
+        DecodeError::UnmarkedUtf16 => "looks like UTF-16 without a byte order mark".to_owned(),
+        DecodeError::Utf32 => "is in UTF-32".to_owned(),
+    };
+    format!("standard input {cause}: nothing was sent")
 }
 
 /// Returns the encoding that the locale names (`de_DE.ISO-8859-1`), if it is not UTF-8.
@@ -111,18 +118,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn utf8_and_utf16_input_is_detected_automatically() {
+    fn utf16_input_needs_a_byte_order_mark_or_the_encoding_option() {
         let utf16 =
             |text: &str| -> Vec<u8> { text.encode_utf16().flat_map(u16::to_le_bytes).collect() };
-        for bytes in [
-            b"K\xc3\xb6ln".to_vec(),
-            b"\xef\xbb\xbfK\xc3\xb6ln".to_vec(),
-            utf16("\u{feff}Köln"),
-            utf16("Köln"),
-        ] {
-            let latin = parse_encoding("latin1").ok();
-            assert_eq!(decode(&bytes, None, latin).unwrap(), "Köln");
+        let latin = parse_encoding("latin1").ok();
+        let marked = utf16("\u{feff}Köln");
+        for bytes in ["Köln".as_bytes(), "\u{feff}Köln".as_bytes(), &marked] {
+            assert_eq!(decode(bytes, None, latin).unwrap(), "Köln");
         }
+        assert_eq!(decode(&marked, latin, None).unwrap(), "Köln");
+        assert!(decode(&marked[..5], None, latin).is_err());
+        let refused = decode(&utf16("Köln"), None, latin).unwrap_err();
+        assert!(refused.contains("--encoding utf-16le"), "{refused}");
+        let named = parse_encoding("utf-16le").ok();
+        assert_eq!(decode(&utf16("Köln"), named, None).unwrap(), "Köln");
     }
 
     #[test]
@@ -137,7 +146,7 @@ mod tests {
             "up\nKöln"
         );
         let refused = decode(bytes, None, parse_locale("de_DE.UTF-8")).unwrap_err();
-        for word in ["byte 5 is 0xf6", "line 2", "--encoding"] {
+        for word in ["is not UTF-8 in line 2", "--encoding"] {
             assert!(refused.contains(word), "{refused}");
         }
         let refused = decode(bytes, parse_encoding("utf-8").ok(), None).unwrap_err();

@@ -8,7 +8,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use chat_common::private_file;
-use chat_common::text_file;
+use chat_common::text_file::{self, DecodeError};
 use chat_protocol::cluster_secret::{SECRET_BYTES_MIN, Secret};
 
 use super::dirs;
@@ -116,30 +116,38 @@ fn read(option: &str, path: &Path) -> Result<Secret, ExitError> {
     Ok(secret)
 }
 
-/// Parses a secret. For text, neither the encoding (UTF-8 or UTF-16) nor the line ending affects the result. Binary
-/// content is used unchanged.
+/// Parses a secret. For text, neither the encoding (UTF-8, or UTF-16 with a byte order mark) nor the line ending affects
+/// the result. All other content is used byte for byte.
+///
+/// A file must give the same secret in every version, or an error. With another secret, a node would sign everybody out.
 fn parse(bytes: &[u8], place: &str) -> Result<Secret, String> {
-    let text = text_file::decode(bytes).ok();
-    let is_typed = |text: &String| !text.contains(|c: char| c.is_control() && !c.is_whitespace());
-    let saved = text.filter(is_typed);
-    let secret = Secret::new(saved.as_ref().map_or(bytes, String::as_bytes)).ok_or_else(|| {
-        let has = saved
-            .as_ref()
-            .map_or(bytes, String::as_bytes)
-            .trim_ascii()
-            .len();
+    let is_typed = |text: &str| !text.contains(|c: char| c.is_control() && !c.is_whitespace());
+    let content = match text_file::decode(bytes) {
+        Ok(text) if is_typed(&text) => text.into_bytes(),
+        Err(error @ DecodeError::UnmarkedUtf16) => return Err(format!("{place}: {error}")),
+        Ok(_) | Err(DecodeError::Malformed { .. } | DecodeError::Utf32) => bytes.to_vec(),
+    };
+    if has_stray_bytes(&content) {
+        tracing::warn!(
+            "{place} has invisible characters or others beyond ASCII, and their bytes are part of the secret: \
+             copy it unchanged to the other machines, and do not save it again in an editor"
+        );
+    }
+    Secret::new(&content).ok_or_else(|| {
+        let has = content.trim_ascii().len();
         format!(
             "{place}: a secret needs at least {SECRET_BYTES_MIN} bytes, and this one has {has}; \
              `openssl rand -hex 32` generates one"
         )
-    })?;
-    if Secret::new(bytes).is_some_and(|by_bytes| by_bytes != secret) {
-        tracing::warn!(
-            "{place} is saved as Windows saves text, which earlier versions of chat took for part of the secret: \
-             they do not connect to this one"
-        );
-    }
-    Ok(secret)
+    })
+}
+
+/// Returns whether a secret looks like plain text to people, but is not. Most bytes of a random secret are not plain.
+fn has_stray_bytes(secret: &[u8]) -> bool {
+    let is_plain = |byte: &&u8| byte.is_ascii_graphic() || byte.is_ascii_whitespace();
+    let plain = secret.iter().filter(is_plain).count();
+    let nonzero = secret.iter().filter(|byte| **byte != 0).count();
+    plain < secret.len() && 4 * plain > 3 * nonzero
 }
 
 fn warn_if_others_may_read(path: &Path) {
@@ -190,27 +198,85 @@ fn random_secret() -> io::Result<String> {
 mod tests {
     use super::*;
 
+    const TEXT: &str = "3TJyMFMsVEZOBdrZwuboXZmklf8un2UrdFbZ69NDlT4=";
+
+    fn utf16_le(text: &str) -> Vec<u8> {
+        text.encode_utf16().flat_map(u16::to_le_bytes).collect()
+    }
+
+    fn utf16_be(text: &str) -> Vec<u8> {
+        text.encode_utf16().flat_map(u16::to_be_bytes).collect()
+    }
+
     #[test]
-    fn a_secret_reads_the_same_from_utf8_and_utf16_files() {
-        let text = "3TJyMFMsVEZOBdrZwuboXZmklf8un2UrdFbZ69NDlT4=";
-        let utf16 = format!("\u{feff}{text}\r\n");
-        let utf16: Vec<u8> = utf16.encode_utf16().flat_map(u16::to_le_bytes).collect();
-        // Earlier versions use exactly these bytes as the secret, and nodes of all versions must have the same secret.
-        let expected = Secret::new(text.as_bytes()).unwrap();
-        for saved in [
-            text.as_bytes(),
-            format!("{text}\n").as_bytes(),
-            format!("\u{feff}{text}\r\n").as_bytes(),
-            &utf16,
+    fn a_text_gives_the_same_secret_however_it_was_saved() {
+        let two_lines = format!("{TEXT}\n{TEXT}");
+        let umlaut = format!("{TEXT}ü");
+        for (saved, expected) in [
+            (TEXT.into(), TEXT),
+            (format!("\n {TEXT} \n\n").into(), TEXT),
+            (format!("{TEXT}\r").into(), TEXT),
+            (format!("\u{feff}{TEXT}\r\n").into(), TEXT),
+            (utf16_le(&format!("\u{feff}{TEXT}\r\n")), TEXT),
+            (utf16_be(&format!("\u{feff}{TEXT}")), TEXT),
+            (utf16_le(&format!("\u{feff}\u{feff}{TEXT}")), TEXT),
+            (utf16_le(&format!("\u{feff}{umlaut}")), umlaut.as_str()),
+            (
+                format!("{TEXT}\r\n\u{feff}{TEXT}\r\n").into(),
+                two_lines.as_str(),
+            ),
         ] {
-            assert!(parse(saved, "").unwrap() == expected, "{saved:?}");
+            let expected = Secret::new(expected.as_bytes()).unwrap();
+            assert!(parse(&saved, "") == Ok(expected), "{saved:?}");
         }
     }
 
     #[test]
-    fn a_binary_secret_is_used_unchanged_and_a_short_one_is_refused() {
-        let raw: Vec<u8> = (0..40).map(|n| 0x80 | n).collect();
-        assert!(parse(&raw, "").unwrap() == Secret::new(&raw).unwrap());
+    fn stray_bytes_stay_part_of_a_secret_and_cause_a_warning() {
+        let marked = format!("\u{feff}{TEXT}");
+        let utf32 = marked.chars().flat_map(|c| u32::from(c).to_le_bytes());
+        for saved in [
+            format!("{TEXT}\u{a0}").into_bytes(),
+            format!("{TEXT}\0").into_bytes(),
+            format!("{marked}\r\n\x1a").into_bytes(),
+            format!("\u{200b}{TEXT}").into_bytes(),
+            [TEXT.as_bytes(), b"\xfc"].concat(),
+            [utf16_le(&marked), vec![b'\n']].concat(),
+            utf32.collect(),
+        ] {
+            assert!(parse(&saved, "").ok() == Secret::new(&saved), "{saved:?}");
+            assert!(has_stray_bytes(&saved), "{saved:?}");
+        }
+        let marked_twice = format!("\u{feff}{marked}");
+        assert!(parse(marked_twice.as_bytes(), "").ok() == Secret::new(marked.as_bytes()));
+        assert!(!has_stray_bytes(format!("{TEXT}\n").as_bytes()));
+    }
+
+    #[test]
+    fn a_random_secret_is_used_unchanged() {
+        for number in 0..1000_u32 {
+            let random = *blake3::hash(&number.to_le_bytes()).as_bytes();
+            assert!(parse(&random, "").ok() == Secret::new(&random), "{number}");
+            assert!(!has_stray_bytes(&random), "{number}");
+        }
+    }
+
+    #[test]
+    fn a_secret_in_utf16_without_a_mark_is_refused() {
+        for saved in [
+            utf16_le(TEXT),
+            utf16_be(TEXT),
+            utf16_le(&format!("ü{TEXT}\r\n")),
+        ] {
+            assert_eq!(
+                parse(&saved, "--secret-file s").unwrap_err(),
+                "--secret-file s: it looks like UTF-16 without a byte order mark: save the file as UTF-8"
+            );
+        }
+    }
+
+    #[test]
+    fn a_short_secret_is_refused() {
         let short = parse(b"short\n", "--secret-file s").unwrap_err();
         assert!(
             short.starts_with(
