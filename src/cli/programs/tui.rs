@@ -47,6 +47,7 @@ pub(crate) async fn run(
     };
 
     let mut identity = SavedIdentity::find(Some(name.clone()), &search.cluster_nodes());
+    identity.check_files().map_err(failure)?;
     // Only a new user is asked for an address if no node answers. For a returning user, the client starts anyway, and
     // sends messages once a node answers.
     if identity.token.is_none() {

@@ -133,6 +133,7 @@ impl ScriptClient {
                 &search.cluster_nodes(),
             ),
         };
+        identity.check_files().map_err(failure)?;
         if sign_in == SignIn::Member
             && (identity.token.is_none() || identity.is_signed_out_at(&search.start_nodes))
         {
@@ -624,7 +625,7 @@ fn is_without_account(event: &ClientEvent) -> bool {
 /// Reads an app's token from the file given with `--token-file`.
 pub(crate) fn read_app_token(file: &Path) -> Result<String, ExitError> {
     let place = format!("--token-file {}", file.display());
-    let text = std::fs::read_to_string(file)
+    let text = chat_common::text_file::read(file)
         .map_err(|error| usage_error(format!("{place}: cannot be read: {error}")))?;
     // A webhook's URL ends with its token.
     let token = text.trim().rsplit("/hook/").next().unwrap_or_default();

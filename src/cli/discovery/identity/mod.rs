@@ -105,6 +105,19 @@ impl SavedIdentity {
         }
     }
 
+    /// Call this before signing in.
+    ///
+    /// # Errors
+    /// If one of the user's token files is not text.
+    pub(crate) fn check_files(&self) -> Result<(), String> {
+        match (&self.state, &self.source) {
+            (Some(state), Source::Saved { .. }) => {
+                token_files::check_encoding(state, &self.saved_as)
+            }
+            _ => Ok(()),
+        }
+    }
+
     pub(crate) fn name_in_token(&self) -> Option<UserName> {
         decode_payload(self.token.as_deref()?)?.name
     }

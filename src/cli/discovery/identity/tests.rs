@@ -181,14 +181,42 @@ fn a_saved_token_is_found_under_the_file_names_of_earlier_versions() {
     assert_eq!(home.sent_to(&server("c:1", &[])), None);
 }
 
+fn utf16(text: &str) -> Vec<u8> {
+    text.encode_utf16().flat_map(u16::to_le_bytes).collect()
+}
+
 #[test]
 fn a_copied_token_is_the_same_whatever_an_editor_or_a_shell_made_of_it() {
     let home = Home::new();
     let token = token("aaaa", None);
-    let utf16 = String::from_iter(token.chars().flat_map(|c| [c, '\0']));
-    for copy in [format!("\u{feff}{token}"), format!("  {token}\r\n"), utf16] {
-        home.write("tokens/Alice", &copy);
+    home.write("tokens/Alice", "");
+    for copy in [
+        format!("\u{feff}{token}").into_bytes(),
+        format!("  \"{token}\"\r\n").into_bytes(),
+        format!("{}\n{}", &token[..9], &token[9..]).into_bytes(),
+        utf16(&format!("\u{feff}{token}\r\n")),
+    ] {
+        std::fs::write(home.0.path().join("tokens/Alice"), copy).unwrap();
         assert_eq!(home.start("Alice", "a:1").token.as_ref(), Some(&token));
+    }
+}
+
+#[test]
+fn a_token_file_that_is_not_text_is_reported_and_never_overwritten() {
+    let copied = token("aaaa", None);
+    for (content, cause) in [
+        (utf16(&copied), "UTF-16 without a byte order mark"),
+        ([copied.as_bytes(), b"\xa0"].concat(), "not valid UTF-8"),
+    ] {
+        let home = Home::new();
+        home.write("tokens/tom", "");
+        let file = home.0.path().join("tokens/tom");
+        std::fs::write(&file, &content).unwrap();
+        let error = home.start("tom", "a:1").check_files().unwrap_err();
+        assert!(error.contains(cause), "{error}");
+        assert_eq!(home.start("bob", "a:1").check_files(), Ok(()));
+        home.sign_in(&server("a:1", &["A"]), &token("bbbb", Some("A")));
+        assert_eq!(std::fs::read(&file).unwrap(), content);
     }
 }
 

@@ -7,6 +7,7 @@ use std::path::Path;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use chat_common::private_file;
+use chat_common::text_file::{self, DecodeError};
 use chat_protocol::{Uid, UserName};
 use serde::Deserialize;
 
@@ -65,17 +66,38 @@ pub(super) fn free_name(state: &Path, user: &UserName, chat: &str) -> String {
     let further = format!("{usual}@{}", &blake3::hash(chat.as_bytes()).to_hex()[..12]);
     let numbered = (2..).map(|number| format!("{further}-{number}"));
     let mut names = [usual, further.clone()].into_iter().chain(numbered);
-    let is_free = |name: &String| read_token(&state.join("tokens").join(name)).is_none();
+    let is_free = |name: &String| {
+        let path = state.join("tokens").join(name);
+        read_token(&path).is_none() && encoding_error(&path).is_none()
+    };
     names.find(is_free).expect("the numbers do not end")
 }
 
-/// Reads a token from a file that a person may have copied. Ignores what editors and shells add: quotes, line ends,
-/// spaces, and the zero bytes of UTF-16.
+/// Reads a token from a file that a person may have copied, and ignores the quotes, spaces and line ends in it.
 pub(crate) fn read_token(path: &Path) -> Option<String> {
-    let bytes = std::fs::read(path).ok()?;
-    let of_token = |byte: &u8| byte.is_ascii_alphanumeric() || b"_-.".contains(byte);
-    let token: String = bytes.into_iter().filter(of_token).map(char::from).collect();
+    let mut token = text_file::read(path).ok()?;
+    token.retain(|c| c.is_ascii_alphanumeric() || "_-.".contains(c));
     (!token.is_empty()).then_some(token)
+}
+
+/// Returns why a file is not text. Such a file may hold the only copy of a token.
+fn encoding_error(path: &Path) -> Option<DecodeError> {
+    text_file::decode(&std::fs::read(path).ok()?).err()
+}
+
+/// # Errors
+/// If one of the user's files is not text. Without its token, a program would sign in as somebody else.
+pub(super) fn check_encoding(state: &Path, user: &UserName) -> Result<(), String> {
+    let entries = std::fs::read_dir(state.join("tokens"));
+    for entry in entries.into_iter().flatten().flatten() {
+        let name = entry.file_name().to_string_lossy().to_lowercase();
+        if name.split('@').next() == Some(&user.as_str().to_lowercase())
+            && let Some(error) = encoding_error(&entry.path())
+        {
+            return Err(format!("{}: {error}, or delete it", entry.path().display()));
+        }
+    }
+    Ok(())
 }
 
 pub(crate) fn write_token(path: &Path, token: &str) -> io::Result<()> {
