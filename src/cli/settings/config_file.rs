@@ -14,7 +14,7 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use super::config_layers::{ONLY_TYPED, subcommands};
-use super::{option_values, toml_hints};
+use super::option_values;
 use crate::cli::Program;
 use crate::cli::process::exit_error::{ExitError, usage_error};
 
@@ -57,8 +57,9 @@ pub(super) fn read_settings(path: &Path, program: Program) -> Result<Vec<Setting
         let before = &text[..text.floor_char_boundary(at)];
         let nth = before.matches('\n').count();
         let line = text.lines().nth(nth).unwrap_or_default();
-        let why = toml_hints::explain_line(line).unwrap_or_else(|| why.to_owned());
-        source.error_at(at, &format!("not TOML: {}: {why}", truncate(line.trim())))
+        let line = truncate(line.trim_ascii());
+        let line = option_values::escape_invisible(line.as_ref());
+        source.error_at(at, &format!("not TOML: {line}: {why}"))
     })?;
     let tables = Program::ALL.map(Program::table);
     let mut settings = Vec::new();

@@ -10,6 +10,5 @@ mod option_groups;
 pub(super) mod option_values;
 pub(super) mod path_expansion;
 pub(super) mod secret;
-pub(super) mod toml_hints;
 pub(super) mod usage_hints;
 pub(super) mod value_parsers;

@@ -103,6 +103,8 @@ fn an_invalid_config_file_is_reported_with_line_and_key() {
         syntax.starts_with("config.toml:2: not TOML: listen =: "),
         "{syntax}"
     );
+    let invisible = wrong("[node]\nname\u{a0}= \"n1\"\n");
+    assert!(invisible.contains(r"name\u{a0}="), "{invisible}");
     assert!(wrong("node = 5\n").starts_with("config.toml:1: \"node\" is a table"));
     assert!(wrong("[node]\nconfig = \"x\"\n").starts_with("config.toml:2: there is no key"));
 }
