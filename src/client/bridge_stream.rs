@@ -12,12 +12,12 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
 
 use chat_common::lock::lock;
+use chat_common::pem::PemFile;
 use chat_common::starttls::address_proof::{self, CHALLENGE_HEADER, PROOF_HEADER};
 use chat_common::{dial, starttls, token_chat};
 use futures_util::stream::{SplitSink, SplitStream};
 use futures_util::{SinkExt, StreamExt};
 use ipnet::IpNet;
-use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{CertificateError, ClientConfig, RootCertStore};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncWrite, AsyncWriteExt, BufReader};
@@ -268,9 +268,8 @@ fn tls_config() -> io::Result<ClientConfig> {
             let place = |error: &dyn std::fmt::Display| {
                 io::Error::other(format!("--ca {}: {error}", file.display()))
             };
-            let certificates = CertificateDer::pem_file_iter(file).map_err(|e| place(&e))?;
-            for certificate in certificates {
-                let certificate = certificate.map_err(|e| place(&e))?;
+            let authorities = PemFile::read(file).map_err(|e| place(&e))?;
+            for certificate in authorities.certificates {
                 roots.add(certificate).map_err(|e| place(&e))?;
             }
             if roots.is_empty() {

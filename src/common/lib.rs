@@ -13,6 +13,7 @@ pub mod nearest_word;
 pub mod outbound;
 pub mod output;
 pub mod packet_size;
+pub mod pem;
 pub mod private_file;
 pub mod resolver;
 pub mod rng;

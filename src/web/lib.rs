@@ -68,7 +68,7 @@ pub use self::base_path::{BadBasePath, BasePath};
 pub use self::config::BridgeFeatures;
 pub use self::config::{BridgeOptions, Config, Tuning};
 use self::origin_guard::OriginGuard;
-pub use self::tls::{FileContent, Tls, TlsError};
+pub use self::tls::{Tls, TlsError};
 
 /// How long browsers have to receive the last frame when the web bridge stops.
 const STOP_DEADLINE: Duration = Duration::from_secs(2);

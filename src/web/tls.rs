@@ -6,7 +6,6 @@
 mod chain;
 mod error;
 mod ordered;
-mod pem;
 mod stream;
 
 use std::path::{Path, PathBuf};
@@ -15,6 +14,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use std::{fmt, io};
 
 use chat_common::lock::lock;
+use chat_common::pem::PemFile;
 use chat_gateway::Certificate;
 use rustls::ServerConfig;
 use rustls::crypto::{CryptoProvider, ring};
@@ -27,9 +27,8 @@ use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
 use self::chain::{CertificateWarning, Chain, ChainError};
-pub use self::error::{FileContent, TlsError};
+pub use self::error::TlsError;
 pub(crate) use self::ordered::{ChallengeSource, Ordered};
-use self::pem::PemFile;
 use self::stream::TlsConnection;
 
 /// The first byte of every TLS connection: the type of a handshake record.
@@ -226,20 +225,11 @@ impl Files {
     fn read(&self, provider: &CryptoProvider) -> Result<LoadedCertificate, TlsError> {
         let path = self.certificate.clone();
         let certificate =
-            std::fs::read(&path).map_err(|error| TlsError::CertificateUnread { path, error })?;
+            PemFile::read(&path).map_err(|error| TlsError::CertificateUnread { path, error })?;
         let path = self.key.clone();
-        let key = std::fs::read(&path).map_err(|error| TlsError::KeyUnread { path, error })?;
-        let certificate = PemFile::read(&certificate);
-        let key = PemFile::read(&key);
+        let key = PemFile::read(&path).map_err(|error| TlsError::KeyUnread { path, error })?;
         self.check_content(&certificate, &key)?;
-        let damaged = |number| TlsError::Damaged {
-            path: self.certificate.clone(),
-            number,
-        };
-        let mut certificates = Vec::new();
-        for (at, certificate) in certificate.certificates.into_iter().enumerate() {
-            certificates.push(certificate.ok_or_else(|| damaged(at + 1))?);
-        }
+        let certificates = certificate.certificates;
         let mut mismatch = TlsError::NotItsKey {
             certificate: self.certificate.clone(),
             key: self.key.clone(),
@@ -263,14 +253,17 @@ impl Files {
                         warnings: chain.warnings,
                     });
                 }
-                Err(ChainError::Damaged(number)) => return Err(damaged(number)),
+                Err(ChainError::Damaged(number)) => {
+                    let path = self.certificate.clone();
+                    return Err(TlsError::Damaged { path, number });
+                }
                 Err(ChainError::KeyMismatch) => {}
             }
         }
         Err(mismatch)
     }
 
-    /// Checks that the files have a certificate and a key. The error explains what they have instead.
+    /// Checks that the files have a certificate and a key.
     fn check_content(&self, certificate: &PemFile, key: &PemFile) -> Result<(), TlsError> {
         let no_certificate = certificate.certificates.is_empty();
         let no_key = key.keys.is_empty();
@@ -282,18 +275,10 @@ impl Files {
             });
         }
         if no_certificate {
-            let path = self.certificate.clone();
-            return Err(match certificate.other {
-                Some(content) => TlsError::WrongCertificateFile { path, content },
-                None => TlsError::NoCertificate(path),
-            });
+            return Err(TlsError::NoCertificate(self.certificate.clone()));
         }
         if no_key {
-            let path = self.key.clone();
-            return Err(match key.other {
-                Some(content) => TlsError::WrongKeyFile { path, content },
-                None => TlsError::NoKey(path),
-            });
+            return Err(TlsError::NoKey(self.key.clone()));
         }
         Ok(())
     }

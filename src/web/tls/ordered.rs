@@ -6,6 +6,7 @@ use std::{fmt, io};
 
 use chat_common::lock::lock;
 use chat_common::outbound::BoxError;
+use chat_common::pem::PemFile;
 use futures_util::future::BoxFuture;
 use rcgen::{CertificateParams, CustomExtension, KeyPair};
 use rustls::ServerConfig;
@@ -21,7 +22,6 @@ use x509_parser::extensions::GeneralName;
 use x509_parser::parse_x509_certificate;
 
 use super::chain::{Chain, EXPIRY_WARNING_S};
-use super::pem::PemFile;
 use super::stream::TlsConnection;
 use super::{CertificateResolver, LoadedCertificate, now, server_config};
 
@@ -72,14 +72,10 @@ impl Ordered {
     /// If they are damaged, or for another name. The former certificate then stays.
     pub fn serve(&self, pem: &str) -> Result<i64, &'static str> {
         let damaged = "it is damaged";
-        let file = PemFile::read(pem.as_bytes());
-        let certificates: Option<Vec<_>> = file.certificates.into_iter().collect();
-        let key = file
-            .keys
-            .first()
-            .and_then(|key| any_supported_type(key).ok());
-        let (certificates, key) = certificates.zip(key).ok_or(damaged)?;
-        let chain = Chain::build(&certificates, key.public_key().as_deref(), now());
+        let file = PemFile::parse(pem).map_err(|_| damaged)?;
+        let key = file.keys.first().ok_or(damaged)?;
+        let key = any_supported_type(key).map_err(|_| damaged)?;
+        let chain = Chain::build(&file.certificates, key.public_key().as_deref(), now());
         let chain = chain.map_err(|_| damaged)?;
         let (_, own) = parse_x509_certificate(&chain.certificates[0]).map_err(|_| damaged)?;
         if !has_name(&own, &self.host) {

@@ -101,10 +101,6 @@ fn certificates_in_any_order_and_encoding_are_served_in_the_right_order() {
     for (how, file) in [
         ("right", office.chain()),
         (
-            "without a line end between",
-            format!("{}{intermediate}", server.trim_end()),
-        ),
-        (
             "marked at its beginning",
             format!("\u{feff}{}", office.chain()),
         ),
@@ -118,7 +114,6 @@ fn certificates_in_any_order_and_encoding_are_served_in_the_right_order() {
             "with Windows' line ends",
             office.chain().replace('\n', "\r\n"),
         ),
-        ("in one line", office.chain().replace('\n', " ")),
         (
             "behind the one of last year",
             format!("{}{}", office.expired, office.chain()),
@@ -128,13 +123,16 @@ fn certificates_in_any_order_and_encoding_are_served_in_the_right_order() {
         assert_eq!(names, ["localhost", "Office Intermediate"], "{how}");
         assert_eq!(doubts, [""; 0], "{how}");
     }
-    // PowerShell writes UTF-16, with or without a byte order mark.
-    let utf_16 =
-        |text: &str| -> Vec<u8> { text.encode_utf16().flat_map(u16::to_le_bytes).collect() };
-    for mark in ["\u{feff}", ""] {
-        let file = utf_16(&format!("{mark}{}", office.chain()));
-        assert_eq!(served_certificates(file, utf_16(key)).0.len(), 2);
-    }
+    let utf_16 = |text: &str| -> Vec<u8> {
+        let marked = format!("\u{feff}{text}");
+        marked.encode_utf16().flat_map(u16::to_le_bytes).collect()
+    };
+    assert_eq!(
+        served_certificates(utf_16(&office.chain()), utf_16(key))
+            .0
+            .len(),
+        2
+    );
     let whole = format!("{}{}{server}", office.root, office.intermediate);
     let names = served_certificates(whole, format!("\u{feff}{key}")).0;
     assert_eq!(names, ["localhost", "Office Intermediate", "Office Root"]);
@@ -174,8 +172,7 @@ fn a_certificate_that_browsers_would_refuse_is_served_with_a_warning() {
 #[test]
 fn a_certificate_causes_a_warning_two_weeks_before_it_expires() {
     let office = TestAuthority::new();
-    let expired: Vec<_> = PemFile::read(office.expired.as_bytes()).certificates;
-    let expired: Vec<_> = expired.into_iter().flatten().collect();
+    let expired = PemFile::parse(&office.expired).unwrap().certificates;
     let end = date_time_ymd(2001, 2, 3).unix_timestamp();
     let doubts = |days: i64| {
         let chain = Chain::build(&expired, None, end - days * 86_400).unwrap();
@@ -190,13 +187,6 @@ fn a_certificate_causes_a_warning_two_weeks_before_it_expires() {
     assert!(!doubts(15)[0].contains("expires"));
 }
 
-/// Returns the certificate or the key in binary form.
-fn der(pem: &str) -> Vec<u8> {
-    let read = PemFile::read(pem.as_bytes());
-    let key = read.keys.first().map(|key| key.secret_der().to_vec());
-    key.unwrap_or_else(|| read.certificates[0].as_ref().unwrap().to_vec())
-}
-
 fn pem_section(label: &str) -> String {
     format!("-----BEGIN {label}-----\nAAAA\n-----END {label}-----\n")
 }
@@ -207,32 +197,23 @@ fn an_invalid_certificate_file_is_reported_with_advice() {
     let certificate = office.chain();
     let key = office.key.clone();
     for (certificate, words) in [
-        (Vec::new(), "c.pem: the file is empty"),
-        (b"hello".to_vec(), "c.pem: there is no certificate in it"),
-        (key.clone().into(), "c.pem: there is no certificate in it"),
+        (String::new(), "c.pem: there is no certificate in it"),
+        (key.clone(), "c.pem: there is no certificate in it"),
         (
-            certificate.replace("MII", "!!!").into(),
-            "c.pem: certificate 1 in it is damaged",
+            pem_section("CERTIFICATE REQUEST"),
+            "c.pem: there is no certificate in it",
         ),
         (
-            certificate.as_bytes()[..certificate.len() / 3].to_vec(),
-            "c.pem: certificate 1 in it is damaged",
+            certificate.replace("MII", "!!!"),
+            "c.pem: a certificate in it is damaged",
         ),
         (
-            der(&certificate),
-            "c.pem: this certificate is binary (DER), not PEM; convert it: openssl x509",
+            certificate.clone() + &pem_section("CERTIFICATE"),
+            "c.pem: certificate 3 in it is damaged",
         ),
         (
-            pem_section("CERTIFICATE REQUEST").into(),
-            "c.pem: this is a certificate signing request",
-        ),
-        (
-            pem_section("PKCS7").into(),
-            "c.pem: this is a PKCS#7 bundle",
-        ),
-        (
-            b"\x30\x82\x09\x00\x02\x01\x03\x30".to_vec(),
-            "c.pem: this is a PKCS#12 bundle",
+            format!("{}{}", office.server.trim_end(), office.intermediate),
+            "has something before -----BEGIN: add a line break there",
         ),
     ] {
         let told = load_error(certificate, &key);
@@ -252,32 +233,19 @@ fn an_invalid_key_file_is_reported_with_advice() {
         DEK-Info: AES-256-CBC,00\n\nAAAA\n-----END RSA PRIVATE KEY-----\n";
     for (key, words) in [
         (
-            certificate.clone().into(),
-            "k.pem: there is no private key in it",
+            certificate.clone(),
+            "k.pem: there is no usable private key in it",
         ),
         (
-            der(&key),
-            "k.pem: this key is binary (DER), not PEM; convert it: openssl pkey",
+            pem_section("PUBLIC KEY"),
+            "k.pem: there is no usable private key in it",
         ),
+        (pem_section("ENCRYPTED PRIVATE KEY"), "without a password"),
+        (old_style.to_owned(), "without a password"),
+        (key.replace('\n', " "), "with all its line breaks"),
+        (pem_section("PRIVATE KEY"), "k.pem: this key cannot be used"),
         (
-            pem_section("ENCRYPTED PRIVATE KEY").into(),
-            "k.pem: this key has a password",
-        ),
-        (old_style.into(), "k.pem: this key has a password"),
-        (
-            pem_section("OPENSSH PRIVATE KEY").into(),
-            "k.pem: this is an SSH key",
-        ),
-        (
-            pem_section("PUBLIC KEY").into(),
-            "k.pem: this is the public key",
-        ),
-        (
-            pem_section("PRIVATE KEY").into(),
-            "k.pem: this key cannot be used",
-        ),
-        (
-            TestAuthority::new().key.into(),
+            TestAuthority::new().key,
             "k.pem is not the key of the certificate in --tls-cert c.pem",
         ),
     ] {

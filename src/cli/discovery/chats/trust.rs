@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use chat_client::bridge_stream;
-use chat_common::private_file;
+use chat_common::{private_file, text_file};
 
 use super::{KnownChats, plain};
 use crate::cli::process::exit_error::{ExitError, failure};
@@ -13,12 +13,12 @@ use crate::cli::settings::dirs;
 pub(crate) fn save_authority(address: &str, file: &Path) -> Result<(), ExitError> {
     let state = dirs::state_dir()?;
     let saved = KnownChats::change(&state, |chats| {
-        let certificates = std::fs::read(file)?;
+        let certificates = text_file::read(file)?;
         let copy = format!(
             "authorities/{}.pem",
-            &blake3::hash(&certificates).to_hex()[..12]
+            &blake3::hash(certificates.as_bytes()).to_hex()[..12]
         );
-        private_file::replace(&state.join(&copy), &String::from_utf8_lossy(&certificates))?;
+        private_file::replace(&state.join(&copy), &certificates)?;
         if let Some(at) = chats.last_at(address) {
             chats.0[at].authorities.insert(address.to_owned(), copy);
         }
