@@ -3,7 +3,6 @@
 //! `bundle` lists the files of a folder or an archive, `text` reads the lines of one, and `objects` its JSON objects.
 
 mod bundle;
-pub(super) mod code_pages;
 mod disk_space;
 mod objects;
 #[cfg(test)]

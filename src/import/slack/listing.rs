@@ -12,7 +12,6 @@ use unicode_normalization::UnicodeNormalization;
 use super::directory::{Directory, add_user, user_uid};
 use super::message::{items, time};
 use crate::archive::{Archive, Listing};
-use crate::files::code_pages;
 use crate::ids;
 
 pub(super) const LISTINGS: [(&str, SlackAccess); 4] = [
@@ -74,23 +73,9 @@ pub(super) struct SlackChannel {
 }
 
 impl Workspace {
-    /// Returns the channel whose messages are in this folder. Slack does not mark the names in its ZIP file as UTF-8, so
-    /// many programs garble them. Such a folder counts if it fits exactly one channel, which has no other folder.
-    pub(super) fn channel_in(
-        &self,
-        folder: &str,
-        has_folder: impl Fn(&str) -> bool,
-    ) -> Option<&ChannelRoom> {
-        if let Some(listed) = self.folders.get(folder) {
-            return listed.as_ref();
-        }
-        let mut names = code_pages::possible_originals(folder);
-        names.retain(|name| self.folders.contains_key(name));
-        names.dedup();
-        match names.as_slice() {
-            [name] if !has_folder(name) => self.folders[name].as_ref(),
-            _ => None,
-        }
+    /// Returns the channel whose messages are in this folder.
+    pub(super) fn channel_in(&self, folder: &str) -> Option<&ChannelRoom> {
+        self.folders.get(folder)?.as_ref()
     }
 
     pub(super) fn set_topics(&self, directory: &Directory, archive: &mut Archive) {

@@ -12,7 +12,7 @@ mod survey;
 mod tests;
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap};
 use std::fs::File;
 use std::path::PathBuf;
 
@@ -312,13 +312,10 @@ impl Export {
         for workspace in workspaces.values() {
             workspace.set_topics(directory, archive);
         }
-        let folders: BTreeSet<(&str, &str)> =
-            self.days.keys().map(|path| split_path(path)).collect();
         for (folder, days) in &self.days {
             let (root, name) = split_path(folder);
-            let has_folder = |name: &str| folders.contains(&(root, name));
             let workspace = workspaces.get(root);
-            let channel = workspace.and_then(|workspace| workspace.channel_in(name, has_folder));
+            let channel = workspace.and_then(|workspace| workspace.channel_in(name));
             for day in days {
                 let Some(channel) = channel else {
                     let count = count_objects(&mut self.bundle, day)?;

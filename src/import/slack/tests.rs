@@ -267,21 +267,16 @@ fn a_thread_continues_in_another_export_however_both_are_packed() {
 }
 
 #[test]
-fn a_garbled_folder_comes_unless_its_channel_has_another_one() {
-    let channels = json!([{"id": "C1", "name": "büro"}, {"id": "C2", "name": "開発"}, {"id": "C3", "name": "café"}]);
+fn a_folder_with_a_garbled_name_is_left_out_and_reported() {
+    let channels = json!([{"id": "C1", "name": "büro"}, {"id": "C2", "name": "café"}]);
     let history = import(&[
         ("channels.json", channels),
         ("b├╝ro/2024-03-01.json", day_with("one", "1.0")),
-        ("ΘûïτÖ║/2024-03-01.json", day_with("two", "2.0")),
-        ("cafe\u{301}/2024-03-01.json", day_with("three", "3.0")),
-        ("cafÃ©/2024-03-01.json", day_with("secret", "4.0")),
+        ("cafe\u{301}/2024-03-01.json", day_with("two", "2.0")),
     ])
     .unwrap();
-    assert_eq!(
-        transcript(&history),
-        ["büro ann: one", "開発 ann: two", "café ann: three"]
-    );
-    assert!(history.skipped.lines()[0].ends_with(": 1 (cafÃ©)"));
+    assert_eq!(transcript(&history), ["café ann: two"]);
+    assert!(history.skipped.lines()[0].ends_with(": 1 (b├╝ro)"));
 }
 
 #[test]
