@@ -94,6 +94,7 @@ fn an_error_names_the_cause_and_the_line() {
             "line 2: is damaged, or not from a test",
         ),
         (b"[{},\n{}\n", "is truncated"),
+        (b"{\n}\n{\"text\": \"cu", "line 3: is truncated"),
         (b"<html>", "line 1: is damaged"),
         (b"\n", "is empty"),
         (b"\xff\xfe\0\0{\0\0\0", "is in UTF-32"),
