@@ -1,9 +1,14 @@
 //! Writes small files that only their owner may read. Each file is written completely or not at all.
 
-use std::fs::{self, File, OpenOptions};
+use std::fs::{self, File};
 use std::io::{self, Write};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
-use std::path::{Path, PathBuf};
+use std::os::unix::fs::DirBuilderExt;
+use std::path::Path;
+
+use tempfile::NamedTempFile;
+
+/// The name of a temporary file ends with this many random letters and digits.
+const RANDOM_CHARS: usize = 16;
 
 /// Says when a file's new content must be synced to disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,12 +32,7 @@ pub fn replace_as_only_writer(path: &Path, content: &str) -> io::Result<()> {
 }
 
 pub fn replace_with_sync(path: &Path, content: &str, on_disk: OnDisk) -> io::Result<()> {
-    let draft = write_temp_file(path, content, on_disk)?;
-    let moved = fs::rename(&draft, path);
-    if moved.is_err() {
-        let _ = fs::remove_file(&draft);
-    }
-    moved?;
+    write_temp_file(path, content, on_disk)?.persist(path)?;
     match on_disk {
         OnDisk::Now => sync_folder(path),
         OnDisk::Later => Ok(()),
@@ -43,11 +43,8 @@ pub fn replace_with_sync(path: &Path, content: &str, on_disk: OnDisk) -> io::Res
 /// once, one of them creates the file, and all get the content that it wrote.
 pub fn create_or_read(path: &Path, content: &str) -> io::Result<String> {
     let draft = write_temp_file(path, content, OnDisk::Now)?;
-    // Another program may have created the file by now. Unlike a rename, a hard link never replaces an existing file.
-    let linked = fs::hard_link(&draft, path);
-    let _ = fs::remove_file(&draft);
-    match linked {
-        Ok(()) => sync_folder(path)?,
+    match draft.persist_noclobber(path).map_err(io::Error::from) {
+        Ok(_) => sync_folder(path)?,
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
         Err(error) => return Err(error),
     }
@@ -57,15 +54,16 @@ pub fn create_or_read(path: &Path, content: &str) -> io::Result<String> {
 /// Removes temporary files that a killed program has left beside `path`. Call this only if no other program is writing
 /// the file, because that program would lose its temporary file.
 pub fn remove_temp_files(path: &Path) {
-    let (Some(folder), Some(name)) = (path.parent(), path.file_name()) else {
+    let Some(folder) = path.parent() else {
         return;
     };
-    let begin = format!(".{}.", name.to_string_lossy());
+    let begin = temp_file_prefix(path);
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let file = entry.file_name();
         let random = file.to_str().and_then(|file| file.strip_prefix(&begin));
-        let is_draft =
-            |random: &str| random.len() == 16 && random.chars().all(|c| c.is_ascii_hexdigit());
+        let is_draft = |random: &str| {
+            random.len() == RANDOM_CHARS && random.chars().all(|c| c.is_ascii_alphanumeric())
+        };
         if random.is_some_and(is_draft) {
             let _ = fs::remove_file(entry.path());
         }
@@ -80,31 +78,23 @@ pub fn create_private_dir(path: &Path) -> io::Result<()> {
         .create(path)
 }
 
-/// Writes the content to a temporary file beside `path`.
-fn write_temp_file(path: &Path, content: &str, on_disk: OnDisk) -> io::Result<PathBuf> {
-    if let Some(folder) = path.parent() {
-        create_private_dir(folder)?;
+/// Writes the content to a temporary file beside `path`, which only its owner may read.
+fn write_temp_file(path: &Path, content: &str, on_disk: OnDisk) -> io::Result<NamedTempFile> {
+    let folder = path.parent().unwrap_or(path);
+    create_private_dir(folder)?;
+    let mut draft = tempfile::Builder::new()
+        .prefix(&temp_file_prefix(path))
+        .rand_bytes(RANDOM_CHARS)
+        .tempfile_in(folder)?;
+    draft.as_file_mut().write_all(content.as_bytes())?;
+    if on_disk == OnDisk::Now {
+        draft.as_file().sync_all()?;
     }
-    let mut random = [0; 8];
-    getrandom::fill(&mut random).map_err(io::Error::other)?;
-    let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let draft = path.with_file_name(format!(".{name}.{:016x}", u64::from_le_bytes(random)));
-    let mut options = OpenOptions::new();
-    let mut file = options
-        .write(true)
-        .create_new(true)
-        .mode(0o600)
-        .open(&draft)?;
-    let written = file
-        .write_all(content.as_bytes())
-        .and_then(|()| match on_disk {
-            OnDisk::Now => file.sync_all(),
-            OnDisk::Later => Ok(()),
-        });
-    if written.is_err() {
-        let _ = fs::remove_file(&draft);
-    }
-    written.map(|()| draft)
+    Ok(draft)
+}
+
+fn temp_file_prefix(path: &Path) -> String {
+    format!(".{}.", path.file_name().unwrap_or_default().display())
 }
 
 fn sync_folder(path: &Path) -> io::Result<()> {
@@ -143,7 +133,8 @@ mod tests {
     fn the_only_writer_removes_what_a_crash_has_left() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("peers.json");
-        let left_over = write_temp_file(&path, "half", OnDisk::Later).unwrap();
+        let draft = write_temp_file(&path, "half", OnDisk::Later).unwrap();
+        let (_, left_over) = draft.keep().unwrap();
         replace_as_only_writer(&path, "whole").unwrap();
         assert!(!left_over.exists());
         assert_eq!(fs::read_to_string(&path).unwrap(), "whole");
