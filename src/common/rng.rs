@@ -1,5 +1,7 @@
 //! Pseudo-random numbers from a seed (SplitMix64, after Steele, Lea and Flood, 2014). The same seed gives the same
 //! numbers, so a test can repeat a run. They are predictable, and must not be used for secrets.
+//!
+//! Tests name seeds that reveal a fault, so the numbers must never change. Those of `fastrand` change between versions.
 
 use std::time::Duration;
 
