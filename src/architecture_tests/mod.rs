@@ -23,7 +23,6 @@ const LIBRARY_FOLDERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("async_nats::", &["src/node/cluster/nats/"]),
-    ("chitchat::", &["src/node/cluster/mesh/legacy_gossip.rs"]),
 ];
 
 /// Modules that the replication code in `src/node/cluster` must not use directly. It must go through the interface in

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::{Author, Change, Fact, PasswordHash};
 use chat_protocol::peer::Incarnation;
+use chat_protocol::version::{FLOOR, Requirement, Version};
 use chat_protocol::{Origin, Ts, Uid, VersionVector};
 
 use super::accounts::account_store::{DAMAGED_FACTS, FactLog};
@@ -109,7 +110,42 @@ async fn facts_reach_all_nodes_and_stay_on_their_disks() {
         wait_until_removed(&two, name).await;
     }
     two.stop().await;
-    assert_eq!(format_version(folder, "n2"), 5);
+}
+
+#[tokio::test]
+async fn the_floor_is_stored_once_and_is_never_the_first_fact() {
+    let folder = tempfile::tempdir().unwrap();
+    let node = start(folder.path(), "n1", None).await;
+    let shared = &node.shared;
+    shared.record_floor().await;
+    assert!(shared.accounts.held().is_empty());
+    remove(&node, "mallory").await;
+    shared.record_floor().await;
+    assert!(shared.accounts.gate.is_stored(FLOOR.version));
+    let held = shared.accounts.held();
+    shared.record_floor().await;
+    assert_eq!(shared.accounts.held(), held);
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_feature_that_needs_a_later_version_names_the_node_that_lacks_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let one = start(folder.path(), "n1", None).await;
+    let two = start(folder.path(), "n2", Some(&one)).await;
+    two.shared.accounts.current().await;
+    let version = Version::of_server("chat/99.0.0");
+    let needs = Requirement { version, ..FLOOR };
+    let refusal = two.shared.require_versions(needs, "flying").await;
+    assert!(
+        refusal
+            .unwrap_err()
+            .message
+            .contains("upgraded: the node n1")
+    );
+    assert!(two.shared.accounts.held().is_empty());
+    two.stop().await;
+    one.stop().await;
 }
 
 #[tokio::test]

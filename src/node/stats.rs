@@ -32,11 +32,8 @@ pub fn for_anyone(shared: &Shared) -> Stats {
         }
     }
     nodes.sort_by(|one, other| one.name.cmp(&other.name));
-    // A version has either both TLS and facts or neither, so the nodes without facts are the nodes without TLS.
-    let old = shared.replicator().nodes_without_facts();
-    let old = nodes.iter().filter(|node| old.contains(&node.name));
     Stats {
-        without_tls: old.map(|node| node.address.clone()).collect(),
+        without_tls: Vec::new(),
         re: None,
         node: shared.config.name.clone(),
         server: SERVER.to_owned(),

@@ -455,29 +455,6 @@ async fn a_user_takes_another_name_and_everybody_sees_it() {
 }
 
 #[tokio::test]
-async fn a_password_has_to_wait_until_every_node_can_store_it() {
-    let node = ClusterNode::start("n1", &[]).await;
-    let data = node.node.shared().config.data.clone();
-    let now = node.node.shared().now().0;
-    let stopped = node.stop().await;
-    // Pretends that the cluster has a node n3, last seen an hour ago, whose version is too old to store passwords.
-    let seen = json!({"n3": {"seen": now - 3_600_000_000_i64, "facts": false}});
-    std::fs::write(data.join("nodes.json"), seen.to_string()).unwrap();
-    let node = stopped.start(&[]).await;
-    let mut alice = node.user_in("alice", "lobby").await;
-    let refused = choose_password(&mut alice, PASSWORD).await;
-    assert_eq!(refused["code"], "unavailable");
-    assert!(
-        refused["message"]
-            .as_str()
-            .unwrap()
-            .ends_with("to be upgraded: n3"),
-        "{refused}"
-    );
-    node.stop().await;
-}
-
-#[tokio::test]
 async fn a_member_with_another_name_keeps_the_former_one_for_a_while() {
     let node = TestNode::start().await;
     let mut alice = node.user("alice").await;

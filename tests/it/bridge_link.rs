@@ -38,14 +38,18 @@ impl Link {
     /// Performs the handshake of a web bridge that knows this secret. Returns the connection and the node's last
     /// response.
     async fn open(node: &TestNode, secret: u8) -> (Link, Value) {
-        Link::open_as(node, secret, "web-test").await
+        Link::open_at(node.node.listen, secret).await
     }
 
     async fn open_as(node: &TestNode, secret: u8, name: &str) -> (Link, Value) {
-        Link::open_at(node.node.listen, secret, name).await
+        Link::shake_hands(node.node.listen, secret, name).await
     }
 
-    pub async fn open_at(address: SocketAddr, secret: u8, name: &str) -> (Link, Value) {
+    pub async fn open_at(address: SocketAddr, secret: u8) -> (Link, Value) {
+        Link::shake_hands(address, secret, "web-test+v0.7.0").await
+    }
+
+    async fn shake_hands(address: SocketAddr, secret: u8, name: &str) -> (Link, Value) {
         let secret = test_secret(secret);
         let mut link = Link::connect_to(address).await;
         let hello = BridgeHello::new(name, LinkNonce::new([7; 16]));
@@ -370,18 +374,16 @@ async fn a_node_stops_although_a_bridge_reads_none_of_its_responses() {
 }
 
 #[tokio::test]
-async fn an_older_bridge_goes_on_without_private_rooms() {
+async fn a_bridge_below_the_floor_is_refused_with_what_to_do() {
     let node = TestNode::start().await;
-    let (mut link, _) = Link::open(&node, b's').await;
-    link.send("o7 192.0.2.1").await;
-    link.send(r#"s7 {"type":"user_join","re":1,"name":"bob"}"#)
-        .await;
-    link.send(r#"s7 {"type":"create","re":2,"room":"&leads"}"#)
-        .await;
-    let refused = link.next_line_starting("s7 {\"type\":\"error\"").await;
-    assert!(refused.contains("unavailable"), "{refused}");
-    link.send(r#"s7 {"type":"join","re":3,"room":"lobby"}"#)
-        .await;
-    link.next_line_starting("m1 7").await;
+    for name in ["web-test", "web-test+v0.0.1"] {
+        let (mut link, refused) = Link::open_as(&node, b's', name).await;
+        let message = refused["message"].as_str().unwrap();
+        assert!(
+            message.ends_with("upgrade it to version 0.7.0 or later"),
+            "{message}"
+        );
+        assert_eq!(link.next_line().await, None);
+    }
     node.stop().await;
 }

@@ -244,26 +244,6 @@ async fn people_are_managed_from_a_shell() {
 }
 
 #[tokio::test]
-async fn after_an_old_node_was_forgotten_people_can_choose_passwords() {
-    let node = ClusterNode::start("n1", &[]).await;
-    let data = node.node.shared().config.data.clone();
-    let now = node.node.shared().now().0;
-    let stopped = node.stop().await;
-    let seen = json!({"n3": {"seen": now - 3_600_000_000_i64, "facts": false}});
-    std::fs::write(data.join("nodes.json"), seen.to_string()).unwrap();
-    let node = stopped.start(&[]).await;
-    let mut alice = node.user("alice").await;
-    let password = json!({"type": "password", "new": PASSWORD});
-    assert_eq!(alice.request(password.clone()).await["code"], "unavailable");
-    assert_eq!(
-        at_shell(&data, json!({"type": "forget", "node": "n3"})).await["type"],
-        "ok"
-    );
-    accepted(&mut alice, password).await;
-    node.stop().await;
-}
-
-#[tokio::test]
 async fn a_node_that_never_knew_another_lets_people_in_at_once() {
     let node = TestNode::start().await;
     ranked(&node, "alice", "member").await;

@@ -1,7 +1,5 @@
-//! Tests that nobody loses anything when a team migrates a chat that is open to everybody. The team upgrades the nodes,
+//! Tests that nobody loses anything when a team migrates a chat that is open to everybody. The team adds a node,
 //! its people choose passwords, and then it closes the chat to strangers.
-
-use std::path::Path;
 
 use serde_json::{Value, json};
 
@@ -10,12 +8,6 @@ use crate::moderation::at_shell;
 use crate::support::{Client, texts};
 
 const PASSWORD: &str = "tea at four";
-
-/// Pretends that the node `other` was seen an hour ago, and that its version is too old to store passwords.
-fn pretend_older(data: &Path, other: &str, now: i64) {
-    let seen = json!({other: {"seen": now - 3_600_000_000_i64, "facts": false}});
-    std::fs::write(data.join("nodes.json"), seen.to_string()).unwrap();
-}
 
 async fn choose_password(client: &mut Client) -> Value {
     client
@@ -32,7 +24,7 @@ async fn history(client: &mut Client, room: &str) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn an_open_chat_is_upgraded_everybody_claims_their_name_and_it_is_closed() {
+async fn an_open_chat_gets_a_second_node_everybody_claims_their_name_and_it_is_closed() {
     let one = ClusterNode::start("n1", &[]).await;
     let mut alice = one.user_in("alice", "ops").await;
     let mut bob = one.user_in("bob", "ops").await;
@@ -43,27 +35,14 @@ async fn an_open_chat_is_upgraded_everybody_claims_their_name_and_it_is_closed()
     let tokens = [&alice, &bob].map(|person| person.session["token"].clone());
     let uids = [alice.uid(), bob.uid()];
     let data = one.node.shared().config.data.clone();
-    let now = one.node.shared().now().0;
 
-    // The first node is upgraded, but the second one is not, so nobody can choose a password yet.
-    let stopped = one.stop().await;
-    pretend_older(&data, "n2", now);
-    let one = stopped.start(&[]).await;
+    let one = one.stop().await.start(&[]).await;
     let mut alice = one.connect().await;
     alice.user_join(json!({"token": tokens[0]})).await;
-    let refused = choose_password(&mut alice).await;
-    assert_eq!(refused["code"], "unavailable", "{refused}");
-
-    // Now the second node has the new version too, so both can store passwords.
     let two = ClusterNode::start("n2", &[&one]).await;
     wait_linked(&[&one, &two]).await;
     let mut bob = two.connect().await;
     bob.user_join(json!({"token": tokens[1]})).await;
-    wait_until("both nodes can store passwords", async || {
-        one.node.shared().check_facts_possible().is_ok()
-            && two.node.shared().check_facts_possible().is_ok()
-    })
-    .await;
     for (person, uid) in [&mut alice, &mut bob].into_iter().zip(&uids) {
         let session = choose_password(person).await;
         assert_eq!(

@@ -8,11 +8,7 @@ use chat_protocol::limits::SINCE_ORIGINS_MAX;
 use chat_protocol::{Event, RoomKey, RoomName, Uid};
 use serde_json::{Value, json};
 
-use crate::cli_import::chat;
 use crate::cluster::{ClusterNode, linked_pair, wait_until};
-use crate::people_support::data;
-use crate::programs::Workspace;
-use crate::support::fixture::ChatBuilder;
 use crate::support::{Client, TestNode, texts};
 use crate::web_support::{Browser, bridge_to};
 
@@ -317,7 +313,7 @@ async fn among_many_rooms_only_the_liveliest_and_the_users_own_are_counted() {
 }
 
 #[tokio::test]
-async fn after_thirty_reboots_the_vectors_are_short_and_older_nodes_can_read_the_stored_marker() {
+async fn after_thirty_reboots_the_vectors_are_short_and_a_marker_has_no_row_for_each() {
     let node = TestNode::start().await;
     let boot = |day| event(&format!("n1-{day}"), 1, days_ago(&node.node, day), "lobby");
     store(&node.node, (10..40).rev().map(boot).collect()).await;
@@ -336,35 +332,6 @@ async fn after_thirty_reboots_the_vectors_are_short_and_older_nodes_can_read_the
         .request(json!({"type": "join", "room": "lobby", "short_read": true}))
         .await;
     assert_eq!(short["read"], since);
-    let long = alice.join("lobby").await["read"].clone();
-    assert_eq!((entries(&long), &long["retired"]), (31, &since["retired"]));
-    let stored = node
-        .node
-        .shared()
-        .store
-        .read(|reader| reader.soft_since(0, 1000))
-        .await;
-    assert!(!format!("{:?}", stored.unwrap()).contains("retired"));
-}
-
-#[tokio::test]
-async fn once_the_data_needs_a_newer_node_a_marker_has_no_row_for_each_reboot() {
-    let builder = ChatBuilder::default().owner("alice", &["lobby"]);
-    let (node, [mut alice]) = builder.start_in_process().await;
-    let boot = |day| event(&format!("n1-{day}"), 1, days_ago(&node.node, day), "lobby");
-    store(&node.node, (10..40).rev().map(boot).collect()).await;
-    let rotate = [
-        "group", "rotate", "oncall", "alice", "--zone", "UTC", "--yes",
-    ];
-    chat(&Workspace::new(), data(&node), &rotate)
-        .await
-        .assert_success();
-
-    let since = alice.join("lobby").await["since"].clone();
-    alice
-        .request(json!({"type": "read", "room": "lobby", "since": since}))
-        .await;
-    assert_eq!(unread(&mut alice, "lobby").await, 0);
     wait_until("the marker is stored", async || {
         let rows = node
             .node

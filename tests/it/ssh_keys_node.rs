@@ -17,7 +17,7 @@ pub const KEY: &str = "SHA256:0123456789+/abcdefghijklmnopqrstuvwxyzABCDE";
 
 async fn ask(node: &Node, mut question: Value) -> Value {
     question["ask"] = json!("ssh_key");
-    let (mut link, _) = Link::open_at(node.listen, b's', "web-test").await;
+    let (mut link, _) = Link::open_at(node.listen, b's').await;
     link.send(&format!("k3 {question}")).await;
     serde_json::from_str(&link.next_line_starting("k3 ").await[3..]).unwrap()
 }

@@ -1,7 +1,7 @@
 //! Checks for taken ports before anything starts, and tells the user what to do about them.
 
 use std::io;
-use std::net::{SocketAddr, UdpSocket};
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use chat_client::query;
@@ -24,7 +24,6 @@ const RESPONSE_BYTES_MAX: u64 = 16 * 1024;
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Service {
     Clients,
-    Peers,
     Browsers,
     /// SSH or IRC.
     Other,
@@ -67,7 +66,7 @@ fn overlap(one: SocketAddr, other: SocketAddr) -> bool {
 /// For the first address that is not free. The error has the line to show to the user.
 pub(crate) async fn check_free(wanted: &[PortRequest]) -> Result<(), ExitError> {
     for wanted in wanted {
-        if let Err(error) = try_bind(wanted) {
+        if let Err(error) = bind_without_listening(wanted.address) {
             return Err(explain(*wanted, &error).await);
         }
     }
@@ -102,16 +101,6 @@ fn bind_error(wanted: &PortRequest, error: &io::Error) -> String {
     }
 }
 
-/// Binds the TCP port for a moment, to see whether it is free. For a peer port, also binds the UDP port with the same
-/// number, because nodes of earlier versions contact the node over UDP.
-fn try_bind(wanted: &PortRequest) -> io::Result<()> {
-    bind_without_listening(wanted.address)?;
-    match wanted.service {
-        Service::Peers => UdpSocket::bind(wanted.address).map(drop),
-        Service::Clients | Service::Browsers | Service::Other => Ok(()),
-    }
-}
-
 /// A socket that listened could take the connection of a client that waits for the server, and would then reset it.
 fn bind_without_listening(address: SocketAddr) -> io::Result<TcpSocket> {
     let socket = match address {
@@ -134,7 +123,7 @@ async fn port_taken_error(wanted: PortRequest) -> ExitError {
     let who = match service {
         Service::Clients => describe_node(address).await,
         Service::Browsers => describe_bridge(address).await,
-        Service::Peers | Service::Other => None,
+        Service::Other => None,
     };
     let who = who.unwrap_or_else(|| "another program listens there; stop it".to_owned());
     let with = if option.starts_with("--") {

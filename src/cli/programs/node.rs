@@ -342,7 +342,7 @@ fn peer_port_request(config: &Config) -> Option<PortRequest> {
     Some(PortRequest {
         address: peer.address,
         option: "--peer",
-        service: Service::Peers,
+        service: Service::Other,
     })
 }
 

@@ -143,14 +143,6 @@ impl Replicator for BothReplicators {
         alarms
     }
 
-    /// Only the mesh can reach a node that is too old for facts.
-    fn nodes_without_facts(&self) -> Vec<String> {
-        let on_nats = names_up(&*self.nats);
-        let mut old = self.mesh.nodes_without_facts();
-        old.retain(|name| !on_nats.contains(name));
-        old
-    }
-
     fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {
         let answers = self.both().map(|engine| engine.has_facts_of_peers(held));
         answers.into_iter().flatten().min()

@@ -27,7 +27,6 @@ pub(super) async fn make(
     read: bool,
 ) -> Result<AccountOutcome, Refusal> {
     actor.require_password("create apps")?;
-    shared.check_facts_possible()?;
     if rooms.is_empty() {
         return Err(Refusal::field(
             "rooms",

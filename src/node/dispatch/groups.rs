@@ -58,7 +58,6 @@ pub(super) async fn set(
     }
     // A job of cron may set the same members every minute.
     if members != present {
-        shared.check_facts_possible()?;
         let change = ExtensionChange::Group {
             name,
             members,

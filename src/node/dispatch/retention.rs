@@ -35,7 +35,6 @@ pub(super) async fn set(
             let message = "deleting begins at once only on a node's own machine, by chat room retention --now";
             return Err(forbidden(message.to_owned()));
         }
-        shared.check_facts_possible()?;
         let room = name.clone();
         let change = Change::Retention {
             room,

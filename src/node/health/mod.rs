@@ -14,7 +14,6 @@ mod roster;
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
@@ -62,8 +61,6 @@ pub(crate) struct HealthWatch {
     pub probe_wanted: Notify,
     /// The health was judged, so the record may have changed.
     pub judged: Notify,
-    /// Whether all known nodes understand the entry `retired` with few logs.
-    pub all_retire_early: AtomicBool,
     pub disk: Mutex<DiskUsage>,
     /// Locked while a measurement of the disk runs.
     pub measuring: Arc<tokio::sync::Mutex<()>>,

@@ -91,7 +91,7 @@ impl Roster {
         }
     }
 
-    /// Counts a node that an earlier version had a link to.
+    /// Counts a node that this one had a link to before it had a list.
     pub(crate) fn inherit(&mut self, name: &str, seen_at: Ts) {
         if self.find(Role::Node, name).is_none() {
             let member = Member {

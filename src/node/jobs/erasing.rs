@@ -1,6 +1,5 @@
 //! Erases deleted texts and erased people from this node's files. Each node erases its own copies.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -36,9 +35,8 @@ pub async fn run(shared: Arc<Shared>) {
 }
 
 async fn erase_regularly(shared: &Shared) {
-    // From then on, the node knows the versions of the others.
+    // From then on, the node knows whom the others have erased.
     shared.accounts.current().await;
-    let mut old_nodes = OldNodes::default();
     let mut has_failed = false;
     let mut finished_at = Instant::now();
     loop {
@@ -46,7 +44,7 @@ async fn erase_regularly(shared: &Shared) {
         let began = Instant::now();
         let leaves_it_to_others =
             finished_at.elapsed() < DELETIONS_AWAITED_MAX && shared.awaits_deletions();
-        if old_nodes.would_raise_alarm(shared) || leaves_it_to_others {
+        if leaves_it_to_others {
             sleep(RETRY_AFTER).await;
             continue;
         }
@@ -99,47 +97,5 @@ async fn wipe_regularly(shared: &Shared) {
                 sleep(SWEEP_INTERVAL).await;
             }
         }
-    }
-}
-
-/// Remembers the versions of the other nodes, because one that has shut down may come back with the same.
-#[derive(Default)]
-struct OldNodes {
-    /// For each node that was listed in this run, whether its version erases.
-    erases: BTreeMap<String, bool>,
-    is_waiting: bool,
-}
-
-impl OldNodes {
-    /// Returns whether erasing has to wait, because old nodes would take an erased copy of a log for a damaged one. Version
-    /// 0.1.0 does so with every node's copy. Version 0.2.0 does so only with the copy of another such node, which has
-    /// fetched the events after they were erased.
-    fn would_raise_alarm(&mut self, shared: &Shared) -> bool {
-        let listed = shared.which_nodes_erase();
-        self.erases.extend(listed.iter().cloned());
-        let mut old = shared.replicator().nodes_without_facts();
-        if old.is_empty() && listed.iter().any(|(_, erases)| !erases) {
-            // A node that has been down since this one's start may be old too.
-            let unconfirmed = shared
-                .replicator()
-                .nodes_missing_facts(&shared.accounts.held());
-            old.extend(unconfirmed.into_iter().map(|node| node.name));
-            old.retain(|name| !self.erases.contains_key(name));
-            let known = self.erases.iter().filter(|(_, erases)| !**erases);
-            old.extend(known.map(|(name, _)| name.clone()));
-            if old.len() < 2 {
-                old.clear();
-            }
-        }
-        let waits = !old.is_empty();
-        if waits && !self.is_waiting {
-            let nodes = old.join(", ");
-            tracing::warn!(
-                nodes,
-                "deleted texts stay on the disks until these nodes are upgraded"
-            );
-        }
-        self.is_waiting = waits;
-        waits
     }
 }

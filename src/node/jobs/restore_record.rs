@@ -24,7 +24,6 @@ pub(crate) async fn run(shared: Arc<Shared>) {
         if let Some(own) = shared.unrecorded_restore()
             && shared.unconfirmed_nodes().is_empty()
             && shared.has_events_of_peers()
-            && shared.check_facts_possible().is_ok()
         {
             let change = ExtensionChange::Restored(describe(&shared, own)).into_change();
             match shared.decide(Author::Machine, "", vec![change]).await {

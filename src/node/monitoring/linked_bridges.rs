@@ -9,7 +9,6 @@ use chat_protocol::bridge::entrances::EntranceFigures;
 use chat_protocol::health::BridgeReport;
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::stats::BridgeFigures;
-use chat_protocol::version::{VERSION_MARK, Version};
 
 /// The web bridges that are linked with this node. Clones share one list.
 #[derive(Clone, Debug, Default)]
@@ -27,7 +26,6 @@ struct ListedBridge {
     public_url: Option<PublicUrl>,
     entrances: Vec<EntranceFigures>,
     report: Option<BridgeReport>,
-    version: Version,
 }
 
 /// One web bridge's entry in the list; dropping it removes the entry.
@@ -43,7 +41,7 @@ impl LinkedBridges {
         list.last_number += 1;
         let number = list.last_number;
         let figures = BridgeFigures {
-            name: name.split(VERSION_MARK).next().unwrap_or(name).to_owned(),
+            name: name.to_owned(),
             address: address.to_owned(),
             certificate_expires: None,
         };
@@ -52,7 +50,6 @@ impl LinkedBridges {
             public_url: None,
             entrances: Vec::new(),
             report: None,
-            version: Version::of_bridge(name),
         };
         list.bridges.insert(number, bridge);
         LinkedBridge {
@@ -77,31 +74,11 @@ impl LinkedBridges {
             .collect()
     }
 
-    /// Leaves out the bridges that are too old to report.
+    /// Leaves out the bridges that have not reported yet.
     pub(crate) fn reports(&self) -> Vec<BridgeReport> {
         let list = lock(&self.0);
         let bridges = list.bridges.values();
         bridges.filter_map(|bridge| bridge.report.clone()).collect()
-    }
-
-    /// Returns the statistics of the bridges that are too old to report.
-    pub(crate) fn unreported(&self) -> Vec<BridgeFigures> {
-        let list = lock(&self.0);
-        let old = list
-            .bridges
-            .values()
-            .filter(|bridge| bridge.report.is_none());
-        old.map(|bridge| bridge.figures.clone()).collect()
-    }
-
-    /// Returns the addresses of the bridges that are too old to say their version.
-    pub(crate) fn without_version(&self) -> Vec<String> {
-        let list = lock(&self.0);
-        let old = list
-            .bridges
-            .values()
-            .filter(|bridge| bridge.version == Version::default());
-        old.map(|bridge| bridge.figures.address.clone()).collect()
     }
 
     /// Returns the URL at which people open the chat's web app, or `None` if no linked bridge has announced one.

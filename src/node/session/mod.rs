@@ -75,8 +75,6 @@ pub struct NodeSession {
     pub(crate) told_fitness: Option<Fitness>,
     /// Set if the latest request is a background read that has not been hurried.
     pub(crate) background_read: Option<BackgroundRead>,
-    /// Whether the session may enter private rooms. Older web bridges do not support them.
-    knows_private_rooms: bool,
     /// The client's description of its program and its machine. The list of the user's devices shows this text.
     device_name: Box<str>,
     /// The accounts' revision at the last [`NodeSession::check_accounts`]. The revision grows whenever any account
@@ -129,7 +127,6 @@ pub struct User {
     /// This device's entry in the list of the user's devices, as it was when the session opened.
     device: DeviceRecord,
     pub rights: Rights,
-    pub knows_private_rooms: bool,
     /// The channels of the rooms that the session is in.
     rooms: Mutex<SmallVec<[ChannelKey; 1]>>,
     /// Guests who now use another account, and about whom the node has already told the client.
@@ -152,7 +149,6 @@ impl NodeSession {
             wants_pongs: false,
             told_fitness: None,
             background_read: None,
-            knows_private_rooms: true,
             device_name: Box::default(),
             accounts_checked: 0,
             wrong_tickets: Arc::default(),
@@ -219,10 +215,6 @@ impl NodeSession {
     /// this machine.
     pub(super) fn is_secure(&self) -> bool {
         self.secure
-    }
-
-    pub(super) fn set_knows_private_rooms(&mut self, knows_private_rooms: bool) {
-        self.knows_private_rooms = knows_private_rooms;
     }
 
     pub(super) fn wrong_tickets(&self) -> Arc<AtomicU8> {
@@ -408,7 +400,6 @@ impl NodeSession {
             is_signing_out: AtomicBool::new(false),
             device,
             rights,
-            knows_private_rooms: self.knows_private_rooms,
             rooms: Mutex::default(),
             known_former_users: Mutex::default(),
             left_rooms: Mutex::default(),

@@ -42,22 +42,6 @@ const GUEST_LEAVES_WITHIN: Duration = Duration::from_secs(120);
 const GUEST_LEAVES_POLL: Duration = Duration::from_millis(250);
 
 impl Shared {
-    /// Checks that all nodes run a version that can store facts.
-    ///
-    /// # Errors
-    /// `unavailable`, if some nodes cannot. The message names these nodes, which must be upgraded first.
-    pub fn check_facts_possible(&self) -> Result<(), Refusal> {
-        let old = self.replicator().nodes_without_facts();
-        if old.is_empty() {
-            return Ok(());
-        }
-        let message = format!(
-            "this is possible once all nodes have this version; still to be upgraded: {}",
-            old.join(", ")
-        );
-        Err(Refusal::new(ErrorCode::Unavailable, message))
-    }
-
     /// Makes a decision about people, such as a removal: stores it as a fact, and applies it to this node. The
     /// operation completes even if the client that requested it disconnects.
     ///

@@ -1,9 +1,9 @@
-//! Says which people and imports this node erases, and which nodes are too old to erase.
+//! Says which people and imports this node erases.
 
 use std::time::Duration;
 
 use chat_protocol::fact::Fact;
-use chat_protocol::{ErrorCode, Origin, Refusal, Uid};
+use chat_protocol::{Origin, Uid};
 
 use super::Shared;
 
@@ -11,14 +11,11 @@ use super::Shared;
 /// and then delete what that node did not have.
 const DECIDER_FIRST: Duration = Duration::from_secs(3);
 
-/// The versions that erase nothing begin like this. Version 0.1.0 does not name itself.
-const SERVERS_WITHOUT_ERASING: [&str; 2] = ["chat/0.1.", "chat/0.2."];
-
 impl Shared {
     pub(crate) fn people_to_erase(&self) -> Vec<Uid> {
         self.accounts.look(|accounts| {
             let erased = accounts.erased.iter().map(|(uid, _)| uid);
-            // A node of version 0.2.0 can let an erased person in again, whose new messages must stay.
+            // Facts that version 0.2.0 has stored can let an erased person in again, whose new messages must stay.
             erased
                 .filter(|uid| accounts.is_removed(uid))
                 .cloned()
@@ -44,36 +41,5 @@ impl Shared {
         };
         self.accounts
             .look(|accounts| accounts.erased.iter().any(|(_, fact)| is_awaited(fact)))
-    }
-
-    /// Checks that no node has a version up to 0.2.0. `what` names the thing that such a node would get wrong.
-    pub(crate) fn check_all_nodes_upgraded(&self, what: &str) -> Result<(), Refusal> {
-        self.check_facts_possible()?;
-        let old = self
-            .which_nodes_erase()
-            .into_iter()
-            .filter(|(_, erases)| !erases);
-        let old: Vec<String> = old.map(|(name, _)| name).collect();
-        if old.is_empty() {
-            return Ok(());
-        }
-        let message = format!(
-            "{what} is possible once all nodes have this version; still to be upgraded: {}",
-            old.join(", ")
-        );
-        Err(Refusal::new(ErrorCode::Unavailable, message))
-    }
-
-    /// Returns the names of the listed nodes, each with whether its version erases.
-    pub(crate) fn which_nodes_erase(&self) -> Vec<(String, bool)> {
-        let is_old = |server: &str| {
-            SERVERS_WITHOUT_ERASING
-                .iter()
-                .any(|old| server.starts_with(old))
-        };
-        let peers = self.replicator().peers().into_iter();
-        peers
-            .map(|peer| (peer.name, !is_old(&peer.server)))
-            .collect()
     }
 }

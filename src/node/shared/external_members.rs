@@ -1,4 +1,4 @@
-//! Prepares the chat for external members, and keeps the members of their open rooms in memory. `room_access` decides
+//! Checks that the chat can have external members, and keeps the members of their open rooms in memory. `room_access` decides
 //! with these whom an external member knows, and cannot wait for the store.
 
 use std::collections::{BTreeSet, HashSet};
@@ -7,7 +7,6 @@ use std::sync::Arc;
 use chat_common::lock::lock;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, RoomRole};
-use chat_protocol::version::FOR_ROOM_ACCESS;
 use chat_protocol::{ErrorCode, Refusal, RoomName, Uid};
 
 use super::Shared;
@@ -18,22 +17,14 @@ impl Shared {
     /// Checks that the chat can have external members.
     ///
     /// # Errors
-    /// `forbidden` in an open chat; `unavailable`, while a node or a bridge is too old.
-    pub(crate) async fn check_external_possible(&self) -> Result<(), Refusal> {
+    /// `forbidden` in an open chat.
+    pub(crate) fn check_external_possible(&self) -> Result<(), Refusal> {
         if self.accounts.look(Accounts::access).is_open() {
             let message = "external members need an invite-only chat, because anybody can read an open one: \
                            chat team set --access invite-only";
             return Err(Refusal::new(ErrorCode::Forbidden, message));
         }
-        self.check_versions(FOR_ROOM_ACCESS, "an external member")
-            .await
-    }
-
-    /// Like [`Shared::check_external_possible`], and then keeps older programs out. Call it just before the decision.
-    pub(crate) async fn prepare_external(&self) -> Result<(), Refusal> {
-        self.check_external_possible().await?;
-        self.require_versions(FOR_ROOM_ACCESS, "an external member")
-            .await
+        Ok(())
     }
 
     /// Returns the change that adds an external member to an open or a private room, or takes them out of it.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use chat_common::host::{clock_id, host_name};
 use chat_common::lock::lock;
@@ -55,7 +55,7 @@ impl Shared {
         alarms.extend(self.catch_up.alarm());
         alarms.extend(self.catch_up.data_missing());
         alarms.extend(self.files.alarm(disk.free_bytes));
-        let too_old = self.accounts.gate.alarms();
+        let too_old = self.accounts.gate.alarms(Instant::now());
         // A node that is too old ends its handshakes as one with another secret does.
         alarms.retain(|alarm| too_old.is_empty() || alarm.kind != AlarmKind::OtherSecret);
         alarms.extend(too_old);
@@ -157,7 +157,6 @@ impl Shared {
             peers: BTreeMap::from_iter(summaries),
             linked: linked.map(|node| node.name).collect(),
             bridges: self.metrics.bridges.reports(),
-            old_bridges: self.metrics.bridges.without_version(),
             figures: Some(self.extra_figures()),
             clock_id: Some(CLOCK_ID.clone()),
             disk_bytes: disk.total_bytes,

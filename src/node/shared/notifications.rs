@@ -14,7 +14,6 @@ use chat_protocol::paging::AckToken;
 use chat_protocol::register::{Preference, RoomFlag, Stamped};
 use chat_protocol::requests::{ExtensionBody, IgnoredUser, UserPreferences};
 use chat_protocol::soft::SoftRow;
-use chat_protocol::version::WITH_ACK_BUTTON;
 use chat_protocol::{ErrorCode, MessageId, Refusal, Ts, Uid};
 use jiff::tz::TimeZone;
 
@@ -238,8 +237,7 @@ impl Shared {
     }
 
     fn ack_token(&self, uid: &Uid, device: &TargetId, content: &Content) -> Option<String> {
-        // An older bridge would reject the button's request, and its web app would take the link for a room's name.
-        if !content.is_urgent() || self.has_bridge_before(WITH_ACK_BUTTON) {
+        if !content.is_urgent() {
             return None;
         }
         let token = AckToken::new(uid.clone(), device.clone(), self.now(), &content.pages());
@@ -248,9 +246,7 @@ impl Shared {
 
     /// Returns whether a test to the target would have a button that works.
     pub(crate) fn can_be_confirmed(&self, target: &Target) -> bool {
-        let knows_address =
-            target.address.kind() == TargetKind::Web || self.web_url_for(target, true).is_some();
-        knows_address && !self.has_bridge_before(WITH_ACK_BUTTON)
+        target.address.kind() == TargetKind::Web || self.web_url_for(target, true).is_some()
     }
 
     /// Tries the mail settings for the operator, who may see all that the server says.

@@ -126,12 +126,6 @@ pub trait Replicator: Any + Send + Sync {
             .collect()
     }
 
-    /// Returns the names of the nodes that were seen in the last 30 days and whose version is too old to store facts.
-    /// While there is such a node, nobody can create accounts or change ranks.
-    fn nodes_without_facts(&self) -> Vec<String> {
-        Vec::new()
-    }
-
     /// Returns whether this node has all facts that its connected peers have. `held` is the version vector of this
     /// node's facts. Returns `None` if no linked node has announced its facts yet.
     ///
@@ -141,8 +135,7 @@ pub trait Replicator: Any + Send + Sync {
         None
     }
 
-    /// Removes a permanently retired node from the list of known nodes. Without this, a lost node with an old software
-    /// version would block the creation of accounts for 30 days. Returns false if the node is unknown or is up.
+    /// Removes a permanently retired node from the list of known nodes. Returns false if the node is unknown or is up.
     fn forget_node(&self, _name: &str) -> bool {
         false
     }

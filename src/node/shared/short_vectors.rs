@@ -2,26 +2,15 @@
 //! expands it, and whatever gives them one shortens it.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
 
 use chat_protocol::VersionVector;
-use chat_protocol::version::WITH_EARLY_RETIREMENT;
 
 use super::Shared;
 use crate::store::{HeldLogs, Retirement};
 
 impl Shared {
     pub(crate) fn retirement(&self) -> Retirement {
-        // Facts and the entry for retired logs came in the same release.
-        let is_allowed = || self.replicator().nodes_without_facts().is_empty();
-        let retirement = self.store.retirement(self.now(), is_allowed);
-        if self.accounts.gate.required() >= WITH_EARLY_RETIREMENT {
-            retirement.early_for_good()
-        } else if self.health.all_retire_early.load(Relaxed) {
-            retirement.early()
-        } else {
-            retirement
-        }
+        self.store.retirement(self.now())
     }
 
     pub(crate) fn held_logs(&self, held: Arc<VersionVector>) -> HeldLogs {

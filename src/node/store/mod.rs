@@ -423,10 +423,9 @@ impl Store {
         lock(&self.shared.held).clone()
     }
 
-    /// Returns the translator for the version vectors of clients. `is_allowed` says whether all nodes understand retired
-    /// logs; it is called only if the store has many logs.
-    pub fn retirement(&self, now: Ts, is_allowed: impl FnOnce() -> bool) -> Retirement {
-        Retirement::new(&self.shared.day_index, now, is_allowed)
+    /// Returns the translator for the version vectors of clients.
+    pub fn retirement(&self, now: Ts) -> Retirement {
+        Retirement::new(&self.shared.day_index, now)
     }
 
     /// Returns the `seq` of the last committed event of the log `origin`; 0 if there is none.

@@ -14,10 +14,6 @@ use super::day_index::DayIndex;
 /// Up to this many logs, no client sees the entry, and a read marker has a row for each log.
 pub(super) const FEW_LOGS: usize = 16;
 
-/// Nodes before version 0.6.0 understand the entry only with nearly this many logs. While such a node can still join or
-/// open the data, the entry is not stored with fewer logs.
-const STORED_FROM_LOGS: usize = 128;
-
 /// A node understands the entry if it has more than this many logs. It is lower, because the node that has made the entry
 /// may know of a few more logs.
 pub(super) const INDEXED_FROM_LOGS: usize = 8;
@@ -40,48 +36,25 @@ pub struct Retirement {
     index: SharedDayIndex,
     /// Only events before this day are retired.
     horizon: EpochDay,
-    /// True if the store has many logs, and all nodes understand the entry.
+    /// True if the store has more than [`FEW_LOGS`].
     is_active: bool,
-    /// Whether stored read markers get the entry too.
-    pub(super) is_stored: bool,
 }
 
 impl Retirement {
-    pub(super) fn new(
-        index: &SharedDayIndex,
-        now: Ts,
-        is_allowed: impl FnOnce() -> bool,
-    ) -> Retirement {
+    pub(super) fn new(index: &SharedDayIndex, now: Ts) -> Retirement {
         let has_many_logs = lock(index)
             .as_ref()
-            .is_some_and(|index| index.log_count() > STORED_FROM_LOGS);
-        let is_stored = has_many_logs && is_allowed();
+            .is_some_and(|index| index.log_count() > FEW_LOGS);
         Retirement {
             index: Arc::clone(index),
             horizon: EpochDay::of(now).minus(RETIRED_AFTER_DAYS),
-            is_active: is_stored,
-            is_stored,
+            is_active: has_many_logs,
         }
-    }
-
-    /// Retires logs as soon as there are more than a few, which nodes understand from version 0.6.0 on.
-    pub(crate) fn early(mut self) -> Retirement {
-        self.is_active |= lock(&self.index)
-            .as_ref()
-            .is_some_and(|index| index.log_count() > FEW_LOGS);
-        self
-    }
-
-    /// Like [`Retirement::early`], and read markers get the entry too. No node before 0.6.0 can read those.
-    pub(crate) fn early_for_good(self) -> Retirement {
-        let mut early = self.early();
-        early.is_stored = early.is_active;
-        early
     }
 
     /// Makes a client's read marker name each log, unless the entry can be stored.
     pub(crate) fn expand_marker(&self, sent: VersionVector) -> VersionVector {
-        if self.is_stored {
+        if self.is_active {
             sent
         } else {
             self.expand_or_go_back(sent, 0)

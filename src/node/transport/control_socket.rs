@@ -241,7 +241,6 @@ impl ControlConnection {
             ControlRequest::ClaimObstacles => ControlAnswer::ClaimObstacles(ClaimObstacles {
                 external: shared
                     .check_external_possible()
-                    .await
                     .err()
                     .map(|refusal| refusal.message),
                 mail: shared

@@ -73,11 +73,6 @@ impl Secret {
         self.derive("chat 2026 client port v1")
     }
 
-    /// Returns the key that authenticates UDP gossip, which only nodes of old versions still use.
-    pub fn gossip_key(&self) -> [u8; 32] {
-        self.derive("chat 2026 gossip v1")
-    }
-
     /// Returns 16 hexadecimal digits that identify the cluster without revealing its secret.
     pub fn fingerprint(&self) -> String {
         let key = blake3::Hash::from(self.derive("chat 2026 fingerprint v1"));
@@ -172,7 +167,7 @@ mod tests {
         let secret = Secret::new(format!("{}\n", "x".repeat(32)).as_bytes()).unwrap();
         assert_ne!(secret.token_key(), secret.bridge_key());
         assert_ne!(secret.token_key(), secret.peer_seed());
-        assert_ne!(secret.peer_seed(), secret.gossip_key());
+        assert_ne!(secret.peer_seed(), secret.nats_key());
         assert_ne!(secret.peer_seed(), secret.client_port_seed());
         assert_eq!(secret.fingerprint().len(), 16);
         assert_eq!(format!("{secret:?}"), "Secret(…)");

@@ -22,12 +22,8 @@ use crate::soft::SoftPage;
 use crate::stats::NodeFigures;
 
 /// The protocol version that a node sends in `Hello`. Increase it only for an incompatible change, not for new frames
-/// or fields.
-pub const PEER_PROTOCOL: u32 = 1;
-
-/// The protocol version that a node sends in `Hello` once it has stored a fact. Nodes that are too old to store facts
-/// refuse this version, and report the refusal to their administrator. Newer nodes accept both versions.
-pub const PEER_PROTOCOL_WITH_FACTS: u32 = 2;
+/// or fields. Version 0.7.0 names the same protocol 1, 2 or 3, depending on its data.
+pub const PEER_PROTOCOL: u32 = 3;
 
 /// Greatest length of a frame in bytes, without its length field. A frame with events is at most half as long.
 pub const PEER_FRAME_BYTES_MAX: usize = 4 * 1024 * 1024;
@@ -208,17 +204,17 @@ pub struct Hello {
     /// The node's raw wall clock, without the usual correction to the median of all nodes, so that the nodes can
     /// compare their clocks.
     pub time: Ts,
-    /// The node's program and version; empty from nodes of version 0.1.0.
+    /// The node's program and version. A node that leaves it out is too old.
     #[serde(default)]
     pub server: String,
-    /// The time at which the node started, by its own clock; 0 from nodes of version 0.1.0.
+    /// The time at which the node started, by its own clock.
     #[serde(default)]
     pub started: Ts,
     /// The peer-port addresses of the other nodes to which this node is connected, so that the receiver can connect to
     /// them too.
     #[serde(default)]
     pub known: Vec<String>,
-    /// Whether the node's version can store facts.
+    /// Always true. Version 0.7.0 refuses a node that does not say so.
     #[serde(default)]
     pub facts: bool,
 }

@@ -7,56 +7,23 @@ use serde::{Deserialize, Serialize};
 /// Precedes the version in the name that a bridge gives itself in its handshake.
 pub const VERSION_MARK: &str = "+v";
 
-/// The peer protocol that a node names once its chat requires a version. Nodes up to 0.3.0 refuse it, and log that.
-pub const PEER_PROTOCOL_WITH_REQUIREMENT: u32 = 3;
-
 /// The oldest version of a node or a bridge with which this version works.
 pub const OLDEST_SUPPORTED: Version = Version(0, 7, 0);
 
-/// Older nodes would let a password alone in.
-pub const FOR_SECOND_FACTOR: Requirement = Requirement {
-    version: Version(0, 4, 0),
-    format: 6,
-};
-
-/// Older nodes would take a new name for a new room, write to an archived one, and show an external member everything.
-pub const FOR_ROOM_ACCESS: Requirement = FOR_SECOND_FACTOR;
-
-/// Older nodes would let an app go on in a room from which it was removed.
-pub const FOR_APP_ROOMS: Requirement = Requirement {
-    version: Version(0, 5, 0),
-    format: 7,
-};
-
-/// Older nodes would neither hand over nor escalate, and older bridges reject heartbeats.
-pub const FOR_ON_CALL: Requirement = Requirement {
-    version: Version(0, 6, 0),
-    format: 8,
-};
-
-/// Older nodes would page a rotation's own list, whatever `--then` and `--hours` say.
-pub const FOR_LINKED_ROTATIONS: Requirement = Requirement {
-    version: Version(0, 7, 0),
+/// Every chat has this requirement, whatever features it uses.
+pub const FLOOR: Requirement = Requirement {
+    version: OLDEST_SUPPORTED,
     format: 9,
 };
 
 /// Servers answer the request `fitness` from this version on.
 pub const WITH_FITNESS: Version = Version(0, 5, 0);
 
-/// From this version on, nodes find a user's threads in their own index, and not by replicated rows.
-pub const WITH_THREAD_INDEX: Version = Version(0, 5, 0);
-
-/// From this version on, nodes understand the entry `retired` also in a cluster with few logs.
-pub const WITH_EARLY_RETIREMENT: Version = Version(0, 6, 0);
-
-/// From this version on, bridges and their web app take the token of a notification's button.
-pub const WITH_ACK_BUTTON: Version = Version(0, 7, 0);
-
 /// The first version whose new chats become invite-only when others can reach them.
 pub const WITH_INVITE_ONLY_DEFAULT: Version = Version(0, 8, 0);
 
 /// The newest data format that this version reads.
-pub const NEWEST_FORMAT: u8 = FOR_LINKED_ROTATIONS.format;
+pub const NEWEST_FORMAT: u8 = FLOOR.format;
 
 /// The default is older than all others, and stands for a program that does not say its version.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -70,12 +37,12 @@ pub struct Requirement {
 }
 
 impl Version {
-    /// Reads a text such as `chat/0.4.0`.
+    /// Reads a text such as `chat/0.8.0`.
     pub fn of_server(server: &str) -> Version {
         Version::parse(server.split_once('/').unwrap_or_default().1)
     }
 
-    /// Reads a name such as `web-7+v0.4.0+rooms`.
+    /// Reads a name such as `web-7+v0.8.0+rooms`.
     pub fn of_bridge(name: &str) -> Version {
         Version::parse(name.split_once(VERSION_MARK).unwrap_or_default().1)
     }
@@ -121,14 +88,14 @@ mod tests {
     fn versions_compare_by_their_numbers_and_an_unknown_one_is_the_oldest() {
         let ordered = [
             "",
-            "chat/0.3.0",
-            "chat/0.4.0-rc1",
+            "chat/0.7.0",
+            "chat/0.8.0-rc1",
             "chat/0.10.0",
             "chat/1.0.0",
         ];
         assert!(ordered.map(Version::of_server).is_sorted_by(|a, b| a < b));
-        assert_eq!(Version::of_bridge("web-7+v0.4.1+rooms"), Version(0, 4, 1));
+        assert_eq!(Version::of_bridge("web-7+v0.8.1+rooms"), Version(0, 8, 1));
         assert_eq!(Version::of_bridge("web-7+rooms"), Version::default());
-        assert!(Version::parse(env!("CARGO_PKG_VERSION")) >= FOR_SECOND_FACTOR.version);
+        assert!(Version::parse(env!("CARGO_PKG_VERSION")) >= OLDEST_SUPPORTED);
     }
 }

@@ -29,8 +29,6 @@ pub struct NodeReport {
     /// A summary of their reports, for a node that reaches them only through this one.
     pub peers: BTreeMap<String, PeerSummary>,
     pub bridges: Vec<BridgeReport>,
-    /// The addresses of the linked bridges that are too old to say their version.
-    pub old_bridges: Vec<String>,
     /// The nodes and bridges that it misses.
     pub absent: Vec<Member>,
     pub forgotten: Vec<Forgotten>,

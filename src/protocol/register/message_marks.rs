@@ -28,7 +28,6 @@ const TIME_MAX: Seq = 1 << 52;
 
 static AT: LazyLock<Origin> = LazyLock::new(|| slot("at"));
 static CHOICE: LazyLock<Origin> = LazyLock::new(|| slot("choice"));
-static ACTIVE: LazyLock<Origin> = LazyLock::new(|| slot("active"));
 static READ: LazyLock<Origin> = LazyLock::new(|| slot("read"));
 static HELD: LazyLock<[Origin; 2]> = LazyLock::new(|| ["held-from", "held-to"].map(slot));
 static REMIND: LazyLock<[Origin; 2]> = LazyLock::new(|| ["remind-high", "remind-low"].map(slot));
@@ -213,7 +212,7 @@ impl MarkName {
 }
 
 impl SavedMarks {
-    /// Returns a number that differs for each reminder that the user sets. Nodes of all versions put it into the id of the
+    /// Returns a number that differs for each reminder that the user sets. Nodes put it into the id of the
     /// reminder's message.
     pub fn reminder_version(&self) -> Seq {
         let seconds = self
@@ -254,12 +253,9 @@ impl Register<ThreadMarks> {
         (of_user(THREAD, uid), &READ)
     }
 
-    /// Returns the rows that put the thread into the user's list on nodes of version 0.4.0.
-    pub fn listed_rows(&self, first: Ts, last: Ts) -> [SoftRow; 2] {
-        [
-            self.row_at(&AT, number(first)),
-            self.row_at(&ACTIVE, number(last)),
-        ]
+    /// Returns the row with the time of the thread's first message, by which a store finds that message.
+    pub fn time_row(&self, first: Ts) -> SoftRow {
+        self.row_at(&AT, number(first))
     }
 
     pub fn choice_rows(&self, choice: Stamped) -> Vec<SoftRow> {

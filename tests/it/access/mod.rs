@@ -6,7 +6,6 @@ mod partitions;
 mod second_factor;
 mod standing;
 mod table;
-mod version_gate;
 
 use std::net::SocketAddr;
 use std::process::Command;
@@ -137,8 +136,7 @@ async fn is_told(client: &mut Client, words: &str) {
 
 /// Asks as a bridge of this version does. `secret` is the letter of the test's secret.
 pub async fn ask_as_bridge(node: SocketAddr, secret: u8, question: Value) -> Value {
-    let name = concat!("web-test+v", env!("CARGO_PKG_VERSION"));
-    let (mut link, _) = Link::open_at(node, secret, name).await;
+    let (mut link, _) = Link::open_at(node, secret).await;
     link.send(&format!("k7 {question}")).await;
     serde_json::from_str(&link.next_line_starting("k7 ").await[3..]).unwrap()
 }

@@ -57,10 +57,7 @@ async fn the_shifts_are_in_the_rotations_zone_and_a_wrong_command_changes_nothin
     let team = Team::start(300_000).await;
     let first =
         team.try_run("group rotate oncall ann bo --from 2099-03-23T09:00 --zone Europe/Berlin");
-    assert!(
-        first.code == Some(0) && first.err.contains("cannot be downgraded"),
-        "{first:?}"
-    );
+    assert_eq!(first.code, Some(0), "{first:?}");
     for (line, word) in [
         ("group rotate oncall bo --zone Europe/Berlim", "Berlim"),
         ("group rotate oncall bo amm", "amm"),

@@ -1,9 +1,7 @@
 //! For an external member, the other rooms and people are like those that do not exist.
 
 use super::*;
-use crate::bridge_link::Link;
 use crate::cluster::wait_until;
-use crate::moderation::at_shell;
 use crate::people_support::sign_in;
 use crate::private_rooms::requests_about_a_room;
 use crate::support::fixture::ChatBuilder;
@@ -514,21 +512,10 @@ async fn access_ends_at_the_end_date_and_a_later_one_gives_it_back() {
 }
 
 #[tokio::test]
-async fn external_members_need_an_invite_only_chat_without_old_bridges() {
-    let (node, mut olga) = chat_with(&["design"]).await;
+async fn external_members_need_an_invite_only_chat() {
+    let (_node, mut olga) = chat_with(&["design"]).await;
     let invite = json!({"type": "invite_external", "rooms": ["design"]});
-    assert_refused(
-        &olga.request(invite.clone()).await,
-        "forbidden",
-        "invite-only",
-    );
-    at_shell(data(&node), json!({"type": "access", "access": "closed"})).await;
-    let _old = Link::open_at(node.node.listen, b's', "web-old").await;
-    assert_refused(
-        &olga.request(invite).await,
-        "unavailable",
-        "still to be upgraded",
-    );
+    assert_refused(&olga.request(invite).await, "forbidden", "invite-only");
 }
 
 #[tokio::test]

@@ -7,7 +7,7 @@ mod shell;
 
 use serde_json::{Value, json};
 
-use crate::people_support::{LEADS, PASSWORD, accepted, data, ranked, room_with};
+use crate::people_support::{LEADS, PASSWORD, accepted, ranked, room_with};
 use crate::support::{Client, TestNode, texts};
 
 /// Starts a node whose owner has created these rooms.

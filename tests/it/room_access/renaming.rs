@@ -1,7 +1,6 @@
 //! A renamed room keeps all that it has, and its former name.
 
 use super::*;
-use crate::bridge_link::Link;
 use crate::cluster::{cut_link, linked_pair, wait_until};
 use crate::moderation::at_shell;
 use crate::people_support::mend;
@@ -244,27 +243,4 @@ async fn a_room_that_was_created_under_the_new_name_during_a_cut_stays_a_room_of
             wait_until(text, async || texts(&reader.join(room).await) == [text]).await;
         }
     }
-}
-
-#[tokio::test]
-async fn renaming_and_archiving_wait_for_an_old_bridge_and_then_keep_it_out() {
-    let (node, mut olga) = chat_with(&["desgin"]).await;
-    let (old, _) = Link::open_at(node.node.listen, b's', "web-old").await;
-    for request in [rename("desgin", "design"), archive("desgin")] {
-        assert_refused(
-            &olga.request(request).await,
-            "unavailable",
-            "still to be upgraded: the bridge",
-        );
-    }
-    drop(old);
-    wait_until("the old bridge is gone", async || {
-        olga.request(archive("desgin")).await["archived"] == true
-    })
-    .await;
-    let (_, refused) = Link::open_at(node.node.listen, b's', "web-old").await;
-    assert!(
-        refused["message"].as_str().unwrap().contains("0.4.0"),
-        "{refused}"
-    );
 }

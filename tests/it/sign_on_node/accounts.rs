@@ -233,7 +233,7 @@ async fn a_bad_question_is_refused_and_the_link_stays() {
     ] {
         assert_says(&ask(&node.node, "alice", more).await, words);
     }
-    let (mut link, _) = Link::open_at(node.node.listen, b's', "web-test").await;
+    let (mut link, _) = Link::open_at(node.node.listen, b's').await;
     link.send("k1 {\"ask\":\"weather\"}\np2").await;
     assert!(link.next_line_starting("k1 ").await.contains("bad_frame"));
     link.next_line_starting("p2").await;

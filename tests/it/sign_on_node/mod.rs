@@ -26,7 +26,7 @@ async fn ask(node: &Node, subject: &str, more: Value) -> Value {
     for (field, value) in more.as_object().unwrap() {
         question[field] = value.clone();
     }
-    let (mut link, ready) = Link::open_at(node.listen, b's', "web-test").await;
+    let (mut link, ready) = Link::open_at(node.listen, b's').await;
     assert_eq!(
         ready["asks"],
         json!([

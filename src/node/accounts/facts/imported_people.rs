@@ -33,7 +33,6 @@ struct Imports {
     rooms: BTreeMap<String, ListedRoom>,
     /// The ids of the rooms that list each person.
     rooms_by_person: HashMap<Uid, Vec<String>>,
-    has_guests: bool,
     /// For each room that is shown in a conversation, that conversation.
     shown_in: HashMap<RoomName, RoomName>,
     /// The reverse of `shown_in`.
@@ -136,10 +135,6 @@ impl ImportedPeople {
         BTreeSet::from_iter(ids.flatten())
             .into_iter()
             .filter_map(|id| self.room(id))
-    }
-
-    pub(crate) fn has_guests(&self) -> bool {
-        self.0.has_guests
     }
 
     /// Returns the room in which people see the messages of `room`. That is nearly always the same.
@@ -257,7 +252,6 @@ impl ImportedPeople {
     }
 
     fn index_people(&mut self) {
-        self.0.has_guests = self.0.profiles.values().any(|profile| profile.guest);
         self.0.rooms_by_person.clear();
         for (id, room) in &self.0.rooms {
             for uid in &room.members {

@@ -151,7 +151,7 @@ impl KnownNodes {
         let linked = self.nodes.values().filter(|known| known.is_linked());
         let mut changed = false;
         for known in linked {
-            changed |= self.seen.add(&known.hello.node, known.hello.facts, now);
+            changed |= self.seen.add(&known.hello.node, now);
         }
         if changed {
             self.changed.notify_one();
@@ -203,7 +203,7 @@ impl KnownNodes {
     /// Returns whether the node with this log is linked, and has said which facts it has.
     pub(crate) fn has_announced(&self, origin: &Origin) -> bool {
         let known = self.nodes.get(origin).filter(|known| known.is_linked());
-        known.is_some_and(|known| known.facts.is_some() || !known.hello.facts)
+        known.is_some_and(|known| known.facts.is_some())
     }
 
     /// Records how many events the node behind `link` lacks, ahead of the next [`KnownNodes::refresh`].
@@ -216,22 +216,6 @@ impl KnownNodes {
     /// Returns whether all linked nodes have the account facts that the version vector `held` covers.
     pub fn peers_have_facts(&self, held: &VersionVector) -> bool {
         self.linked().all(|known| known.has_facts(held))
-    }
-
-    /// Returns the names of all nodes that were linked in the last 30 days and whose software version cannot store
-    /// account facts.
-    pub fn without_facts(&self, now: Ts) -> Vec<String> {
-        // `seen` may lack a node whose link has just opened, so add the nodes in `nodes`.
-        let met = self.nodes.values().filter(|known| !known.hello.facts);
-        let met = met.map(|known| known.hello.node.clone());
-        let names: BTreeSet<String> = met.chain(self.seen.without_facts(now)).collect();
-        names.into_iter().collect()
-    }
-
-    /// Returns the links to nodes whose software version cannot store account facts.
-    pub fn links_without_facts(&self) -> Vec<LinkId> {
-        let old = self.nodes.values().filter(|known| !known.hello.facts);
-        old.flat_map(|known| known.links.keys().copied()).collect()
     }
 
     pub(crate) fn links_older_than(&self, version: Version) -> Vec<LinkId> {

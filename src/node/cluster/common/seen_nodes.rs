@@ -1,6 +1,4 @@
-//! Remembers which nodes belonged to the cluster in the last 30 days, and whether their software version can store
-//! account facts. The first fact may be created only when all of these nodes can store facts. Otherwise, users who were
-//! removed from the chat could still sign in on a node with an older version.
+//! Remembers which nodes belonged to the cluster in the last 30 days, and so may have facts that this node lacks.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -31,14 +29,12 @@ pub struct SeenNodes(BTreeMap<String, SeenNode>);
 struct SeenNode {
     /// When the node was last linked. The time can be an hour too early, because it is updated only once an hour.
     seen: Ts,
-    /// True if the node's software version can store account facts.
+    /// Version 0.7.0 needs this field, and stores no fact while it is false.
     facts: bool,
 }
 
 impl SeenNodes {
-    /// Reads the list from its file. The file is missing after an upgrade from a version that cannot store account
-    /// facts. In that case, the result lists the nodes in `saved_peers`, and marks them as unable to store facts,
-    /// because their versions are unknown.
+    /// Reads the list from its file. If that is missing, the result lists the nodes in `saved_peers`.
     pub fn load(folder: &Path, now: Ts, saved_peers: impl Iterator<Item = String>) -> SeenNodes {
         let path = folder.join(FILE_NAME);
         match read_file(&path) {
@@ -50,7 +46,7 @@ impl SeenNodes {
                 }
                 let old = SeenNode {
                     seen: now,
-                    facts: false,
+                    facts: true,
                 };
                 SeenNodes(saved_peers.map(|name| (name, old)).collect())
             }
@@ -66,19 +62,23 @@ impl SeenNodes {
     }
 
     /// Records that there is a link to a node. Returns whether the file should be written again.
-    pub fn add(&mut self, name: &str, facts: bool, now: Ts) -> bool {
+    pub fn add(&mut self, name: &str, now: Ts) -> bool {
         if self.0.len() > PRUNED_ABOVE {
             self.0
                 .retain(|_, node| now.0 - node.seen.0 <= REMEMBERED_US);
         }
-        let is_recent = |known: &SeenNode| {
-            known.facts == facts && (now.0 - known.seen.0).abs() < SAVED_EVERY_US
-        };
+        let is_recent =
+            |known: &SeenNode| known.facts && (now.0 - known.seen.0).abs() < SAVED_EVERY_US;
         if self.0.get(name).is_some_and(is_recent) {
             return false;
         }
-        self.0
-            .insert(name.to_owned(), SeenNode { seen: now, facts });
+        self.0.insert(
+            name.to_owned(),
+            SeenNode {
+                seen: now,
+                facts: true,
+            },
+        );
         true
     }
 
@@ -94,14 +94,6 @@ impl SeenNodes {
         let recent = nodes.filter(move |(_, node)| now.0 - node.seen.0 <= REMEMBERED_US);
         recent.map(|(name, node)| (name.as_str(), node.seen))
     }
-
-    /// Returns the names of the nodes that were linked in the last 30 days and whose software version cannot store
-    /// account facts.
-    pub fn without_facts(&self, now: Ts) -> Vec<String> {
-        let counts = |node: &SeenNode| !node.facts && now.0 - node.seen.0 <= REMEMBERED_US;
-        let old = self.0.iter().filter(|(_, node)| counts(node));
-        old.map(|(name, _)| name.clone()).collect()
-    }
 }
 
 #[cfg(test)]
@@ -111,18 +103,19 @@ mod tests {
     const DAY: i64 = 24 * 3600 * 1_000_000;
 
     #[test]
-    fn a_node_that_cannot_store_facts_counts_for_30_days_or_until_its_upgrade() {
+    fn a_node_counts_for_30_days_after_its_last_link() {
         let folder = tempfile::tempdir().unwrap();
         let saved = ["n2", "n3"].map(str::to_owned);
         let mut seen = SeenNodes::load(folder.path(), Ts(0), saved.into_iter());
-        assert_eq!(seen.without_facts(Ts(0)), ["n2", "n3"]);
-        assert!(seen.add("n2", true, Ts(DAY)));
-        assert!(!seen.add("n2", true, Ts(DAY + 1)));
-        assert!(seen.add("n2", true, Ts(2 * DAY)));
-        assert_eq!(seen.without_facts(Ts(30 * DAY)), ["n3"]);
+        assert!(seen.add("n2", Ts(DAY)));
+        assert!(!seen.add("n2", Ts(DAY + 1)));
+        assert_eq!(seen.recent(Ts(30 * DAY)).count(), 2);
         seen.save(folder.path()).unwrap();
         let again = SeenNodes::load(folder.path(), Ts(0), std::iter::empty());
         assert_eq!(again, seen);
-        assert!(again.without_facts(Ts(30 * DAY + 1)).is_empty());
+        assert_eq!(
+            Vec::from_iter(again.recent(Ts(30 * DAY + 1))),
+            [("n2", Ts(DAY))]
+        );
     }
 }

@@ -25,7 +25,7 @@ fn hello() -> Hello {
         peer_address: "127.0.0.1:9998".to_owned(),
         dial: 0,
         time: Ts(0),
-        server: "chat/0.1.0".to_owned(),
+        server: "chat/0.8.0".to_owned(),
         started: Ts(5),
         known: vec![],
         facts: true,
@@ -158,20 +158,6 @@ fn two_nodes_with_the_same_name_raise_an_alarm() {
     other.peer_address = "127.0.0.1:9997".to_owned();
     nodes.link_up(LinkId(2), &other, Arc::default());
     assert_eq!(sentences(nodes.alarms()), [alarm]);
-}
-
-#[test]
-fn a_node_that_cannot_store_facts_is_known_as_soon_as_its_link_opens() {
-    let mut nodes = KnownNodes::default();
-    let mut old = hello();
-    old.facts = false;
-    nodes.link_up(LINK, &old, Arc::default());
-    assert_eq!(nodes.without_facts(Ts(0)), ["n2"]);
-    assert_eq!(nodes.links_without_facts(), [LINK]);
-    nodes.link_down(SECOND, LINK, &old.origin);
-    assert_eq!(nodes.without_facts(Ts(0)), ["n2"]);
-    nodes.link_up(LinkId(2), &hello(), Arc::default());
-    assert!(nodes.without_facts(Ts(0)).is_empty() && nodes.links_without_facts().is_empty());
 }
 
 #[test]

@@ -6,10 +6,8 @@ use std::net::{IpAddr, SocketAddr};
 use bytes::Bytes;
 use chat_common::lock::lock;
 use chat_common::packet_size::probe_bytes;
-use chat_protocol::peer::{
-    Hello, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerBuffer, PeerFrame, PeerFrameError,
-};
-use chat_protocol::version::{PEER_PROTOCOL_WITH_REQUIREMENT, Version};
+use chat_protocol::peer::{Hello, PEER_PROTOCOL, PeerBuffer, PeerFrame, PeerFrameError};
+use chat_protocol::version::Version;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
@@ -21,6 +19,7 @@ use super::link::READ_BYTES;
 use super::table::LinkInfo;
 use super::{LinksState, probe};
 use crate::cluster::replication::LinkId;
+use crate::support::version_gate::TooOld;
 
 pub(super) type LinkStream = TlsStream<tokio::io::BufReader<TcpStream>>;
 
@@ -48,10 +47,8 @@ pub enum LinkError {
     NotHello,
     #[error("version {0} of the peer protocol; this node speaks {PEER_PROTOCOL}")]
     Version(u32),
-    #[error("{0} runs a version that knows no accounts: upgrade it")]
-    WithoutFacts(String),
-    #[error("{0} is older than {1}, which this chat needs: upgrade it")]
-    TooOld(String, Version),
+    #[error(transparent)]
+    TooOld(#[from] TooOld),
     #[error(
         "{0} has the same database identity (origin) as this node: one of the two data folders is a copy"
     )]
@@ -79,8 +76,7 @@ impl LinkError {
             | LinkError::Frame(_)
             | LinkError::NotHello
             | LinkError::Version(_)
-            | LinkError::WithoutFacts(_)
-            | LinkError::TooOld(..)
+            | LinkError::TooOld(_)
             | LinkError::SameLog(_) => true,
             LinkError::Connect(_)
             | LinkError::ThisNode
@@ -227,27 +223,14 @@ pub(super) fn check_peer(
     side: &LinkDirection,
     hello: &Hello,
 ) -> Result<(), LinkError> {
-    if ![
-        PEER_PROTOCOL,
-        PEER_PROTOCOL_WITH_FACTS,
-        PEER_PROTOCOL_WITH_REQUIREMENT,
-    ]
-    .contains(&hello.protocol)
-    {
+    if !(1..=PEER_PROTOCOL).contains(&hello.protocol) {
         return Err(LinkError::Version(hello.protocol));
     }
-    if !shared.gate.admits(
-        &format!("the node {}", hello.node),
-        Version::of_server(&hello.server),
-    ) {
-        return Err(LinkError::TooOld(
-            hello.node.clone(),
-            shared.gate.required(),
-        ));
-    }
-    if shared.has_facts() && !hello.facts {
-        return Err(LinkError::WithoutFacts(hello.node.clone()));
-    }
+    let who = format!("the node {}", hello.node);
+    shared
+        .me
+        .gate
+        .admit(&who, Version::of_server(&hello.server))?;
     if hello.incarnation == shared.me.incarnation {
         shared.set_identity(side, PeerIdentity::ThisNode);
         return Err(LinkError::ThisNode);

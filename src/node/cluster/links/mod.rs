@@ -19,17 +19,14 @@ mod tls;
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::health::Alarm;
-use chat_protocol::peer::{
-    Hello, Incarnation, PEER_PROTOCOL, PEER_PROTOCOL_WITH_FACTS, PeerFrame, PeerFrameError,
-};
-use chat_protocol::version::PEER_PROTOCOL_WITH_REQUIREMENT;
+use chat_protocol::peer::{Hello, Incarnation, PEER_PROTOCOL, PeerFrame, PeerFrameError};
 use chat_protocol::{Origin, Ts};
 use dial::{AddressBook, DialSource, PeerIdentity};
 use handshake::LinkDirection;
@@ -90,9 +87,7 @@ pub struct OwnNode {
     /// The program and its version.
     pub server: &'static str,
     pub started: Ts,
-    /// True if this node stores any account facts, such as the removal of a user. It then refuses links to nodes of
-    /// older versions that cannot store facts, because removed users could still sign in there.
-    pub has_facts: Arc<AtomicBool>,
+    pub(crate) gate: Arc<VersionGate>,
 }
 
 /// Where to look for other nodes, and the time limits for links.
@@ -136,7 +131,6 @@ pub struct Links {
 
 pub(super) struct LinksState {
     me: OwnNode,
-    gate: Arc<VersionGate>,
     /// The name of the log to which this node now writes its events.
     origin: Mutex<Origin>,
     peer_address: SocketAddr,
@@ -178,29 +172,8 @@ impl Links {
     ///
     /// # Errors
     /// The system's error, if the address of `listener` cannot be determined.
-    pub fn start(
+    pub(crate) fn start(
         me: OwnNode,
-        listener: TcpListener,
-        search: LinkSettings,
-        tls: PeerTls,
-        refusals: PeerPortRefusals,
-        events: mpsc::Sender<LinkEvent>,
-        stop: CancellationToken,
-    ) -> std::io::Result<Links> {
-        Links::start_gated(
-            (me, Arc::default()),
-            listener,
-            search,
-            tls,
-            refusals,
-            events,
-            stop,
-        )
-    }
-
-    /// Like [`Links::start`], and opens no link with a node that the gate keeps out.
-    pub(crate) fn start_gated(
-        (me, gate): (OwnNode, Arc<VersionGate>),
         listener: TcpListener,
         search: LinkSettings,
         tls: PeerTls,
@@ -212,7 +185,6 @@ impl Links {
         let shared = Arc::new(LinksState {
             origin: Mutex::new(me.origin.clone()),
             me,
-            gate,
             peer_address,
             scans_ports: !search.ports.is_empty(),
             timing: search.timing,
@@ -367,13 +339,7 @@ impl LinksState {
         // locked below, because the lock order is `table`, then `origin`.
         let origin = lock(&self.origin).clone();
         Hello {
-            protocol: if self.gate.format() > 0 {
-                PEER_PROTOCOL_WITH_REQUIREMENT
-            } else if self.has_facts() {
-                PEER_PROTOCOL_WITH_FACTS
-            } else {
-                PEER_PROTOCOL
-            },
+            protocol: PEER_PROTOCOL,
             node: self.me.node.clone(),
             incarnation: self.me.incarnation,
             origin,
@@ -386,10 +352,6 @@ impl LinksState {
             known: self.table().addresses(),
             facts: true,
         }
-    }
-
-    fn has_facts(&self) -> bool {
-        self.me.has_facts.load(Ordering::Acquire)
     }
 
     /// Records the node that responded at the dialed address.

@@ -1,7 +1,7 @@
 //! Tests whether a new connection passes large packets in both directions, before it counts as a link. Otherwise two
 //! nodes that can only greet each other would reconnect for good, and both seem fit.
 //!
-//! The probe is a burst of pings. Every version answers it with a burst of pongs, which are longer.
+//! The probe is a burst of pings. The other node answers it with a burst of pongs, which are longer.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -20,7 +20,7 @@ use super::link::READ_BYTES;
 /// No real ping has this time, so the pongs measure neither the round trip nor the clock.
 const PROBE: PeerFrame = PeerFrame::Ping { sent: u64::MAX };
 
-/// Maximum bytes of other frames during the probe. A node that is done first sends them, and so does an older one.
+/// Maximum bytes of other frames during the probe. A node that is done first sends them.
 const EARLY_BYTES_MAX: usize = 4 * PEER_FRAME_BYTES_MAX;
 
 /// So many probes in a row must stall for an alarm. One also does if the other machine freezes at that moment.

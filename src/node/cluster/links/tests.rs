@@ -51,9 +51,9 @@ async fn start_searching_node(name: &str, secret: char, search: LinkSettings) ->
         incarnation: Incarnation(getrandom::u64().unwrap()),
         client_address: "127.0.0.1:9001".to_owned(),
         clock: Arc::new(NodeClock::start()),
-        server: "chat/0.1.0",
+        server: "chat/0.8.0",
         started: Ts(1),
-        has_facts: Arc::default(),
+        gate: Arc::default(),
     };
     let secret = Secret::new(secret.to_string().repeat(32).as_bytes()).unwrap();
     let (sender, events) = mpsc::channel(EVENTS_MAX);
@@ -442,26 +442,28 @@ async fn a_node_of_another_cluster_on_a_searched_port_causes_no_warning() {
 }
 
 #[tokio::test]
-async fn a_node_with_decisions_about_people_refuses_an_older_one_that_cannot_store_them() {
+async fn a_node_refuses_one_below_the_floor_and_takes_each_protocol_number_of_the_last_release() {
     let one = start_node("n1", 's', &[]).await;
     let two = start_node("n2", 's', &[]).await;
-    one.links.shared.me.has_facts.store(true, Ordering::Release);
     let side = LinkDirection::Accepted;
-    let admit = |facts| {
+    let admit = |server: &str, protocol| {
         let hello = Hello {
-            facts,
+            server: server.to_owned(),
+            protocol,
             ..two.links.shared.hello(&side)
         };
         handshake::check_peer(&one.links.shared, &side, &hello)
     };
-    assert!(matches!(
-        admit(false),
-        Err(handshake::LinkError::WithoutFacts(_))
-    ));
-    assert!(admit(true).is_ok());
-    // The older node gets a version of the protocol that it does not know, so it logs a reason too.
-    let version = |node: &LinksState| node.hello(&side).protocol;
-    assert_ne!(version(&one.links.shared), version(&two.links.shared));
+    for server in ["", "chat/0.0.1"] {
+        assert_eq!(
+            admit(server, 1).unwrap_err().to_string(),
+            "the node n2 is too old for this chat: upgrade it to version 0.7.0 or later"
+        );
+    }
+    for protocol in [1, 2, 3] {
+        admit("chat/0.7.0", protocol).unwrap();
+    }
+    assert!(admit("chat/0.7.0", PEER_PROTOCOL + 1).is_err());
     one.shut_down().await;
     two.shut_down().await;
 }

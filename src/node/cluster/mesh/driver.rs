@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::pin::pin;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
@@ -58,9 +58,6 @@ pub(super) struct Driver {
     /// enough nodes have the event, or at the deadline.
     copies_requests: Vec<(Moment, CopiesRequest)>,
     origin_renewal: OriginRenewal,
-    /// True if this node stores any account facts, such as the removal of a user. It then refuses links to nodes of
-    /// older versions that cannot store facts, because removed users could still sign in there.
-    pub(super) has_facts: Arc<AtomicBool>,
     /// The gate's format when the links were last checked against it.
     checked_format: u8,
     /// The revision of this node's account facts that the driver has announced to the peers.
@@ -103,7 +100,6 @@ impl LinkedPeer {
 impl Driver {
     pub(super) fn new(
         node: NodeHandle,
-        has_facts: Arc<AtomicBool>,
         links: Links,
         inputs: InputSender,
         nodes: Arc<Mutex<KnownNodes>>,
@@ -127,7 +123,6 @@ impl Driver {
             nodes,
             acks,
             copies_requests: Vec::new(),
-            has_facts,
             checked_format: 0,
             tasks,
             started: Instant::now(),
@@ -240,7 +235,6 @@ impl Driver {
                 .map(|(link, peer)| (*link, peer.out.queued()));
             let queued: Vec<(LinkId, u32)> = queued.collect();
             self.broadcast(&beat(&self.node));
-            self.update_has_facts();
             let mut nodes = lock(&self.nodes);
             nodes.update_seen(self.node.clock().now());
             nodes.set_refused(self.node.refusals().links.get());

@@ -9,12 +9,11 @@ mod acks;
 mod driver;
 mod ingest;
 mod input;
-pub(crate) mod legacy_gossip;
 mod peer_frames;
 pub mod saved_peers;
 
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -167,7 +166,7 @@ impl Mesh {
             clock: Arc::clone(node.clock()),
             server: node.server(),
             started: node.clock().now(),
-            has_facts: Arc::new(AtomicBool::new(!node.facts_held().is_empty())),
+            gate: Arc::clone(node.version_gate()),
         };
         let saved = SavedPeers::load(&node.config().data);
         let known = [&saved.addresses(), saved.forgotten()].concat();
@@ -177,8 +176,8 @@ impl Mesh {
         nodes.seen = SeenNodes::load(&node.config().data, node.clock().now(), saved.names());
         let nodes = Arc::new(Mutex::new(nodes));
         let tls = PeerTls::new(secret)?;
-        let links = Links::start_gated(
-            (me.clone(), Arc::clone(node.version_gate())),
+        let links = Links::start(
+            me,
             peer.listener,
             search,
             tls,
@@ -199,7 +198,6 @@ impl Mesh {
         let tasks = TaskTracker::new();
         let driver = Driver::new(
             node.clone(),
-            Arc::clone(&me.has_facts),
             links.clone(),
             inputs.clone(),
             Arc::clone(&nodes),
@@ -220,16 +218,6 @@ impl Mesh {
             stop.clone(),
         );
         tasks.spawn_boxed(saving);
-        let key = secret.gossip_key();
-        let near = known.first().copied();
-        let near = join.iter().find_map(|to| to.parse().ok()).or(near);
-        tasks.spawn_boxed(legacy_gossip::answer_gossip(
-            key,
-            me,
-            address,
-            near,
-            stop.clone(),
-        ));
         Ok(Mesh {
             inputs,
             nodes,
@@ -353,10 +341,6 @@ impl Replicator for Mesh {
 
     fn alarms(&self) -> Vec<String> {
         sentences(lock(&self.nodes).alarms())
-    }
-
-    fn nodes_without_facts(&self) -> Vec<String> {
-        lock(&self.nodes).without_facts(self.clock.now())
     }
 
     fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {

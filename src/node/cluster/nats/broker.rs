@@ -203,8 +203,10 @@ impl Broker {
     pub fn open(&self, message: &async_nats::Message) -> Option<Vec<u8>> {
         let content = self.cipher.open(&message.subject, &message.payload);
         if content.is_none() && self.cipher.is_outdated(&message.subject, &message.payload) {
-            if let Some(sender) = subjects::sender(&message.subject) {
-                self.cipher.gate.note_refusal(&format!("the node {sender}"));
+            let who = subjects::sender(&message.subject).map(|name| format!("the node {name}"));
+            let refusal = who.and_then(|who| self.cipher.gate.note_refusal(&who, Instant::now()));
+            if let Some(refusal) = refusal {
+                tracing::warn!("{refusal}");
             }
         } else if content.is_none() {
             // Anybody on NATS can choose the subject, so it is shortened and escaped.

@@ -5,8 +5,9 @@
 //! key, which is derived from the cluster's secret and the salt. With one key for all, random nonces of 96 bits would be
 //! safe for only 2^32 messages. The subject is authenticated too, so a message is valid on no other subject.
 //!
-//! Once the chat requires a version, the version byte is the data format, and a part of the key. So older nodes read
-//! nothing, and what they publish is dropped. A node that is new enough takes the format from the first such message.
+//! The version byte is the data format that the chat requires, and a part of the key. So older nodes read nothing, and what
+//! they publish is dropped. A node that is new enough takes the format from the first message that it gets: version 0.7.0
+//! starts with the format of its data, and so joins the others within a heartbeat.
 
 use std::sync::Arc;
 
@@ -17,7 +18,8 @@ use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundK
 
 use crate::support::version_gate::VersionGate;
 
-const VERSION: u8 = 1;
+/// With this version byte, the key depends only on the salt. Such a message is decrypted only to name its sender.
+const WITHOUT_FORMAT: u8 = 1;
 const SALT_BYTES: usize = 24;
 
 #[derive(Clone)]
@@ -36,9 +38,12 @@ impl Cipher {
 
     /// Returns the message for this content; `None` if the system gives no random numbers.
     pub fn seal(&self, subject: &str, content: &[u8]) -> Option<Bytes> {
+        self.encrypt(self.gate.format(), subject, content)
+    }
+
+    fn encrypt(&self, version: u8, subject: &str, content: &[u8]) -> Option<Bytes> {
         let mut message =
             Vec::with_capacity(1 + SALT_BYTES + content.len() + CHACHA20_POLY1305.tag_len());
-        let version = self.version();
         message.resize(1 + SALT_BYTES, version);
         getrandom::fill(&mut message[1..]).ok()?;
         message.extend_from_slice(content);
@@ -53,21 +58,15 @@ impl Cipher {
     pub fn open(&self, subject: &str, message: &[u8]) -> Option<Vec<u8>> {
         let version = *message
             .first()
-            .filter(|version| (self.version()..=NEWEST_FORMAT).contains(version))?;
+            .filter(|version| (self.gate.format()..=NEWEST_FORMAT).contains(version))?;
         let content = self.decrypt(subject, message)?;
-        if version > VERSION {
-            self.gate.raise_format(version);
-        }
+        self.gate.raise_format(version);
         Some(content)
     }
 
     /// Returns whether a node of this cluster has made the message, but has an older format.
     pub fn is_outdated(&self, subject: &str, message: &[u8]) -> bool {
-        message.first() < Some(&self.version()) && self.decrypt(subject, message).is_some()
-    }
-
-    fn version(&self) -> u8 {
-        self.gate.format().max(VERSION)
+        message.first() < Some(&self.gate.format()) && self.decrypt(subject, message).is_some()
     }
 
     fn decrypt(&self, subject: &str, message: &[u8]) -> Option<Vec<u8>> {
@@ -83,7 +82,7 @@ impl Cipher {
 
     fn message_key(&self, version: u8, salt: &[u8]) -> Option<LessSafeKey> {
         let key = match version {
-            VERSION => blake3::keyed_hash(&self.key, salt),
+            WITHOUT_FORMAT => blake3::keyed_hash(&self.key, salt),
             _ => blake3::keyed_hash(&self.key, &[&[version], salt].concat()),
         };
         let key = UnboundKey::new(&CHACHA20_POLY1305, key.as_bytes());
@@ -113,18 +112,14 @@ mod tests {
     }
 
     #[test]
-    fn a_raised_format_spreads_and_shuts_out_the_messages_of_older_nodes() {
-        let first = cipher(b'a');
-        let second = cipher(b'a');
-        let old = second.seal("one", b"before").unwrap();
-        first.gate.raise_format(NEWEST_FORMAT);
-        let new = first.seal("one", b"after").unwrap();
-        // Versions up to 0.3.0 know one key, and would read the message if only its first byte had changed.
-        assert_eq!(second.open("one", &[&[VERSION], &new[1..]].concat()), None);
-        assert_eq!(second.open("one", &new).unwrap(), b"after");
-        for node in [first, second] {
+    fn a_chat_without_facts_publishes_in_the_floors_format_and_drops_messages_in_a_lower_one() {
+        let node = cipher(b'a');
+        assert_eq!(node.seal("one", b"new").unwrap()[0], 9);
+        for format in [WITHOUT_FORMAT, 6, 8] {
+            let old = node.encrypt(format, "one", b"old").unwrap();
             assert_eq!(node.open("one", &old), None);
             assert!(node.is_outdated("one", &old));
+            assert!(!cipher(b'b').is_outdated("one", &old));
         }
     }
 

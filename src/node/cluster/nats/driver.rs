@@ -14,7 +14,7 @@ use std::time::Duration;
 use async_nats::Subscriber;
 use chat_common::lock::lock;
 use chat_common::ticks;
-use chat_protocol::peer::{Hello, PEER_PROTOCOL_WITH_FACTS, PeerFrame};
+use chat_protocol::peer::{Hello, PEER_PROTOCOL, PeerFrame};
 use chat_protocol::presence::PresenceChanges;
 use chat_protocol::soft::SoftRow;
 use chat_protocol::stats::NodeFigures;
@@ -433,7 +433,7 @@ impl NatsDriver {
         let address = client_address(&self.parts);
         let time = node.clock().own();
         let hello = Hello {
-            protocol: PEER_PROTOCOL_WITH_FACTS,
+            protocol: PEER_PROTOCOL,
             node: node.name().to_owned(),
             incarnation: node.incarnation(),
             origin: self.announced_origin.clone(),
@@ -464,7 +464,9 @@ impl NatsDriver {
     fn link_up(&mut self, id: LinkId, hello: &Hello) {
         let who = format!("the node {}", hello.node);
         let version = Version::of_server(&hello.server);
-        if self.peers.contains_key(&id) || !self.parts.node.version_gate().admits(&who, version) {
+        if self.peers.contains_key(&id)
+            || self.parts.node.version_gate().admit(&who, version).is_err()
+        {
             return;
         }
         let sender = self.senders.entry(id).or_default();

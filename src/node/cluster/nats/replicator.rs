@@ -122,10 +122,6 @@ impl Replicator for NatsReplicator {
         sentences(self.typed_alarms())
     }
 
-    fn nodes_without_facts(&self) -> Vec<String> {
-        lock(&self.nodes).without_facts(self.clock.now())
-    }
-
     fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {
         lock(&self.nodes).has_facts_of_peers(held)
     }

@@ -72,7 +72,6 @@ pub enum AccountOutput {
         to: LinkId,
         frame: PeerFrame,
     },
-    EndLink(LinkId),
     /// The node has lost account facts that it created itself, so it must start a new log.
     FactsLost,
     /// The node has stored this fact, and confirms it to the user who requested it.
@@ -94,9 +93,6 @@ pub struct AccountProcess {
     next_tick: Moment,
     /// True if this node has new account facts, and has not told its peers yet.
     has_news: bool,
-    /// True if this node has account facts. The network then refuses links between this node and nodes that cannot
-    /// store facts.
-    pub has_facts: bool,
     pub readiness: Readiness,
     /// The state that the node reports to other nodes.
     pub state: PeerState,
@@ -162,10 +158,6 @@ impl Replicator for Peers {
         lock(&self.nodes).infos()
     }
 
-    fn nodes_without_facts(&self) -> Vec<String> {
-        lock(&self.nodes).without_facts(self.clock.now())
-    }
-
     fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {
         lock(&self.nodes).has_facts_of_peers(held)
     }
@@ -195,7 +187,6 @@ impl AccountProcess {
     ) -> AccountProcess {
         let store = Arc::new(AccountStore::new(stored));
         AccountProcess {
-            has_facts: !store.held().is_empty(),
             store,
             writes: FactWrites::new(origin),
             peers: Peers {
@@ -252,12 +243,6 @@ impl AccountProcess {
     /// Passes the list of known nodes to `look`.
     pub fn look_at_nodes<T>(&self, look: impl FnOnce(&mut KnownNodes) -> T) -> T {
         look(&mut lock(&self.peers.nodes))
-    }
-
-    /// Returns the nodes whose software version cannot store account facts. While there are any, no fact can be
-    /// created.
-    pub fn nodes_without_facts(&self) -> Vec<String> {
-        self.peers.nodes_without_facts()
     }
 
     /// Returns the node's time.
@@ -348,12 +333,7 @@ impl AccountProcess {
             for link in links {
                 self.send(link, self.beat());
             }
-            self.has_facts = !self.store.held().is_empty();
             let mut nodes = lock(&self.peers.nodes);
-            if self.has_facts {
-                let old = nodes.links_without_facts().into_iter();
-                self.output.extend(old.map(AccountOutput::EndLink));
-            }
             nodes.update_seen(self.peers.clock.now());
             nodes.refresh(uptime, |_| None);
         }

@@ -120,7 +120,7 @@ impl FactOracle {
         let processes = world.nodes.iter().filter_map(|node| node.process.as_ref());
         let stores: Vec<&AccountStore> = processes
             .clone()
-            .filter_map(|process| Some(&*process.accounts.as_ref()?.store))
+            .map(|process| &*process.accounts.store)
             .collect();
         let facts = all_facts(stores[0]);
         for (node, store) in stores.iter().enumerate() {

@@ -34,8 +34,6 @@ struct Endpoint {
 pub struct Network {
     /// The network drops all frames from the first node of each pair to the second.
     pub cut: BTreeSet<(usize, usize)>,
-    /// Pairs of nodes that refuse to open a link to each other.
-    pub refused: BTreeSet<(usize, usize)>,
     /// Percentage of lost frames. Above zero, frames are also duplicated and reordered.
     pub loss: u64,
     ends: BTreeMap<(usize, usize), Endpoint>,
@@ -58,8 +56,7 @@ impl Network {
     }
 
     pub fn is_connected(&self, a: usize, b: usize) -> bool {
-        let is_closed = |way| self.cut.contains(&way) || self.refused.contains(&way);
-        !is_closed((a, b)) && !is_closed((b, a))
+        !self.cut.contains(&(a, b)) && !self.cut.contains(&(b, a))
     }
 
     /// Sends `frame` over a link of the node `from`. The network may lose the frame.
@@ -194,12 +191,6 @@ impl Network {
     /// Removes the node's ends of its links after its process has ended. The other nodes notice that later.
     pub fn process_ended(&mut self, node: usize) {
         self.ends.retain(|(at, _), _| *at != node);
-    }
-
-    /// Closes the node's end of one link. The other node notices that later.
-    pub fn close(&mut self, node: usize, link: LinkId) {
-        self.ends
-            .retain(|(at, _), end| *at != node || end.link != link);
     }
 
     /// Closes the node's ends of its links and returns their ids. New links open soon after.

@@ -57,8 +57,7 @@ pub struct Process {
     clock: Arc<ManualClock>,
     pub store: SimulatedStore,
     pub core: Replication,
-    /// `None` if the process runs an old version, which cannot store account facts.
-    pub accounts: Option<AccountProcess>,
+    pub accounts: AccountProcess,
     pub started: Moment,
     requests: VecDeque<Request>,
     transaction: Option<Transaction>,
@@ -83,8 +82,6 @@ pub struct Node {
     pub discipline: Discipline,
     clock_record: Option<ClockRecord>,
     pub process: Option<Process>,
-    /// True if the node's processes run an old version, which cannot store account facts.
-    pub is_old: bool,
     /// The list of known nodes, kept across restarts of this node's process.
     known_nodes: KnownNodes,
     /// Where the log comes from, as the data folder records it.
@@ -113,7 +110,6 @@ impl Node {
             discipline: Discipline::default(),
             clock_record: None,
             process: None,
-            is_old: false,
             known_nodes: KnownNodes::default(),
             provenance: Provenance::Own,
         }
@@ -128,20 +124,18 @@ impl Node {
         }
         let store = self.disk.start(&self.name, self.clock.clone());
         let core = Replication::new(store.origin(), store.held(), 2);
-        let accounts = (!self.is_old).then(|| {
-            // A real node saves only the list `seen` on its disk, so a new process knows nothing else of the other
-            // nodes.
-            let mut nodes = KnownNodes::new(&self.name, "");
-            nodes.seen = std::mem::take(&mut self.known_nodes).seen;
-            let stored = store.reader().facts().unwrap();
-            AccountProcess::start(
-                stored,
-                store.origin(),
-                nodes,
-                self.clock.clone(),
-                self.provenance,
-            )
-        });
+        // A real node saves only the list `seen` on its disk, so a new process knows nothing else of the other
+        // nodes.
+        let mut nodes = KnownNodes::new(&self.name, "");
+        nodes.seen = std::mem::take(&mut self.known_nodes).seen;
+        let stored = store.reader().facts().unwrap();
+        let accounts = AccountProcess::start(
+            stored,
+            store.origin(),
+            nodes,
+            self.clock.clone(),
+            self.provenance,
+        );
         self.process = Some(Process {
             clock: self.clock.clone(),
             store,
@@ -168,7 +162,7 @@ impl Node {
                 ..ClockRecord::default()
             });
         }
-        if let Some(accounts) = process.and_then(|process| process.accounts) {
+        if let Some(accounts) = process.map(|process| process.accounts) {
             self.known_nodes = accounts.look_at_nodes(std::mem::take);
             self.provenance = accounts.readiness.provenance;
         }
@@ -192,15 +186,6 @@ impl Node {
     /// Returns what the machine's clock shows.
     pub fn wall(&self, now: Moment) -> Ts {
         Ts(true_time(now).0 + self.skipped_us + self.wall_error)
-    }
-
-    /// Installs the new version, which can store account facts. Like a real node after an upgrade, this node assumes at
-    /// first that the nodes named in `others` cannot store facts.
-    pub fn upgrade(&mut self, others: &[String]) {
-        self.is_old = false;
-        for name in others {
-            self.known_nodes.seen.add(name, false, self.clock.now());
-        }
     }
 
     pub fn tick_clock(&self, now: Moment) {
@@ -275,10 +260,8 @@ impl Process {
             self.finish_transaction(now, transaction, &mut said);
         }
         let uptime = self.uptime(now);
-        if let Some(accounts) = &mut self.accounts {
-            let output = accounts.step(uptime);
-            said.extend(output.into_iter().map(ProcessOutput::Account));
-        }
+        let output = self.accounts.step(uptime);
+        said.extend(output.into_iter().map(ProcessOutput::Account));
         // A node waits briefly for the other nodes' clocks before it serves clients.
         let serves = self.core.has_peers() || self.uptime(now) >= FIRST_CONTACT_MAX;
         if serves
@@ -301,8 +284,7 @@ impl Process {
     }
 
     fn has_fact_writes(&self) -> bool {
-        let accounts = self.accounts.as_ref();
-        accounts.is_some_and(|accounts| !accounts.writes.is_empty())
+        !self.accounts.writes.is_empty()
     }
 
     fn begin_transaction(
@@ -342,7 +324,7 @@ impl Process {
                 }
             }
         }
-        for write in self.accounts.iter().flat_map(|a| a.writes.take_all()) {
+        for write in self.accounts.writes.take_all() {
             let is_stored = self.store.store_facts(&write.facts, write.is_own);
             transaction.facts.push((write.reply, is_stored));
         }
@@ -383,9 +365,7 @@ impl Process {
             return;
         }
         self.store.commit();
-        if let Some(accounts) = &self.accounts {
-            accounts.writes.set_origin(self.store.origin());
-        }
+        self.accounts.writes.set_origin(self.store.origin());
         for (reply, is_stored) in transaction.facts {
             let _ = reply.send(Ok(is_stored));
         }

@@ -70,8 +70,6 @@ pub struct World {
     messages: Vec<(MessageId, RoomKey)>,
     /// The time of the next simulated decision about a person, such as a removal from the chat.
     next_decision_at: Moment,
-    /// When the nodes with an old version, which cannot store accounts, are upgraded.
-    upgrades_at: Moment,
     pub oracle: Oracle,
     pub fact_oracle: FactOracle,
     job_oracle: JobOracle,
@@ -91,20 +89,14 @@ impl World {
         let snapshot_at = rng.millis(2_000, 12_000);
         let writers = 2 + rng.below(3) as usize;
         let readers = [0, 0, 1].map(|room| Reader::new(rooms()[room].clone()));
-        let mut world = World {
+        World {
             plan,
             snapshot_at,
             network: Network::new(loss),
             writers: (0..writers).map(Writer::new).collect(),
             readers: readers.into(),
             ..World::quiet(count, rng)
-        };
-        if world.rng.one_in(6) {
-            world.upgrades_at = world.rng.millis(1_000, 15_000);
-            let old = world.rng.below(count as u64) as usize;
-            world.nodes[old].is_old = true;
         }
-        world
     }
 
     /// Creates nodes without faults and without users, for tests that say step by step what happens.
@@ -125,7 +117,6 @@ impl World {
             readers: Vec::new(),
             messages: Vec::new(),
             next_decision_at: Moment::ZERO,
-            upgrades_at: FOREVER,
             oracle: Oracle::new(count),
             fact_oracle: FactOracle::new(count),
             job_oracle: JobOracle::new(count),
@@ -165,10 +156,6 @@ impl World {
             self.update_faults();
             self.run_people();
         }
-        if self.nodes.iter().any(|node| node.is_old) {
-            self.upgrade_nodes();
-            self.update_refusals();
-        }
         let up: Vec<bool> = (0..self.nodes.len())
             .map(|node| self.is_running(node))
             .collect();
@@ -206,9 +193,9 @@ impl World {
     }
 
     fn check_accounts(&mut self, node: usize) {
-        let process = self.nodes[node].process.as_ref();
-        if let Some(accounts) = process.and_then(|process| process.accounts.as_ref()) {
-            self.fact_oracle.check_accounts(node, &accounts.store);
+        if let Some(process) = &self.nodes[node].process {
+            self.fact_oracle
+                .check_accounts(node, &process.accounts.store);
         }
     }
 
@@ -256,9 +243,7 @@ impl World {
             format!("n{node} starts under {origin} with {held:?}")
         });
         self.oracle.started(node, held);
-        if let Some(accounts) = &process.accounts {
-            self.fact_oracle.started(node, &accounts.store);
-        }
+        self.fact_oracle.started(node, &process.accounts.store);
         self.job_oracle
             .started(node, self.now, &self.all_holdings());
     }
@@ -306,16 +291,12 @@ impl World {
                     | PeerFrame::FactsAsk { .. }
                     | PeerFrame::Facts { .. }),
             } => {
-                if let Some(accounts) = &mut process.accounts {
-                    accounts.receive(link, frame);
-                }
+                process.accounts.receive(link, frame);
                 Vec::new()
             }
             Arrival::Frame { link, frame } => process.core.receive(moment, link, frame),
             Arrival::Down { link } => {
-                if let Some(accounts) = &mut process.accounts {
-                    accounts.link_down(moment, link);
-                }
+                process.accounts.link_down(moment, link);
                 process.core.link_down(moment, link)
             }
         };
@@ -452,7 +433,7 @@ impl World {
     fn is_settled(&self) -> bool {
         let open = self.writers.iter().any(|writer| writer.pending.is_some());
         let accounts = self.nodes.iter().flat_map(|node| &node.process);
-        let mut accounts = accounts.flat_map(|process| &process.accounts);
+        let mut accounts = accounts.map(|process| &process.accounts);
         !open
             && !accounts.any(AccountProcess::is_busy)
             && self.network.is_whole(self.nodes.len())

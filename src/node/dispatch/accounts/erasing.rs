@@ -39,7 +39,6 @@ pub(in crate::dispatch) async fn erase(
             "{name} is an owner: change their role first, with chat user role {name} member"
         )));
     }
-    shared.check_all_nodes_upgraded("erasing")?;
     if is_confirmed && !shared.is_up_to_date(Need::ReachableFacts) {
         let message =
             "this node may be behind the others, so it erases nobody; chat status says why";

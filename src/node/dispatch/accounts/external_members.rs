@@ -28,7 +28,7 @@ pub(in crate::dispatch) async fn invite(
     until: Option<Ts>,
 ) -> Result<answer::ExternalInvitation, Refusal> {
     actor.require(Rank::Administrator, "invite people")?;
-    shared.check_external_possible().await?;
+    shared.check_external_possible()?;
     check_end_date(shared, until)?;
     if rooms.is_empty() {
         return Err(Refusal::field(
@@ -110,7 +110,7 @@ pub(in crate::dispatch) async fn set(
     let [add, remove] =
         [&request.add, &request.remove].map(|rooms| rooms.as_deref().unwrap_or_default());
     let (uid, name, before) = find_member(shared, actor, user)?;
-    shared.check_external_possible().await?;
+    shared.check_external_possible()?;
     if before.is_none() && add.is_empty() && !remove.is_empty() {
         return Err(forbidden(format!(
             "{name} is a full member, and can read every public room. To make {name} an external member, add the \
@@ -167,7 +167,7 @@ pub(in crate::dispatch) async fn set(
         }
     }
     if !changes.is_empty() {
-        shared.prepare_external().await?;
+        shared.check_external_possible()?;
         shared.decide(actor.author(), "", changes).await?;
         shared.land(&uid, &add).await;
         appoint_in_rooms_of(shared, std::slice::from_ref(&uid)).await;
@@ -211,13 +211,9 @@ pub(in crate::dispatch) fn check_internal(shared: &Shared, uid: &Uid) -> Result<
 }
 
 /// Checks that the user's ban can be lifted, as far as they are external.
-pub(super) async fn check_may_return(
-    shared: &Shared,
-    uid: &Uid,
-    name: &UserName,
-) -> Result<(), Refusal> {
+pub(super) fn check_may_return(shared: &Shared, uid: &Uid, name: &UserName) -> Result<(), Refusal> {
     if shared.access().is_external(uid) {
-        shared.check_external_possible().await?;
+        shared.check_external_possible()?;
     }
     match shared
         .accounts

@@ -27,7 +27,6 @@ pub(super) async fn claim(
 ) -> Result<AccountOutcome, Refusal> {
     let shared = &context.shared;
     let user = &context.user.uid;
-    shared.check_facts_possible()?;
     let former = token_user(shared, &token.0)?.uid;
     if former == *user {
         return Err(Refusal::field("token", "is your own"));

@@ -181,7 +181,6 @@ pub(crate) async fn set_rank(
         )));
     }
     if current != rank {
-        shared.check_facts_possible()?;
         let change = Change::Rank { uid, rank };
         shared.decide(actor.author(), "", vec![change]).await?;
         shared.store_stricter_outcomes().await;
@@ -230,9 +229,8 @@ pub(in crate::dispatch) async fn remove(
         )));
     }
     if !on {
-        external_members::check_may_return(shared, &uid, &name).await?;
+        external_members::check_may_return(shared, &uid, &name)?;
     }
-    shared.check_facts_possible()?;
     let (mut changes, invitations) = if on {
         removal_endings(shared, Occasion::Ban, &uid)
     } else {
@@ -302,7 +300,6 @@ pub(crate) async fn set_access(
         kept.sort_unstable();
         kept.dedup();
     }
-    shared.check_facts_possible()?;
     let earlier_guests: Vec<Uid> = guests(shared).into_iter().map(|guest| guest.uid).collect();
     // Each closing revokes all invitations, so a repeated one must store nothing.
     if access != Access::Closed || !is_closed_with(shared, &kept) {

@@ -64,7 +64,6 @@ pub(crate) async fn mute(
             "{name} is silenced in the whole chat, not only in this room: an administrator can lift that from a public room"
         )));
     }
-    shared.check_facts_possible()?;
     let until = match minutes {
         0 => Ts(0),
         minutes => Ts(now.0 + i64::from(minutes) * MINUTE_US),

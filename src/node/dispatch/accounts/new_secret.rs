@@ -6,12 +6,11 @@ use chat_common::outbound::Destination;
 use chat_protocol::control::EndedAccess;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank};
-use chat_protocol::version::FOR_SECOND_FACTOR;
 use chat_protocol::{Refusal, Ts, Uid};
 
 use super::moderation::wait_for_confirmations;
 use crate::accounts::admin::since_secret_changed;
-use crate::accounts::facts::{Accounts, Occasion, app_ending};
+use crate::accounts::facts::{Accounts, Occasion};
 use crate::dispatch::actor::forbidden;
 use crate::shared::Shared;
 
@@ -32,19 +31,10 @@ pub(crate) async fn end_everybodys(
     if !is_dry_run {
         check_secret_has_ended(shared).await?;
     }
-    shared.check_facts_possible()?;
     let now = shared.now();
-    let versions = shared.check_versions(FOR_SECOND_FACTOR, "").await;
-    let (mut ended, mut groups) = shared
+    let (mut ended, groups) = shared
         .accounts
         .look(|accounts| (summary(accounts), everybodys_endings(accounts, now)));
-    if versions.is_err() {
-        groups.extend(
-            shared
-                .accounts
-                .look(|accounts| for_released_nodes(accounts, now)),
-        );
-    }
     if !is_dry_run {
         for changes in groups.chunks(PER_FACT_MAX).map(<[_]>::concat) {
             shared
@@ -92,15 +82,6 @@ fn everybodys_endings(accounts: &Accounts, now: Ts) -> Vec<Vec<Change>> {
     let forwards = accounts.forwards.iter().map(|(name, _)| name.clone());
     groups.extend(forwards.map(|name| vec![Change::Forward { name, to: None }]));
     groups
-}
-
-/// Nodes up to 0.3.0 ignore `SecretsRetired`, so each app and ticket gets an ending that they know.
-fn for_released_nodes(accounts: &Accounts, now: Ts) -> Vec<Vec<Change>> {
-    let tickets = accounts
-        .tickets(now)
-        .map(|(id, _)| Change::TicketRevoked { id: id.clone() });
-    let apps = accounts.apps().map(|(uid, _)| app_ending(uid));
-    tickets.chain(apps).map(|change| vec![change]).collect()
 }
 
 fn summary(accounts: &Accounts) -> EndedAccess {

@@ -147,7 +147,6 @@ impl RequestContext {
     ) -> Result<Answer, RequestError> {
         let shared = &self.shared;
         let uid = &self.user.uid;
-        shared.check_facts_possible()?;
         let current = shared.accounts.look(|accounts| {
             let account = accounts.get(uid);
             account.and_then(|account| account.password.clone())

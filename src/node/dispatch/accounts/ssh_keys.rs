@@ -75,7 +75,6 @@ async fn tie(shared: &Shared, key: &KeyFingerprint, token: &str) -> Result<(), R
     if is_tied {
         return Ok(());
     }
-    shared.check_facts_possible()?;
     let tie = ExtensionChange::SshKey {
         key: Some(key.clone()),
         uid: uid.clone(),

@@ -42,7 +42,6 @@ pub(in crate::dispatch) async fn set(
     if name.is_none() && rooms.is_none() && welcomed.is_none() {
         return Ok(show(shared, actor));
     }
-    shared.check_facts_possible()?;
     let mut added = rooms.clone().unwrap_or_default();
     added.retain(|room| !before.rooms.contains(room));
     for room in &added {
@@ -113,7 +112,6 @@ pub(in crate::dispatch) async fn invitation(
         changes.push(ExtensionChange::TeamInvitation { id, salt }.into_change());
     }
     if !changes.is_empty() {
-        shared.check_facts_possible()?;
         shared.decide(actor.author(), "", changes).await?;
     }
     let newest = valid_invitations(shared).pop();
@@ -156,7 +154,6 @@ fn code_of(secret: &Secret, salt: &str) -> TicketCode {
 /// # Errors
 /// `forbidden`, if the chat has an owner; `unavailable`.
 pub async fn owner_link(shared: &Shared) -> Result<TicketInfo, Refusal> {
-    shared.check_facts_possible()?;
     let _alone = shared.redeeming.lock().await;
     if shared.accounts.look(Accounts::has_owner) {
         let message = "this chat has an owner: `chat user role NAME owner` appoints another one, and `chat user \

@@ -58,7 +58,6 @@ pub(crate) async fn make_with_terms(
     ticket: NewTicket,
     external: Option<ExternalTerms>,
 ) -> Result<TicketInfo, Refusal> {
-    shared.check_facts_possible()?;
     let (purpose, valid_us, uses, chars) = match ticket {
         NewTicket::Device => {
             let Some((uid, _)) = actor.user.clone() else {
@@ -152,7 +151,7 @@ async fn store_ticket(
     };
     let mut changes = vec![change];
     if let Some(terms) = external {
-        shared.prepare_external().await?;
+        shared.check_external_possible()?;
         changes.push(ExtensionChange::ExternalInvitation(terms).into_change());
     }
     shared.decide(by, why, changes).await?;

@@ -199,6 +199,14 @@ fn is_about_chat(shared: &Shared, fact: &Fact, change: &Change, tickets: &Ticket
         {
             false
         }
+        // No feature has asked for the floor, which every chat has.
+        _ if matches!(
+            change.extension(),
+            Some(ExtensionChange::VersionRequired(_))
+        ) =>
+        {
+            !fact.why.is_empty()
+        }
         Change::RoomClosed { .. } | Change::App { .. } => true,
         Change::Name { uid, .. } if claimed_name(shared, fact, uid).is_some() => true,
         // The first owner has chosen the name, although the link makes the decision a shell's.

@@ -57,12 +57,7 @@ pub(super) fn join(
 
 fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomName, Refusal> {
     match context.shared.access().find_room(room, &context.user.uid) {
-        Ok(RoomKey::Room(name)) => {
-            if context.shared.access().is_private(&name) {
-                check_knows_private_rooms(context)?;
-            }
-            Ok(name)
-        }
+        Ok(RoomKey::Room(name)) => Ok(name),
         Ok(RoomKey::Direct(..)) => {
             let message =
                 "a direct conversation cannot be joined: send to it, and read it with history";
@@ -80,19 +75,6 @@ fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomNam
             ))
         }
         Err(refusal) => Err(refusal),
-    }
-}
-
-/// Checks that the client can receive private rooms. A browser cannot if it is connected through an old version of the
-/// web bridge.
-pub(super) fn check_knows_private_rooms(context: &RequestContext) -> Result<(), Refusal> {
-    if context.user.knows_private_rooms {
-        Ok(())
-    } else {
-        Err(Refusal::new(
-            ErrorCode::Unavailable,
-            "private rooms need a newer web server (chat-web): upgrade it first",
-        ))
     }
 }
 

@@ -25,8 +25,7 @@ pub(super) async fn add(
         return;
     }
     let is_asked = user.take_left(room) || own.was_never_on();
-    // A node of version 0.1.0 would send the row to clients as a read marker.
-    if own.has_joined(marker) || !has_own_rooms(context) || shared.check_facts_possible().is_err() {
+    if own.has_joined(marker) || !has_own_rooms(context) {
         return;
     }
     let adding = async {
@@ -52,21 +51,14 @@ pub(super) async fn remove(context: &RequestContext, room: &RoomName) {
     }
     context.user.remember_left(room);
     let Ok(Stored {
-        marker,
-        own,
-        marks,
-        end,
+        own, marks, end, ..
     }) = read(shared, uid, room).await
     else {
         return;
     };
     let added = shared.member_since(room, uid);
-    let is_member = if own.is_off_again() {
-        !room.is_of_conversation() && added > Some(marks.dismissed)
-    } else {
-        own.has_joined(&marker) || shared.check_facts_possible().is_ok()
-    };
-    if !is_member {
+    let is_added_again = !room.is_of_conversation() && added > Some(marks.dismissed);
+    if own.is_off_again() && !is_added_again {
         return;
     }
     let key = RoomKey::Room(room.clone());

@@ -40,9 +40,7 @@ pub(crate) fn create(context: &RequestContext, room: RoomRef) -> Result<Handling
 pub(crate) async fn make(context: &RequestContext, label: &RoomName) -> Result<RoomName, Refusal> {
     let shared = &context.shared;
     let uid = &context.user.uid;
-    rooms::check_knows_private_rooms(context)?;
     rooms::check_can_enter_another(&context.user)?;
-    shared.check_facts_possible()?;
     shared.access().check_not_muted(uid, None)?;
     let (known, free_label) = shared.accounts.look(|accounts| {
         let known = accounts.rooms.find(label, uid).is_some();
@@ -237,7 +235,6 @@ pub(crate) async fn close(
             nodes: Vec::new(),
         }));
     }
-    shared.check_facts_possible()?;
     let kept = keep.iter().map(|user| Ok(find_person(shared, user)?.0));
     let mut kept = kept.collect::<Result<Vec<Uid>, Refusal>>()?;
     let closer = actor.user.as_ref().map(|(uid, _)| uid);

@@ -5,7 +5,6 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Rank};
 use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::requests::{RoomArchived, RoomState};
-use chat_protocol::version::FOR_ROOM_ACCESS;
 use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Uid, answer};
 
 use crate::dispatch::accounts::moderation::wait_for_confirmations;
@@ -43,7 +42,7 @@ pub(in crate::dispatch) async fn rename(
             name,
             private,
         };
-        store(shared, by, change, "renaming a room").await?;
+        store(shared, by, change).await?;
     }
     Ok(state(shared, actor, &room))
 }
@@ -67,17 +66,12 @@ pub(in crate::dispatch) async fn archive(
     } else {
         Vec::new()
     };
-    if shared.access().is_archived(&room) != on {
-        shared
-            .check_versions(FOR_ROOM_ACCESS, "archiving a room")
-            .await?;
-        if webhooks.is_empty() || is_confirmed {
-            let change = ExtensionChange::RoomArchived {
-                room: room.clone(),
-                on,
-            };
-            store(shared, by, change, "archiving a room").await?;
-        }
+    if shared.access().is_archived(&room) != on && (webhooks.is_empty() || is_confirmed) {
+        let change = ExtensionChange::RoomArchived {
+            room: room.clone(),
+            on,
+        };
+        store(shared, by, change).await?;
     }
     let RoomState { room, archived, .. } = state(shared, actor, &room);
     Ok(RoomArchived {
@@ -181,13 +175,7 @@ pub(crate) fn state(shared: &Shared, actor: &Actor, room: &RoomName) -> RoomStat
 }
 
 /// Waits for the other nodes, because a script may use a new name there at once, where it would otherwise create a room.
-async fn store(
-    shared: &Shared,
-    by: Author,
-    change: ExtensionChange,
-    feature: &str,
-) -> Result<(), Refusal> {
-    shared.require_versions(FOR_ROOM_ACCESS, feature).await?;
+async fn store(shared: &Shared, by: Author, change: ExtensionChange) -> Result<(), Refusal> {
     shared.decide(by, "", vec![change.into_change()]).await?;
     wait_for_confirmations(shared).await;
     Ok(())

@@ -9,8 +9,8 @@ use chat_protocol::limits::{CONVERSATION_PEOPLE_MAX, ROOM_CHARS_MAX};
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, Uid, answer};
 
 use super::{check_may_add, find_recipient};
+use crate::dispatch::RequestContext;
 use crate::dispatch::accounts::find_person;
-use crate::dispatch::{RequestContext, rooms};
 use crate::shared::Shared;
 
 /// The label of a conversation whose people's names make no valid name of a room.
@@ -72,12 +72,11 @@ async fn find_or_begin(
 ) -> Result<RoomName, Refusal> {
     let shared = &context.shared;
     let own = &context.user.uid;
-    rooms::check_knows_private_rooms(context)?;
     let room = RoomName::of_conversation(people);
     let _alone = shared.redeeming.lock().await;
     let mut members = shared.access().private_members(&room);
     if members.iter().any(|member| !people.contains(member)) {
-        let message = "an older node has added somebody else to this conversation: create a private room instead";
+        let message = "somebody else was added to this conversation: create a private room instead";
         return Err(Refusal::new(ErrorCode::Forbidden, message));
     }
     if members.len() == people.len() {
@@ -90,9 +89,8 @@ async fn find_or_begin(
     shared
         .access()
         .check_may_talk(&Vec::from_iter(people.iter().cloned()))?;
-    // An older node would let the longest member add people.
-    shared.check_all_nodes_upgraded("a conversation of three or more")?;
-    // Nodes of all versions let a user create a private room only alone. That fact counts towards the user's daily limit,
+
+    // A user may create a private room only alone. That fact counts towards the user's daily limit,
     // and the node adds the others.
     if members.is_empty() {
         let by = Author::Self_ { uid: own.clone() };
@@ -107,7 +105,7 @@ async fn find_or_begin(
     Ok(room)
 }
 
-/// Returns a label with the names of a member's partners, for older clients to show.
+/// Returns a label with the names of a member's partners, for clients that show a conversation as a private room.
 pub(in crate::dispatch) fn label(others: impl Iterator<Item = String>) -> RoomName {
     let mut names: Vec<String> = others.map(|name| name.to_lowercase()).collect();
     names.sort_unstable();

@@ -80,7 +80,6 @@ pub(in crate::dispatch) async fn add(
         let message = "a direct conversation has two people: begin a new one with all of them";
         return Err(Refusal::new(ErrorCode::BadRoom, message).into());
     };
-    shared.check_facts_possible()?;
     if let Some(user) = &user {
         context.find_known_user(user)?;
     }

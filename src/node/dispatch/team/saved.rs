@@ -35,7 +35,6 @@ pub(in crate::dispatch) async fn save(
     if remind_at.is_some() {
         super::settings::check_member(context, "reminders")?;
     }
-    shared.check_facts_possible()?;
     let (room, message) = readable_message(context, &id).await?;
     let read = move |reader: &Reader| {
         let register = Register::saved(&uid, room, &MessageKey::of(&id));

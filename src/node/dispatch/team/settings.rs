@@ -131,7 +131,6 @@ pub(super) async fn notify_answer(context: &RequestContext) -> Box<NotifySetting
     if !shared.notifier.options().is_off && shared.accounts.look(lacks_key) {
         let _alone = shared.redeeming.lock().await;
         if shared.accounts.look(lacks_key)
-            && shared.check_facts_possible().is_ok()
             && let Some(key) = new_push_key()
         {
             let change = ExtensionChange::PushKey(key).into_change();
@@ -277,7 +276,6 @@ pub(super) async fn decide(
     check_member(context, what)?;
     let shared = &context.shared;
     let uid = context.user.uid.clone();
-    shared.check_facts_possible()?;
     let by = Author::Self_ { uid };
     shared
         .decide(by, "", vec![change.into_change()])

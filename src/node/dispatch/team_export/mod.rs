@@ -17,7 +17,6 @@ use crate::shared::Shared;
 
 /// The entry in the audit log comes first, so that an interrupted export has one too.
 pub(crate) async fn begin(shared: &Shared) -> Result<ExportedTeam, Refusal> {
-    shared.check_facts_possible()?;
     let entry = shared
         .decide(
             Author::Machine,

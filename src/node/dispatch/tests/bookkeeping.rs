@@ -3,18 +3,13 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
-use chat_protocol::accounts::UserRef;
-use chat_protocol::{
-    Body, ErrorCode, Event, NameKey, Nonce, Origin, RoomKey, RoomName, Text, Ts, UserName,
-};
+use chat_protocol::{Body, Event, NameKey, Nonce, Origin, Text, Ts, UserName};
 use serde_json::{from_value, json};
 
 use super::grown_chat::ops;
 use super::small_team::{SmallTeam, uid};
 use crate::accounts::failed_sign_ins::password_change_key;
-use crate::dispatch::imported_people::{ImportedLists, claim, undo_claim};
-use crate::dispatch::{end_everybodys, move_issuer, owner_link, sign_on, team_export};
-use crate::store::Reader;
+use crate::dispatch::{end_everybodys, move_issuer, sign_on};
 
 impl SmallTeam {
     /// Makes the request as the last of the ten free tries, and returns whether they are used up.
@@ -96,33 +91,6 @@ async fn a_full_page_of_mentions_ends_after_5000_messages_of_a_room() {
 }
 
 #[tokio::test]
-async fn the_operators_commands_and_sign_ons_are_refused_beside_a_node_that_stores_no_facts() {
-    let team = SmallTeam::start().await;
-    let shared = &team.node.shared;
-    let bob = UserRef::Uid(uid("bob"));
-    team.peer.is_old.store(true, Relaxed);
-    let person =
-        json!({"issuer": "a", "subject": "b", "days": 0, "address": "127.0.0.1", "secure": true});
-    let mut import = ImportedLists::default();
-    let log = Origin::parse("n1-log").unwrap();
-    let refusals = [
-        sign_on(shared, &from_value(person).unwrap()).await.err(),
-        import
-            .add_people(shared, Vec::new(), &log, true)
-            .await
-            .err(),
-        end_everybodys(shared, true).await.err(),
-        owner_link(shared).await.err(),
-        team_export::begin(shared).await.err(),
-        claim(shared, &bob, None, 7).await.err(),
-        undo_claim(shared, &bob).await.err(),
-    ];
-    let codes = refusals.map(|it| Some(it?.code));
-    assert_eq!(codes, [Some(ErrorCode::Unavailable); 7]);
-    team.stop().await;
-}
-
-#[tokio::test]
 async fn asking_for_the_fitness_subscribes_the_session_to_its_changes() {
     let mut team = SmallTeam::start().await;
     assert!(team.session("bob", true).told_fitness.is_none());
@@ -167,19 +135,5 @@ async fn sign_ons_move_only_to_a_valid_issuer() {
         assert!(move_issuer(shared, "a", wrong).await.is_err(), "{wrong}");
     }
     move_issuer(shared, "a", "b").await.unwrap();
-    team.stop().await;
-}
-
-#[tokio::test]
-async fn a_join_beside_a_node_that_stores_no_facts_records_no_membership() {
-    let mut team = SmallTeam::start().await;
-    for (who, is_old) in [("bob", true), ("cleo", false)] {
-        team.peer.is_old.store(is_old, Relaxed);
-        team.ask(who, r#"join "room":"design""#).await;
-        let room = RoomKey::Room(RoomName::parse("design").unwrap());
-        let read = |reader: &Reader| reader.read_marker_and_own_room(&uid(who), &room);
-        let (_, own) = team.node.shared.store.read_blocking(read).unwrap();
-        assert_eq!(own.is_on(), !is_old);
-    }
     team.stop().await;
 }

@@ -37,7 +37,6 @@ pub(super) struct SmallTeam {
 
 #[derive(Default)]
 pub(super) struct Peer {
-    pub is_old: AtomicBool,
     pub is_down: AtomicBool,
     pub was_awaited: AtomicBool,
 }
@@ -207,10 +206,6 @@ fn is_in_request() -> bool {
 }
 
 impl Replicator for Peer {
-    fn nodes_without_facts(&self) -> Vec<String> {
-        Vec::from_iter((is_in_request() && self.is_old.load(Relaxed)).then(|| "n2".to_owned()))
-    }
-
     fn nodes_missing_facts(&self, _: &VersionVector) -> Vec<UnconfirmedNode> {
         self.was_awaited.fetch_or(is_in_request(), Relaxed);
         let name = "n2".to_owned();

@@ -2,7 +2,7 @@
 //! for a change in the administration, whose question is then confirmed.
 //!
 //! After ` ! ` stand the cases that are tried first, and must be refused without a question or a stored fact: other
-//! people, and the same person when `silenced`, `unencrypted`, or beside an `old-node`.
+//! people, and the same person when `silenced` or `unencrypted`.
 //!
 //! The indented lines have the answer, the stored facts, and the notices to members. `CHAT_BLESS=1` writes them.
 
@@ -85,16 +85,13 @@ impl SmallTeam {
             let in_an_hour = self.node.shared.now().0 + 3_600_000_000;
             decide(&self.node.shared, &silence(in_an_hour)).await;
         }
-        let (asker, code) = match case {
-            "old-node" => (who, "unavailable"),
-            "silenced" | "unencrypted" => (who, "forbidden"),
-            other => (other, "forbidden"),
+        let asker = match case {
+            "silenced" | "unencrypted" => who,
+            other => other,
         };
         let before = self.fact_count();
-        self.peer.is_old.store(case == "old-node", Relaxed);
         let answer = self.ask_over(asker, request, case != "unencrypted").await;
-        self.peer.is_old.store(false, Relaxed);
-        let is_refused = answer["code"] == code && self.fact_count() == before;
+        let is_refused = answer["code"] == "forbidden" && self.fact_count() == before;
         if case == "silenced" {
             decide(&self.node.shared, &silence(0)).await;
         }

@@ -51,7 +51,7 @@ pub(in crate::dispatch) async fn change_thread(
                 let now = Ts(counter.shared.now().max(own.thread.last).0 + 1000);
                 [
                     own.register.choice_rows(own.marks.choice.turned(now, on)),
-                    own.listed_rows().into(),
+                    vec![own.time_row()],
                 ]
                 .concat()
             }
@@ -248,7 +248,7 @@ impl Counter<'_> {
             unread.retain(|reply| reply.ts <= up_to);
             if let (Some(first), Some(last)) = (unread.first(), unread.last()) {
                 rows.extend(own.register.held_rows(first.ts, last.ts));
-                rows.extend(own.listed_rows());
+                rows.push(own.time_row());
             }
         }
         Ok(rows)

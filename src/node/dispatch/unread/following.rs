@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use chat_protocol::register::{MessageKey, Register, ThreadMarks};
-use chat_protocol::version::WITH_THREAD_INDEX;
 use chat_protocol::{MessageId, RoomKey, Ts, Uid};
 
 use super::MessageFilter;
@@ -99,10 +98,9 @@ impl UserThread {
         last.is_some_and(|(at, follows)| *follows && *at >= dismissed)
     }
 
-    /// Returns the rows by which nodes of version 0.4.0 list the thread for the user.
-    pub(super) fn listed_rows(&self) -> [SoftRow; 2] {
-        self.register
-            .listed_rows(self.thread.first, self.thread.last)
+    /// Returns the row by which the store finds the thread from the user's marks.
+    pub(super) fn time_row(&self) -> SoftRow {
+        self.register.time_row(self.thread.first)
     }
 }
 
@@ -143,8 +141,6 @@ pub(crate) fn reply_effect(
             .rows
             .push(Register::following_since().since_row(since));
     }
-    // An older node derives the rows too, but skips replies when it catches up.
-    let needs_rows = shared.knows_node_before(WITH_THREAD_INDEX);
     let replies = reader.thread_replies(&thread, ts..Ts(ts.0 + 1), usize::MAX)?;
     let reply = replies.iter().find(|reply| reply.id == *id);
     for uid in possible_followers(shared, reader, &thread)? {
@@ -152,9 +148,6 @@ pub(crate) fn reply_effect(
         let own = UserThread::new(reader, thread.clone(), &uid, &filter)?;
         match own.follows_at(ts) {
             Some(true) => {
-                if needs_rows {
-                    effect.rows.extend(own.listed_rows());
-                }
                 let is_heard = reply
                     .is_some_and(|reply| filter.accepts_author(id.uid().as_str(), &reply.from));
 

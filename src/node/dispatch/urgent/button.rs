@@ -114,7 +114,6 @@ async fn confirm_device(shared: Arc<Shared>, token: AckToken) -> Result<(), Refu
     if last.is_some_and(|last| now.0 - last.0 < DAY_US) {
         return Ok(());
     }
-    shared.check_facts_possible()?;
     let change = ExtensionChange::TargetConfirmed {
         uid: token.uid,
         id: token.device,

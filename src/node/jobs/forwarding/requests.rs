@@ -27,7 +27,6 @@ pub async fn create(
     word: Option<String>,
     allow: Vec<String>,
 ) -> Result<String, Refusal> {
-    shared.check_facts_possible()?;
     let refused = |error: DestinationError| Refusal::new(ErrorCode::BadFrame, error.to_string());
     let destination = Destination::parse(&url, &allow).map_err(refused)?;
     let proxy = Proxy::from_environment(&destination);

@@ -9,14 +9,12 @@ mod owners;
 mod reminders;
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_common::ticks;
 use chat_protocol::Ts;
 use chat_protocol::health::{NodeFrame, NodeReport};
-use chat_protocol::version::WITH_EARLY_RETIREMENT;
 use tokio::time::sleep;
 
 use super::supervision::start_job;
@@ -32,7 +30,7 @@ const REPEAT_AFTER: Duration = Duration::from_secs(30);
 /// Pause after a failed attempt to save, as on a full disk.
 const SAVE_RETRY: Duration = Duration::from_secs(10);
 
-/// After an upgrade, the nodes count that the earlier version had a link to within this many seconds.
+/// If the data folder has no list of machines, the nodes count that this one had a link to within this many seconds.
 const INHERITED_WITHIN_S: u64 = 86_400;
 
 /// Answers the other nodes until this one stops. Start it before the engine: they ask as soon as they have a link.
@@ -113,11 +111,10 @@ pub async fn run(shared: Arc<Shared>) {
 }
 
 fn inherit_nodes(shared: &Shared) {
-    let replicator = shared.replicator();
-    // Version 0.1.0 has not recorded when it last saw a node.
-    let undated = replicator.nodes_without_facts();
-    let mut nodes = replicator.nodes_missing_facts(&shared.accounts.held());
-    nodes.retain(|node| node.down_s < INHERITED_WITHIN_S && !undated.contains(&node.name));
+    let mut nodes = shared
+        .replicator()
+        .nodes_missing_facts(&shared.accounts.held());
+    nodes.retain(|node| node.down_s < INHERITED_WITHIN_S);
     let now = shared.now();
     let mut record = lock(&shared.health.record);
     if record.is_new {
@@ -152,9 +149,6 @@ async fn watch(shared: Arc<Shared>) {
                 .record(&health.alarms, health.time);
         }
         *lock(&watch.latest) = Arc::new(health);
-        watch
-            .all_retire_early
-            .store(!shared.knows_node_before(WITH_EARLY_RETIREMENT), Relaxed);
         watch.judged.notify_one();
         let report = shared.own_report();
         let essence = without_numbers(report.clone());

@@ -61,7 +61,6 @@ impl ImportState {
         events: Vec<ImportedEvent>,
         dry_run: bool,
     ) -> Result<ImportCounts, Refusal> {
-        shared.check_facts_possible()?;
         for event in &events {
             if event.ts < self.arrived_ts || event.body.is_tombstone() || event.body.is_erased() {
                 return Err(Refusal::field(

@@ -134,7 +134,6 @@ fn is_open(shared: &Shared, room: &RoomName) -> bool {
 }
 
 fn check_possible(shared: &Shared) -> Result<(), Refusal> {
-    shared.check_all_nodes_upgraded("undoing an import")?;
     if shared.is_up_to_date(Need::ReachableFacts) {
         return Ok(());
     }

@@ -81,6 +81,7 @@ impl Shared {
                 tracing::warn!(%error, "cannot add checksums to the stored account changes yet");
             }
             self.up_to_date(Need::ReachableFacts).await;
+            self.record_floor().await;
             self.record_former_secret().await;
             let missing = self.replicator().nodes_missing_facts(&self.accounts.held());
             self.erase_spent_hashes(

@@ -3,7 +3,6 @@
 use chat_protocol::Refusal;
 use chat_protocol::fact::Change;
 use chat_protocol::fact::Rank;
-use chat_protocol::version::FOR_ROOM_ACCESS;
 
 use crate::accounts::facts::StricterCause;
 use crate::shared::Shared;
@@ -39,10 +38,6 @@ impl Shared {
                 .await?
             {
                 self.tell_owners_of(&cause).await?;
-                if matches!(cause, StricterCause::VoidEntry(_)) {
-                    self.require_versions(FOR_ROOM_ACCESS, "an external member")
-                        .await?;
-                }
             }
         }
         Ok(())

@@ -509,15 +509,12 @@ pub(crate) fn survey(
         || !absent.is_empty()
         || (names.provenance == Provenance::Own && !up.is_empty());
     absent.retain(|name| !names.forgotten.contains(name));
-    // A version that cannot store facts announces none.
-    let old = replicator.nodes_without_facts();
-    let are_all_old = !up.is_empty() && up.iter().all(|node| old.contains(&node.name));
     let mut linked = peer_states.to_vec();
     linked.resize(up.len(), PeerState::Unknown);
     Surroundings {
         search: None,
         linked,
-        has_their_facts: (replicator.has_facts_of_peers(facts)).or(are_all_old.then_some(true)),
+        has_their_facts: replicator.has_facts_of_peers(facts),
         knows_others,
         absent: absent.into_iter().collect(),
         has_events: false,

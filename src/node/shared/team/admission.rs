@@ -178,7 +178,7 @@ impl Shared {
         let closing = Change::Access { access, kept };
         let start = ExtensionChange::TeamStarted { name }.into_change();
         if self.accounts.look(|accounts| accounts.team.has_had_owner()) {
-            // Nodes of all versions void a fact that both starts a team and closes a chat with an owner.
+            // A fact that both starts a team and closes a chat with an owner is void.
             self.decide_as_machine(vec![closing]).await?;
             self.decide_as_machine(vec![start]).await
         } else {
@@ -195,7 +195,6 @@ impl Shared {
     }
 
     async fn decide_as_machine(&self, changes: Vec<Change>) -> Result<(), Refusal> {
-        self.check_facts_possible()?;
         self.decide(Author::Machine, "", changes).await.map(drop)
     }
 

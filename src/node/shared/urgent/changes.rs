@@ -23,7 +23,6 @@ impl Shared {
         people: Vec<Uid>,
         cause: PageCause,
     ) -> Result<(), Refusal> {
-        self.check_facts_possible()?;
         self.mark_as_paged(&cause.groups).await?;
         let urgent = ExtensionChange::Urgent {
             id,
@@ -43,7 +42,6 @@ impl Shared {
         id: &MessageId,
         is_told_elsewhere: bool,
     ) -> Result<(), Refusal> {
-        self.check_facts_possible()?;
         let resolved = ExtensionChange::UrgentResolved { id: id.clone() };
         self.decide(Author::Machine, "", vec![resolved.into_change()])
             .await?;

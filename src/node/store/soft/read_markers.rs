@@ -45,7 +45,7 @@ impl Reader {
     ) -> Result<VersionVector, StoreError> {
         let unread = self.unread_logs(uid, room, logs)?.0;
         let mut new = VersionVector::new();
-        if logs.retirement.is_stored {
+        if logs.retirement.is_active() {
             let read = self.read_until_next_unread(
                 room,
                 &self.uncovered_logs(room, sent, logs)?,
@@ -105,9 +105,6 @@ impl Reader {
             &logs.held
         });
         marker.merge(&stored);
-        if !retirement.is_stored {
-            marker.merge(&retired_part(&read, logs));
-        }
         if let Some(entry) = RetiredEntry::of(&stored) {
             // Clients look each message up in the marker. So it names the logs of the last page of retired messages.
             let mut select = self.conn().prepare_cached(

@@ -7,7 +7,7 @@ impl TestStore {
     fn unread_after(&self, marker: &VersionVector) -> (usize, Option<Ts>) {
         let logs = HeldLogs {
             held: Arc::new(self.store.held()),
-            retirement: self.store.retirement(START, || false),
+            retirement: self.store.retirement(START),
         };
         let read = self.store.read_blocking(|reader| {
             let queried = reader.uncovered_logs(&lobby(), marker, &logs)?;

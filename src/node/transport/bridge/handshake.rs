@@ -13,6 +13,7 @@ use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use tokio::time::timeout;
 
 use crate::shared::Shared;
+use crate::support::version_gate::TooOld;
 use crate::transport::client_socket::{ClientSocket, ReceiveOutcome};
 
 /// How long a web bridge may take to prove that it knows the cluster's secret.
@@ -34,8 +35,8 @@ pub enum HandshakeError {
     TlsRemoved,
     #[error("it speaks version {0} of the bridge protocol, and this node version {LINK_VERSION}")]
     Version(u32),
-    #[error("it is older than {0}, which this chat needs: upgrade it")]
-    TooOld(Version),
+    #[error(transparent)]
+    TooOld(#[from] TooOld),
 }
 
 /// Makes the web bridge prove that it knows the cluster's secret, and proves the same to the web bridge. Returns any
@@ -85,14 +86,9 @@ async fn exchange_proofs(
     if hello.name.ends_with(TLS_MARK) {
         return Err(HandshakeError::TlsRemoved);
     }
-    let gate = &shared.accounts.gate;
-    let from = socket.tcp().peer_addr()?.ip();
-    if !gate.admits(
-        &format!("the bridge at {from}"),
-        Version::of_bridge(&hello.name),
-    ) {
-        return Err(HandshakeError::TooOld(gate.required()));
-    }
+    let who = format!("the bridge at {}", socket.tcp().peer_addr()?.ip());
+    let version = Version::of_bridge(&hello.name);
+    shared.accounts.gate.admit(&who, version)?;
     let ready = BridgeReady::new(secret, hello, &challenge, &shared.config.name);
     write(socket, &ready).await?;
     Ok(more)

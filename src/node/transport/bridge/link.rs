@@ -14,11 +14,10 @@ use std::task::Poll;
 use std::time::Duration;
 
 use chat_common::listen::Counts;
-use chat_protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};
 use chat_protocol::bridge::{BRIDGE_SILENCE_MAX_MS, LINK_LINE_BYTES_MAX, SessionId, ToBridge};
 use chat_protocol::presence::LeaveReason;
 use chat_protocol::stats::Stats;
-use chat_protocol::version::Version;
+use chat_protocol::version::{VERSION_MARK, Version};
 use chat_protocol::{Refusal, ServerFrame};
 use tokio::time::{Instant, sleep_until, timeout};
 
@@ -59,12 +58,6 @@ pub(super) struct BridgeLink {
     socket: ClientSocket,
     /// Whether the link is encrypted or does not leave this machine, so that nobody on the network can read it.
     pub(super) is_secure: bool,
-    /// Whether the node may tell the web bridge that the chat is closed to strangers. Older bridges do not understand
-    /// that notice.
-    pub(super) knows_access: bool,
-    /// Whether the web bridge supports private rooms. Older bridges end the link if they get the name of a private
-    /// room.
-    pub(super) knows_private_rooms: bool,
     /// The revision of the account data at the last check of the sessions' access rights. The sessions need no new
     /// check until the revision changes.
     pub(super) accounts_checked: u64,
@@ -120,19 +113,15 @@ enum LinkWakeup {
 
 /// Serves an authenticated bridge. `input` holds the bytes that were already read after the handshake.
 pub(super) async fn run(shared: Arc<Shared>, socket: ClientSocket, input: Vec<u8>, name: &str) {
-    let full_name = name.trim_end_matches(TLS_MARK);
-    let without_access = full_name.trim_end_matches(ACCESS_MARK);
-    let name = without_access.trim_end_matches(ROOMS_MARK);
+    let version = Version::of_bridge(name);
+    let name = name.split(VERSION_MARK).next().unwrap_or(name);
     tracing::info!(bridge = ?name, "a bridge is linked");
     let address = socket.tcp().peer_addr().ok().map(|address| address.ip());
     let shown = address.map(|address| address.to_string());
     let bridge = shared.metrics.bridges.add(name, &shown.unwrap_or_default());
     let mut link = BridgeLink::new(shared, bridge, socket);
     link.is_secure = is_private(&link.socket);
-    link.knows_access = full_name != without_access;
-    link.knows_private_rooms = without_access != name;
     link.input = input;
-    let version = Version::of_bridge(name);
     while version >= link.shared.accounts.gate.required() && link.step().await {}
     link.shutdown().await;
     tracing::info!(bridge = ?name, "a bridge has disconnected");
@@ -145,8 +134,6 @@ impl BridgeLink {
             bridge,
             socket,
             is_secure: false,
-            knows_access: false,
-            knows_private_rooms: false,
             accounts_checked: 0,
             accounts_seen: 0,
             input: Vec::new(),

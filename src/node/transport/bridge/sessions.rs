@@ -74,7 +74,7 @@ impl BridgeLink {
             Some(ToNode::ResumeDirect { id, held }) => self.resume_direct(id, held),
             Some(ToNode::Gone { id }) => self.close_session(id, LeaveReason::Quit),
             Some(ToNode::Ping { number }) => {
-                let closed = self.shared.announced_access() == Access::Closed && self.knows_access;
+                let closed = self.shared.announced_access() == Access::Closed;
                 ToBridge::Pong { number, closed }.write(self.output.buffer());
             }
             Some(ToNode::Figures { number }) => self.request_figures(number),
@@ -118,8 +118,7 @@ impl BridgeLink {
             ToBridge::Closed { id }.write(self.output.buffer());
             return;
         };
-        let mut session = NodeSession::for_client(&self.shared, address, secure && self.is_secure);
-        session.set_knows_private_rooms(self.knows_private_rooms);
+        let session = NodeSession::for_client(&self.shared, address, secure && self.is_secure);
         let bridged = BridgedSession {
             session,
             responses: AnswerQueue::default(),

@@ -80,7 +80,7 @@ fn frames() -> Vec<PeerFrame> {
             peer_address: "127.0.0.1:9999".to_owned(),
             dial: 3,
             time: Ts(1),
-            server: "chat/0.1.0".to_owned(),
+            server: "chat/0.8.0".to_owned(),
             started: Ts(5),
             known: vec!["127.0.0.1:9998".to_owned()],
             facts: true,

@@ -1,8 +1,6 @@
 //! Exchanges account facts with the peers. A fact is a replicated record, such as a new rank or a user's removal. The
 //! module [`fact_sync`] decides which facts to request and to send.
 
-use std::sync::atomic::Ordering;
-
 use chat_common::lock::lock;
 use chat_protocol::VersionVector;
 
@@ -82,20 +80,6 @@ impl Driver {
             let required = gate.required();
             let old = lock(&self.nodes).links_older_than(required);
             old.into_iter().for_each(|link| self.links.end(link));
-        }
-    }
-
-    /// Updates the `has_facts` flag. If this node stores any account facts, ends the links to nodes of older versions
-    /// that cannot store facts, because removed users could still sign in there. The flag makes the handshake refuse
-    /// new links to such nodes.
-    pub(super) fn update_has_facts(&self) {
-        let has_facts = !self.node.facts_held().is_empty();
-        self.has_facts.store(has_facts, Ordering::Release);
-        if has_facts {
-            let old = lock(&self.nodes).links_without_facts();
-            for link in old {
-                self.links.end(link);
-            }
         }
     }
 }

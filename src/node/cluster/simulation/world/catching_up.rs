@@ -29,17 +29,16 @@ impl World {
             if !own.look_at_nodes(|nodes| nodes.has_announced(process.core.origin())) {
                 search.silent.push(peer.name.clone());
             } else if !self.frozen[other] {
-                let accounts = process.accounts.as_ref();
-                peer_states.push(accounts.map_or(PeerState::Ready, |accounts| accounts.state));
+                peer_states.push(process.accounts.state);
             }
         }
         let name = self.nodes[node].name.clone();
         let now = self.now;
         if let Some(process) = &mut self.nodes[node].process {
             let uptime = process.uptime(now);
-            if let Some(own) = &mut process.accounts {
-                own.catch_up(&name, uptime, search, &peer_states);
-            }
+            process
+                .accounts
+                .catch_up(&name, uptime, search, &peer_states);
         }
         self.check_restored(node, is_alone);
     }
@@ -78,6 +77,6 @@ impl World {
     }
 
     fn accounts_of(&self, node: usize) -> Option<&AccountProcess> {
-        self.nodes[node].process.as_ref()?.accounts.as_ref()
+        Some(&self.nodes[node].process.as_ref()?.accounts)
     }
 }

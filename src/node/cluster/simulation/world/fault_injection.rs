@@ -171,7 +171,6 @@ impl World {
         self.network.cut.clear();
         self.network.loss = 0;
         self.disk_full.fill(false);
-        self.upgrades_at = self.now;
         for node in 0..self.nodes.len() {
             self.unfreeze(node);
         }

@@ -176,7 +176,7 @@ impl World {
         let Holdings { events, facts, .. } = self.holdings(node);
         let own = &self.nodes[node];
         let jobs = &mut self.jobs[node];
-        let accounts = own.process.as_ref()?.accounts.as_ref()?;
+        let accounts = &own.process.as_ref()?.accounts;
         if accounts.store.is_current() && !std::mem::replace(&mut jobs.was_current, true) {
             jobs.progress.hold_jobs(SETTLE);
         }

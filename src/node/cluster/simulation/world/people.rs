@@ -1,5 +1,4 @@
-//! Creates random account facts, such as the removal of a user, and upgrades the nodes whose software version cannot
-//! store facts.
+//! Creates random account facts, such as the removal of a user.
 
 use chat_protocol::peer::{Hello, Incarnation, PEER_PROTOCOL};
 use chat_protocol::{Origin, Ts};
@@ -7,7 +6,6 @@ use chat_protocol::{Origin, Ts};
 use super::World;
 use crate::cluster::replication::LinkId;
 use crate::cluster::simulation::accounts::AccountOutput;
-use crate::cluster::simulation::network::Arrival;
 use crate::cluster::simulation::people::random_decision;
 
 impl World {
@@ -23,18 +21,9 @@ impl World {
         }
         let node = &mut self.nodes[number];
         let process = node.process.as_mut();
-        let Some(accounts) = process.and_then(|process| process.accounts.as_mut()) else {
+        let Some(accounts) = process.map(|process| &mut process.accounts) else {
             return;
         };
-        if let Some(old) = accounts.nodes_without_facts().first() {
-            // This node creates no account facts while it remembers a peer whose old version cannot store them.
-            // Sometimes the simulated operator tells the node to forget that peer. The node refuses as long as the peer
-            // is linked.
-            if self.rng.one_in(4) {
-                accounts.look_at_nodes(|nodes| nodes.forget(old));
-            }
-            return;
-        }
         let is_current = accounts.store.is_current();
         let now = accounts.now();
         let rng = &mut self.rng;
@@ -53,10 +42,6 @@ impl World {
         match output {
             AccountOutput::Send { to, frame } => {
                 self.network.send(self.now, &mut self.rng, node, to, &frame);
-            }
-            AccountOutput::EndLink(link) => {
-                self.network.close(node, link);
-                self.handle_arrival(node, Arrival::Down { link });
             }
             AccountOutput::FactsLost => {
                 if let Some(process) = &mut self.nodes[node].process {
@@ -94,47 +79,11 @@ impl World {
             server: String::new(),
             started: Ts(0),
             known: Vec::new(),
-            facts: !other.is_old,
+            facts: true,
         };
         let process = self.nodes[node].process.as_mut();
-        if let Some(accounts) = process.and_then(|process| process.accounts.as_mut()) {
+        if let Some(accounts) = process.map(|process| &mut process.accounts) {
             accounts.link_up(link, &hello);
-        }
-    }
-
-    /// Determines which links are refused: those between a node that has account facts and a node that cannot store
-    /// them.
-    pub(super) fn update_refusals(&mut self) {
-        let old: Vec<bool> = self.nodes.iter().map(|node| node.is_old).collect();
-        let has_facts = |node: usize| {
-            let process = self.nodes[node].process.as_ref();
-            let accounts = process.and_then(|process| process.accounts.as_ref());
-            accounts.is_some_and(|accounts| accounts.has_facts)
-        };
-        let nodes = 0..self.nodes.len();
-        let pairs = nodes
-            .clone()
-            .flat_map(|a| nodes.clone().map(move |b| (a, b)));
-        let refused =
-            pairs.filter(|(a, b)| (old[*a] && has_facts(*b)) || (old[*b] && has_facts(*a)));
-        self.network.refused = refused.collect();
-    }
-
-    /// Restarts the old-version nodes with the new version at the time `upgrades_at`, which is no later than the end of
-    /// the faults.
-    pub(super) fn upgrade_nodes(&mut self) {
-        for node in 0..self.nodes.len() {
-            if self.nodes[node].is_old && self.now >= self.upgrades_at {
-                self.trace
-                    .record(self.now, || format!("n{node} is upgraded"));
-                self.kill(node);
-                let names = self.nodes.iter().map(|other| other.name.clone());
-                let others: Vec<String> = names
-                    .filter(|name| *name != self.nodes[node].name)
-                    .collect();
-                self.nodes[node].upgrade(&others);
-                self.start(node);
-            }
         }
     }
 }

@@ -48,7 +48,7 @@ impl World {
 
     fn accounts(&self, node: usize) -> &AccountStore {
         let process = self.nodes[node].process.as_ref().unwrap();
-        &process.accounts.as_ref().unwrap().store
+        &process.accounts.store
     }
 
     fn is_removed(&self, node: usize, name: &str) -> bool {
@@ -60,7 +60,7 @@ impl World {
     pub(super) fn decide(&mut self, node: usize, by: Author, changes: Vec<Change>) {
         let confirmed = self.fact_oracle.confirmed_count();
         let process = self.nodes[node].process.as_mut().unwrap();
-        process.accounts.as_mut().unwrap().decide(by, changes);
+        process.accounts.decide(by, changes);
         self.run_for(SECOND);
         assert_eq!(self.fact_oracle.confirmed_count(), confirmed + 1);
     }
@@ -308,23 +308,4 @@ fn a_node_with_an_old_backup_does_not_reuse_the_numbers_of_lost_facts() {
     for node in 0..3 {
         assert!(world.is_removed(node, "bob") && world.is_removed(node, "carol"));
     }
-}
-
-#[test]
-fn a_node_that_gets_facts_ends_its_link_to_a_node_that_cannot_store_them() {
-    let mut world = World::quiet(3, Rng::new(1));
-    world.nodes[2].is_old = true;
-    world.cut_off(&[1]);
-    world.start_all();
-    world.run_for(SETTLED_AFTER);
-    // Node 2 runs a version that cannot store account facts. Node 1 is cut off and has never met node 2, so it lets
-    // people create facts. Node 0 gets these facts later, and then has to end its link to node 2.
-    world.decide(1, Author::Machine, first_members());
-    assert_eq!(world.network.linked(0).collect::<Vec<_>>(), [2]);
-    world.network.cut.clear();
-    world.run_for(SETTLED_AFTER);
-    assert_eq!(world.network.linked(0).collect::<Vec<_>>(), [1]);
-    world.upgrades_at = world.now;
-    world.run_for(SETTLED_AFTER);
-    world.reconnect();
 }

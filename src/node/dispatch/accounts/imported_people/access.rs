@@ -71,15 +71,13 @@ struct Plan<'a> {
 }
 
 impl Lists {
-    pub(super) async fn read(shared: &Shared) -> Lists {
+    pub(super) fn read(shared: &Shared) -> Lists {
         let imported = shared
             .accounts
             .look(|accounts| Arc::clone(&accounts.imported));
-        // The check asks the other nodes, so a chat without guests does without it.
-        let has_guests = imported.has_guests();
         Lists {
             now: shared.now(),
-            allows_externals: has_guests && shared.check_external_possible().await.is_ok(),
+            allows_externals: shared.check_external_possible().is_ok(),
             decided: shared.accounts.decided_here(),
             imported,
             dry_run: false,
@@ -166,7 +164,7 @@ pub(super) async fn settle(
         return Ok(outcome);
     }
     if becomes_external {
-        shared.prepare_external().await?;
+        shared.check_external_possible()?;
     }
     if !rows.is_empty() {
         shared.store_rows(rows).await?;

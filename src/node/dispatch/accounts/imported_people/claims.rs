@@ -9,7 +9,6 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::{ImportedAccess, ImportedRoom};
 use chat_protocol::fact::{Author, Change, ImportedPerson, PasswordHash, Rank};
 use chat_protocol::register::Register;
-use chat_protocol::version::FOR_ROOM_ACCESS;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, Ts, Uid};
 
 use super::access::{self, Holder, Lists};
@@ -33,7 +32,6 @@ pub(crate) async fn claim(
     by: Option<&UserRef>,
     days: u32,
 ) -> Result<ControlAnswer, Refusal> {
-    shared.check_facts_possible()?;
     let ImportedPerson { uid, name, .. } = find_imported(shared, person)?;
     if let Some(owner) = shared.accounts.look(|accounts| owner(accounts, &uid)) {
         let owner = shared.named_user(&owner).name;
@@ -45,7 +43,7 @@ pub(crate) async fn claim(
     check_not_removed(shared, &uid, &name)?;
     let Some(by) = by else {
         // The rooms come first, so that a guest is external before anybody can sign in.
-        arrive(shared, &Lists::read(shared).await, &uid).await?;
+        arrive(shared, &Lists::read(shared), &uid).await?;
         introduce(shared, &uid);
         let ticket = tickets::make_for_claim(shared, uid, days).await?;
         return Ok(ControlAnswer::Ticket { ticket });
@@ -65,7 +63,7 @@ pub(in crate::dispatch::accounts) async fn prepare_sign_on(
     shared: &Shared,
     person: &Uid,
 ) -> Result<(), Refusal> {
-    let lists = Lists::read(shared).await;
+    let lists = Lists::read(shared);
     arrive(shared, &lists, person).await?;
     introduce_expected(shared);
     Ok(())
@@ -86,13 +84,11 @@ pub(in crate::dispatch::accounts) async fn hand_over(
     owner: &Uid,
     why: &str,
 ) -> Result<(), Refusal> {
-    if shared.accounts.gate.required() >= FOR_ROOM_ACCESS.version {
-        let continued = shared
-            .accounts
-            .look(|accounts| conversations_of(accounts, person));
-        for changes in continued.chunks(CONVERSATIONS_PER_FACT) {
-            shared.decide(Author::Machine, "", changes.to_vec()).await?;
-        }
+    let continued = shared
+        .accounts
+        .look(|accounts| conversations_of(accounts, person));
+    for changes in continued.chunks(CONVERSATIONS_PER_FACT) {
+        shared.decide(Author::Machine, "", changes.to_vec()).await?;
     }
     let mut changes = vec![Change::Successor {
         uid: person.clone(),
@@ -101,7 +97,7 @@ pub(in crate::dispatch::accounts) async fn hand_over(
     }];
     changes.extend(code_endings(shared, person));
     shared.decide(Author::Machine, why, changes).await?;
-    let lists = Lists::read(shared).await;
+    let lists = Lists::read(shared);
     arrive(shared, &lists, owner).await?;
     let placeholder = Holder {
         people: Vec::new(),
@@ -117,7 +113,6 @@ pub(crate) async fn undo_claim(
     shared: &Shared,
     wanted: &UserRef,
 ) -> Result<ControlAnswer, Refusal> {
-    shared.check_facts_possible()?;
     let ImportedPerson { uid, name, .. } = find_imported(shared, wanted)?;
     let Some(owner) = shared.accounts.look(|accounts| owner(accounts, &uid)) else {
         let endings = code_endings(shared, &uid);
@@ -182,7 +177,7 @@ async fn take_back(
     owner: &Uid,
     undone: Change,
 ) -> Result<(), Refusal> {
-    let lists = Lists::read(shared).await;
+    let lists = Lists::read(shared);
     let mut holder = Holder::of(shared, owner);
     let before = shared
         .accounts
@@ -200,7 +195,7 @@ async fn take_back(
     shared
         .decide(Author::Machine, "", vec![unlinked, undone])
         .await?;
-    let lists = Lists::read(shared).await;
+    let lists = Lists::read(shared);
     for place in before
         .iter()
         .filter(|place| place.access == ImportedAccess::Conversation)

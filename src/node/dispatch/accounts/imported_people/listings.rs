@@ -114,7 +114,7 @@ impl ImportedLists {
     ) -> Result<(), Refusal> {
         let lists = Lists {
             dry_run,
-            ..Lists::read(shared).await
+            ..Lists::read(shared)
         };
         let mut unlisted = HashMap::<_, (BTreeSet<Uid>, RoomName)>::new();
         for person in lists.imported.iter() {
@@ -196,13 +196,11 @@ impl Batch<'_> {
             name: known
                 .as_ref()
                 .map_or(label, |known| known.state.name.clone()),
-            access: self
-                .access(
-                    &listing,
-                    members.len(),
-                    known.as_ref().map(|known| known.state.access),
-                )
-                .await,
+            access: self.access(
+                &listing,
+                members.len(),
+                known.as_ref().map(|known| known.state.access),
+            ),
             as_of: listing.as_of,
             is_own,
             moderators: listing
@@ -237,7 +235,7 @@ impl Batch<'_> {
         }
     }
 
-    async fn access(
+    fn access(
         &mut self,
         listing: &RoomListing,
         members: usize,
@@ -268,7 +266,7 @@ impl Batch<'_> {
                 self.run.report.notes.push(note);
                 false
             }
-            _ => members <= CONVERSATION_PEOPLE_MAX && self.may_need_upgrade().await,
+            _ => members <= CONVERSATION_PEOPLE_MAX,
         };
         self.run.report.conversations += usize::from(is_conversation && listing.has_messages);
         if is_conversation {
@@ -318,7 +316,7 @@ impl Batch<'_> {
             let note =
                 format!("the channel {name} is in the room {from}, because its name is not free");
             self.run.report.notes.push(note);
-        } else if self.may_need_upgrade().await {
+        } else {
             let sign = if private { "&" } else { "#" };
             self.run
                 .report
@@ -352,7 +350,7 @@ impl Batch<'_> {
                 state.name
             );
             self.run.report.notes.push(note);
-        } else if self.may_need_upgrade().await {
+        } else {
             self.run.report.archived += usize::from(on);
             self.decisions.push(
                 ExtensionChange::RoomArchived {
@@ -440,12 +438,6 @@ impl Batch<'_> {
             .store
             .read(move |reader| reader.writers(&room))
             .await?)
-    }
-
-    pub(super) async fn may_need_upgrade(&mut self) -> bool {
-        self.run
-            .may_need_upgrade(self.shared, self.lists.dry_run)
-            .await
     }
 
     /// The decisions come first, so that the next run completes one that was interrupted.

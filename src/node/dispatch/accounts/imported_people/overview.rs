@@ -45,7 +45,7 @@ pub(crate) fn imported_people(shared: &Shared) -> Vec<ImportedPersonInfo> {
 
 /// Returns the only active, unclaimed person with this address. After a mistaken claim, only the operator hands a person
 /// over.
-pub(in crate::dispatch::accounts) async fn person_with_address(
+pub(in crate::dispatch::accounts) fn person_with_address(
     shared: &Shared,
     address: &str,
 ) -> Option<ImportedPerson> {
@@ -62,7 +62,7 @@ pub(in crate::dispatch::accounts) async fn person_with_address(
         }
         (!is_barred).then(|| (person.clone(), is_guest))
     })?;
-    (!is_guest || shared.check_external_possible().await.is_ok()).then_some(person)
+    (!is_guest || shared.check_external_possible().is_ok()).then_some(person)
 }
 
 /// Returns the users who have a valid code for a new password, which for an imported person is a claim.

@@ -8,7 +8,6 @@ use chat_protocol::control::{ImportCounts, ImportReport};
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::ImportedProfile;
 use chat_protocol::fact::{Author, Change, ImportedPerson, TicketPurpose};
-use chat_protocol::version::FOR_ROOM_ACCESS;
 use chat_protocol::{Origin, Refusal, RoomName, Uid};
 
 use super::access::{self, Holder, Lists};
@@ -39,8 +38,6 @@ pub(crate) struct ImportedLists {
     unstored: Vec<Change>,
     /// The holders that the present round has still to settle.
     waiting: Option<BTreeSet<Uid>>,
-    /// Whether all nodes and bridges are new enough; `None` until the run needs that.
-    is_upgraded: Option<bool>,
 }
 
 impl ImportedLists {
@@ -52,7 +49,6 @@ impl ImportedLists {
         log: &Origin,
         dry_run: bool,
     ) -> Result<ImportCounts, Refusal> {
-        shared.check_facts_possible()?;
         let mut counts = ImportCounts::default();
         let mut changes = Vec::new();
         let imported = shared
@@ -171,7 +167,7 @@ impl ImportedLists {
         dry_run: bool,
     ) -> Result<bool, Refusal> {
         let began = Instant::now();
-        let lists = self.lists(shared, dry_run).await;
+        let lists = self.lists(shared, dry_run);
         let former = shared
             .accounts
             .look(|accounts| Arc::clone(accounts.former_users()));
@@ -205,7 +201,7 @@ impl ImportedLists {
             }
         }
         if has_messages {
-            self.warn_of_guests(shared, &lists).await;
+            self.warn_of_guests(shared, &lists);
         }
         if has_messages && !dry_run {
             claims::introduce_expected(shared);
@@ -231,44 +227,19 @@ impl ImportedLists {
         Ok(())
     }
 
-    /// Returns whether the run may store what version 0.3.0 would get wrong, and then keeps older programs out.
-    pub(super) async fn may_need_upgrade(&mut self, shared: &Shared, dry_run: bool) -> bool {
-        if let Some(is_upgraded) = self.is_upgraded {
-            return is_upgraded;
-        }
-        let feature = "importing conversations, archived or renamed channels";
-        let version = FOR_ROOM_ACCESS.version;
-        let was_required = shared.accounts.gate.required() >= version;
-        let checked = if dry_run {
-            shared.check_versions(FOR_ROOM_ACCESS, feature).await
-        } else {
-            shared.require_versions(FOR_ROOM_ACCESS, feature).await
-        };
-        self.report.notes.extend(match &checked {
-            Ok(()) if was_required => None,
-            Ok(()) => Some(format!("after {feature}, all nodes and bridges need {version} for good")),
-            Err(refusal) => Some(format!(
-                "group messages stay private rooms, and no room is archived, renamed or united with another, until you import again: {}",
-                refusal.message
-            )),
-        });
-        *self.is_upgraded.insert(checked.is_ok())
-    }
-
-    async fn lists(&self, shared: &Shared, dry_run: bool) -> Lists {
-        let mut lists = Lists::read(shared).await;
+    fn lists(&self, shared: &Shared, dry_run: bool) -> Lists {
+        let mut lists = Lists::read(shared);
         if dry_run {
             let former = shared
                 .accounts
                 .look(|accounts| Arc::clone(accounts.former_users()));
             lists.imported = Arc::new(lists.imported.with(&self.unstored, &former));
-            lists.allows_externals = shared.check_external_possible().await.is_ok();
             lists.dry_run = true;
         }
         lists
     }
 
-    async fn warn_of_guests(&mut self, shared: &Shared, lists: &Lists) {
+    fn warn_of_guests(&mut self, shared: &Shared, lists: &Lists) {
         let profiles = lists
             .imported
             .iter()
@@ -277,7 +248,7 @@ impl ImportedLists {
             .filter(|profile| profile.guest && !profile.inactive)
             .count();
         if guests > 0
-            && let Err(refusal) = shared.check_external_possible().await
+            && let Err(refusal) = shared.check_external_possible()
         {
             self.report.notes.push(format!(
                 "guests ({guests}) would be full members, so chat import claim --links leaves them out: {}",

@@ -46,13 +46,11 @@ impl Batch<'_> {
             };
             let outcome = if let Some(obstacle) = obstacle(shared, &other.room, room) {
                 format!("stay in {from}, because {obstacle}")
-            } else if self.may_need_upgrade().await {
+            } else {
                 self.run.moves.insert((other.room.clone(), room.clone()));
                 let to = shared.access().open_name(room);
                 let rest = self.close(other, room, &mut names);
                 format!("move from {from} to #{to}; {from} {}", rest.await?)
-            } else {
-                format!("stay in {from} for now")
             };
             let note = format!("messages of the channel {channel} ({count}) {outcome}");
             self.run.report.notes.push(note);

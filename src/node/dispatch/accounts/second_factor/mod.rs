@@ -15,7 +15,6 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::password::Password;
 use chat_protocol::requests::{FactorAction, FactorPolicy, FactorStatus, Hidden};
-use chat_protocol::version::FOR_SECOND_FACTOR;
 use chat_protocol::{ErrorCode, Refusal, Uid, answer, request};
 pub(in crate::dispatch) use checking::{at_sign_in, check};
 pub(in crate::dispatch) use tokens::{check_token, issue_token, known};
@@ -55,7 +54,6 @@ pub(in crate::dispatch) async fn change(
         None => {}
         Some(FactorAction::Begin) => {
             check_lacks_factor(shared, uid)?;
-            shared.check_versions(FOR_SECOND_FACTOR, FEATURE).await?;
             let name = shared.accounts.look(|accounts| accounts.name_of(uid));
             setup = Some(checking::new_setup(shared, &name)?);
         }
@@ -117,7 +115,6 @@ async fn turn_on(
             .check_current_password(Password::parse(&password)?, from)
             .await?;
     }
-    shared.require_versions(FOR_SECOND_FACTOR, FEATURE).await?;
     let alone = shared.redeeming.lock().await;
     check_lacks_factor(shared, uid)?;
     if shared
@@ -225,7 +222,6 @@ async fn set_required(shared: &Shared, actor: &Actor, on: bool) -> Result<(), Re
     {
         return Ok(());
     }
-    shared.require_versions(FOR_SECOND_FACTOR, FEATURE).await?;
     let change = ExtensionChange::SecondFactorRequired { on }.into_change();
     end_access(shared, actor.author(), vec![change]).await
 }

@@ -40,7 +40,6 @@ pub(crate) async fn sign_on(
 ) -> Result<SignOnAnswer, Refusal> {
     check_request(request)?;
     shared.wait_until_current().await?;
-    shared.check_facts_possible()?;
     let issuer = shared
         .accounts
         .look(|accounts| accounts.known_issuer(&request.issuer, &request.subject));
@@ -50,7 +49,7 @@ pub(crate) async fn sign_on(
     };
     let person_hash = claims::person_hash(&shared.config.secret, &request.issuer, &request.subject);
     let imported = match &request.email {
-        Some(address) => imported_people::person_with_address(shared, address).await,
+        Some(address) => imported_people::person_with_address(shared, address),
         None => None,
     };
     let claim = match (linked_member(shared, request)?, &request.choice) {
@@ -72,7 +71,7 @@ pub(crate) async fn sign_on(
         (None, None) => return Ok(claims::proposal(shared, request, imported.as_ref())),
     };
     if request.external == Some(true) {
-        shared.prepare_external().await?;
+        shared.check_external_possible()?;
     }
     let imported = imported.map(|person| person.uid);
     if let Claim::NewMember { uid, .. } = &claim

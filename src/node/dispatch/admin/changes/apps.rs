@@ -3,7 +3,6 @@
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::admin::{AppKind, Credential};
 use chat_protocol::limits::APP_ROOMS_MAX;
-use chat_protocol::version::FOR_APP_ROOMS;
 use chat_protocol::{Refusal, RoomName, Uid, UserName};
 
 use super::{
@@ -12,8 +11,6 @@ use super::{
 use crate::accounts::facts::AppAccount;
 use crate::dispatch::accounts::{AccountOutcome, moderation};
 use crate::dispatch::apps;
-
-const CHANGING_ROOMS: &str = "changing an app's rooms without a new token";
 
 /// Returns `None` also for a revoked app.
 fn find(attempt: &Attempt<'_>, name: &UserName) -> Result<Option<(Uid, AppAccount)>, Refusal> {
@@ -166,7 +163,6 @@ pub(super) async fn change_rooms(
     if !added.is_empty() && app.maker.as_ref() != actor.uid() {
         return create(attempt, name, &labels, kind_of(&app)).await;
     }
-    check_versions(attempt).await?;
     let gain = if app.read {
         "read these rooms, with all earlier messages"
     } else {
@@ -184,11 +180,7 @@ pub(super) async fn change_rooms(
         effects +=
             "\nIts webhook URL keeps posting to the same room. To move it, also remove that room.";
     }
-    effects += &attempt.downgrade_line(FOR_APP_ROOMS);
     attempt.confirm("Change rooms", &effects)?;
-    shared
-        .require_versions(FOR_APP_ROOMS, CHANGING_ROOMS)
-        .await?;
     let changes = added
         .iter()
         .map(|room| (room, true))
@@ -208,15 +200,6 @@ pub(super) async fn change_rooms(
         attempt.admin.app_rooms(&rooms).join(", "),
         unconfirmed_line(&nodes)
     )))
-}
-
-async fn check_versions(attempt: &Attempt<'_>) -> Result<(), Refusal> {
-    let shared = attempt.admin.shared;
-    if let Err(mut refusal) = shared.check_versions(FOR_APP_ROOMS, CHANGING_ROOMS).await {
-        refusal.message += ". Until then, create the app again with its new rooms";
-        return Err(refusal);
-    }
-    Ok(())
 }
 
 pub(super) async fn revoke(attempt: &Attempt<'_>, name: &UserName) -> Outcome {

@@ -2,7 +2,6 @@
 
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::on_call::Expectation;
-use chat_protocol::version::FOR_ON_CALL;
 use chat_protocol::{RoomKey, Uid, UserName};
 
 use super::apps::existing;
@@ -12,8 +11,6 @@ use crate::dispatch::accounts::wait_for_confirmations;
 use crate::dispatch::admin::on_call::{duration_text, parse_seconds};
 use crate::dispatch::apps::find_app;
 use crate::dispatch::groups::{MEMBERS_MAX, device_warnings};
-
-const FEATURE: &str = "a heartbeat";
 
 pub(super) async fn expect(
     attempt: &Attempt<'_>,
@@ -85,15 +82,13 @@ pub(super) async fn expect(
     }) {
         return Ok(unchanged(rule));
     }
-    shared.check_versions(FOR_ON_CALL, FEATURE).await?;
     let mut lines = vec![
         format!("From now on, {rule}."),
         "A heartbeat is a GET, HEAD or POST of its webhook URL, followed by /alive.".to_owned(),
     ];
     lines.extend(device_warnings(shared, &paged(&names)));
-    let effects = lines.join("\n") + &attempt.downgrade_line(FOR_ON_CALL);
+    let effects = lines.join("\n");
     attempt.confirm("Expect heartbeats", &effects)?;
-    shared.require_versions(FOR_ON_CALL, FEATURE).await?;
     shared.mark_as_paged(&expected.groups).await?;
     store(attempt, uid, Some(expected), effects).await
 }

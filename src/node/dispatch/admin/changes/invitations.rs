@@ -110,7 +110,7 @@ pub(super) async fn invite_external(
     let rooms = parse_rooms(typed)?;
     let until = attempt.last_day(until)?.filter(|last_day| last_day.0 > 0);
     attempt.require_secure()?;
-    shared.check_external_possible().await?;
+    shared.check_external_possible()?;
     if external_members::find_rooms(shared, actor, &rooms)
         .await?
         .is_empty()

@@ -15,7 +15,6 @@ use chat_protocol::accounts::{UnconfirmedNode, UserRef};
 use chat_protocol::admin::{Action, ChangeReport, Credential, FormValue, FormValues, Question};
 use chat_protocol::fact::Rank;
 use chat_protocol::times::parse_last_day;
-use chat_protocol::version::Requirement;
 use chat_protocol::{Refusal, RoomRef, Ts, Uid, UserName, request};
 
 use super::{Admin, invalid, parse_room};
@@ -233,18 +232,6 @@ impl Attempt<'_> {
             .iter()
             .map(|name| find_person(self.admin.shared, &UserRef::parse(name)?))
             .collect()
-    }
-
-    /// Returns a further line for the effects of a change that is the first to need this version.
-    fn downgrade_line(&self, needs: Requirement) -> String {
-        if self.admin.shared.accounts.gate.required() < needs.version {
-            format!(
-                "\nAfter this, the chat cannot be downgraded below {}.",
-                needs.version
-            )
-        } else {
-            String::new()
-        }
     }
 
     /// Call it before a change that answers with a credential.

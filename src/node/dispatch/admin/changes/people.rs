@@ -292,7 +292,6 @@ pub(super) async fn sign_out(attempt: &Attempt<'_>, Target { uid, name, rank }: 
     if rank == Rank::Guest {
         return Err(invalid(format!("{name} has no password, and could not sign in again. Ban a guest, or revoke an app, instead")).into());
     }
-    shared.check_facts_possible()?;
     attempt.confirm(&format!("Sign out {name}"), &format!("{name} will be signed out on all devices, and can sign in again. Their SSH keys and the invitations that they created will be revoked.\nTheir notification devices and addresses will be removed, so no page reaches their phone until they add it again."))?;
     let mut changes = devices::signing_out(shared, &uid, None).await?;
     changes.push(ExtensionChange::SignedOutByAdministrator { uid }.into_change());

@@ -77,7 +77,7 @@ pub(super) async fn set_external(
     let added = parse_rooms(add)?;
     let removed = parse_rooms(remove)?;
     let (_, _, before) = external_members::find_member(shared, actor, &target.user())?;
-    shared.check_external_possible().await?;
+    shared.check_external_possible()?;
     let rooms = external_members::find_rooms(shared, actor, &added).await?;
     let period =
         attempt.access_period(until.or(before.as_ref().and_then(|external| external.until)));

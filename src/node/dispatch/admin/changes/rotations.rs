@@ -9,7 +9,6 @@ use chat_markup::fold_name;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::on_call::{Rotation, ScheduleChange, ScheduleEdit};
-use chat_protocol::version::{FOR_LINKED_ROTATIONS, FOR_ON_CALL};
 use chat_protocol::zones::zone_name;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid, UserName};
 use jiff::civil::DateTime;
@@ -88,15 +87,8 @@ pub(super) async fn rotate(
     }
     links::check(attempt.admin, &group)?;
     let linked = Vec::from_iter(group.rotation.linked_groups().map(str::to_owned));
-    let (needs, feature) = if linked.is_empty() {
-        (FOR_ON_CALL, "an on-call rotation")
-    } else {
-        (FOR_LINKED_ROTATIONS, "a rotation with --then or --hours")
-    };
-    shared.check_versions(needs, feature).await?;
-    let effects = preview(attempt.admin, &group) + &attempt.downgrade_line(needs);
+    let effects = preview(attempt.admin, &group);
     attempt.confirm("Rotate", &effects)?;
-    shared.require_versions(needs, feature).await?;
     // From now on, their members are warned when they lose their devices.
     shared.mark_as_paged(&linked).await?;
     store(attempt, &group.name, edit, effects).await
@@ -327,7 +319,6 @@ async fn store(
         at,
         edit,
     })));
-    shared.check_facts_possible()?;
     shared
         .decide(
             attempt.admin.actor.author(),

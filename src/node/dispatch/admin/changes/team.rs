@@ -254,7 +254,6 @@ pub(super) async fn allow_offline_copies(attempt: &Attempt<'_>, on: bool) -> Out
         "Each device will delete its stored messages when it next connects. An app that starts during an outage will then show none."
     };
     attempt.confirm(&format!("Turn {rule}"), effect)?;
-    shared.check_facts_possible()?;
     let change = ExtensionChange::OfflineCopies { on }.into_change();
     shared.decide(actor.author(), "", vec![change]).await?;
     Ok(report(format!(
