@@ -113,7 +113,7 @@ fn alarm_delivery(shared: &Shared) -> AlarmDelivery {
 /// Returns detailed statistics. `node` selects the nodes: `None` for this node, a name for that node, and `*` for all
 /// nodes that respond.
 async fn figures(shared: &Shared, node: Option<&str>) -> Vec<NodeFigures> {
-    match node {
+    let mut all = match node {
         None => vec![own_figures(shared)],
         Some(name) if name == shared.config.name => vec![own_figures(shared)],
         Some("*") => {
@@ -123,7 +123,11 @@ async fn figures(shared: &Shared, node: Option<&str>) -> Vec<NodeFigures> {
             all
         }
         Some(name) => shared.replicator().figures(Some(name)).await,
+    };
+    for figures in &mut all {
+        figures.report = None;
     }
+    all
 }
 
 /// Returns the detailed statistics of this node.
@@ -171,6 +175,7 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
         peers: shared.replicator().peers(),
         links_refused: metrics.peer_port.links.get(),
         datagrams_refused: 0,
+        report: None,
         alarms,
         server: SERVER.to_owned(),
         messages: metrics.messages.get(),

@@ -15,7 +15,7 @@
 
 pub use chat_protocol::accounts::UnconfirmedNode;
 pub use chat_protocol::fact::Fact;
-pub use chat_protocol::health::Alarm;
+pub use chat_protocol::health::{Alarm, AlarmKind, AlarmLevel};
 pub use chat_protocol::peer::Incarnation;
 pub use chat_protocol::public_url::PublicUrl;
 pub use chat_protocol::{

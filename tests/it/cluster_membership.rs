@@ -3,6 +3,7 @@
 use chat_node::Tuning;
 use chat_node::cluster::mesh::FILE_NAME;
 use chat_node::config::{Config, PeerPort};
+use chat_protocol::health::Alarm;
 use serde_json::json;
 
 use crate::cluster::{ClusterNode, linked_pair, wait_linked, wait_same_history, wait_until};
@@ -136,7 +137,7 @@ async fn a_node_whose_clock_is_a_day_wrong_can_join_the_cluster() {
         let alarms = one.node.shared().replicator().alarms();
         ["n2", "n3"].iter().all(|name| {
             let words = format!("the clock of {name} is ");
-            alarms.iter().any(|alarm| alarm.starts_with(&words))
+            alarms.iter().any(|alarm| alarm.text.starts_with(&words))
         })
     })
     .await;
@@ -159,7 +160,7 @@ async fn an_unreachable_node_is_shown_as_down_with_an_alarm_until_it_returns() {
     two.node.mesh().unwrap().cut("n1");
     assert_eq!(alice.next("user_leave").await["reason"], "lost");
     assert_eq!(listed_nodes(&one), [("n2".to_owned(), false)]);
-    let missing = format!("there is no link to n2 ({})", two.peer_address());
+    let missing = Alarm::no_link("n2", &two.peer_address().to_string());
     assert_eq!(one.node.shared().replicator().alarms(), [missing]);
     bob.say("lobby", "meanwhile").await;
     one.node.mesh().unwrap().mend("n2");
@@ -172,7 +173,7 @@ async fn an_unreachable_node_is_shown_as_down_with_an_alarm_until_it_returns() {
     assert_eq!(joined["user"]["uid"], bob.uid());
     wait_same_history(&mut alice, &mut bob, "lobby", 1).await;
     wait_linked(&[&one, &two]).await;
-    assert_eq!(one.node.shared().replicator().alarms(), [""; 0]);
+    assert_eq!(one.node.shared().replicator().alarms(), []);
     for member in [one, two] {
         member.stop().await;
     }

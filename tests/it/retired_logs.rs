@@ -109,7 +109,7 @@ async fn a_short_since_resumes_on_another_node() {
         texts(&missed(&mut two.user("bob").await, "lobby", &since).await),
         ["new"]
     );
-    assert_eq!(one.node.shared().replicator().alarms(), [""; 0]);
+    assert_eq!(one.node.shared().replicator().alarms(), []);
 }
 
 #[tokio::test]

@@ -14,7 +14,6 @@ use chat_protocol::soft::SoftRow;
 use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 use futures_util::future::{Either, join, select};
 
-use super::common::alarms::sentences;
 use super::mesh::MeshEngine;
 use super::nats::NatsEngine;
 use crate::replicator::{Engine, EngineError, Later, NodeHandle, Replicator, Typist};
@@ -40,17 +39,12 @@ impl Engine for BothEngines {
     async fn start(self, node: NodeHandle) -> Result<Arc<dyn Replicator>, EngineError> {
         let copies_wanted = node.copies_wanted();
         let mesh = self.mesh.start(node.clone()).await?;
-        match self.nats.start(node.clone()).await {
-            Ok(nats) => {
-                let both = Arc::new(BothReplicators {
-                    mesh,
-                    nats,
-                    copies_wanted,
-                });
-                let alarming = Arc::clone(&both);
-                node.report_alarms(move || alarming.reached_by_one());
-                Ok(both)
-            }
+        match self.nats.start(node).await {
+            Ok(nats) => Ok(Arc::new(BothReplicators {
+                mesh,
+                nats,
+                copies_wanted,
+            })),
             Err(error) => {
                 mesh.stop().await;
                 Err(error)
@@ -135,11 +129,11 @@ impl Replicator for BothReplicators {
         })
     }
 
-    fn alarms(&self) -> Vec<String> {
+    fn alarms(&self) -> Vec<Alarm> {
         let mut alarms = merge(self.mesh.alarms(), self.nats.alarms(), |alarm| {
-            (alarm, true)
+            (&alarm.text, true)
         });
-        alarms.extend(sentences(self.reached_by_one()));
+        alarms.extend(self.reached_by_one());
         alarms
     }
 

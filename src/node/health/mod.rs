@@ -47,8 +47,8 @@ pub(crate) struct HealthWatch {
     minute: OnceLock<Duration>,
     started: OnceLock<Ts>,
     pub peers: Arc<PeerReports>,
-    /// The reports that were made from the figures of linked nodes that send none.
-    pub released: Mutex<ReleasedPeers>,
+    /// The reports that have come with the figures of the linked nodes, through an engine that is not built in.
+    pub polled: Mutex<Vec<NodeReport>>,
     pub record: Mutex<Record>,
     pub own_onsets: Mutex<Onsets>,
     pub load: Mutex<LoadHistory>,
@@ -66,15 +66,7 @@ pub(crate) struct HealthWatch {
     pub measuring: Arc<tokio::sync::Mutex<()>>,
     /// The alarms that jobs have found at their last look, by the job's name.
     found: Mutex<BTreeMap<&'static str, Vec<Alarm>>>,
-    engines: Mutex<Vec<AlarmSource>>,
     jobs: Mutex<Vec<AlarmSource>>,
-}
-
-#[derive(Clone, Default)]
-pub(crate) struct ReleasedPeers {
-    pub reports: Vec<NodeReport>,
-    /// Whether one of them has a bridge, of which this node then learns no name.
-    pub has_bridge: bool,
 }
 
 /// The state that is saved across restarts.
@@ -150,11 +142,6 @@ impl HealthWatch {
         (self.turn() / 5).min(Duration::from_secs(1))
     }
 
-    /// Registers the alarms of a built-in engine. The function must not block.
-    pub(crate) fn add_engine(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static) {
-        lock(&self.engines).push(Box::new(alarms));
-    }
-
     /// Registers the alarms of a job, which is in a layer above. The function must not block.
     pub(crate) fn add_job(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static) {
         lock(&self.jobs).push(Box::new(alarms));
@@ -187,18 +174,6 @@ impl HealthWatch {
 
     pub(crate) fn disk_usage(&self) -> DiskUsage {
         *lock(&self.disk)
-    }
-
-    /// Returns `None` with an engine that is not built in.
-    pub(crate) fn engine_alarms(&self) -> Option<Vec<Alarm>> {
-        let engines = lock(&self.engines);
-        let mut alarms: Vec<Alarm> = Vec::new();
-        for alarm in engines.iter().flat_map(|alarms| alarms()) {
-            if !alarms.contains(&alarm) {
-                alarms.push(alarm);
-            }
-        }
-        (!engines.is_empty()).then_some(alarms)
     }
 
     pub(crate) fn job_alarms(&self) -> Vec<Alarm> {

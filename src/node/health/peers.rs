@@ -5,7 +5,6 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
-use chat_protocol::extra_figures::ExtraFigures;
 use chat_protocol::health::{LoadSample, NodeFrame, NodeReport};
 use chat_protocol::peer::Incarnation;
 use tokio::sync::{mpsc, watch};
@@ -39,7 +38,6 @@ struct Peer {
     /// Each with the id of the last request that it answers.
     report: Option<(u64, NodeReport)>,
     load: (u64, Vec<LoadSample>),
-    figures: Option<(u64, ExtraFigures)>,
     reported_at: Option<Instant>,
 }
 
@@ -96,7 +94,6 @@ impl PeerReports {
                     peer.reported_at = Some(Instant::now());
                 }
                 NodeFrame::Load { id, samples } => peer.load = (id, samples),
-                NodeFrame::Figures(figures) => peer.figures = Some((state.last_id, figures)),
                 NodeFrame::AskReport { .. }
                 | NodeFrame::Receipts { .. }
                 | NodeFrame::AskLoad { .. }
@@ -104,8 +101,7 @@ impl PeerReports {
                 | NodeFrame::TimeConfirmed(_)
                 | NodeFrame::Paging(_)
                 | NodeFrame::App(_)
-                | NodeFrame::AppWrites(_)
-                | NodeFrame::AskFigures {} => drop(self.requests.try_send((from, frame))),
+                | NodeFrame::AppWrites(_) => drop(self.requests.try_send((from, frame))),
             }
         });
     }
@@ -123,7 +119,7 @@ impl PeerReports {
         self.send_where(frame, |_, _| true);
     }
 
-    /// Returns the last report of each linked node that sends any.
+    /// Returns the last report of each linked node that has sent one.
     pub(crate) fn last(&self) -> Vec<NodeReport> {
         self.answers_to(0)
     }
@@ -142,21 +138,9 @@ impl PeerReports {
     pub(crate) async fn fresh(&self) -> Vec<NodeReport> {
         let id = self.next_id();
         self.send_to_all(&NodeFrame::AskReport { id });
-        let has_answered = |peer: &Peer| peer.report.as_ref().is_none_or(|report| report.0 >= id);
+        let has_answered = |peer: &Peer| peer.report.as_ref().is_some_and(|report| report.0 >= id);
         self.wait_for_all(has_answered).await;
         self.answers_to(id)
-    }
-
-    /// Returns the figures of the linked nodes that send no reports, as far as they answer in time.
-    pub(crate) async fn released_figures(&self) -> Vec<ExtraFigures> {
-        let id = self.next_id();
-        self.send_where(&NodeFrame::AskFigures {}, |_, peer| peer.report.is_none());
-        let figures = |peer: &Peer| Some(peer.figures.clone().filter(|figures| figures.0 >= id)?.1);
-        self.wait_for_all(|peer| peer.report.is_some() || figures(peer).is_some())
-            .await;
-        let state = self.state.borrow();
-        let released = state.peers.values().filter(|peer| peer.report.is_none());
-        released.filter_map(figures).collect()
     }
 
     /// Returns no samples if the node does not answer in time.

@@ -28,13 +28,13 @@ pub(crate) type Candidates = BTreeMap<String, Candidate>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Candidate {
     pub stores: bool,
-    /// Nodes up to version 0.4.0 give every node a turn, whether it stores or not.
-    pub ignores_fitness: bool,
-    /// `None` for nodes up to version 0.5.0, which leave a damaged node in its place.
-    pub is_damaged: Option<bool>,
+    pub is_damaged: bool,
+    /// False for a node that has just connected, and for all others with an engine that is not built in. This node then
+    /// cannot tell what that one knows of the fitness of others.
+    pub has_reported: bool,
 }
 
-/// Version 0.4.0 has the same order for each job, so a job cannot change its order.
+/// All nodes must use the same order for a job, also during an upgrade, so a job cannot change its order.
 #[derive(Clone, Copy)]
 pub(crate) enum Order<'a> {
     ByName,
@@ -69,8 +69,8 @@ pub(crate) struct Turns {
 impl Candidate {
     pub(crate) const FIT: Candidate = Candidate {
         stores: true,
-        ignores_fitness: false,
-        is_damaged: Some(false),
+        is_damaged: false,
+        has_reported: true,
     };
 }
 
@@ -135,13 +135,9 @@ impl JobOrder {
     /// Each turn has this length. Returns `None` if the work is left to fitter nodes.
     pub(crate) fn turns(&self, order: Order<'_>, length: Duration) -> Option<Turns> {
         let mut line = self.line(order);
-        // A node of 0.4.0 gives a time slot even to nodes that cannot write. With such a node in the cluster, all must
-        // count these slots; otherwise two nodes would act at the same time.
-        if !self
-            .nodes
-            .values()
-            .any(|candidate| candidate.ignores_fitness)
-        {
+        // A node without reports gives a time slot even to nodes that cannot write. All must then count these slots;
+        // otherwise two nodes would act at the same time.
+        if self.have_all_reported() {
             line.retain(|(_, candidate)| self.is_able(*candidate));
         }
         let place = line
@@ -159,14 +155,19 @@ impl JobOrder {
         turns.is_some_and(|turns| after(self.first_turn(due, length), turns.delay) <= now)
     }
 
-    /// Returns whether this node is the first that can do the job. An older node does not stand in for an unfit one.
+    /// Returns whether this node is the first that can do the job. A node without reports does not stand in for an
+    /// unfit one.
     pub(crate) fn leads(&self, order: Order<'_>) -> bool {
         let line = self.line(order);
         let will_lead = |(place, (_, candidate)): (usize, &(&str, Candidate))| {
-            self.is_able(*candidate) && (place == 0 || !candidate.ignores_fitness)
+            self.is_able(*candidate) && (place == 0 || candidate.has_reported)
         };
         let place = line.iter().enumerate().position(will_lead);
         line[place.unwrap_or(0)].0 == self.own
+    }
+
+    fn have_all_reported(&self) -> bool {
+        self.nodes.values().all(|candidate| candidate.has_reported)
     }
 
     fn is_able(&self, node: Candidate) -> bool {
@@ -188,10 +189,7 @@ impl JobOrder {
                 });
             }
         }
-        if line
-            .iter()
-            .all(|(_, candidate)| candidate.is_damaged.is_some())
-        {
+        if self.have_all_reported() {
             line.sort_by_key(|(_, candidate)| candidate.is_damaged);
         }
         line

@@ -10,13 +10,12 @@ const FULL: Candidate = Candidate {
     stores: false,
     ..FIT
 };
-const OLDER: Candidate = Candidate {
-    ignores_fitness: true,
-    is_damaged: None,
+const UNREPORTED: Candidate = Candidate {
+    has_reported: false,
     ..FIT
 };
 const DAMAGED: Candidate = Candidate {
-    is_damaged: Some(true),
+    is_damaged: true,
     ..FIT
 };
 
@@ -51,26 +50,32 @@ fn a_node_that_cannot_store_has_a_turn_only_if_none_can() {
 }
 
 #[test]
-fn beside_an_older_node_each_keeps_the_turn_that_the_older_one_expects() {
-    assert_eq!(delays([FULL, OLDER, FIT]), [None, Some(10), Some(20)]);
+fn beside_a_node_without_reports_each_keeps_the_turn_that_this_one_expects() {
+    assert_eq!(delays([FULL, UNREPORTED, FIT]), [None, Some(10), Some(20)]);
 }
 
 #[test]
-fn a_damaged_node_has_the_last_turn_unless_an_older_node_expects_it_in_its_place() {
+fn a_damaged_node_has_the_last_turn_unless_a_node_without_reports_expects_it_in_its_place() {
     assert_eq!(delays([DAMAGED, FIT, FIT]), [Some(20), Some(0), Some(10)]);
     assert_eq!(delays([DAMAGED, FULL, FULL]), [Some(0), None, None]);
-    assert_eq!(delays([DAMAGED, OLDER, FIT]), [Some(0), Some(10), Some(20)]);
+    assert_eq!(
+        delays([DAMAGED, UNREPORTED, FIT]),
+        [Some(0), Some(10), Some(20)]
+    );
 }
 
 #[test]
 fn the_first_node_that_can_and_will_do_a_job_leads() {
     let leaders =
         |nodes| job_orders(nodes).map(|job_order| job_order.leads(Order::Preferring("b")));
-    assert_eq!(leaders([FIT, OLDER, FIT]), [false, true, false]);
+    assert_eq!(leaders([FIT, UNREPORTED, FIT]), [false, true, false]);
     assert_eq!(leaders([FIT, FULL, FIT]), [true, false, false]);
     assert_eq!(leaders([FIT, DAMAGED, FIT]), [true, false, false]);
-    assert_eq!(leaders([OLDER, FULL, FIT]), [false, false, true]);
-    assert_eq!(leaders([OLDER, FULL, OLDER]), [false, true, false]);
+    assert_eq!(leaders([UNREPORTED, FULL, FIT]), [false, false, true]);
+    assert_eq!(
+        leaders([UNREPORTED, FULL, UNREPORTED]),
+        [false, true, false]
+    );
 }
 
 #[test]

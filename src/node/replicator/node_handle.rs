@@ -14,7 +14,6 @@ use std::time::Duration;
 
 use chat_common::timers::Timer;
 use chat_protocol::fact::Fact;
-use chat_protocol::health::Alarm;
 use chat_protocol::health::OriginHistory;
 use chat_protocol::peer::Incarnation;
 use chat_protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
@@ -157,12 +156,6 @@ impl NodeHandle {
         self.shared.catch_up.alarm().is_none()
     }
 
-    /// Registers a function that returns the engine's alarms with their kinds, in place of `Replicator::alarms`. The
-    /// function must not block, nor hold a `NodeHandle`.
-    pub(crate) fn report_alarms(&self, alarms: impl Fn() -> Vec<Alarm> + Send + Sync + 'static) {
-        self.shared.health.add_engine(alarms);
-    }
-
     pub(crate) fn direct_frames(&self) -> DirectFrames {
         DirectFrames {
             files: Arc::clone(&self.shared.files.peers),
@@ -176,9 +169,14 @@ impl NodeHandle {
     }
 
     /// Returns the node's statistics. The engine sends them to another node when an administrator on that node asks for
-    /// them.
+    /// them, and when that node judges the chat's health.
     pub fn figures(&self) -> NodeFigures {
-        own_figures(&self.shared)
+        let shared = &self.shared;
+        let needs_report = !shared.catch_up.has_built_in_engine();
+        NodeFigures {
+            report: needs_report.then(|| Box::new(shared.own_report())),
+            ..own_figures(shared)
+        }
     }
 }
 

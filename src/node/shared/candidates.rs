@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use chat_protocol::health::{AlarmKind, Fitness, NodeReport};
+use chat_protocol::health::Fitness;
 
 use super::Shared;
 use crate::job_order::{Candidate, Candidates, JobOrder};
@@ -23,7 +23,7 @@ impl Shared {
         let mut all = Candidates::new();
         self.health.peers.pick(|report| {
             if let Some(node) = nodes.get_mut(&report.node.name) {
-                *node = reporting_candidate(report);
+                *node = candidate(report.fitness, report.is_damaged);
                 all.extend(
                     report.peers.iter().map(|(name, peer)| {
                         (name.clone(), candidate(peer.fitness, peer.is_damaged))
@@ -43,17 +43,7 @@ impl Shared {
 fn candidate(fitness: Option<Fitness>, is_damaged: Option<bool>) -> Candidate {
     Candidate {
         stores: fitness.is_none_or(Fitness::stores),
-        ignores_fitness: fitness.is_none(),
-        is_damaged,
+        is_damaged: is_damaged == Some(true),
+        has_reported: fitness.is_some(),
     }
-}
-
-/// Version 0.4.0 tells of a full disk only by its alarm.
-fn reporting_candidate(report: &NodeReport) -> Candidate {
-    let mut node = candidate(report.fitness, report.is_damaged);
-    node.stores &= report
-        .alarms
-        .iter()
-        .all(|alarm| alarm.kind != AlarmKind::CannotStore);
-    node
 }

@@ -10,15 +10,14 @@ use chat_common::{crashes, output};
 use chat_protocol::Ts;
 use chat_protocol::extra_figures::ExtraFigures;
 use chat_protocol::health::{
-    Absence, Alarm, AlarmKind, Health, Member, NodeReport, Presence, RecentLoad, Role, judge,
-    released,
+    Absence, Alarm, AlarmKind, Health, Member, NodeReport, Presence, Role, judge,
 };
 use chat_protocol::limits::SINCE_ORIGINS_MAX;
 use chat_protocol::stats::NodeInfo;
 use tokio::time::timeout;
 
 use super::{SERVER, Shared};
-use crate::health::{DiskUsage, ReleasedPeers, Sighting};
+use crate::health::{DiskUsage, Sighting};
 use crate::store::backup;
 
 /// The node raises an alarm if a client has to name more than this many origins. The value is half the maximum number
@@ -41,7 +40,7 @@ static CLOCK_ID: LazyLock<String> = LazyLock::new(clock_id);
 impl Shared {
     /// Returns the troubles that this node itself has found, without the warnings about its load.
     pub(crate) fn own_alarms(&self) -> Vec<Alarm> {
-        let mut alarms = self.engine_alarms();
+        let mut alarms = self.replicator().alarms();
         let disk = self.health.disk_usage();
         let origins = self.since_entries();
         if origins > ORIGINS_ALARM {
@@ -106,24 +105,10 @@ impl Shared {
         }
     }
 
-    pub(super) fn engine_alarms(&self) -> Vec<Alarm> {
-        self.health.engine_alarms().unwrap_or_else(|| {
-            let sentences = self.replicator().alarms();
-            sentences
-                .iter()
-                .map(|sentence| released::alarm(sentence))
-                .collect()
-        })
-    }
-
     pub(crate) fn own_report(&self) -> NodeReport {
         let now = self.now();
         let mut alarms = self.own_alarms();
         alarms.extend(lock(&self.health.load).warnings.iter().cloned());
-        alarms.extend(released::certificate_alarms(
-            &self.metrics.bridges.unreported(),
-            now,
-        ));
         let mut alarms =
             Vec::from_iter(alarms.into_iter().map(|alarm| alarm.at(&self.config.name)));
         lock(&self.health.own_onsets).stamp(&mut alarms, now);
@@ -181,11 +166,10 @@ impl Shared {
         }
     }
 
-    /// Leaves out the nodes that are down or too old.
+    /// Leaves out the nodes that are down.
     pub(crate) async fn extra_figures_of_all(&self) -> Vec<ExtraFigures> {
-        let peers = &self.health.peers;
-        let (reports, mut all) = tokio::join!(peers.fresh(), peers.released_figures());
-        all.extend(reports.into_iter().filter_map(|report| report.figures));
+        let reports = self.fresh_reports().await.into_iter();
+        let mut all = Vec::from_iter(reports.filter_map(|report| report.figures));
         all.push(self.extra_figures());
         all.sort_by(|one, other| one.node.cmp(&other.node));
         all.dedup_by(|one, other| one.node == other.node);
@@ -194,37 +178,16 @@ impl Shared {
 
     /// Asks the linked nodes for their reports, and returns those that arrive in time.
     pub(crate) async fn fresh_reports(&self) -> Vec<NodeReport> {
-        let (mut reports, released) = tokio::join!(self.health.peers.fresh(), self.ask_released());
-        for report in released {
-            if reports
-                .iter()
-                .all(|known| known.node.name != report.node.name)
-            {
-                reports.push(report);
-            }
+        if self.catch_up.has_built_in_engine() {
+            return self.health.peers.fresh().await;
         }
-        reports
-    }
-
-    /// Makes reports from the figures of the linked nodes that send none.
-    pub(crate) async fn ask_released(&self) -> Vec<NodeReport> {
-        let reporting = self.health.peers.last();
-        let is_released = |name: &str| reporting.iter().all(|report| report.node.name != name);
-        let mut nodes = self.replicator().nodes().into_iter();
-        let mut figures = if nodes.any(|node| node.up && is_released(&node.name)) {
-            timeout(FIGURES_WAIT_MAX, self.replicator().figures(None))
-                .await
-                .unwrap_or_default()
-        } else {
-            Vec::new()
-        };
-        figures.retain(|figures| is_released(&figures.node));
-        let report = |figures| released::report(figures, RecentLoad::default(), self.now());
-        let reports: Vec<NodeReport> = figures.iter().map(report).collect();
-        *lock(&self.health.released) = ReleasedPeers {
-            reports: reports.clone(),
-            has_bridge: figures.iter().any(|figures| !figures.bridges.is_empty()),
-        };
+        if !self.replicator().nodes().iter().any(|node| node.up) {
+            return Vec::new();
+        }
+        let figures = timeout(FIGURES_WAIT_MAX, self.replicator().figures(None)).await;
+        let figures = figures.unwrap_or_default().into_iter();
+        let reports = Vec::from_iter(figures.filter_map(|figures| Some(*figures.report?)));
+        lock(&self.health.polled).clone_from(&reports);
         reports
     }
 
@@ -232,22 +195,13 @@ impl Shared {
     pub(crate) fn judge_health(&self) -> Health {
         let now = self.now();
         let nodes = self.replicator().nodes();
-        let released = lock(&self.health.released).clone();
         let mut reports = vec![self.own_report()];
         reports.extend(self.health.peers.last());
-        for report in released.reports {
-            if reports
-                .iter()
-                .all(|known| known.node.name != report.node.name)
-            {
-                reports.push(report);
-            }
-        }
+        reports.extend_from_slice(&lock(&self.health.polled));
         let is_linked = |name: &str| nodes.iter().any(|node| node.up && node.name == name);
         reports
             .retain(|report| report.node.name == self.config.name || is_linked(&report.node.name));
-        let mut sighting = self.sighting(&nodes, &reports, now);
-        sighting.hides_bridges |= released.has_bridge;
+        let sighting = self.sighting(&nodes, &reports, now);
         let mut record = lock(&self.health.record);
         let gone = record.roster.observe(&sighting, now);
         // Nodes of two versions would not agree whether an alarm of an unknown kind is over.

@@ -8,7 +8,7 @@ use std::pin::Pin;
 use std::time::Duration;
 
 use chat_protocol::accounts::UnconfirmedNode;
-use chat_protocol::health::released::NO_LINK;
+use chat_protocol::health::Alarm;
 use chat_protocol::peer::PeerFrame;
 use chat_protocol::presence::PresenceChanges;
 use chat_protocol::public_url::PublicUrl;
@@ -118,11 +118,11 @@ pub trait Replicator: Any + Send + Sync {
         self.nodes().into_iter().map(way).collect()
     }
 
-    /// Returns warnings for the administrator, one sentence each. For every lost node there must be a warning that
-    /// names the node.
-    fn alarms(&self) -> Vec<String> {
+    /// Returns the engine's troubles, for the administrator. For every lost node there must be an alarm that names the
+    /// node. Two alarms with the same kind and subject count as one trouble.
+    fn alarms(&self) -> Vec<Alarm> {
         let lost = self.nodes().into_iter().filter(|node| !node.up);
-        lost.map(|node| format!("{NO_LINK}{} ({})", node.name, node.address))
+        lost.map(|node| Alarm::no_link(&node.name, &node.address))
             .collect()
     }
 

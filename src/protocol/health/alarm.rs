@@ -63,8 +63,8 @@ pub enum AlarmKind {
     JobCrashed,
     LogDamaged,
     DecisionDamaged,
-    /// The data folder is empty, although the machine has had a chat. The node also raises `WaitsAsNew`, by which older
-    /// nodes know that it waits.
+    /// The data folder is empty, although the machine has had a chat. The node also raises `WaitsAsNew`, because it
+    /// lets nobody in.
     DataMissing,
     /// The node lets nobody in. This kind and the next two say which data it has started with.
     WaitsAsNew,
@@ -84,8 +84,6 @@ pub enum AlarmKind {
     LogRolledBack,
     TooManyOrigins,
     Clock,
-    /// Only nodes up to version 0.4.0 raise it.
-    StoreBehind,
     DiskLow,
     BackupFailed,
     CertificateExpired,
@@ -115,7 +113,7 @@ pub enum AlarmKind {
     OutputBlocked,
     SingleBridge,
     NoLandlock,
-    /// A kind of a later version, or a sentence of an engine that is not built in.
+    /// A kind of a later version, or of an engine that is not built in.
     #[serde(other)]
     Other,
 }
@@ -143,6 +141,12 @@ impl Alarm {
             fix: kind.fix().to_owned(),
             link: None,
         }
+    }
+
+    /// Creates the alarm about a lost node.
+    pub fn no_link(node: &str, address: &str) -> Alarm {
+        let text = format!("there is no link to {node} ({address})");
+        Alarm::new(AlarmKind::NoLink, text).about(node)
     }
 
     #[must_use]
@@ -253,7 +257,7 @@ impl AlarmKind {
             K::LogRolledBack => "data folder set back",
             K::TooManyOrigins => "too many origins",
             K::Clock => "wrong clock",
-            K::StoreBehind | K::LongQueue | K::SlowCommits => "slow disk",
+            K::LongQueue | K::SlowCommits => "slow disk",
             K::DiskLow => "disk nearly full",
             K::BackupFailed => "backup failed",
             K::BackupsRemoved => "too little space for backups",
@@ -386,8 +390,7 @@ impl AlarmKind {
                 "use Linux 5.13 or later, with landlock in /sys/kernel/security/lsm\n\
                  in a container, allow the system calls landlock_*"
             }
-            K::StoreBehind
-            | K::SlowCommits
+            K::SlowCommits
             | K::SlowDeliveries
             | K::LongQueue
             | K::PeerBehind

@@ -5,13 +5,12 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::report::{LoadSample, NodeReport};
-use crate::extra_figures::ExtraFigures;
 use crate::fact::targets::TargetId;
 use crate::requests::{AppDelivery, RoomReceipts, TurnState};
 use crate::{MessageId, Nonce, Ts, Uid, VersionVector};
 
-/// The name of each variant on the wire begins with one of these.
-const STARTS: [&[u8]; 2] = [br#"{"node_"#, br#"{"file_figures"#];
+/// The name of each variant on the wire begins with `node_`.
+const START: &[u8] = br#"{"node_"#;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum NodeFrame {
@@ -49,11 +48,6 @@ pub enum NodeFrame {
     /// How many writes of each app the sender has stored since its last such frame.
     #[serde(rename = "node_app_writes")]
     AppWrites(Vec<(Uid, u32)>),
-    /// Version 0.3.0 sends no reports, but exchanges these two.
-    #[serde(rename = "file_figures")]
-    Figures(ExtraFigures),
-    #[serde(rename = "file_figures_ask")]
-    AskFigures {},
 }
 
 /// The progress of an app's events; see the request `app_turn`. News can be merged in any order.
@@ -111,8 +105,9 @@ impl NodeFrame {
 
     /// Parses a frame without its length field. Returns `None` for all other frames.
     pub fn decode(frame: &[u8]) -> Option<NodeFrame> {
-        let is_one = STARTS.iter().any(|start| frame.starts_with(start));
-        is_one.then(|| serde_json::from_slice(frame).ok())?
+        frame
+            .starts_with(START)
+            .then(|| serde_json::from_slice(frame).ok())?
     }
 }
 
@@ -122,7 +117,7 @@ mod tests {
     use crate::peer::PeerFrame;
 
     #[test]
-    fn released_nodes_skip_these_frames_and_keep_their_way_to_ask_for_figures() {
+    fn these_frames_are_told_apart_from_those_of_the_replication() {
         let answers = 1;
         let report = Box::default();
         for frame in [
@@ -134,7 +129,5 @@ mod tests {
             assert!(PeerFrame::decode(&encoded).unwrap().is_none());
             assert_eq!(NodeFrame::decode(&encoded), Some(frame));
         }
-        let asked = NodeFrame::decode(br#"{"file_figures_ask":{}}"#);
-        assert_eq!(asked, Some(NodeFrame::AskFigures {}));
     }
 }

@@ -29,7 +29,7 @@ pub fn judge(members: &[(Member, Presence)], reports: &[NodeReport], now: Ts) ->
         .map(|member| &member.0)
         .collect();
     for report in reports {
-        // A node that is down has its own alarm, and a released node may miss one that is forgotten.
+        // A node that is down has its own alarm, and an engine may still miss one that is forgotten.
         let is_news = |alarm: &&Alarm| {
             alarm.kind != AlarmKind::NoLink
                 || nodes_up.iter().any(|node| node.name == alarm.subject)
@@ -150,7 +150,7 @@ fn single_bridge(members: &[(Member, Presence)]) -> Option<Alarm> {
     };
     let machines = hosts(Role::Node);
     let with_bridge = hosts(Role::Bridge);
-    // A released node tells neither its machine nor its bridges.
+    // Without its report, neither the machine nor the bridges of a node are known.
     if machines.len() < 2 || machines.contains("") || with_bridge.len() != 1 {
         return None;
     }

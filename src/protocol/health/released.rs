@@ -60,9 +60,6 @@ const BEGINNINGS: [(&str, AlarmKind, bool); 25] = [
 /// Makes an alarm of a sentence. An unknown one has the kind `Other`, and its words without numbers as the subject.
 pub fn alarm(sentence: &str) -> Alarm {
     let words = sentence.trim_start_matches(|c: char| c.is_ascii_digit());
-    if words == " requests wait for the store" {
-        return Alarm::new(AlarmKind::StoreBehind, sentence);
-    }
     for (beginning, kind, has_subject) in BEGINNINGS {
         if let Some(rest) = words.strip_prefix(beginning) {
             let subject = rest.split([' ', ',']).next().filter(|_| has_subject);
@@ -171,7 +168,6 @@ mod tests {
             ("the clock of n2 is 3.0 s ahead of this node's", K::Clock, "n2"),
             ("this machine's clock is 9.0 s behind the node's time", K::Clock, ""),
             ("20 connections to the peer port were refused in a minute", K::OtherSecret, ""),
-            ("5000 requests wait for the store", K::StoreBehind, ""),
             ("the store cannot write: is the disk full?", K::CannotStore, ""),
             ("the disk is nearly full: the node refuses files", K::DiskLow, ""),
             ("the log is damaged (page 7): stop the node", K::LogDamaged, ""),

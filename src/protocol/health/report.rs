@@ -18,11 +18,9 @@ pub struct NodeReport {
     pub node: Member,
     pub server: String,
     pub alarms: Vec<Alarm>,
-    /// Nodes up to version 0.4.0 do not tell it.
     pub fitness: Option<Fitness>,
-    /// Nodes up to version 0.5.0 do not tell it.
     pub backlog: Option<Backlog>,
-    /// Whether it has met damage in its database. Nodes up to version 0.5.0 do not tell it.
+    /// Whether it has met damage in its database.
     pub is_damaged: Option<bool>,
     /// The nodes to which it has a link.
     pub linked: Vec<String>,
@@ -34,7 +32,7 @@ pub struct NodeReport {
     pub forgotten: Vec<Forgotten>,
     pub told: Vec<ToldAlarm>,
     pub figures: Option<ExtraFigures>,
-    /// The same for all nodes that read one clock. Nodes up to version 0.4.0 do not tell it.
+    /// The same for all nodes that read one clock.
     pub clock_id: Option<String>,
     pub disk_bytes: Option<u64>,
     pub last_backup: Option<Ts>,

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::client::Re;
+use crate::health::NodeReport;
 use crate::ids::Ts;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -74,10 +75,14 @@ pub struct NodeFigures {
     pub peers: Vec<PeerFigures>,
     /// Number of connections and frames that the node has rejected on its peer port since it started.
     pub links_refused: u64,
-    /// Always 0 in this version. Only nodes of version 0.1.0 count rejected datagrams here.
+    /// Always 0, because nodes use no datagrams.
     pub datagrams_refused: u64,
     /// Human-readable descriptions of problems that need an operator's attention.
     pub alarms: Vec<String>,
+    /// The node's health, on its way through an engine that is not built in. Clients never get it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(skip))]
+    pub report: Option<Box<NodeReport>>,
     /// The node's program and version.
     pub server: String,
     /// Messages committed on this node since the start, including those of other nodes.
@@ -151,7 +156,7 @@ pub struct PeerFigures {
     pub lag_events: u64,
     /// The other node's wall clock minus ours, in microseconds.
     pub clock_offset_us: i64,
-    /// Equal to `up` in this version. In version 0.1.0, it says whether UDP datagrams from the other node arrive.
+    /// Equal to `up`.
     #[serde(default)]
     pub heard: bool,
     /// The other node's program and version.

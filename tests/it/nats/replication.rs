@@ -12,7 +12,8 @@ use crate::seam::nats::NatsUnderTest;
 use crate::support::fill;
 
 fn alarms(node: &Node) -> String {
-    node.shared().replicator().alarms().join("\n")
+    let alarms = node.shared().replicator().alarms().into_iter();
+    Vec::from_iter(alarms.map(|alarm| alarm.text)).join("\n")
 }
 
 #[tokio::test]

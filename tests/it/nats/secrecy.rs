@@ -81,8 +81,8 @@ async fn recorded_and_altered_messages_change_nothing_and_the_altered_ones_raise
         node.shared()
             .replicator()
             .alarms()
-            .concat()
-            .contains("cannot be decrypted")
+            .iter()
+            .any(|alarm| alarm.text.contains("cannot be decrypted"))
     })
     .await;
     wait_same_history([&mut carol], "merger", 1).await;

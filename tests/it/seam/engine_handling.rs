@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
+use chat_protocol::health::{Alarm, AlarmKind};
 use chat_node::replicator::{Alone, Engine, EngineError, Later, NodeHandle, Replicator, Typist};
 use chat_node::store::{Committed, SoftRow, WriteReceipt};
 use chat_node::{Config, Node, StartError, Tuning};
@@ -109,8 +110,8 @@ impl Replicator for IsolatedEngine {
         Vec::new()
     }
 
-    fn alarms(&self) -> Vec<String> {
-        vec!["nobody is near".to_owned()]
+    fn alarms(&self) -> Vec<Alarm> {
+        vec![Alarm::new(AlarmKind::Other, "nobody is near")]
     }
 
     fn figures(&self, _: Option<&str>) -> Later<Vec<NodeFigures>> {

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use chat_protocol::health::released::NO_LINK;
 use chat_protocol::health::{Alarm, AlarmKind};
 
 use super::known_nodes::KnownNodes;
@@ -74,8 +73,7 @@ impl KnownNodes {
             let name = &known.hello.node;
             let address = &known.hello.peer_address;
             if !known.is_linked() {
-                let text = format!("{NO_LINK}{name} ({address})");
-                alarms.push(Alarm::new(AlarmKind::NoLink, text).about(name));
+                alarms.push(Alarm::no_link(name, address));
             }
             let offset_us = known.figures().clock_offset_us;
             // A node whose own clock is outvoted must not blame the others.
@@ -115,11 +113,6 @@ impl KnownNodes {
         }
         places.into_iter().filter(|(_, places)| places.len() > 1)
     }
-}
-
-/// Returns the alarms as `Replicator::alarms` has them.
-pub fn sentences(alarms: Vec<Alarm>) -> Vec<String> {
-    alarms.into_iter().map(|alarm| alarm.text).collect()
 }
 
 fn duplicate_name_alarm(name: &str, places: &BTreeSet<&str>) -> String {

@@ -6,12 +6,16 @@ use std::time::Duration;
 use chat_protocol::peer::{Hello, Incarnation, PEER_PROTOCOL};
 use chat_protocol::{Origin, Ts, VersionVector};
 
-use super::alarms::{CLOCK_OFFSET_ALARM_US, REFUSED_ALARM, sentences};
+use super::alarms::{CLOCK_OFFSET_ALARM_US, REFUSED_ALARM};
 use super::known_nodes::KnownNodes;
 use crate::cluster::links::PingStats;
 use crate::cluster::replication::LinkId;
 
 const SECOND: Duration = Duration::from_secs(1);
+
+fn texts(nodes: &KnownNodes) -> Vec<String> {
+    nodes.alarms().into_iter().map(|alarm| alarm.text).collect()
+}
 const HOUR: Duration = Duration::from_secs(3600);
 const LINK: LinkId = LinkId(1);
 
@@ -52,13 +56,10 @@ fn a_node_is_up_while_it_has_a_link_and_listed_for_an_hour_after_it() {
         !nodes.link_down(now, LinkId(1), &hello.origin),
         "there is another"
     );
-    assert!(nodes.infos()[0].up && sentences(nodes.alarms()).is_empty());
+    assert!(nodes.infos()[0].up && nodes.alarms().is_empty());
     assert!(nodes.link_down(now, LinkId(2), &hello.origin));
     assert!(!nodes.infos()[0].up);
-    assert_eq!(
-        sentences(nodes.alarms()),
-        ["there is no link to n2 (127.0.0.1:9998)"]
-    );
+    assert_eq!(texts(&nodes), ["there is no link to n2 (127.0.0.1:9998)"]);
     nodes.refresh(now + HOUR, |_| None);
     assert_eq!(nodes.infos(), []);
 }
@@ -96,7 +97,7 @@ fn a_node_that_began_a_new_log_is_listed_once() {
         nodes.link_up(LinkId(2), &again, Arc::default());
         nodes.refresh(SECOND * 3, |_| None);
         assert_eq!((nodes.infos().len(), nodes.infos()[0].up), (1, true));
-        assert!(sentences(nodes.alarms()).is_empty());
+        assert!(nodes.alarms().is_empty());
     }
 }
 
@@ -106,10 +107,10 @@ fn a_clock_that_is_far_off_raises_an_alarm() {
     let health = Arc::new(PingStats::default());
     nodes.link_up(LINK, &hello(), health.clone());
     health.note(0, 10, Ts(CLOCK_OFFSET_ALARM_US), Ts(5));
-    assert!(sentences(nodes.alarms()).is_empty());
+    assert!(nodes.alarms().is_empty());
     health.note(5, 10, Ts(-90_000_000), Ts(0));
     assert_eq!(
-        sentences(nodes.alarms()),
+        texts(&nodes),
         ["the clock of n2 is 90.0 s behind this node's"]
     );
 }
@@ -119,17 +120,17 @@ fn many_refusals_in_a_minute_are_an_alarm_for_as_long_as_they_go_on() {
     let mut nodes = KnownNodes::default();
     nodes.set_refused(REFUSED_ALARM - 1);
     nodes.refresh(SECOND, |_| None);
-    assert!(sentences(nodes.alarms()).is_empty());
+    assert!(nodes.alarms().is_empty());
     nodes.set_refused(REFUSED_ALARM);
     assert!(
-        sentences(nodes.alarms())[0].starts_with("20 connections"),
+        texts(&nodes)[0].starts_with("20 connections"),
         "{:?}",
-        sentences(nodes.alarms())
+        texts(&nodes)
     );
     nodes.refresh(SECOND * 60, |_| None);
-    assert_eq!(sentences(nodes.alarms()).len(), 1, "in the minute before");
+    assert_eq!(texts(&nodes).len(), 1, "in the minute before");
     nodes.refresh(SECOND * 120, |_| None);
-    assert!(sentences(nodes.alarms()).is_empty());
+    assert!(nodes.alarms().is_empty());
 }
 
 #[test]
@@ -140,14 +141,11 @@ fn two_nodes_with_the_same_name_raise_an_alarm() {
     let mut nodes = KnownNodes::new("n2", "127.0.0.1:9997");
     assert_eq!(nodes.new_duplicate_names(), [""; 0]);
     nodes.link_up(LINK, &hello(), Arc::default());
-    assert_eq!(sentences(nodes.alarms()), [alarm]);
+    assert_eq!(texts(&nodes), [alarm]);
     assert_eq!(nodes.new_duplicate_names(), [alarm]);
     assert_eq!(nodes.new_duplicate_names(), [""; 0]);
     nodes.link_down(SECOND, LINK, &hello().origin);
-    assert_eq!(
-        sentences(nodes.alarms()),
-        ["there is no link to n2 (127.0.0.1:9998)"]
-    );
+    assert_eq!(texts(&nodes), ["there is no link to n2 (127.0.0.1:9998)"]);
 
     // Two other nodes have the same name.
     let mut nodes = KnownNodes::new("n1", "127.0.0.1:9999");
@@ -157,7 +155,7 @@ fn two_nodes_with_the_same_name_raise_an_alarm() {
     other.incarnation = Incarnation(2);
     other.peer_address = "127.0.0.1:9997".to_owned();
     nodes.link_up(LinkId(2), &other, Arc::default());
-    assert_eq!(sentences(nodes.alarms()), [alarm]);
+    assert_eq!(texts(&nodes), [alarm]);
 }
 
 #[test]

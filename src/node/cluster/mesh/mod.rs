@@ -21,6 +21,7 @@ use acks::{AckWait, Acks};
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::accounts::UnconfirmedNode;
+use chat_protocol::health::Alarm;
 use chat_protocol::presence::PresenceChanges;
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
@@ -34,7 +35,6 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use super::common::alarms::sentences;
 use super::common::figures::collect_figures;
 use super::common::known_nodes::KnownNodes;
 use super::common::seen_nodes::SeenNodes;
@@ -187,9 +187,6 @@ impl Mesh {
         )
         .map_err(|reason| MeshError::CannotListen { address, reason })?;
         links.pass_direct_frames_to(node.direct_frames());
-        let probing = links.clone();
-        let alarming = Arc::clone(&nodes);
-        node.report_alarms(move || [probing.alarms(), lock(&alarming).alarms()].concat());
         let dialed = links.clone();
         let heard = Arc::clone(&nodes);
         node.report_search(move || dialed.search(|other| lock(&heard).has_announced(other)));
@@ -339,8 +336,10 @@ impl Replicator for Mesh {
         lock(&self.nodes).figures()
     }
 
-    fn alarms(&self) -> Vec<String> {
-        sentences(lock(&self.nodes).alarms())
+    fn alarms(&self) -> Vec<Alarm> {
+        let mut alarms = self.links.alarms();
+        alarms.extend(lock(&self.nodes).alarms());
+        alarms
     }
 
     fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {

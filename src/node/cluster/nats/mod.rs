@@ -143,8 +143,6 @@ impl Engine for NatsEngine {
         let (commits, committed) = mpsc::channel(COMMITS_MAX);
         let (inputs, received) = mpsc::channel(INPUTS_MAX);
         let replicator = Arc::new(NatsReplicator::new(&parts, commits, inputs));
-        let alarming = Arc::clone(&replicator);
-        parts.node.report_alarms(move || alarming.typed_alarms());
         let intake = Intake::new(Arc::clone(&parts));
         let soft_changed = Arc::clone(&replicator.soft_changed);
         let driver = NatsDriver::new(

@@ -4,8 +4,6 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use chat_protocol::health::released::NATS_REFUSES;
-
 use super::subjects::SubjectKind;
 
 /// An attempt has succeeded if the server has not refused it within this time.
@@ -81,7 +79,7 @@ impl Refusals {
         let refused: Vec<String> = self.current(now).map(describe).collect();
         (!refused.is_empty()).then(|| {
             format!(
-                "{NATS_REFUSES} {}: let its NATS user publish and subscribe to chat.main.>",
+                "NATS refuses to let this node {}: let its NATS user publish and subscribe to chat.main.>",
                 refused.join(", ")
             )
         })

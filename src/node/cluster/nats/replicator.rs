@@ -23,7 +23,6 @@ use super::holdings::Holdings;
 use super::parts::EngineParts;
 use super::publisher::OwnCommit;
 use crate::clock::NodeClock;
-use crate::cluster::common::alarms::sentences;
 use crate::cluster::common::figures::collect_figures;
 use crate::cluster::common::known_nodes::KnownNodes;
 use crate::replicator::{Later, Replicator, Typist};
@@ -61,16 +60,6 @@ impl NatsReplicator {
             stop: CancellationToken::new(),
             tasks: parts.tasks.clone(),
         }
-    }
-
-    pub fn typed_alarms(&self) -> Vec<Alarm> {
-        let mut alarms = self.broker.alarms();
-        if self.holdings.are_all_slow() {
-            let text = "no other node confirms this node's messages in time: they are acknowledged with one copy";
-            alarms.push(Alarm::new(AlarmKind::NoSecondCopy, text));
-        }
-        alarms.extend(lock(&self.nodes).alarms());
-        alarms
     }
 }
 
@@ -118,8 +107,14 @@ impl Replicator for NatsReplicator {
         lock(&self.nodes).figures()
     }
 
-    fn alarms(&self) -> Vec<String> {
-        sentences(self.typed_alarms())
+    fn alarms(&self) -> Vec<Alarm> {
+        let mut alarms = self.broker.alarms();
+        if self.holdings.are_all_slow() {
+            let text = "no other node confirms this node's messages in time: they are acknowledged with one copy";
+            alarms.push(Alarm::new(AlarmKind::NoSecondCopy, text));
+        }
+        alarms.extend(lock(&self.nodes).alarms());
+        alarms
     }
 
     fn has_facts_of_peers(&self, held: &VersionVector) -> Option<bool> {

@@ -225,7 +225,7 @@ fn nodes_learn_from_each_other_who_is_missing_and_who_is_forgotten() {
 }
 
 #[test]
-fn no_bridge_is_missed_while_a_released_node_may_have_it() {
+fn no_bridge_is_missed_while_a_node_out_of_reach_may_have_it() {
     let mut n1 = Watcher::seeing(&[bridge("a:443", "a")]);
     n1.sighting.hides_bridges = true;
     n1.crash("a:443");

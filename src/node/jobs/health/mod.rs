@@ -53,7 +53,6 @@ pub async fn answer_peers(shared: Arc<Shared>) {
                 id,
                 samples: lock(&shared.health.load).samples(),
             },
-            NodeFrame::AskFigures {} => NodeFrame::Figures(shared.extra_figures()),
             NodeFrame::Receipts { uid, client, rooms } => {
                 lock(&shared.receipts).replace(uid, client, rooms);
                 continue;
@@ -82,7 +81,7 @@ pub async fn answer_peers(shared: Arc<Shared>) {
                 shared.health.probe_wanted.notify_one();
                 continue;
             }
-            NodeFrame::Report { .. } | NodeFrame::Load { .. } | NodeFrame::Figures(_) => continue,
+            NodeFrame::Report { .. } | NodeFrame::Load { .. } => continue,
         };
         peers.send(from, &answer);
     }
@@ -98,7 +97,9 @@ pub async fn run(shared: Arc<Shared>) {
         shared.store.keep_synced().await
     });
     start_job(&shared, "disk usage", fitness::measure_disk);
-    start_job(&shared, "health of older nodes", follow_released_nodes);
+    if !shared.catch_up.has_built_in_engine() {
+        start_job(&shared, "health of other nodes", poll_reports);
+    }
     start_job(&shared, "account alarms", credentials::watch);
     start_job(&shared, "account reminders", reminders::send);
     start_job(&shared, "mail check", mail::watch);
@@ -213,10 +214,10 @@ async fn save(shared: &Shared, unsaved: &mut Option<String>) {
     }
 }
 
-/// Nodes that send no reports have to be asked.
-async fn follow_released_nodes(shared: Arc<Shared>) {
+/// An engine that is not built in carries no reports by itself, so the nodes have to be asked.
+async fn poll_reports(shared: Arc<Shared>) {
     loop {
         ticks::pause(shared.health.minute() / 12).await;
-        shared.ask_released().await;
+        shared.fresh_reports().await;
     }
 }

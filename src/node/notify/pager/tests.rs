@@ -38,8 +38,7 @@ impl Scene {
         let mut job_order = JobOrder::new("n1", Waits::default().settle, at(-100));
         let fit = Candidate {
             stores: true,
-            ignores_fitness: false,
-            is_damaged: Some(false),
+            ..Candidate::FIT
         };
         job_order.observe([("n1".to_owned(), fit)].into(), at(-100));
         Scene {

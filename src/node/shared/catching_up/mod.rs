@@ -128,7 +128,7 @@ impl CatchUp {
         self.status.borrow().alarm.clone()
     }
 
-    fn has_built_in_engine(&self) -> bool {
+    pub(crate) fn has_built_in_engine(&self) -> bool {
         !lock(&self.searches).is_empty()
     }
 
@@ -219,7 +219,7 @@ impl Shared {
     pub(crate) fn node_state(&self) -> answer::NodeState {
         let peers = self.replicator().peers().into_iter();
         let behind = peers.filter(|peer| peer.up && peer.lag_events > BEHIND_EVENTS);
-        let mut alarms = self.engine_alarms();
+        let mut alarms = self.replicator().alarms();
         alarms.retain(|alarm| alarm.kind == AlarmKind::NatsRefuses);
         alarms.extend(self.catch_up.data_missing());
         alarms.extend(self.catch_up.alarm());

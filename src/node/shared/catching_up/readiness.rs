@@ -3,7 +3,6 @@
 
 use std::time::Duration;
 
-use chat_protocol::health::released::{LETS_NOBODY_IN, NEW, RESTARTED, RESTORED};
 use chat_protocol::health::{Alarm, AlarmKind};
 
 use crate::store::provenance::Provenance;
@@ -113,7 +112,7 @@ impl PeerSearch {
 }
 
 impl PeerState {
-    /// Reads a node's state from its alarms. Nodes up to version 0.2.0 have no such alarms, and count as ready.
+    /// Reads a node's state from its alarms.
     pub(crate) fn from_alarms(alarms: &[Alarm]) -> PeerState {
         if alarms
             .iter()
@@ -280,21 +279,24 @@ impl Readiness {
     }
 
     pub(crate) fn alarm_for(&self, why: &str) -> Alarm {
-        let (kind, node) = match self.provenance {
-            Provenance::New => (AlarmKind::WaitsAsNew, NEW),
+        let (kind, state) = match self.provenance {
+            Provenance::New => (AlarmKind::WaitsAsNew, "is new"),
             Provenance::Restored | Provenance::FromRestored => {
-                (AlarmKind::WaitsAsRestored, RESTORED)
+                (AlarmKind::WaitsAsRestored, "has restored data")
             }
-            Provenance::Own => (AlarmKind::WaitsAfterRestart, RESTARTED),
+            Provenance::Own => (AlarmKind::WaitsAfterRestart, "has restarted"),
         };
-        Alarm::new(kind, format!("{node} and {LETS_NOBODY_IN}: {why}"))
+        Alarm::new(
+            kind,
+            format!("this node {state} and lets nobody in yet: {why}"),
+        )
     }
 }
 
 /// Returns the alarm of a node that serves what a backup knew.
 pub(crate) fn unconfirmed_alarm(absent: &[String]) -> Alarm {
     let text = format!(
-        "{RESTORED} and has not heard from {}: it serves what the backup knew, so people who were banned since can sign \
+        "this node has restored data and has not heard from {}: it serves what the backup knew, so people who were banned since can sign \
          in, and it deletes no expired messages. If the other nodes are gone for good, run `chat machine forget all` on its machine",
         or_the_others(absent)
     );
@@ -502,14 +504,8 @@ mod tests {
 
     #[test]
     fn other_nodes_read_the_standing_from_the_alarm() {
-        let state = |alarm: Alarm| {
-            // Released nodes have only the sentence.
-            assert_eq!(
-                chat_protocol::health::released::alarm(&alarm.text).kind,
-                alarm.kind
-            );
-            PeerState::from_alarms(&[Alarm::new(AlarmKind::DiskLow, ""), alarm])
-        };
+        let state =
+            |alarm: Alarm| PeerState::from_alarms(&[Alarm::new(AlarmKind::DiskLow, ""), alarm]);
         let waiting = |provenance| Readiness::new(provenance).waiting_alarm(&Reason::Looking);
         assert_eq!(state(waiting(Provenance::New)), PeerState::New);
         assert_eq!(state(waiting(Provenance::Own)), PeerState::Restarted);

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use chat_protocol::health::{Alarm, AlarmKind};
 use chat_node::replicator::{COPIES_WAIT_MAX, Later, NodeHandle, Replicator, Typist};
 use chat_node::store::{Committed, WriteReceipt};
 use chat_protocol::presence::PresenceChanges;
@@ -177,10 +178,11 @@ impl Replicator for InMemoryReplicator {
         })
     }
 
-    fn alarms(&self) -> Vec<String> {
+    fn alarms(&self) -> Vec<Alarm> {
         let alarms = self.map_others(|name, _, up| {
             let quiet = up || self.engine.has_fault(Fault::NoAlarms);
-            (!quiet).then(|| format!("{name} sits in the hall and is not heard"))
+            let text = format!("{name} sits in the hall and is not heard");
+            (!quiet).then(|| Alarm::new(AlarmKind::NoLink, text).about(name))
         });
         alarms.into_iter().flatten().collect()
     }
