@@ -14,7 +14,8 @@ use super::*;
 
 #[derive(Clone, Copy, PartialEq)]
 enum Kind {
-    /// Lists no questions.
+    BelowFloor,
+    /// Lists no questions, as the last release would after this version has got a new one.
     Old,
     /// Answers with its name as the token.
     New,
@@ -24,6 +25,11 @@ enum Kind {
 
 fn secret() -> Secret {
     Secret::new(&[b's'; 32]).unwrap()
+}
+
+fn greeting(server: &str) -> serde_json::Value {
+    let limits = chat_protocol::limits::Limits::CURRENT;
+    serde_json::json!({"type": "connect", "protocol": 1, "server": server, "node": "n1", "time": 0, "limits": limits})
 }
 
 async fn start_node(name: &'static str, kind: Kind) -> String {
@@ -40,8 +46,11 @@ async fn start_node(name: &'static str, kind: Kind) -> String {
 async fn serve(stream: TcpStream, name: &str, kind: Kind) -> Option<()> {
     let (reader, mut writer) = stream.into_split();
     let mut lines = BufReader::new(reader).lines();
-    let mut golden = include_str!("../../tests/golden/server.jsonl").lines();
-    let greeting = golden.find(|line| line.starts_with(r#"{"type":"connect""#))?;
+    let greeting = greeting(if kind == Kind::BelowFloor {
+        "chat/0.0.1"
+    } else {
+        "chat/0.7.0"
+    });
     writer
         .write_all(format!("{greeting}\n").as_bytes())
         .await
@@ -51,7 +60,7 @@ async fn serve(stream: TcpStream, name: &str, kind: Kind) -> Option<()> {
     let challenge = Challenge { nonce };
     let mut ready = BridgeReady::new(&secret(), &hello, &challenge, name);
     if kind == Kind::Old {
-        ready.take_asks();
+        ready.asks.clear();
     }
     let challenge = serde_json::json!(challenge);
     let ready = serde_json::json!(ready);
@@ -103,6 +112,12 @@ async fn among_old_nodes_the_gateway_stays_linked_and_says_which_to_upgrade() {
     let message = "no node that can be reached knows sign-on: upgrade n1, n2";
     assert_eq!(answer, Err(Refusal::new(ErrorCode::Unavailable, message)));
     assert_eq!(linked, "n1");
+}
+
+#[tokio::test]
+async fn the_gateway_passes_over_a_node_below_the_floor() {
+    let (_, linked) = sign_on_at(&[("n1", Kind::BelowFloor), ("n2", Kind::New)]).await;
+    assert_eq!(linked, "n2");
 }
 
 #[tokio::test]

@@ -92,8 +92,7 @@ impl Gateway {
         }
     }
 
-    /// Gets a token for a person whom a provider or a proxy has vouched for. Moves to a node that knows sign-on, if the
-    /// linked one is too old.
+    /// Gets a token for a person whom a provider or a proxy has vouched for.
     ///
     /// # Errors
     /// The node's refusal, or `unavailable`.
@@ -107,13 +106,13 @@ impl Gateway {
     }
 
     /// Returns a token of the device that an SSH key is tied to. Call it only for a key that has signed. Also returns `None`
-    /// if nobody can tell, because no node is linked or the linked one is too old.
+    /// if nobody can tell, because no node is linked.
     pub async fn ssh_key_token(&self, key: &KeyFingerprint) -> Option<String> {
         let answer = timeout(SSH_KEY_TIMEOUT, self.ask_about_key(key, None)).await;
         answer.ok()?.ok()?.token
     }
 
-    /// Ties an SSH key to the device of a member's token. Returns false if no node is linked that can store that.
+    /// Ties an SSH key to the device of a member's token. Returns false if no node is linked.
     ///
     /// # Errors
     /// The node's refusal, or `unavailable`.
@@ -124,8 +123,7 @@ impl Gateway {
         self.ask_about_key(key, Some(token)).await.map(|_| true)
     }
 
-    /// Has a node check the token of a notification's button, and acknowledge its pages. Moves to a newer node, if the
-    /// linked one is too old.
+    /// Has a node check the token of a notification's button, and acknowledge its pages.
     ///
     /// # Errors
     /// The node's refusal, or `unavailable`.
@@ -145,8 +143,7 @@ impl Gateway {
         serde_json::from_str(&answer.ok()?).ok()
     }
 
-    /// Has the node sign a client's challenge. Only nodes know the previous secret. Returns `None` if the node is too old
-    /// for that.
+    /// Has the node sign a client's challenge. Only nodes know the previous secret. Returns `None` if the node refuses.
     ///
     /// # Errors
     /// `unavailable`, while no node answers.

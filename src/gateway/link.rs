@@ -14,16 +14,15 @@ use chat_common::starttls::{self, cluster_fingerprint};
 use chat_common::ticks;
 use chat_protocol::accounts::Access;
 use chat_protocol::bridge::NO_NODE_FRAME;
-use chat_protocol::bridge::handshake::{ACCESS_MARK, ROOMS_MARK, TLS_MARK};
+use chat_protocol::bridge::handshake::{FEATURE_MARKS, TLS_MARK};
 use chat_protocol::bridge::{
     Auth, BridgeHello, BridgeReady, Challenge, LINK_LINE_BYTES_MAX, LINK_PING_EVERY_MS,
     LINK_SILENCE_MAX_MS, LinkNonce, ToNode,
 };
 use chat_protocol::cluster_secret::Secret;
-use chat_protocol::requests::answer_too_long;
 use chat_protocol::server::Connect;
-use chat_protocol::version::VERSION_MARK;
-use chat_protocol::{ErrorCode, Re, Refusal, ServerFrame};
+use chat_protocol::version::{OLDEST_SUPPORTED, VERSION_MARK, Version};
+use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::time::timeout;
 
@@ -63,6 +62,8 @@ enum OpenError {
     Refused,
     #[error("does not speak this bridge's protocol")]
     NotANode,
+    #[error("at {0} is too old for this bridge: upgrade it to {OLDEST_SUPPORTED} or later")]
+    TooOld(String),
     #[error("answers, but only small packets pass; check the network's MTU")]
     SmallPackets,
 }
@@ -234,7 +235,7 @@ async fn first_reachable(
             Ok(open) => return Ok((address.clone(), open)),
             Err(error) => {
                 tracing::debug!(address, "a node {error}");
-                if !matches!(worst, OpenError::Refused) {
+                if !matches!(worst, OpenError::Refused | OpenError::TooOld(_)) {
                     worst = error;
                 }
             }
@@ -245,25 +246,30 @@ async fn first_reachable(
 
 /// Records that no node accepted the link, and logs the reason if it changed. When an outage begins, it also tells the
 /// browsers.
-fn report_down(switchboard: &Switchboard, error: &OpenError, told: &mut Option<LinkState>) {
-    let refused = matches!(error, OpenError::Refused);
-    let now = if refused {
-        LinkState::Refused
-    } else {
-        LinkState::Down
+fn report_down(switchboard: &Switchboard, error: &OpenError, told: &mut Option<String>) {
+    let (state, advice) = match error {
+        OpenError::Refused => (
+            LinkState::Refused,
+            format!("a node {error}; give both the same --secret-file"),
+        ),
+        OpenError::TooOld(_) => (LinkState::Down, format!("the node {error}")),
+        _ => (LinkState::Down, String::new()),
     };
-    switchboard.link.send_replace(now.clone());
-    let news = told.as_ref() != Some(&now);
-    if told.replace(now).is_none() {
+    switchboard.link.send_replace(state);
+    if told.is_none() {
         let core = switchboard.lock();
         core.outboxes()
             .for_each(|outbox| outbox.push_droppable(NO_NODE_FRAME.into()));
     }
-    if news && refused {
-        tracing::error!("a node {error}; give both the same --secret-file");
-    } else if news {
-        tracing::warn!("no node can be reached");
+    if told.as_ref() == Some(&advice) {
+        return;
     }
+    if advice.is_empty() {
+        tracing::warn!("no node can be reached");
+    } else {
+        tracing::error!("{advice}");
+    }
+    *told = Some(advice);
 }
 
 async fn open(gateway: &Gateway, address: &str, secret: &Secret) -> Result<OpenLink, OpenError> {
@@ -276,7 +282,7 @@ async fn open(gateway: &Gateway, address: &str, secret: &Secret) -> Result<OpenL
     Ok(link)
 }
 
-/// Sends enough pings to fill a packet. A node of any version answers them together, and so fills one too. It sends
+/// Sends enough pings to fill a packet. The node answers them together, and so fills one too. It sends
 /// nothing else, because the link has no session yet. Returns false if the answers stop; a slow link passes.
 async fn probe(link: &mut OpenLink) -> io::Result<bool> {
     let mut pings = Vec::new();
@@ -319,7 +325,7 @@ async fn shake_hands(
     let mark = if is_private { "" } else { TLS_MARK };
     let process = std::process::id();
     let version = env!("CARGO_PKG_VERSION");
-    let name = format!("web-{process}{VERSION_MARK}{version}{ROOMS_MARK}{ACCESS_MARK}{mark}");
+    let name = format!("web-{process}{VERSION_MARK}{version}{FEATURE_MARKS}{mark}");
     let hello = BridgeHello {
         exposure: gateway.exposure,
         ..BridgeHello::new(&name, LinkNonce::new(random))
@@ -327,25 +333,20 @@ async fn shake_hands(
     write_json(&mut writer, &hello).await?;
     let challenge: Challenge = read_json(&mut reader).await?;
     write_json(&mut writer, &Auth::new(secret, &hello, &challenge)).await?;
-    let mut ready: BridgeReady = read_json(&mut reader).await?;
+    let ready: BridgeReady = read_json(&mut reader).await?;
     if !ready.proves(secret, &hello, &challenge) {
         return Err(OpenError::Refused);
     }
     Ok(OpenLink {
         reader,
         writer,
-        announcements: Announcements::new(gateway, &ready),
+        announcements: Announcements::new(gateway),
         // Questions and answers have passwords and tokens in them.
-        asks: if is_private {
-            ready.take_asks()
-        } else {
-            Vec::new()
-        },
+        asks: if is_private { ready.asks } else { Vec::new() },
         node: ready.node,
         probe_bytes,
         terms: LinkTerms {
-            has_stats: ready.figures,
-            accepts_secure: ready.secure && is_private,
+            accepts_secure: is_private,
             is_closed,
         },
     })
@@ -369,6 +370,9 @@ async fn connect(address: &str, secret: &Secret) -> Result<NodeConnection, OpenE
     let is_local = starttls::is_local(&stream);
     let probe_bytes = probe_bytes(&stream);
     let greeting = parse_greeting(&starttls::read_greeting(&mut stream).await?)?;
+    if Version::of_server(&greeting.server) < OLDEST_SUPPORTED {
+        return Err(OpenError::TooOld(address.to_owned()));
+    }
     if is_local || greeting.tls.is_none() {
         let (reader, writer) = stream.into_split();
         return Ok(NodeConnection {
@@ -437,8 +441,6 @@ async fn read_handshake_line(from: &mut Reader) -> io::Result<String> {
 async fn read(switchboard: &Switchboard, mut from: Reader) -> io::Result<()> {
     let silence_max = Duration::from_millis(LINK_SILENCE_MAX_MS);
     let mut part: Vec<u8> = Vec::new();
-    // Set while the rest of a line that is too long arrives.
-    let mut is_skipping = false;
     loop {
         let silent = || io::Error::new(io::ErrorKind::TimedOut, "the node has stopped answering");
         let bytes = timeout(silence_max, from.fill_buf())
@@ -446,13 +448,6 @@ async fn read(switchboard: &Switchboard, mut from: Reader) -> io::Result<()> {
             .map_err(|_| silent())??;
         if bytes.is_empty() {
             return Err(io::ErrorKind::UnexpectedEof.into());
-        }
-        if is_skipping {
-            let end = bytes.iter().position(|b| *b == b'\n');
-            let skipped = end.map_or(bytes.len(), |end| end + 1);
-            is_skipping = end.is_none();
-            from.consume(skipped);
-            continue;
         }
         let taken = bytes.len();
         let whole = bytes
@@ -467,31 +462,10 @@ async fn read(switchboard: &Switchboard, mut from: Reader) -> io::Result<()> {
         part.extend_from_slice(&bytes[whole..]);
         from.consume(taken);
         if part.len() > LINK_LINE_BYTES_MAX {
-            let refusal = refusal_for_long_answer(&part);
-            deliver_lines(
-                switchboard,
-                &refusal.ok_or_else(|| io::Error::other("the node's line is too long"))?,
-            )?;
-            part.clear();
-            is_skipping = true;
+            return Err(io::Error::other("the node's line is too long"));
         }
         part.shrink_to(READ_BYTES);
     }
-}
-
-/// Returns the line that stands for an answer that is too long, which nodes up to version 0.2.0 send. `None` if the line
-/// is no answer. A node writes `re` right behind a frame's type.
-fn refusal_for_long_answer(line: &[u8]) -> Option<Vec<u8>> {
-    let head = String::from_utf8_lossy(&line[..HANDSHAKE_LINE_BYTES_MAX as usize]);
-    let (session, frame) = head.split_once('{')?;
-    let (re, _) = frame
-        .split_once(',')?
-        .1
-        .strip_prefix(r#""re":"#)?
-        .split_once(',')?;
-    let mut refusal = session.as_bytes().to_vec();
-    answer_too_long(Some(Re::Number(re.parse().ok()?))).encode_into(&mut refusal);
-    Some(refusal)
 }
 
 /// Passes lines from the node to the switchboard, which distributes them to the browsers. Locks the switchboard only
@@ -531,46 +505,5 @@ async fn write(
                 switchboard.lock().ping(number);
             }
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::net::Ipv4Addr;
-    use std::sync::Arc;
-
-    use super::*;
-
-    #[tokio::test]
-    async fn an_answer_that_is_too_long_fails_only_its_request() {
-        let switchboard = Arc::new(Switchboard::new());
-        let terms = LinkTerms {
-            has_stats: false,
-            accepts_secure: false,
-            is_closed: false,
-        };
-        switchboard.lock().link_up(Instant::now(), terms);
-        let session = switchboard
-            .open(Ipv4Addr::LOCALHOST.into(), false, None)
-            .unwrap();
-        session.request(r#"{"type":"people","re":"long"}"#).unwrap();
-        session
-            .request(r#"{"type":"away","re":"short","on":true}"#)
-            .unwrap();
-        let id = session.id();
-        let people = "{},".repeat(LINK_LINE_BYTES_MAX);
-        let lines = format!(
-            "s{id} {{\"type\":\"people\",\"re\":1,\"people\":[{people}{{}}]}}\ns{id} {{\"type\":\"ok\",\"re\":2}}\n"
-        );
-        let from: Reader = BufReader::new(Box::new(io::Cursor::new(lines)));
-        let ended = read(&switchboard, from).await.unwrap_err();
-        assert_eq!(ended.kind(), io::ErrorKind::UnexpectedEof);
-        let frames = session.outbox.take(usize::MAX).frames;
-        assert!(
-            frames[0].contains(r#""re":"long","code":"line_too_long""#),
-            "{}",
-            &*frames[0]
-        );
-        assert_eq!(&*frames[1], r#"{"type":"ok","re":"short"}"#);
     }
 }

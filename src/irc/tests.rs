@@ -178,9 +178,7 @@ fn a_gap_is_filled_before_later_messages_and_nothing_comes_twice() {
     client.wait(1);
     client.answer(page(&[14, 15]));
     let ops = json!({"room": "ops", "topic": "new", "total": 1, "private": false, "joined": true, "last": 0, "unread": 0});
-    // That node is also too old for the list without counts.
-    client.answer(json!({"type": "error", "code": "unknown_type", "message": "no"}));
-    client.answer(json!({"type": "rooms", "rooms": [ops]}));
+    client.answer(json!({"type": "rooms_page", "rooms": [ops]}));
     client.answer(json!({"type": "user_list_update", "room": "ops", "total": 0, "users": []}));
     client.frame(message(15, "15"));
     let mut from_another_node = message(15, "15");

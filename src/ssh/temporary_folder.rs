@@ -15,7 +15,7 @@ pub(super) const MEMORY_FOLDER: &str = "/dev/shm";
 
 const PREFIX: &str = "chat-ssh.";
 
-/// A folder without this file is being made, or belongs to an older bridge, which may be running.
+/// A folder without this file is being made, or is on a file system without locks, where its bridge may be running.
 const LOCK_FILE: &str = "lock";
 
 /// Dropping it removes the folder, and then releases the lock.

@@ -104,13 +104,10 @@ pub fn bare_token(token: &str) -> &str {
     bare.unwrap_or(token)
 }
 
-/// Returns the names of the bots that quoted text must not mention. A node of version 0.4.0 names none.
+/// Returns the names of the bots that quoted text must not mention.
 pub async fn bot_names(session: &BrowserSession) -> Result<Vec<String>, Refusal> {
     let answer = ask(session, &encode(request::Bots {}))
         .await
         .map_err(|error| error.refusal())?;
-    match decode_answer::<answer::Bots>(&answer) {
-        Err(refusal) if refusal.code == ErrorCode::UnknownType => Ok(Vec::new()),
-        answer => Ok(answer?.names),
-    }
+    Ok(decode_answer::<answer::Bots>(&answer)?.names)
 }

@@ -15,6 +15,7 @@ use chat_protocol::ServerFrame;
 use chat_protocol::health::{AlarmCount, AlarmLevel, Fitness};
 use chat_protocol::requests::{AnyFrame, ExtensionBody};
 use chat_protocol::stats::NodeInfo;
+use chat_protocol::version::check_server;
 use futures_util::future::join_all;
 use serde::Serialize;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
@@ -99,8 +100,7 @@ struct Probe {
     stream: BufReader<TcpStream>,
     node: String,
     connected_at: Instant,
-    /// `None` if the node is too old to tell.
-    fitness: Option<Fitness>,
+    fitness: Fitness,
     is_waiting: bool,
 }
 
@@ -272,11 +272,14 @@ impl Probe {
             stream: BufReader::with_capacity(1024, stream),
             node: String::new(),
             connected_at: Instant::now(),
-            fitness: None,
+            fitness: Fitness::Fit,
             is_waiting: false,
         };
         match ServerFrame::decode(&probe.line().await?) {
-            Ok(ServerFrame::Connect(connect)) => probe.node = connect.node,
+            // A node that is too old serves this bridge no better than one that is down.
+            Ok(ServerFrame::Connect(connect)) if check_server(&connect.server).is_ok() => {
+                probe.node = connect.node
+            }
             _ => return None,
         }
         probe
@@ -300,21 +303,17 @@ impl Probe {
             match AnyFrame::decode(&self.line().await?) {
                 Ok(AnyFrame::Released(ServerFrame::Pong(pong))) => break pong.stores,
                 Ok(AnyFrame::Extension(frame)) => match frame.body {
-                    ExtensionBody::Fitness { state } => self.fitness = Some(state),
+                    ExtensionBody::Fitness { state } => self.fitness = state,
                     ExtensionBody::NodeState { serves, .. } => self.is_waiting = !serves,
                     _ => {}
                 },
-                // An older node rejects these requests.
                 _ => {}
             }
         };
         Some(ProbeResult {
             node: self.node.clone(),
             rtt: began.elapsed(),
-            fitness: self.fitness.unwrap_or(match stores {
-                Some(false) => Fitness::CannotStore,
-                _ => Fitness::Fit,
-            }),
+            fitness: self.fitness,
             stores,
             is_waiting: self.is_waiting,
         })

@@ -93,7 +93,7 @@ impl ClusterWatch {
         all
     }
 
-    /// Returns `None` without a link, and if the linked node is too old.
+    /// Returns `None` without a link.
     pub fn alarms(&self) -> Option<Vec<AlarmCount>> {
         let is_current = self.is_current.load(Ordering::Relaxed);
         is_current.then(|| lock(&self.view).alarms.clone())

@@ -72,17 +72,9 @@ mod tests {
     fn the_bridge_requests_statistics_once_a_second_however_many_browsers_ask() {
         let start = Instant::now();
         let mut core = Core::new(start, || Ts(0));
-        // There are no stats without a node, or from a node that does not support the request.
+        // There are no stats without a node.
         assert!(core.request_stats(start).is_none());
         core.link_up(start, LinkTerms::default());
-        assert!(core.request_stats(start).is_none());
-        core.link_up(
-            start,
-            LinkTerms {
-                has_stats: true,
-                ..LinkTerms::default()
-            },
-        );
         let first = core.request_stats(start);
         let second = core.request_stats(start);
         assert_eq!(core.take_output(), b"f1\n");

@@ -96,11 +96,8 @@ enum NodeLink {
 /// The properties of a link to a node, which the web bridge learns in the link's handshake.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct LinkTerms {
-    /// Whether the node can send the stats of all nodes.
-    pub has_stats: bool,
     /// Whether the web bridge may mark browsers' sessions as secure on this link. The node accepts passwords only from
-    /// secure sessions. False if the node is too old to support this flag, or if the link itself could be eavesdropped
-    /// on.
+    /// secure sessions. False if the link itself could be eavesdropped on.
     pub accepts_secure: bool,
     /// Whether the chat is closed, so that no new guests can join.
     pub is_closed: bool,
@@ -272,7 +269,7 @@ impl Core {
         self.link = NodeLink::Up;
         self.accepts_secure = terms.accepts_secure;
         self.is_closed = terms.is_closed;
-        self.stats_requests = terms.has_stats.then(StatsRequests::default);
+        self.stats_requests = Some(StatsRequests::default());
         self.output.clear();
         let mut ids: Vec<SessionId> = self.sessions.keys().copied().collect();
         ids.sort_unstable();

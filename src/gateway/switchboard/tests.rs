@@ -577,7 +577,10 @@ fn after_keep_alive_a_browser_gets_pongs_whatever_it_waits_for() {
     bridge.take_lines();
     bridge.send_frame(&alice, r#"{"type":"keep_alive","re":7}"#);
     alice.assert_frames(&[r#"{"type":"pong","re":7,"time":5}"#]);
-    assert!(bridge.take_lines().is_empty(), "the node may be too old");
+    assert!(
+        bridge.take_lines().is_empty(),
+        "the bridge answers by itself"
+    );
 
     bridge.change_nodes();
     // Pongs do not pile up for a browser that does not read.

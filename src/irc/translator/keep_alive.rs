@@ -82,7 +82,7 @@ impl Translator {
         }
     }
 
-    /// Adds what the client has confirmed at other bridges, and then goes on. An older node has nothing.
+    /// Adds what the client has confirmed at other bridges, and then goes on.
     pub(super) fn fetch_receipts(&mut self, then: impl FnOnce(&mut Translator) + Send + 'static) {
         let Some(client) = self.me.as_ref().and_then(|me| me.client) else {
             return then(self);

@@ -7,9 +7,7 @@ use chat_markup::{Mentions, fold_name, mentions_in};
 use chat_protocol::notify::NotifySettings;
 use chat_protocol::requests::{Group, IgnoredUser, Membership, RoomUnread};
 use chat_protocol::server::Message;
-use chat_protocol::{
-    ErrorCode, FIRST_ROOM, MessageId, Refusal, RoomRef, Ts, Uid, VersionVector, request,
-};
+use chat_protocol::{FIRST_ROOM, MessageId, Refusal, RoomRef, Ts, Uid, VersionVector, request};
 
 use super::Translator;
 use super::live::Age;
@@ -256,10 +254,8 @@ impl Translator {
     }
 
     fn miss_mentions(&mut self, refusal: &Refusal) {
-        if refusal.code != ErrorCode::UnknownType {
-            let reason = &refusal.message;
-            self.notice(&format!("Mentions may be missing here: {reason}"));
-        }
+        let reason = &refusal.message;
+        self.notice(&format!("Mentions may be missing here: {reason}"));
     }
 
     /// Reports the unread mentions that the client has neither got with its channels, nor confirmed before. Only

@@ -31,7 +31,7 @@ pub(super) struct Pace {
 #[derive(Clone, Copy, PartialEq)]
 enum Limit {
     Unknown,
-    /// The node was asked. An older one never tells.
+    /// The node was asked.
     Asked,
     /// Writes in a second; 0 without a limit.
     Told(u32),

@@ -23,7 +23,7 @@ const CONTEXT_MAX: usize = 10;
 /// For this many microseconds, such a message is played even if nothing is unread: a day. An answer may still come.
 const CONTEXT_US: i64 = 24 * 3600 * 1_000_000;
 
-/// A room's unread count, from the list of rooms. Nodes of every version give this list.
+/// A room's unread count, from the list of rooms.
 #[derive(Clone, Copy)]
 pub(super) struct Unread {
     count: u32,
@@ -103,7 +103,7 @@ impl Translator {
         if info.own {
             self.queue_step(move |this| this.enter_with(room, unread));
         } else if info.room == FIRST_ROOM {
-            // Everybody belongs to it who has not left it. An older node tells only who has read it.
+            // Everybody belongs to it who has not left it. If the node refuses to tell, having read it counts.
             let is_visited = info.visited;
             self.queue_step(move |this| {
                 this.ask_unread(room.clone(), move |this, entry| match entry {

@@ -145,7 +145,7 @@ impl Translator {
         });
     }
 
-    /// Asks for a room's unread messages and the user's membership. Older nodes cannot tell, and apps may not ask.
+    /// Asks for a room's unread messages and the user's membership. Apps may not ask.
     pub(super) fn ask_unread(
         &mut self,
         room: RoomRef,
@@ -159,7 +159,7 @@ impl Translator {
         });
     }
 
-    /// Asks for the list of rooms. With counts, the user's own are enough. An older node counts in all of them.
+    /// Asks for the list of rooms. With counts, the user's own are enough.
     pub(super) fn ask_rooms(
         &mut self,
         counts: RoomCounts,
@@ -172,12 +172,6 @@ impl Translator {
         };
         self.ask_all_pages(request, |this, answer| match answer {
             Ok(all) => then(this, Ok(&all.rooms)),
-            Err(refusal) if refusal.code == ErrorCode::UnknownType => {
-                this.ask(request::Rooms {}, |this, answer| match answer {
-                    Ok(all) => then(this, Ok(&all.rooms)),
-                    Err(refusal) => then(this, Err(refusal)),
-                })
-            }
             Err(refusal) => then(this, Err(refusal)),
         });
     }
@@ -200,9 +194,7 @@ impl Translator {
                     | ExtensionRequest::BrowseRooms(_)
                     | ExtensionRequest::Mentions(_)
                     | ExtensionRequest::Notify(_)
-            ) | AnyRequest::Released(
-                ClientFrame::Rooms | ClientFrame::Search { .. } | ClientFrame::Join { .. }
-            )
+            ) | AnyRequest::Released(ClientFrame::Join { .. })
         );
         let room = rule.room.room().cloned();
         self.requests.unsent.push_back(json.clone());

@@ -138,7 +138,7 @@ impl Translator {
         let query = query.replace("in:#", "in:").replace("room:#", "room:");
         let limit = Some(SEARCH_RESULTS as u32);
         let find = request::Find {
-            query: query.clone(),
+            query,
             room: None,
             before: None,
             limit,
@@ -154,17 +154,8 @@ impl Translator {
                 let results = found.into_released();
                 this.service_reply(&this.results_text(&results));
             }
-            Err(refusal) if refusal.code != ErrorCode::UnknownType => {
+            Err(refusal) => {
                 this.service_reply(refusal.message.trim_start_matches("field \"query\": "))
-            }
-            Err(_) => {
-                let released = request::Search {
-                    query,
-                    room: None,
-                    before: None,
-                    limit: Some(SEARCH_RESULTS),
-                };
-                this.ask_for_service(released, |this, results| this.results_text(&results));
             }
         });
         Ok(())
@@ -209,29 +200,17 @@ impl Translator {
         let (nick, why) = next_word(arguments);
         let user = UserRef::parse(nick)?;
         let why = why.to_owned();
-        let request = request::Ban {
-            user: user.clone(),
-            why: Some(why.clone()),
-        };
-        let released = request::Remove { user, on, why };
-        let describe = |this: &Translator, removed: answer::Removed| {
-            account_text::lines(&removed.into_released(), |ts| this.time_text(ts)).join("\n")
-        };
-        if !on {
-            self.ask_for_service(released, describe);
-            return Ok(());
+        if on {
+            let why = Some(why);
+            self.ask_for_service(request::Ban { user, why }, |this, ban| {
+                let lines = ExtensionBody::from(ban).lines(|ts| this.time_text(ts));
+                lines.join("\n")
+            });
+        } else {
+            self.ask_for_service(request::Remove { user, on, why }, |this, removed| {
+                account_text::lines(&removed.into_released(), |ts| this.time_text(ts)).join("\n")
+            });
         }
-        self.ask(request, move |this, answer| match answer {
-            Ok(ban) => this.service_reply(
-                &ExtensionBody::from(ban)
-                    .lines(|ts| this.time_text(ts))
-                    .join("\n"),
-            ),
-            Err(refusal) if refusal.code == ErrorCode::UnknownType => {
-                this.ask_for_service(released, describe)
-            }
-            Err(refusal) => this.service_reply(&refusal.message),
-        });
         Ok(())
     }
 

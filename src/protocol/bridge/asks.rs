@@ -23,7 +23,7 @@ use crate::server::ErrorFrame;
 use crate::{ErrorCode, Refusal, ServerFrame, Uid};
 
 const SIGN_ON: &str = "sign_on";
-/// A sign-on that makes an external member, of which an older node would make a full one.
+/// A bridge of version 0.7.0 looks for this name before a sign-on that makes an external member.
 const SIGN_ON_EXTERNAL: &str = "sign_on_external";
 pub const SSH_KEY: &str = "ssh_key";
 const REPORT: &str = "report";
@@ -196,7 +196,6 @@ impl Ask {
     /// Returns the name under which `bridge_ready` lists the question.
     pub fn name(&self) -> &'static str {
         match self {
-            Ask::SignOn(sign_on) if sign_on.external == Some(true) => SIGN_ON_EXTERNAL,
             Ask::SignOn(_) => SIGN_ON,
             Ask::SshKey(_) => SSH_KEY,
             Ask::Proof { .. } => PROOF,

@@ -1,7 +1,7 @@
 //! The report that a bridge sends about its ports for SSH and IRC, whenever it changes.
 //!
 //! ```text
-//! bridge → node   e1 [{"kind":"ssh","address":"0.0.0.0:2222","sessions":3}]    only if `bridge_ready` has `entrances`
+//! bridge → node   e1 [{"kind":"ssh","address":"0.0.0.0:2222","sessions":3}]
 //! ```
 
 use std::io::Write as _;

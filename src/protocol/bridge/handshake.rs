@@ -25,13 +25,9 @@ use crate::cluster_secret::Secret;
 /// suffix too, because the MAC covers the name.
 pub const TLS_MARK: &str = "+tls";
 
-/// A web bridge appends this to its name if it understands the flag `closed` in the answer to a ping. The flag means
-/// that the chat is closed to strangers. The node never sends it to other bridges.
-pub const ACCESS_MARK: &str = "+access";
-
-/// A web bridge appends this to its name if it supports private rooms, whose names begin with `&`. The users of other
-/// bridges cannot enter private rooms.
-pub const ROOMS_MARK: &str = "+rooms";
+/// A web bridge appends these two to its name. Without them, a node of version 0.7.0 refuses it private rooms, and does
+/// not tell it that the chat is closed to strangers.
+pub const FEATURE_MARKS: &str = "+rooms+access";
 
 /// The version of this protocol, which must be the same on both sides.
 pub const LINK_VERSION: u32 = 1;
@@ -88,29 +84,32 @@ pub struct Auth {
 pub struct BridgeReady {
     pub node: String,
     mac: String,
-    /// Whether the node answers requests for the statistics of all nodes. A node of an older version would close the
-    /// link on receiving such a request.
-    #[serde(default)]
-    pub figures: bool,
-    /// Whether the web bridge may report when its HTTPS certificate expires (the `t` line). A node of an older version
-    /// would close the link on receiving that line.
-    #[serde(default)]
-    pub certificate: bool,
-    /// Whether the web bridge may add `secure` to the line that opens a session, to say that the browser's connection
-    /// is safe from eavesdropping. A node of an older version would close the link on receiving that word.
-    #[serde(default)]
-    pub secure: bool,
-    /// Whether the web bridge may report the public URL of its web app (the `u` line). A node of an older version would
-    /// close the link on receiving that line.
-    #[serde(default)]
-    pub public_url: bool,
-    /// The questions that the node answers (the `k` line). It would close the link on receiving that line if the list is
-    /// empty.
-    #[serde(default)]
-    pub(crate) asks: Vec<String>,
-    /// Whether the web bridge may report its ports for SSH and IRC (the `e` line).
-    #[serde(default)]
-    pub(crate) entrances: bool,
+    /// The questions that the node answers (the `k` line). It closes the link on receiving any other.
+    pub asks: Vec<String>,
+    #[serde(flatten, skip_deserializing)]
+    features: Features,
+}
+
+/// A bridge of version 0.7.0 uses only the features that the node names. Every node has all of them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+struct Features {
+    figures: bool,
+    certificate: bool,
+    secure: bool,
+    public_url: bool,
+    entrances: bool,
+}
+
+impl Default for Features {
+    fn default() -> Features {
+        Features {
+            figures: true,
+            certificate: true,
+            secure: true,
+            public_url: true,
+            entrances: true,
+        }
+    }
 }
 
 impl LinkNonce {
@@ -161,12 +160,8 @@ impl BridgeReady {
         BridgeReady {
             node: node.to_owned(),
             mac: mac.to_hex().to_string(),
-            figures: true,
-            certificate: true,
-            secure: true,
-            public_url: true,
             asks: ASKS.map(str::to_owned).to_vec(),
-            entrances: true,
+            features: Features::default(),
         }
     }
 
@@ -176,16 +171,6 @@ impl BridgeReady {
             &self.mac,
             mac(secret, "node", hello, challenge.nonce, &self.node),
         )
-    }
-
-    /// Removes and returns the questions that the node answers.
-    pub fn take_asks(&mut self) -> Vec<String> {
-        std::mem::take(&mut self.asks)
-    }
-
-    /// Returns whether the web bridge may report its ports for SSH and IRC.
-    pub fn accepts_entrances(&self) -> bool {
-        self.entrances
     }
 }
 
@@ -279,11 +264,20 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_omits_the_capability_fields_counts_as_not_supporting_them() {
-        let line = r#"{"type":"bridge_ready","node":"n1","mac":"00"}"#;
-        let ready: BridgeReady = serde_json::from_str(line).unwrap();
-        assert!(!ready.figures && !ready.certificate && !ready.secure && !ready.public_url);
-        assert!(ready.asks.is_empty());
+    fn the_node_names_the_features_that_a_bridge_of_the_last_release_looks_for() {
+        let (hello, challenge) = opening();
+        let ready = BridgeReady::new(&secret(b'a'), &hello, &challenge, "n1");
+        let line = serde_json::json!(ready);
+        for feature in [
+            "figures",
+            "certificate",
+            "secure",
+            "public_url",
+            "entrances",
+        ] {
+            assert_eq!(line[feature], true, "{feature}");
+        }
+        assert_eq!(serde_json::from_value::<BridgeReady>(line).unwrap(), ready);
     }
 
     #[test]
@@ -293,12 +287,8 @@ mod tests {
         let reflected = BridgeReady {
             node: String::new(),
             mac: auth.mac.clone(),
-            figures: true,
-            certificate: true,
-            secure: true,
-            public_url: true,
             asks: Vec::new(),
-            entrances: true,
+            features: Features::default(),
         };
         assert!(!reflected.proves(&secret(b'a'), &hello, &challenge));
         let later = Challenge {

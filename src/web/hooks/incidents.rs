@@ -229,12 +229,10 @@ impl Incident<'_> {
     }
 }
 
-/// Returns `None` if the node keeps no records, because it is too old or its database is damaged. Alerts page all the same.
+/// Returns `None` if the node keeps no records, because its database is damaged. Alerts page all the same.
 fn unless_unable<T>(answer: Result<T, Refusal>) -> Result<Option<T>, Refusal> {
     match answer {
-        Err(error) if matches!(error.code, ErrorCode::UnknownType | ErrorCode::Internal) => {
-            Ok(None)
-        }
+        Err(error) if error.code == ErrorCode::Internal => Ok(None),
         answer => answer.map(Some),
     }
 }

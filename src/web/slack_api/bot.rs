@@ -105,17 +105,6 @@ impl Bot {
         Ok(self.session.ask(request).await?)
     }
 
-    /// Returns `None` if the node is too old for the request.
-    pub(super) async fn ask_if_known<R: TypedRequest>(
-        &self,
-        request: R,
-    ) -> Result<Option<R::Answer>, ApiError> {
-        match self.session.ask(request).await {
-            Err(refusal) if refusal.code == ErrorCode::UnknownType => Ok(None),
-            answer => Ok(Some(answer?)),
-        }
-    }
-
     pub(super) async fn join(&self, room: &AppRoom) -> Result<(), ApiError> {
         self.ask(joining(RoomRef::parse(&room.room)?))
             .await

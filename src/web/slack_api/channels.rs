@@ -65,16 +65,14 @@ async fn shared_with(call: &Call, user: Option<&Uid>) -> Result<Value, ApiError>
         }
     }
     if has_type("im") && bot.may_read {
-        let page = bot
-            .ask_if_known(request::AppConversations { after })
-            .await?;
-        let users = page.iter().flat_map(|page| &page.users);
+        let page = bot.ask(request::AppConversations { after }).await?;
+        let users = page.users.iter();
         channels.extend(
             users
                 .filter(|other| user.is_none_or(|user| user == *other))
                 .map(describe_direct),
         );
-        next = page.and_then(|page| page.next);
+        next = page.next;
     }
     Ok(
         json!({"channels": channels, "response_metadata": {"next_cursor": next.unwrap_or_default()}}),

@@ -74,8 +74,8 @@ impl People {
                 .iter()
                 .map(|person| UserRef::Uid(person.uid.clone()))
                 .collect();
-            let roles = bot.ask_if_known(request::FindRoles { users }).await?;
-            all.extend(people.iter().map(|listed| person(listed, roles.as_ref())));
+            let roles = bot.ask(request::FindRoles { users }).await?;
+            all.extend(people.iter().map(|listed| person(listed, &roles)));
         }
         all.extend(self.apps.iter().map(app));
         Ok(all)
@@ -168,19 +168,15 @@ pub(super) async fn list(call: &Call) -> Result<Value, ApiError> {
     Ok(json!({"members": members, "response_metadata": {"next_cursor": next.unwrap_or_default()}}))
 }
 
-fn person(person: &Person, roles: Option<&answer::Roles>) -> Value {
+fn person(person: &Person, roles: &answer::Roles) -> Value {
     let mut user = user(
         &person.uid,
         &person.name,
         person.full_name.as_ref().unwrap_or(&person.name),
     );
     user["deleted"] = (person.presence == PersonPresence::Removed).into();
-    user["is_admin"] = roles
-        .is_some_and(|roles| roles.administrators.contains(&person.uid))
-        .into();
-    user["is_owner"] = roles
-        .is_some_and(|roles| roles.owners.contains(&person.uid))
-        .into();
+    user["is_admin"] = roles.administrators.contains(&person.uid).into();
+    user["is_owner"] = roles.owners.contains(&person.uid).into();
     user["is_restricted"] = (person.external || person.guest).into();
     user["profile"]["status_text"] = person.status.as_deref().unwrap_or_default().into();
     user["profile"]["status_expiration"] = person

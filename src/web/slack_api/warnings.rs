@@ -23,7 +23,7 @@ pub(super) fn add(arguments: &Arguments, answer: &mut Value) {
             arguments.flag("reply_broadcast") == Some(true)
                 && answer["message"]["subtype"] != BROADCAST_SUBTYPE,
             "reply_broadcast_not_supported",
-            "only a reply can also be sent to the room, and that needs nodes of version 0.6.0",
+            "only a reply can also be sent to the room",
         ),
     ];
     let found = warnings.into_iter().filter(|(applies, ..)| *applies);

@@ -1,6 +1,6 @@
-//! Finds the messages of which the node has no record: those of version 0.5.0, and those that another bridge has only
-//! just sent. For that, a message's nonce follows from one of its alerts, and so do the nonces of two kinds of edit.
-//! Bridges of 0.5.0 find all messages that way, so these nonces must not change.
+//! Finds the messages of which the node has no record: those that another bridge has only just sent, and those that
+//! version 0.5.0 has stored. For that, a message's nonce follows from one of its alerts, and so do the nonces of two kinds
+//! of edit. Stored messages have these nonces, so they must not change.
 
 use std::collections::HashSet;
 
@@ -11,8 +11,9 @@ use super::Incident;
 use crate::hooks::formats::alerts::Alert;
 use crate::http_error::HttpError;
 
-/// An alert needs a further message each time its page starts again. Bridges of 0.5.0 look for so many.
-const RELEASED_NUMBERS: u32 = 16;
+/// An alert needs a further message each time its page starts again. So many have a number of one byte in
+/// their nonce.
+const SHORT_NUMBERS: u32 = 16;
 
 /// Maximum alerts of a report whose messages are looked for: half of them the oldest, and half the newest.
 const SEARCHED_MAX: usize = 100;
@@ -190,13 +191,13 @@ impl Incident<'_> {
     /// Returns the alert from which the message has its nonce, and the message's number.
     fn owner_of(&self, message: &Nonce, may_be: impl Fn(&Alert) -> bool) -> Option<(&Alert, u32)> {
         let alerts = Vec::from_iter(self.report.newest_first().filter(|alert| may_be(alert)));
-        let mut all = (0..RELEASED_NUMBERS)
-            .flat_map(|number| alerts.iter().map(move |alert| (*alert, number)));
+        let mut all =
+            (0..SHORT_NUMBERS).flat_map(|number| alerts.iter().map(move |alert| (*alert, number)));
         all.find(|(alert, number)| self.numbered(b"message", alert, *number) == *message)
     }
 
     fn numbered(&self, kind: &[u8], alert: &Alert, number: u32) -> Nonce {
-        let width = if number < RELEASED_NUMBERS { 1 } else { 4 };
+        let width = if number < SHORT_NUMBERS { 1 } else { 4 };
         self.hook.nonce(&[
             kind,
             self.hook.hash(&[alert.id.as_bytes()]).as_bytes(),

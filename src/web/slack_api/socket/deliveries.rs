@@ -133,10 +133,6 @@ impl Deliveries {
         if let Some(mut envelope) = at.and_then(|at| self.remove(at)) {
             envelope.is_confirmed = true;
             self.unreported.extend(envelope.delivery());
-            // A node of version 0.4.0 keeps only the position, so that has to pass the earlier events.
-            if envelope.position.is_none() {
-                (0..at.unwrap_or(0)).for_each(|_| drop(self.remove(0)));
-            }
         }
     }
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 use chat_client::connection::new_nonce;
 use chat_common::lock::lock;
 use chat_protocol::requests::TurnState;
-use chat_protocol::{ErrorCode, Nonce, Refusal, request};
+use chat_protocol::{Nonce, Refusal, request};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 
@@ -92,24 +92,10 @@ impl Turn {
         let request = request::AppTurn {
             connection: self.connection.clone(),
             state,
-            done: done.clone(),
+            done,
             deliveries,
         };
-        let state = match self.session.ask(request).await {
-            // A node of version 0.4.0 assigns no turns, and keeps only the position.
-            Err(refusal) if refusal.code == ErrorCode::UnknownType => {
-                let after = Some(chat_protocol::Ts(jiff::Timestamp::now().as_microsecond()));
-                self.session
-                    .ask(request::AppEvents {
-                        after,
-                        since: None,
-                        done: Some(done),
-                    })
-                    .await?;
-                TurnState::Active
-            }
-            answer => answer?.state,
-        };
+        let state = self.session.ask(request).await?.state;
         lock(&self.deliveries).note_reported(count);
         Ok(state)
     }
