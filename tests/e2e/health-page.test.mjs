@@ -1,29 +1,15 @@
 // Tests the status view, and the alarms that reach an owner in the web app.
 
 import { administer } from "./support/administration.mjs";
-import { room_is_open, say } from "./support/browser.mjs";
 import { machines, owner_in } from "./support/machines.mjs";
 import { article } from "./support/page-checks.mjs";
 import { room_link } from "./support/team.mjs";
-import { expect, test } from "./support/test.mjs";
+import { test } from "./support/test.mjs";
 
-test("the status view tells an owner that a node is too old for it, and then that a machine has died", async ({ browser, on_end }) => {
+test("the status view tells an owner that a machine has died", async ({ browser, on_end }) => {
   const chat = await machines(on_end, ["a", "b"], ["--alarm-minute", "3000"]);
   const olga = await owner_in(browser, chat);
   const dialog = olga.getByRole("dialog");
-
-  // The node answers a request of an unknown type as an old node answers `health`.
-  let is_old = true;
-  await olga.routeWebSocket(/\/ws\b/, (socket) => {
-    const server = socket.connectToServer();
-    socket.onMessage((frame) => server.send(is_old ? frame.replace(/"type":"health"/, '"type":"later"') : frame));
-  });
-  await olga.reload();
-  await room_is_open(olga);
-  await say(olga, "/health");
-  await expect(dialog.getByText("too old")).toHaveText(/needs an upgrade/, { useInnerText: true });
-  await olga.keyboard.press("Escape");
-  is_old = false;
 
   await administer(olga, "Status");
   const row = (list, text) => dialog.getByRole("list", { name: list }).getByRole("listitem").filter({ hasText: text });

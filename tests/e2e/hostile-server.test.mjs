@@ -51,7 +51,7 @@ async function victim(browser) {
   await page.getByRole("button", { name: "Join" }).click();
   await page.getByRole("log", { name: "Messages" }).waitFor();
   // Messages that come before the counts are unread, so the room would open at the first of them and not follow the rest.
-  await expect.poll(() => server.answered.has("rooms")).toBe(true);
+  await expect.poll(() => server.answered.has("browse_rooms")).toBe(true);
   return { page, seen };
 }
 
@@ -108,6 +108,7 @@ test("hostile names, rooms, topics and texts run no scripts and load nothing", a
   for (let from = 0; from < texts.length; from += 30) {
     const some = texts.slice(from, from + 30);
     const users = some.map((name, i) => ({ name, uid: `u${from + i}` }));
+    server.rooms.splice(0, Infinity, ...some.map(room_info));
     server.say(
       ...some.map((text) => message({ text })),
       ...some.slice(0, 15).map((name, i) => message({ from: name, uid: `u${from + i}`, text: "from whom?" })),
@@ -119,7 +120,7 @@ test("hostile names, rooms, topics and texts run no scripts and load nothing", a
       { type: "user_list_update", room: "lobby", total: 1e308, users },
       { type: "renamed", uid: "mallory", from: some[0], to: some[1] },
       { type: "topic", room: "lobby", topic: some[2], user: some[3], ts: 1, origin: "n1-a", seq },
-      { type: "rooms", rooms: some.map(room_info) },
+      { type: "rooms_changed" },
       { type: "team", name: some[5], rooms: some, exposed: true },
       { type: "error", code: "internal", message: some[4] },
     );

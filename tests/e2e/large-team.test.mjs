@@ -22,7 +22,7 @@ function team_of(member_count, room_count) {
       unread: { type, rooms: counts, since: { "n1-aaaa2222": 100 } },
       directory: { type, people, apps: [] },
       room_members: { type, room, members: people.map(({ name, uid }) => ({ name, uid })) },
-      rooms: { type, rooms },
+      browse_rooms: { type: "rooms_page", rooms },
     })[type];
 }
 

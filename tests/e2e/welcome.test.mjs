@@ -3,9 +3,8 @@
 import assert from "node:assert/strict";
 
 import { administer, credential, press, settings, table_row } from "./support/administration.mjs";
-import { join_as, room_is_open, say, say_and_wait, stop_clock_while_connecting } from "./support/browser.mjs";
+import { room_is_open, say, say_and_wait, stop_clock_while_connecting } from "./support/browser.mjs";
 import { account, article, complaints } from "./support/page-checks.mjs";
-import { scripted } from "./support/scripted-server.mjs";
 import { room_link, TOUCH_PHONE } from "./support/team.mjs";
 import { expect, QUICK, test } from "./support/test.mjs";
 import { accept, add_rooms, button, create_link, new_team, PASSWORD, PUBLIC_URL, welcome } from "./support/welcome.mjs";
@@ -195,15 +194,3 @@ test("without a public address, the welcome says that its link works only on thi
   await olga.getByText("This link works only on this machine.").waitFor();
 });
 
-test("at a node that knows no team, the web app goes on without one", async ({ browser, on_end }) => {
-  const too_old = { type: "error", code: "unknown_type", message: "unknown type" };
-  const server = await scripted({ respond: ({ type }) => (/team|admin/.test(type) ? too_old : undefined) });
-  on_end(server.close);
-  const page = await join_as(browser, server.url, "mia");
-  await expect(page).toHaveTitle("lobby · chat");
-  server.say({ type: "rank", rank: "owner" });
-  await administer(page, "Team settings");
-  await page.getByText("The server is too old for this").waitFor();
-  await press(page, "Close");
-  await say_and_wait(page, "it still works");
-});

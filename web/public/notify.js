@@ -213,7 +213,7 @@ async function acknowledge(room, ack) {
   });
 }
 
-/** An older node sends no count, so the icon gets a badge without a number. A test has no room, and is nothing unread. */
+/** If the node could not count, the icon gets a badge without a number. A test has no room, and is nothing unread. */
 async function showBadge({ count, room }) {
   if (count === undefined && room === "") return;
   await navigator.setAppBadge?.(...(count === undefined ? [] : [count])).catch(() => undefined);

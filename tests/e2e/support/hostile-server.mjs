@@ -17,6 +17,8 @@ export async function hostile(target) {
   const [host, port] = target.split(":");
   const sockets = new Set();
   const answered = new Set();
+  /** The list of rooms, which a test may change. */
+  const rooms = [];
   const server = createServer((asked, answer) => {
     const { method, url: path } = asked;
     const team = { type: "team", name: "<img src=x onerror=canary()>\u202e", rooms: [] };
@@ -38,12 +40,12 @@ export async function hostile(target) {
     socket.on("error", () => {});
     socket.on("close", () => sockets.delete(socket));
     const answer = (frame) => {
-      say_to(socket, answer_to(frame));
+      say_to(socket, answer_to(frame, rooms));
       answered.add(frame.type);
     };
     socket.on("data", reader(answer));
     const limits = { line: 65536, text: 4000, name: 32, room: 48, history: 200 };
-    say_to(socket, [{ type: "connect", protocol: 1, server: "x/1", node: "n1", time: 1, limits }]);
+    say_to(socket, [{ type: "connect", protocol: 1, server: "x/1.0.0", node: "n1", time: 1, limits }]);
   });
   const say_to = (socket, frames) => {
     for (const frame of frames) socket.write(packed(typeof frame === "string" ? frame : JSON.stringify(frame)));
@@ -52,6 +54,7 @@ export async function hostile(target) {
   return {
     url: `http://127.0.0.1:${server.address().port}/`,
     answered,
+    rooms,
     say: (...frames) => sockets.forEach((socket) => say_to(socket, frames)),
     close: () => {
       sockets.forEach((socket) => socket.destroy());
@@ -62,7 +65,7 @@ export async function hostile(target) {
 }
 
 /** Returns the response that a normal server would send to this request, so that the web app does not get stuck. */
-function answer_to({ type, re, name, room, nonce }) {
+function answer_to({ type, re, name, room, nonce }, rooms) {
   const here = { re, room, messages: [], more: false };
   switch (type) {
     case "user_join":
@@ -71,8 +74,10 @@ function answer_to({ type, re, name, room, nonce }) {
       return [{ type: "room", ...here, topic: "", private: false, total: 1, users: [{ name: "victim", uid: "victim" }], since: {}, read: {} }];
     case "history":
       return [{ type: "history", ...here, since: {} }];
-    case "rooms":
-      return [{ type: "rooms", re, rooms: [] }];
+    case "unread":
+      return [{ type: "unread", re, rooms: [], since: {} }];
+    case "browse_rooms":
+      return [{ type: "rooms_page", re, rooms }];
     case "send":
       return [{ type: "sent", re, nonce, room, id: `victim.${nonce}`, ts: Date.now() * 1000, origin: "n1-a", seq: 1e6, copies: 1 }];
     case "ping":

@@ -47,8 +47,7 @@ function log_of({ begin_us, pace_us, origin, text, over }) {
 }
 
 /**
- * Starts a server with one room, the lobby. `users` are the people in the room besides the web app's user. `read` is the
- * number of messages that the web app's user has read; 0 means that the user has never been in the room. `respond` may
+ * Starts a server with one room, the lobby. `users` are the people in the room besides the web app's user. `respond` may
  * return a response that replaces the default one for a frame. The result's `feed` is a script that generates the
  * history inside the page. Without that script, tests of the message list would measure the network transfer instead of
  * the list, because a browser that is busy drawing receives only a hundred kilobytes a second.
@@ -58,7 +57,6 @@ export async function scripted({
   text = (n) => `message ${n}`,
   over = () => ({}),
   users = [],
-  read = 0,
   respond = () => undefined,
 } = {}) {
   const begin_us = Date.now() * 1000 - messages * PACE_US;
@@ -98,7 +96,7 @@ export async function scripted({
           total: people.length,
           users: people,
         };
-        return { ...head, messages: held, more: !frame.since && first > 0, since: since(), read: read > 0 ? { [ORIGIN]: read } : {} };
+        return { ...head, messages: held, more: !frame.since && first > 0, since: since(), read: {} };
       }
       case "history": {
         if (frame.id !== undefined) {
@@ -123,10 +121,14 @@ export async function scripted({
         };
         return { ...sent, origin: ORIGIN, seq: n + 1, copies: 1 };
       }
-      case "rooms":
-        return { type: "rooms", re, rooms: [] };
+      case "unread":
+        return { type: "unread", re, rooms: [], since: since() };
+      case "browse_rooms":
+        return { type: "rooms_page", re, rooms: [] };
+      case "threads":
+        return { type: "threads", re, room: frame.room, threads: [], roots: {} };
       case "stats":
-        return { type: "stats", re, node: "n1", server: "scripted", uptime_s: 1, nodes: [] };
+        return { type: "stats", re, node: "n1", server: "scripted/1.0.0", uptime_s: 1, nodes: [] };
       case "ping":
         return { type: "pong", re, time: Date.now() * 1000 };
       case "typing":
@@ -175,7 +177,7 @@ export async function scripted({
       }
     });
     const limits = { line: 65536, text: 4000, name: 32, room: 48, history: 200 };
-    say({ type: "connect", protocol: 1, server: "scripted", node: "n1", time: Date.now() * 1000, limits });
+    say({ type: "connect", protocol: 1, server: "scripted/1.0.0", node: "n1", time: Date.now() * 1000, limits });
   });
   await new Promise((resolve) => http.listen(0, "127.0.0.1", resolve));
 

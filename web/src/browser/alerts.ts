@@ -152,7 +152,7 @@ function closeReadNotifications(state: State): void {
   const countedSession = createMemo<number>((previous) => {
     const { counts, connection } = state;
     const isCounted = connection.phase === "up" && !counts.isAsking && counts.stale.length === 0;
-    return isCounted && counts.source === "node" ? state.sessionCount : previous;
+    return isCounted && counts.hasAnswer ? state.sessionCount : previous;
   }, 0);
   createEffect(
     on(countedSession, (session) => {

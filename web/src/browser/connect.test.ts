@@ -1,4 +1,7 @@
 import { beforeEach, expect, test } from "vitest";
+import { submitComposer } from "../machine/commands/slashCommands";
+import { changeDraft } from "../machine/messages/composer";
+import { only, SERVER } from "../machine/testFrames";
 import { signOut } from "../machine/session/session";
 import { currentBridge, HOME } from "../transport/bridges";
 import { connectedBridge, lookForBridge } from "./connect";
@@ -96,4 +99,17 @@ test.each([
     avoid: [OTHER_BRIDGE],
   });
   expect(found?.bridge).toBe(bridge);
+});
+
+test("a bridge that is too old is passed over, and gets no unsent message", async () => {
+  const { state, run } = await browser.open();
+  browser.serverAt = (url) => (url.includes("localhost") ? "chat/0.6.9" : SERVER);
+  browser.disconnect();
+  browser.network = "up";
+  run(changeDraft, "hello");
+  run(submitComposer, "n1");
+  await browser.pass(5000);
+  expect(hosts()).toEqual(["localhost", "localhost", "b.example"]);
+  expect(only("send", browser.sent)).toMatchObject([{ text: "hello" }]);
+  expect([state.connection.phase, state.connection.obstacle, state.outbox]).toEqual(["up", null, []]);
 });

@@ -5,7 +5,7 @@
 import { IDBFactory } from "fake-indexeddb";
 import { setImmediate } from "node:timers/promises";
 import { onTestFinished, vi } from "vitest";
-import { MY_UID, wireMessage } from "../machine/testFrames";
+import { MY_UID, SERVER, wireMessage } from "../machine/testFrames";
 import { TestNode } from "../machine/testNode";
 import type { ClientFrame, ServerFrame, WireMessage } from "../protocol/frames";
 import { DEFAULT_LIMITS } from "../protocol/limits";
@@ -37,6 +37,8 @@ const locks = {
 };
 
 export class TestBrowser {
+  /** Returns the program and version with which the bridge at a URL greets. */
+  serverAt = (_url: string) => SERVER;
   readonly node = Object.assign(new TestNode(), { isMember: true });
   /** The requests that have reached the node. */
   readonly sent: ClientFrame[] = [];
@@ -219,7 +221,7 @@ class FakeSocket {
       this.receive({
         type: "connect",
         protocol: 1,
-        server: "chat",
+        server: browser.serverAt(url),
         node: "n1",
         time: Date.now() * 1000,
         limits: DEFAULT_LIMITS,

@@ -216,21 +216,6 @@ describe("searching", () => {
     expect(client.state.search).toMatchObject({ phase: "done", more: false, problem: null });
   });
 
-  test("at an older node, a search that finds nothing is repeated once for the beginnings of words", () => {
-    const client = TestClient.atOlderNode();
-    search(client, "runb from:bob");
-    const nothing = (re = 0 as number | string) => ({
-      ...results(re, 1, 1, false),
-      type: "results" as const,
-      messages: [],
-    });
-    client.receive(nothing(takeSentOfType(client, "search")?.re));
-    const second = takeSentOfType(client, "search");
-    expect(second).toMatchObject({ query: "runb* from:bob" });
-    client.receive(nothing(second?.re));
-    expect(client.state.search).toMatchObject({ phase: "done", query: "runb from:bob", byPrefix: true });
-  });
-
   test("the client ignores the results of an earlier search", () => {
     const client = TestClient.inLobby();
     search(client, "one");
@@ -238,19 +223,6 @@ describe("searching", () => {
     search(client, "two");
     client.receive(results(old?.re, 1, 3, false));
     expect(client.state.search).toMatchObject({ phase: "loading", results: [] });
-  });
-
-  test("a search right after connecting assumes today's node, and falls back if that refuses", () => {
-    const client = new TestClient();
-    client.start({ name: "mia", token: "token" });
-    client.connect("followed_threads");
-    search(client, "disk -staging");
-    for (const type of ["find", "search"] as const) {
-      const request = takeSentOfType(client, type);
-      expect(request).toMatchObject({ query: "disk -staging" });
-      client.receive({ type: "error", re: request?.re ?? 0, code: "unknown_type", message: "unknown type" });
-    }
-    expect(client.state.search.problem).toMatchInlineSnapshot(`"This server cannot search yet."`);
   });
 
   test("the client explains why a search failed", () => {
@@ -322,7 +294,7 @@ test("a search stops at a page without news, and an empty one or one without a c
   expect(
     [1, 2, 3].map(() => (client.run(loadMoreResults), client.run(loadMoreResults), client.answer().length)),
   ).toEqual([1, 1, 0]);
-  expect(search).toMatchObject({ partial: true, byPrefix: false });
+  expect(search).toMatchObject({ partial: true });
   expect(client.run(startSearch, " ", " ", null)).toEqual([]);
   expect(search).toEqual({ ...initialState().search, serial: 2 });
   client.loseConnection();

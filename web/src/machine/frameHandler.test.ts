@@ -47,7 +47,7 @@ test.each<[ServerFrame, object]>([
     {
       type: "connect",
       protocol: 1,
-      server: "",
+      server: "chat/0.8.0",
       node: "n2",
       time: 1,
       limits: { ...DEFAULT_LIMITS, text: 9 },

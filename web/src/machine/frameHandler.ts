@@ -1,6 +1,7 @@
 /** Dispatches the server's frames to their handlers. */
 import type { Frame, ServerFrame } from "../protocol/frames";
 import { COUNT_TIMEOUT_MS, RESPONSE_TIMEOUT_MS, SPREAD_MS } from "../protocol/limits";
+import { tooOldText } from "../protocol/serverVersion";
 import { requestNewest, applyDeferred, onHistory, reopen } from "./messages/history";
 import { updateLinked } from "./messages/linkedMessages";
 import { endSubscription, isSessionFull } from "./model/subscriptions";
@@ -8,6 +9,7 @@ import { noteForCopy } from "./offline/syncing";
 import { onAround, onAroundRefused } from "./rooms/jump";
 import { onUnreadChanged } from "./rooms/unreadCounts";
 import { dropConnection, endConnection } from "./session/connection";
+import { leaveOldServer } from "./session/otherServer";
 import { onFitness } from "./session/failover";
 import { onMentioned, onMessageUpdate, onNewMessage, onSent, onTopic } from "./messages/messages";
 import {
@@ -27,7 +29,7 @@ import {
   onRenamedRoom,
   openInBackground,
 } from "./rooms/roomNotices";
-import { onRoomList, onRoomsPage } from "./rooms/roomPages";
+import { onRoomsPage } from "./rooms/roomPages";
 import { onJoinRefused, onRoom } from "./rooms/rooms";
 import { closeChat, onCodeNeeded, onRenamed, onSession, onSessionRefused } from "./session/session";
 import { findRoom, isPrivate, type PendingRequest } from "./model/state";
@@ -68,8 +70,6 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
       if (request?.kind === "history") onHistory(context, frame, request);
       if (request?.kind === "around") onAround(context, frame, request);
       return;
-    case "rooms":
-      return onRoomList(context, frame);
     case "rooms_page":
       return onRoomsPage(context, frame, request);
     case "rooms_changed":
@@ -158,6 +158,8 @@ export function restartTimeouts({ state, now }: UpdateContext, after = 0): void 
 }
 
 function onConnect(context: UpdateContext, frame: Frame<"connect">): void {
+  const refusal = tooOldText(frame.server);
+  if (refusal !== null) return leaveOldServer(context, refusal);
   context.state.limits = frame.limits;
   context.state.connection.node = frame.node;
   context.state.connection.clockAhead = context.now - frame.time / 1000;

@@ -117,14 +117,6 @@ describe("an idle tab", () => {
     expect(only("browse_rooms", wait(client, 3))).toHaveLength(1);
   });
 
-  test("keeps asking a node that counts, but is too old to tell of new rooms", () => {
-    const client = new TestClient();
-    client.node.refuse("browse_rooms", "unknown_type");
-    client.node.override("rooms", () => ({ type: "rooms", rooms: [] }));
-    expect(types(client.startAsMember()).slice(-2)).toEqual(["browse_rooms", "rooms"]);
-    expect(types(wait(client, 21))).toEqual(["offline_copy", "rooms"]);
-  });
-
   test("gets a current list when the user opens it or types the name of a room", () => {
     const client = started();
     wait(client, 30);
@@ -232,13 +224,11 @@ describe("after a restart", () => {
     expect(connection.transport).toBe("poll");
   });
 
-  test("tabs spread their counts when the bridge changes nodes, and an older node gets the released request", () => {
+  test("tabs spread their counts when the bridge changes nodes", () => {
     const client = started();
     client.random = 0.5;
-    client.node.knowsExtensions = false;
-    client.node.override("rooms", () => ({ type: "rooms", rooms: [] }));
     client.receive({ ...sessionFrame(undefined), guest: false } as ServerFrame);
     expect(only("unread", [...client.answer(), ...wait(client, 1)])).toEqual([]);
-    expect(types(client.answer(wait(client, 1)))).toEqual(expect.arrayContaining(["unread", "rooms"]));
+    expect(types(client.answer(wait(client, 1)))).toContain("unread");
   });
 });

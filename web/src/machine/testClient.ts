@@ -177,16 +177,6 @@ export class TestClient {
     return client;
   }
 
-  /** Returns a guest's client in the lobby of a node of version 0.2.0. Its request for the list of rooms is pending. */
-  static atOlderNode(messages: WireMessage[] = []): TestClient {
-    const client = new TestClient();
-    client.node.messages = messages;
-    client.node.knowsExtensions = false;
-    client.start({ name: "mia", token: "token" });
-    client.connect("rooms");
-    return client;
-  }
-
   loseConnection(): void {
     this.dispatch({ type: "connection_closed", serial: this.state.connection.serial });
     this.now += 200;

@@ -3,6 +3,7 @@ import type { ClientFrame, Frame, ServerFrame, WireMessage, WireUpdate } from ".
 import type { ErrorCode, Person, RoomUnread, TargetInfo } from "../protocol/generated";
 
 export const ORIGIN = "n1-aaaa2222";
+export const SERVER = "chat/0.8.0";
 export const MY_UID = "meuid2345678";
 export const BOB: Person = { name: "bob", uid: "bob", presence: "offline" };
 export const LENA: Person = { name: "lena", uid: "lena", presence: "online" };

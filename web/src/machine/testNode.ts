@@ -22,9 +22,6 @@ import { BOB, errorFrame, LENA, MY_UID, notifyFrame, ORIGIN, OWN, sessionFrame }
 export type RequestType = ClientFrame["type"];
 type RequestOf<T extends RequestType> = Extract<ClientFrame, { type: T }>;
 
-/** The requests of version 0.2.0 among those that the fake knows. */
-const RELEASED =
-  /^(user_join|password|quit|ping|join|leave|who|away|typing|history|send|edit|delete|react|topic|read)$/;
 const ME = { name: "mia", uid: MY_UID };
 const OK = { type: "ok" } as const;
 const DONE = { type: "done" } as const;
@@ -51,8 +48,6 @@ class Refusal extends Error {
 export class TestNode {
   isMember = false;
   origin = ORIGIN;
-  /** With false, the node refuses the requests that came after version 0.2.0. */
-  knowsExtensions = true;
   people = [BOB, LENA];
   apps = ["deploy"];
   readonly rooms = new Map<string, NodeRoom>();
@@ -68,7 +63,7 @@ export class TestNode {
   preferences: UserPreferences = { favourites: [], muted: [], bare_names: true, urgent_when_quiet: true };
   notify = notifyFrame();
 
-  /** Only a session that has made a newer request gets the newer notices. */
+  /** Only a session that has asked for counts or settings gets the notices about them. */
   private isWatcher = false;
   private readonly readAlone = new Set<string>();
   /** For each changed message, the number of its last change. */
@@ -284,7 +279,6 @@ export class TestNode {
     if (byHand) return [byHand];
     const handler = this.handlers[request.type];
     if (!handler) throw new Error(`the fake node does not know the request ${JSON.stringify(request)}`);
-    if (!this.knowsExtensions && !RELEASED.test(request.type)) return [errorFrame("unknown_type")];
     try {
       return handler(request as never);
     } catch (error) {

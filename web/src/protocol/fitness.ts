@@ -6,7 +6,7 @@ export type { Fitness };
 /** From the best to the worst. */
 const STATES: Fitness[] = ["fit", "minority", "isolated", "stalled", "cannot_store", "no_node"];
 
-/** An older bridge reports nothing, and counts as fit. */
+/** A state that this version does not know counts as fit. */
 export const parseFitness = (value: unknown): Fitness => STATES.find((state) => state === value) ?? "fit";
 
 export const stepsBelowFit = (fitness: Fitness): number => STATES.indexOf(fitness);

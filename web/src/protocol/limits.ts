@@ -131,10 +131,7 @@ export const TYPING_TIMEOUT_MS = 6000;
  */
 export const READ_MARKER_EVERY_MS = 1000;
 
-/**
- * The maximum age of the list of rooms while the user types something that depends on it, and at an older node,
- * which tells of no changes.
- */
+/** The maximum age of the list of rooms while the user types something that depends on it. */
 export const ROOMS_STALE_MS = 20_000;
 /** The maximum age of the list of rooms when the user opens it; an older list is requested again. */
 export const ROOMS_FRESH_MS = 1000;

@@ -1,14 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import {
-  attachmentsOf,
-  encodeName,
-  linkedFiles,
-  messageOfLink,
-  splitLinks,
-  withWholeName,
-} from "./fileLinks";
-import { formatSize, isFileName, NAME_BYTES_MAX, nearestFileName, withGap } from "./fileNames";
+import { attachmentsOf, encodeName, linkedFiles, messageOfLink, splitLinks } from "./fileLinks";
+import { formatSize, isFileName, NAME_BYTES_MAX, nearestFileName } from "./fileNames";
 import { withFileNames } from "./linkLabels";
 
 const cases = JSON.parse(
@@ -67,9 +60,9 @@ test("a name has 255 bytes, and a longer one keeps its ending and whole syllable
   expect(nearestFileName("한".repeat(40).normalize("NFD"))).toBe("한".repeat(40));
 });
 
-test("a long name survives an upload to a node that takes only its start and its end", () => {
-  const name = `${"я".repeat(60)} [2] \\ ${"ю".repeat(60)}.pdf`;
-  const line = withWholeName(link(encodeName(withGap(name))), name);
+test("a link whose address has only the start and the end of a long name gives the whole name", () => {
+  const name = `${"я".repeat(60)} 2 ${"ю".repeat(60)}.pdf`;
+  const line = link(encodeName("яяя…ююю.pdf")).replace(/^\[.*\]\(/, `[${name}](`);
   expect(linkedFiles(`look\n${line}`).map((file) => file.name)).toEqual([name]);
   expect(splitLinks(ID, line).links).toEqual([line]);
 });

@@ -52,11 +52,6 @@ export function linkedFiles(text: string): Attachment[] {
   return [...new Set(ids)].flatMap((id) => attachmentsOf(id, text));
 }
 
-/** Gives the whole name to a link that has only its start and its end. */
-export function withWholeName(link: string, name: string): string {
-  return `[${name.replace(MARKUP, "\\$&")}${link.slice(link.lastIndexOf("]("))}`;
-}
-
 export function splitLinks(id: string, text: string): TextAndLinks {
   if (!text.includes(`files/${id}/`)) return { text, links: [] };
   const isLink = (line: string) => LINK_LINE.test(line) && attachmentsOf(id, line).length === 1;

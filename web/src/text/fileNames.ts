@@ -9,9 +9,6 @@ export const NAME_BYTES_MAX = 255;
 /** A shortened name keeps an ending of up to this many bytes, such as `.tar`. */
 const ENDING_BYTES_MAX = 16;
 
-/** The start and the end that a node of version 0.3.0 gets of a long name each have this many bytes. */
-const PART_BYTES_MAX = 18;
-
 /** Stands for the part of a name that an address leaves out. */
 export const GAP = "…";
 
@@ -46,12 +43,6 @@ export function nearestFileName(text: string): string {
     name = within(lettersOf(name), NAME_BYTES_MAX - bytesOf(ending)).join("") + ending;
   }
   return isFileName(name) ? name : UNNAMED;
-}
-
-/** Returns the start and the end of a long name. */
-export function withGap(name: string): string {
-  const end = within(lettersOf(name).toReversed(), PART_BYTES_MAX).toReversed();
-  return [...within(lettersOf(name), PART_BYTES_MAX), GAP, ...end].join("");
 }
 
 /** Splits a text into whole letters and syllables, if the browser can. */

@@ -5,7 +5,6 @@ import { findMentions, mentionedName } from "./findMentions";
 import type { Inline } from "./inlineMarkdown";
 import { parseMarkdown, type Block } from "./markdown";
 import { mentionsName } from "./plainText";
-import { asPrefixes } from "./searchPrefixes";
 import { findTrigger } from "./trigger";
 import { notifiesUser } from "../machine/attention/mentions";
 import { initialState } from "../machine/model/state";
@@ -72,12 +71,6 @@ describe("Markdown", () => {
 describe("links in a text", () => {
   test.each(loadCases<[string, string[]][]>("links"))("%j", (text, found) =>
     expect(linkUrls(parseMarkdown(text))).toEqual(found.map((address) => new URL(address).href)),
-  );
-});
-
-describe("a search for the beginnings of words", () => {
-  test.each(loadCases<[string, string | null][]>("search-prefixes"))("%j", (query, widened) =>
-    expect(asPrefixes(query)).toBe(widened),
   );
 });
 

@@ -133,7 +133,7 @@ async function probe(bridge: Bridge, signal: AbortSignal): Promise<Fitness> {
   const options = { signal, cache: "no-store", redirect: "error" } as const;
   const response = await fetch(urlAt(bridge, `bridge?nonce=${nonce}`), options);
   if (response.status >= 500) throw new Error("the bridge has no node");
-  // An older bridge at the web app's address answers 404, and serves it all the same.
+  // The web app's own address is tried whatever it answers here, so that the user learns what is wrong with it.
   const { proof = "", fitness } = (await response.json().catch(() => ({}))) as {
     proof?: string;
     fitness?: string;

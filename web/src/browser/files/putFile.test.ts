@@ -1,7 +1,5 @@
 import { beforeEach, expect, test, vi } from "vitest";
 import { errorFrame } from "../../machine/testFrames";
-import { encodeName } from "../../text/fileLinks";
-import { withGap } from "../../text/fileNames";
 import { currentBridge, HOME } from "../../transport/bridges";
 import { OTHER_BRIDGE, TestBrowser } from "../testBrowser";
 import { type NamedFile, putFile } from "./putFile";
@@ -114,24 +112,7 @@ test("a silent upload moves to another bridge, once", async () => {
   expect(browser.uploads.map(({ url }) => new URL(url).origin)).toEqual([HOME, OTHER_BRIDGE]);
 });
 
-test("an older node gets a long name with a gap, and the link has the whole one", async () => {
-  const name = `${"x".repeat(200)}.txt`;
-  const { result } = await start({ name });
-  browser.upload.end(400, errorFrame("bad_name"));
-  await browser.pass();
-  expect(browser.upload.url).toContain(encodeName(withGap(name)));
-  browser.upload.succeed();
-  expect(await result).toEqual({ link: expect.stringContaining(`[${name}]`), warning: null });
-});
-
-test("an older node cannot forward a file", async () => {
-  const { result } = await start({ original: "files/bob.1/f00-3/a.txt" });
+test("a forwarded file names its original", async () => {
+  await start({ original: "files/bob.1/f00-3/a.txt" });
   expect(new URL(browser.upload.url).searchParams.get("copy")).toBe("bob.1/f00-3");
-  browser.upload.end(400, errorFrame("bad_frame", { message: '"copy" is not known' }));
-  expect(await result).toMatchInlineSnapshot(`
-    {
-      "code": "refused",
-      "problem": "This server cannot forward files yet: it needs an upgrade.",
-    }
-  `);
 });

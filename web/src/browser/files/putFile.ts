@@ -1,8 +1,7 @@
 /** Uploads one file. It uses `XMLHttpRequest`, because `fetch` does not report the progress of an upload. */
 import type { ErrorCode } from "../../protocol/frames";
 import { parseFrame } from "../../protocol/parseFrame";
-import { encodeName, withWholeName } from "../../text/fileLinks";
-import { withGap } from "../../text/fileNames";
+import { encodeName } from "../../text/fileLinks";
 import { asSentence } from "../../text/sentence";
 import { bridgeUrl, currentBridge, FILE_SILENCE_MS, leaveSilentBridge } from "../../transport/bridges";
 
@@ -47,23 +46,6 @@ interface Answer {
 const NO_ANSWER: Answer = { status: 0, body: null };
 
 export async function putFile(
-  file: NamedFile,
-  to: Destination,
-  signal: AbortSignal,
-  onProgress?: (bytes: number) => void,
-): Promise<UploadResult> {
-  let result = await putOnce(file, to, signal, onProgress);
-  // A node of version 0.3.0 takes no long name, and cannot forward.
-  if ("code" in result && result.code === "bad_name") {
-    result = await putOnce({ ...file, name: withGap(file.name) }, to, signal, onProgress);
-    if ("link" in result) return { ...result, link: withWholeName(result.link, file.name) };
-  }
-  if ("code" in result && /copy.*not known/i.test(result.problem))
-    return { code: "refused", problem: "This server cannot forward files yet: it needs an upgrade." };
-  return result;
-}
-
-async function putOnce(
   { name, blob, original }: NamedFile,
   { room, nonce, token }: Destination,
   signal: AbortSignal,

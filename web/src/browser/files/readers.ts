@@ -2,7 +2,7 @@
 import type { State } from "../../machine/model/state";
 import { bridgeUrl, currentBridge } from "../../transport/bridges";
 
-/** Says who can open a file among the readers of a room. An older node does not tell, which counts as `all`. */
+/** Says who can open a file among the readers of a room. */
 export async function whoCanOpen(
   { token }: State,
   path: string,

@@ -6,9 +6,9 @@ import type { UpdateContext } from "../model/updateContext";
 import { chosenLevel } from "./alertRules";
 import { nodeKeepsSettings } from "./notifySettings";
 
-export const MINUTE_US = 60_000_000;
+const MINUTE_US = 60_000_000;
 
-/** The settings that the browser saves, so that they also hold at a node that is too old for them. */
+/** The settings that the browser saves, so that they hold before the node has answered. */
 export type SavedAlerts = Pick<Alerts, "stored" | "local"> & { uid: string };
 
 export function restoreAlertSettings({ state }: UpdateContext, saved: SavedAlerts | null): void {

@@ -8,7 +8,7 @@ import { presenceText } from "../model/state";
 import { toggleSound } from "../panels/settings";
 import { TestClient } from "../testClient";
 import { alertsAt, defaultLevel } from "./alertRules";
-import { restoreAlertSettings } from "./alertSettings";
+import { changeLocally, restoreAlertSettings } from "./alertSettings";
 import { onNotifyPermission } from "./notifications";
 import { BOB, newMessageFrame, notifyFrame, only, ORIGIN, PHONE } from "../testFrames";
 
@@ -161,24 +161,22 @@ describe("the commands", () => {
   });
 });
 
-describe("a node that is too old", () => {
+describe("changes that no node has stored", () => {
   function changedLocally(): TestClient {
-    const client = TestClient.atOlderNode();
-    client.state.connection.isSecure = true;
+    const client = TestClient.inLobby();
     turnAlertsOn(client);
-    for (const line of ["/notify all", "/dnd 1h", "/quiet 22-7"]) {
-      client.submitText(line, "n1");
-      expect(client.lobby.note?.text).toContain("Saved only on this device.");
-    }
+    client.run(changeLocally, { levels: { lobby: "all" }, pausedUntil: (client.now + 3_600_000) * 1000 });
+    client.submitText("/quiet 22-7", "n1");
+    expect(client.lobby.note?.text).toContain("Saved only on this device.");
     return client;
   }
 
-  test("leaves the settings to the browser, which keeps them for the same user", () => {
+  test("stay in the browser for the same user", () => {
     const saved = changedLocally().effects.findLast(
       (one) => one.type === "save_value" && one.key === "alerts",
     );
     const value = JSON.parse(saved?.type === "save_value" ? (saved.value ?? "") : "");
-    const client = TestClient.atOlderNode();
+    const client = TestClient.inLobby();
     turnAlertsOn(client);
     client.run(restoreAlertSettings, value);
     expect(alertsFor(client, 1, { text: "@mia" })).toEqual([]);
@@ -186,9 +184,9 @@ describe("a node that is too old", () => {
     expect(alertsFor(client, 2, { text: "@mia" })).toEqual(["play_sound", "notify"]);
   });
 
-  test("a newer node gets them once, except what another device has set meanwhile", () => {
+  test("go to the node once, except what another device has set meanwhile", () => {
     const client = changedLocally();
-    Object.assign(client.state, { isMember: true, counts: { ...client.state.counts, source: "node" } });
+    client.state.isMember = true;
     client.takeSent();
     client.receive(notifyFrame({ levels: { lobby: "none" } }));
     client.receive(notifyFrame({ levels: { lobby: "none" } }));

@@ -41,13 +41,6 @@ test.each([
   expect(notifiesUser(client.state, text)).toBe(isMention);
 });
 
-test("at an older node, which follows no threads, a reply to the user is a mention", () => {
-  const client = TestClient.atOlderNode();
-  client.run(openRoom, "ops");
-  client.post(2, { text: "yes", reply_to: `${MY_UID}.1` });
-  expect([unseenCount(client.state), client.lobby.unread]).toEqual([1, 1]);
-});
-
 describe("the former name of a member", () => {
   const becomeMaria = { type: "renamed", uid: MY_UID, from: "mia", to: "maria" } as const;
 

@@ -21,16 +21,9 @@ export const GROUP_MENTIONS = ["@here", "@room", "@channel", "@all", "@everyone"
 
 /** Returns the number of unread mentions, direct messages and replies in followed threads. None counts twice. */
 export function unseenCount(state: State, isCounted: (room: Room) => boolean = () => true): number {
-  const inThreads = (room: Room) =>
-    state.attention.countsAllReplies
-      ? state.attention.unreadThreads.reduce(
-          (sum, thread) => sum + (thread.room === room.name ? thread.unread : 0),
-          0,
-        )
-      : room.mentionsInThreads;
   const inRooms = state.rooms
     .filter(isCounted)
-    .reduce((sum, room) => sum + Math.max(0, mentionCount(room) - inThreads(room)), 0);
+    .reduce((sum, room) => sum + Math.max(0, mentionCount(room) - room.mentionsInThreads), 0);
   return inRooms + unreadReplies(state, isCounted);
 }
 
@@ -41,15 +34,11 @@ export function unreadReplies(state: State, isCounted: (room: Room) => boolean =
   }, 0);
 }
 
-export function countsRepliesApart(state: State, room: Room): boolean {
-  return foldsRepliesIn(state, room) && !state.attention.countsAllReplies;
-}
-
 /** Returns whether a message is a reply that does not count for its room. */
 export function isLeftToThread(state: State, room: Room, { id, text, reply_to }: WireMessage): boolean {
   return (
     reply_to !== undefined &&
-    countsRepliesApart(state, room) &&
+    foldsRepliesIn(state, room) &&
     !room.threads.broadcasts[id] &&
     !notifiesUser(state, text)
   );
@@ -78,11 +67,6 @@ export function notifiesUser(state: State, text = "", replyTo?: string | null): 
   );
 }
 
-/** Like `notifiesUser`, for a message that arrives live. A node that knows followed threads tells which replies notify. */
-export function notifiesUserLive(state: State, { text, reply_to }: WireMessage): boolean {
-  return notifiesUser(state, text, state.attention.isSupported ? null : reply_to);
-}
-
 /** Returns whether an edit may begin or end a mention of the user. `former` is absent if the message is not loaded. */
 export function mayChangeMention(
   state: State,
@@ -102,10 +86,8 @@ export function mayChangeMention(
 }
 
 export function isMention(state: State, room: Room, message: WireMessage): boolean {
-  if (countsRepliesApart(state, room)) return notifiesUser(state, message.text);
-  return (
-    isConversation(room) || notifiesUserLive(state, message) || state.attention.replies.includes(message.id)
-  );
+  if (isConversation(room) || notifiesUser(state, message.text)) return true;
+  return !foldsRepliesIn(state, room) && state.attention.replies.includes(message.id);
 }
 
 /** Matches a uid or a name that the node can read. It refuses a whole request for one that it cannot. */

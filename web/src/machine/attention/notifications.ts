@@ -5,7 +5,7 @@ import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { withFileNames } from "../../text/linkLabels";
 import { toOneLine } from "../../text/oneLine";
 import { alertsAt, isSilenced, silences, levelOf } from "./alertRules";
-import { notifiesUser, notifiesUserLive } from "./mentions";
+import { notifiesUser } from "./mentions";
 import { canBeUnread, isReadingNewest } from "./unread";
 import { RECENT_NOTIFICATIONS_MAX } from "../model/attention";
 import { advance } from "../model/versionVector";
@@ -59,9 +59,8 @@ export function alertFor(context: UpdateContext, room: Room, message: WireMessag
   const level = levelOf(state, room.name);
   if (level === "none" || !canBeUnread(state, message)) return;
   if (!isLive && hasAlerted(state, room, message.ts)) return;
-  const isMention = isLive
-    ? notifiesUserLive(state, message)
-    : notifiesUser(state, message.text, message.reply_to);
+  // The node tells which live replies notify the user.
+  const isMention = notifiesUser(state, message.text, isLive ? null : message.reply_to);
   const alerts = alertsAt(level, isMention);
   // The sound is also for the other messages of rooms, unless the user has muted them.
   const sounds = state.sound && (alerts || !(isConversation(room) || state.lists.muted.includes(room.name)));
@@ -78,7 +77,7 @@ export function alertFor(context: UpdateContext, room: Room, message: WireMessag
 /** Alerts for a reply that the node says notifies the user, unless `alertFor` does that for its text or its room. */
 export function alertForReply(context: UpdateContext, room: Room, message: WireMessage): void {
   const { state } = context;
-  if (levelOf(state, room.name) !== "mentions" || notifiesUserLive(state, message)) return;
+  if (levelOf(state, room.name) !== "mentions" || notifiesUser(state, message.text)) return;
   if (!canBeUnread(state, message) || silences(state, message)) return;
   noteAlert(context, room, message, true);
   if (

@@ -9,8 +9,8 @@ import { ignoreEntry } from "./ignoring";
 import { countingFields, saveList } from "./mentions";
 
 /** Returns whether a change of the settings reaches the user's other devices. */
-export function nodeKeepsSettings({ isMember, connection, counts }: State): boolean {
-  return isMember && connection.isSecure && counts.source !== "list";
+export function nodeKeepsSettings({ isMember, connection }: State): boolean {
+  return isMember && connection.isSecure;
 }
 
 export function onNotifySettings(context: UpdateContext, frame: Frame<"notify">): void {

@@ -33,13 +33,6 @@ test("a change that the node cannot take yet holds in the browser, and is sent a
   expect(client.node.preferences.muted).toEqual(["lobby"]);
 });
 
-test("at an older node, muting stays in the browser, and the web app does not ask again", () => {
-  const client = TestClient.atOlderNode();
-  client.run(toggleMute, client.lobby);
-  client.advance(5000);
-  expect([client.state.lists.muted, only("preferences", client.takeSent())]).toEqual([["lobby"], []]);
-});
-
 test.each([
   ["ask mia about it", false],
   ["mia is right", false],
@@ -81,17 +74,16 @@ test("a word with @ mentions somebody only if they exist and can read the room",
 });
 
 test.each([
-  ["forbidden", ["forbidden"], 0],
-  ["no_such_room", [], 0],
-  ["unknown_type", [], 1],
-] as const)("a change that gets %s is not sent again", (code, toasts, kept) => {
+  ["forbidden", ["forbidden"]],
+  ["no_such_room", []],
+] as const)("a change that gets %s is not sent again", (code, toasts) => {
   const client = TestClient.member();
   client.node.refuse("preferences", code);
   client.run(toggleMute, client.lobby);
   expect([client.settle(3000).length, client.toasts(), client.state.lists.changes.length]).toEqual([
     1,
     toasts,
-    kept,
+    0,
   ]);
 });
 

@@ -1,6 +1,6 @@
 /**
  * The preferences that follow the user to all devices. The browser keeps a copy of the muted and the favourite rooms,
- * with the changes that no node has stored, so both also work without a connection and at an older node.
+ * with the changes that no node has stored, so both also work without a connection.
  */
 import type { Frame } from "../../protocol/frames";
 import { ALL_ROOMS, recount } from "../model/state";
@@ -31,8 +31,8 @@ function withChanges(list: RoomList, rooms: string[], changes: string[]): string
 
 export function requestPreferences(context: UpdateContext): void {
   context.state.attention.changeDueAt = null;
-  context.ask({ type: "preferences" }, (answer, { state }) => {
-    if (answer?.type !== "error" || answer.code !== "unknown_type") state.attention.changeDueAt = 0;
+  context.ask({ type: "preferences" }, (_answer, { state }) => {
+    state.attention.changeDueAt = 0;
   });
 }
 
@@ -71,7 +71,6 @@ export function sendDueChange(context: UpdateContext): void {
     (answer, context) => {
       const { attention, lists } = context.state;
       const code = answer?.type === "error" ? answer.code : "";
-      if (code === "unknown_type") return;
       const mayPass = answer === null || ["rate_limited", "unavailable", "internal"].includes(code);
       attention.changeDueAt = mayPass ? context.now + RETRY_MS : 0;
       if (!mayPass)

@@ -4,7 +4,7 @@ import { finishJump, jumpToMessage } from "../rooms/jump";
 import { onMessagesSeen } from "./reading";
 import { onScrolled, onRoomCovered } from "./unread";
 import { openRoom } from "../rooms/rooms";
-import { entry, newMessageFrame, only, wireMessages, ORIGIN, wireMessage } from "../testFrames";
+import { entry, only, wireMessages, wireMessage } from "../testFrames";
 import { TestClient } from "../testClient";
 import { foldThreads } from "../threads/folding";
 import { goToNewest } from "../messages/history";
@@ -81,15 +81,12 @@ test("a room that is marked as unread stays so after a reload, until the user le
   expect(client.state.lists.held).toEqual([]);
 });
 
-test("a tab that folds replies says so, and sends `read` only to an older node", () => {
+test("a tab that folds replies says so", () => {
   const client = new TestClient();
   client.startAsMember();
   client.post(1, { reply_to: "bob.0" });
   client.advance(1000);
   expect(only("read_up_to", client.answer())).toMatchObject([{ id: "bob.1", folded: true }]);
-  client.node.refuse("read_up_to", "unknown_type");
-  client.receive(newMessageFrame(2, { reply_to: "bob.0" }));
-  expect([...readsOf(client), ...readsOf(client)]).toEqual(["read_up_to bob.2", "read"]);
 });
 
 test.each(["offline", "offline, with a new message", "just before an outage"])(
@@ -180,19 +177,6 @@ test("a busy room sends one read marker a second", () => {
   ]);
 });
 
-test("at an older node, the web app counts the loaded messages after the read marker", () => {
-  const client = TestClient.atOlderNode(
-    [1, 2, 3].map((n) => wireMessage(n, { room: "ops", text: n < 3 ? "@mia" : "hi" })),
-  );
-  client.node.room("ops").readMarker = { [ORIGIN]: 1 };
-  client.receive({ type: "joined", room: "ops" });
-  client.answer();
-  client.receive({ type: "read", room: "ops", since: { [ORIGIN]: 1 } });
-  expect(client.room("ops")).toMatchObject({ unread: 2, mentions: 1, firstUnread: "bob.2" });
-  client.receive({ type: "read", room: "ops", since: { [ORIGIN]: 3 } });
-  expect(client.room("ops")).toMatchObject({ unread: 0, firstUnread: null });
-});
-
 test.each<Partial<Room>>([
   { isCopy: true },
   { isHeldUnread: true },
@@ -275,20 +259,4 @@ test("a mention that the user sees arrive updates the open list of mentions, and
   expect([client.state.notificationCount, lines()]).toMatchObject([1, [{ mention: "bob.4", unread: 0 }]]);
   client.run(openRoom, "ops");
   expect(lines()).toEqual([]);
-});
-
-test("after an early jump, the end of the room reads it all if the node turns out to be an older one", () => {
-  const client = new TestClient();
-  client.node.messages = wireMessages(1, 20);
-  client.node.seq = 20;
-  client.node.isMember = true;
-  unreadFrom(client, 1);
-  for (const type of ["followed_threads", "read_message"] as const) client.node.refuse(type, "unknown_type");
-  client.start({ name: "mia", token: "token" });
-  const held = only("followed_threads", client.connect("followed_threads"));
-  client.run(jumpToMessage, "lobby", "bob.19");
-  client.run(finishJump, "lobby");
-  client.answer(held);
-  client.run(onScrolled, "lobby", true);
-  expect(readsOf(client)).toEqual(["read"]);
 });

@@ -10,8 +10,7 @@ export function onMessagesSeen(context: UpdateContext, firstId: string, lastId: 
   const { state } = context;
   const room = currentRoom(state);
   const [first, last] = room ? [findMessage(room, firstId), findMessage(room, lastId)] : [];
-  if (!room || !first || !last || !state.attention.isSupported || !isWatched(state) || state.isRoomCovered)
-    return;
+  if (!room || !first || !last || !isWatched(state) || state.isRoomCovered) return;
   if (room.isCopy || room.isHeldUnread || room.opensAtUnread || room.jumpTarget !== null) return;
   const oldestTs = room.countedFromTs ?? room.arrivals[0]?.ts ?? Infinity;
   if (room.unread === 0 || (first.ts <= oldestTs && oldestTs <= last.ts)) room.hasJumped = false;
@@ -25,7 +24,7 @@ export function onMessagesSeen(context: UpdateContext, firstId: string, lastId: 
 export function readJumpTarget(context: UpdateContext, room: Room, id: string): void {
   const { attention, connection } = context.state;
   const hasUnread = room.unread > 0 || attention.unreadThreads.some((thread) => thread.room === room.name);
-  if (attention.isSupported && hasUnread && !room.isHeldUnread && connection.phase === "up")
+  if (hasUnread && !room.isHeldUnread && connection.phase === "up")
     context.request({ type: "read_message", id }, { kind: "other" });
 }
 

@@ -7,10 +7,9 @@ import type { RoomUnread } from "../../protocol/generated";
 import { READ_MARKER_EVERY_MS, SLEEP_MS, UNREAD_MAX } from "../../protocol/limits";
 import { TRANSIENT_ERRORS } from "../model/outboxEntry";
 import { isIgnored } from "./ignoring";
-import { countsRepliesApart, isLeftToThread, isMention } from "./mentions";
+import { isLeftToThread, isMention } from "./mentions";
 import { findMessage } from "../model/mergeMessages";
 import {
-  assumeOlderNode,
   currentRoom,
   findRoom,
   foldsRepliesIn,
@@ -87,7 +86,7 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
 /** Corrects the counts, if the web app has added a message to them before it knew that the user follows its thread. */
 export function countFollowedReply(state: State, room: Room, id: string): void {
   const arrival = room.arrivals.find((one) => one.id === id);
-  if (!arrival || arrival.isInThread || (!arrival.isMention && countsRepliesApart(state, room))) return;
+  if (!arrival || arrival.isInThread || (!arrival.isMention && foldsRepliesIn(state, room))) return;
   if (!arrival.isMention) room.mentions = Math.min(UNREAD_MAX, room.mentions + 1);
   arrival.isMention = arrival.isInThread = true;
   room.mentionsInThreads++;
@@ -109,7 +108,6 @@ export function setCounts(state: State, room: Room, entry: RoomUnread, since: Ve
   room.arrivals = arrivals;
   room.unread = Math.min(UNREAD_MAX, entry.count + arrivals.length);
   room.mentions = Math.min(UNREAD_MAX, entry.mentions + arrivals.filter((one) => one.isMention).length);
-  state.attention.countsAllReplies = entry.in_threads === undefined;
   room.mentionsInThreads = (entry.in_threads ?? 0) + arrivals.filter((one) => one.isInThread).length;
   const first = entry.first?.id ?? arrivals[0]?.id ?? null;
   room.oldestUnread = first;
@@ -137,7 +135,7 @@ export function clearCounts(room: Room): void {
 }
 
 /** Records that the user has seen all received events of the room. The read marker is sent later. */
-export function recordSeen({ state }: UpdateContext, room: Room): void {
+function recordSeen({ state }: UpdateContext, room: Room): void {
   room.seenEvents = { ...room.since };
   room.hasUnseenReplies = false;
   room.seenId =
@@ -229,10 +227,9 @@ function sendReadUpTo(context: UpdateContext, room: Room, id: string): void {
     const room = findRoom(state, name);
     if (!room || answer?.type === "done") return;
     room.mayHaveUnreadReplies = true;
-    if (answer?.code === "unknown_type") assumeOlderNode(state);
-    else if (answer && !TRANSIENT_ERRORS.has(answer.code)) return;
+    if (answer && !TRANSIENT_ERRORS.has(answer.code)) return;
     room.readMarker = {};
-    if (room.readUpTo?.id === id && state.attention.isSupported) room.readUpTo.isPending = true;
+    if (room.readUpTo?.id === id) room.readUpTo.isPending = true;
     else room.isReadPending ||= room.unread === 0 || (room.seenId === id && !room.isHeldUnread);
   });
 }
@@ -244,9 +241,5 @@ export function onRead(context: UpdateContext, frame: Frame<"read">): void {
   recountThreads(context.state.attention, room.name);
   if (!coversAll(room.readMarker, frame.since)) context.state.alerts.usedElsewhereAt = context.now;
   merge(room.readMarker, frame.since);
-  const { source, isAsking } = context.state.counts;
-  if (source !== "list") return room.unread > 0 || isAsking ? recount(context.state, room.name) : undefined;
-  if (!coversAll(room.readMarker, room.since)) return;
-  clearCounts(room);
-  if (room.name !== context.state.current) room.firstUnread = null;
+  if (room.unread > 0 || context.state.counts.isAsking) recount(context.state, room.name);
 }

@@ -10,12 +10,10 @@ import { isIgnored } from "./ignoring";
 /** A tab that stays open for weeks keeps only so many. */
 const URGENT_KEPT = 500;
 
-/** The node decides that. An older node does not, and no node knows whom a guest ignores. */
+/** The node decides that, but does not know whom a guest ignores. */
 export function awaitsUser(state: State, message: UrgentMessage): boolean {
-  const isNamed = message.state === "open" && message.people.some(({ uid }) => uid === state.me?.uid);
-  const waits = message.alert === undefined ? isNamed : message.alert !== "none";
   const isBlocked = !state.isMember && isIgnored(state, message.from, authorOf(message));
-  return waits && !isAcknowledging(state, message) && !isBlocked;
+  return message.alert !== "none" && !isAcknowledging(state, message) && !isBlocked;
 }
 
 /** Returns the urgent messages that wait for the user. The first is on the screen, and those that still page come first. */

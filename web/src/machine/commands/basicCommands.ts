@@ -21,12 +21,6 @@ import { silence } from "./roomCommands";
 
 export function join(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   if (/^#?$/.test(argument)) return warningNote("Which room? /join ROOM");
-  if (
-    isOwnName(context, argument.replace(/^@/, "")) &&
-    isDirect(argument) &&
-    !context.state.attention.isSupported
-  )
-    return warningNote("That is you.");
   goToRoom(context, argument);
   return null;
 }

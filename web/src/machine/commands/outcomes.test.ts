@@ -118,7 +118,6 @@ test("the node's answers", () => {
         ["/notify alarms on", REFUSED],
         ["/open #message=a.1", errorFrame("no_such_message")],
         ["/open #message=a.1", errorFrame("unavailable")],
-        ["/open #message=a.1", errorFrame("unknown_type")],
         ["/notify mentions", notifyFrame()],
         ["/dnd off", notifyFrame()],
       ],
@@ -242,15 +241,6 @@ test("without a connection", () => {
       split(
         "/topic tea | /remove | /retain | /ban bob | /read | /leave | /join tea | /msg bob,lena | /msg gus | /notify words tea | /whoami",
       ),
-    ),
-  ).toMatchSnapshot();
-});
-
-test("an older node", () => {
-  expect(
-    outcomes(
-      TestClient.atOlderNode,
-      split("/join @mia | /msg bob,lena | /msg gus hi | /read | /dnd off | /quiet off"),
     ),
   ).toMatchSnapshot();
 });

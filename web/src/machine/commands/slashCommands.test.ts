@@ -89,14 +89,12 @@ describe("commands", () => {
     }
   });
 
-  test("at an older node, /msg without a name or with the user's own name shows a warning", () => {
-    const client = TestClient.atOlderNode();
+  test("/msg without a name shows a warning", () => {
+    const client = TestClient.inLobby();
     client.submitText("/msg", "n1");
     expect(client.lobby.note?.text).toMatchInlineSnapshot(
       `"To whom? /msg NAME [TEXT], or /msg NAME,NAME [TEXT]"`,
     );
-    client.submitText("/msg mia secret", "n2");
-    expect(client.lobby.note?.text).toMatchInlineSnapshot(`"That is you."`);
     expect(sentTexts(client)).toEqual([]);
   });
 

@@ -1,7 +1,7 @@
 /** The slash commands for conversations, for bringing people into a room, and for the user's profile. */
 import { splitTime } from "../../text/times";
 import { momentText } from "../../text/time";
-import { STATUS_STAYS, statusEnd } from "../people/status";
+import { statusEnd } from "../people/status";
 import { joinRoom } from "../rooms/joining";
 import { nearestPlace } from "../rooms/typedNames";
 import { beginChange, externalTerms, showList } from "./administrationCommands";
@@ -46,19 +46,14 @@ export function message(
   // `/msg ivo, lena is late` may be meant for ivo alone.
   if (/,\s/.test(list) && (text !== "" || names.some((name) => !state.directory.byName(name))))
     return warningNote("Write the names without spaces between them: /msg NAME,NAME [TEXT]");
-  const [name = state.attention.isSupported ? state.me?.name : undefined] = names;
-  if (name === undefined) return warningNote("That is you.");
+  const [name = state.me?.name ?? ""] = names;
   const existing = state.rooms.find((one) => one.name.toLowerCase() === `@${name}`.toLowerCase())?.name;
   const known = state.directory.byName(name)?.name;
   const roomName = existing ?? `@${known ?? name}`;
   const warning = text === "" || names.length > 1 ? null : takeReusedNameWarning(state, roomName);
   if (warning) return warning;
-  const isChecked = existing !== undefined || known !== undefined || state.counts.source !== "node";
+  const isChecked = existing !== undefined || known !== undefined;
   if (names.length > 1 || (!isChecked && state.connection.phase === "up")) {
-    if (state.counts.source === "list")
-      return warningNote(
-        `The server is too old for that. /create &NAME ${names.join(" ")} makes a private room.`,
-      );
     if (state.connection.phase !== "up") return warningNote("There is no connection at the moment.");
     return askForConversation(context, room, names, text, nonce);
   }
@@ -206,8 +201,6 @@ function setProfile(
     if (answer.type === "error") context.showToast(answer.message, "warn");
     if (answer.type !== "directory") return;
     onDirectoryChanged(context, answer);
-    if (until && text !== "" && !answer.people[0]?.status_until)
-      return context.showToast(STATUS_STAYS, "warn");
     const end = until ? ` (until ${momentText(until, context.now)})` : "";
     context.showToast(text === "" ? `You have no ${what} now.` : `Your ${what} is: ${text}${end}`);
   });

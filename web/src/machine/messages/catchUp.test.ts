@@ -228,7 +228,7 @@ describe("after the machine has slept with the tab open", () => {
     client.receive({
       type: "connect",
       protocol: 1,
-      server: "chat",
+      server: "chat/0.8.0",
       node: "n1",
       time: (client.now - hour) * 1000,
       limits: client.state.limits,

@@ -144,19 +144,6 @@ test("a refresh without an answer is repeated as a refresh", () => {
   ]);
 });
 
-test("at an older node, the list of rooms places a conversation's New line", () => {
-  const client = TestClient.atOlderNode(
-    [{}, {}, OWN, {}].map((fields, at) => wireMessage(at + 1, { room: "@bob", ...fields })),
-  );
-  client.receive({
-    type: "rooms",
-    rooms: [{ room: "@bob", topic: "", total: 2, private: true, joined: true, last: 4000, unread: 2 }],
-  });
-  client.run(openRoom, "@bob");
-  client.answer();
-  expect(client.room().firstUnread).toBe("bob.2");
-});
-
 test.each([
   ["hasOlder", requestOlder, 100],
   ["hasNewer", requestNewer, 501],

@@ -210,10 +210,6 @@ function openNewest(context: UpdateContext, room: Room, frame: Frame<"history">)
   const opening = room.phase !== "open";
   fillRoom(context, room, frame.messages, frame.more);
   if (!isDirect(room.name)) return;
-  if (opening && room.unread > 0 && context.state.counts.source === "list") {
-    const others = frame.messages.filter(({ uid }) => uid !== context.state.me?.uid);
-    room.firstUnread = (others.at(-room.unread) ?? others[0])?.id ?? null;
-  }
   // A direct conversation has no `join` response from which to take `since`, the version vector of the received events.
   // So the web app computes `since` from the loaded messages.
   if (opening) room.since = {};

@@ -45,7 +45,7 @@ export function setJump(room: Room, id: string, isQuiet: boolean): void {
 export function showUnreadOrRead(context: UpdateContext, room: Room): void {
   const { current, counts, connection } = context.state;
   if (room.opensAtUnread && room.name === current) {
-    if (room.phase !== "open" || counts.source === "unknown" || counts.awaitsFirst) return;
+    if (room.phase !== "open" || !counts.hasAnswer || counts.awaitsFirst) return;
     const first = room.unread > 0 ? room.firstUnread : null;
     const canFetch =
       connection.phase === "up" &&

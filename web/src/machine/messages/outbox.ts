@@ -222,13 +222,12 @@ export function onEntryRefused(context: UpdateContext, nonce: string, error: Fra
     : error.message;
   const { body } = entry;
   const room = findRoom(context.state, entry.room);
-  const reason = error.code === "unknown_type" ? "The server is too old for that." : message;
   if (body.kind === "broadcast_reply")
-    context.showToast(`The reply is only in its thread. ${reason}`, "warn");
-  else if (body.kind === "remind") context.showToast(`Your note has no reminder. ${reason}`, "warn");
+    context.showToast(`The reply is only in its thread. ${message}`, "warn");
+  else if (body.kind === "remind") context.showToast(`Your note has no reminder. ${message}`, "warn");
   else if (body.kind === "urgent") {
     context.state.attention.notUrgent = body.id;
-    const text = `The message was sent, but is not urgent. ${reason}`;
+    const text = `The message was sent, but is not urgent. ${message}`;
     if (room?.name === context.state.current && !context.state.isRoomCovered)
       room.note = { text, tone: "warn" };
     else context.showToast(text, "warn");

@@ -32,7 +32,7 @@ export interface Push {
 export interface Alerts {
   /** The settings as a node has last sent them. */
   stored: AlertSettings;
-  /** Changes that no node has stored, because it is too old or the user is a guest. They override `stored`. */
+  /** Changes that no node has stored, because the request has failed or the user is a guest. They override `stored`. */
   local: AlertSettings;
   /** The targets to which nodes send, and the kinds that this node offers. */
   targets: Frame<"notify">["targets"];

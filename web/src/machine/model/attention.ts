@@ -2,11 +2,6 @@
 import type { Group, ThreadState, UncalledWord, UrgentMessage } from "../../protocol/generated";
 
 export interface AttentionState {
-  /**
-   * Whether the node knows followed threads, and with them the other requests of version 0.4.0. The web app assumes
-   * so until the node refuses, because the user can act before that request has had its turn.
-   */
-  isSupported: boolean;
   /** The followed threads with unread replies. */
   unreadThreads: ThreadState[];
   /** `stale`: the web app has to ask for `unreadThreads` again. `doubtful`: only if the awaited answer has any. */
@@ -14,8 +9,6 @@ export interface AttentionState {
   isAskingThreads: boolean;
   /** Whether the web app has reconnected, and not got `unreadThreads` since. */
   mayHaveMissedReplies: boolean;
-  /** Up to version 0.5.0, a node counts folded replies for their room too. */
-  countsAllReplies: boolean;
   /** The earliest time of the next request for threads, in milliseconds. */
   threadsNotBefore: number;
   /** Grows whenever a followed thread may have changed. */
@@ -58,12 +51,10 @@ export const RECENT_NOTIFICATIONS_MAX = 100;
 
 export function initialAttention(): AttentionState {
   return {
-    isSupported: true,
     unreadThreads: [],
     threadsAre: "current",
     isAskingThreads: false,
     mayHaveMissedReplies: false,
-    countsAllReplies: false,
     threadsNotBefore: 0,
     threadChanges: 0,
     openThread: null,

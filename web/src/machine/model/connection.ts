@@ -20,7 +20,7 @@ export type ConnectionPhase = "idle" | "opening" | "signing_in" | "up" | "waitin
 /** Why the server at the chat's address gives no session, although it has not revoked the token. */
 export type Obstacle =
   | { kind: "other_chat" | "unknown_account" }
-  | { kind: "not_ready"; message: string }
+  | { kind: "not_ready" | "too_old"; message: string }
   | { kind: "error_page"; status: number };
 
 export interface Connection {
@@ -54,7 +54,7 @@ export interface Connection {
    * a failed attempt.
    */
   hasReceived: boolean;
-  /** The fitness that the bridge has last reported on this connection. An older bridge reports nothing. */
+  /** The fitness that the bridge has last reported on this connection. */
   fitness: Fitness | null;
   /**
    * The search for a fitter bridge. `dueAt` is the time of the next look in milliseconds, and infinite during a look.
@@ -164,8 +164,8 @@ export type PendingRequest = { waitsSince: number } &
     /** A request for the message that the user jumps to, and the messages before it. */
     | { kind: "around"; room: string; id: string; isQuiet: boolean }
     | { kind: "outbox_entry"; nonce: string }
-    /** `pages` is set for a list in pages. `cut` is an earlier answer to `rooms` that may lack rooms. */
-    | { kind: "rooms"; pages?: { cut?: RoomInfo[]; soFar: RoomInfo[] } }
+    /** A page of the list of rooms. `soFar` has the rooms of the earlier pages. */
+    | { kind: "rooms"; soFar: RoomInfo[] }
     | { kind: "node_check" }
     /** A request from a lazily loaded module, such as a dialog. `onAnswer` gets null if no answer comes. */
     | { kind: "callback"; onAnswer: (answer: ServerFrame | null, context: UpdateContext) => void }

@@ -109,8 +109,7 @@ export class Directory implements Iterable<Person> {
     const externals = new Map(this.externals);
     for (const person of changed) {
       if (person.external) externals.set(person.uid, person.name);
-      // An older node omits the mark when it removes somebody.
-      else if (person.presence !== "removed") externals.delete(person.uid);
+      else externals.delete(person.uid);
       if (person.presence === "removed") people.delete(person.uid);
       else people.set(person.uid, person);
     }

@@ -1,4 +1,4 @@
-/** The reactions that stand for a state of a message, so that older clients show it too. */
+/** The reactions that stand for a state of a message. */
 
 export const PIN = "📌";
 

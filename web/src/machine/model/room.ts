@@ -167,7 +167,7 @@ export interface Room {
    * list.
    */
   members: MemberInfo[];
-  /** The members of an open room, online or not. Null until the web app has shown the room, and at older nodes. */
+  /** The members of an open room, online or not. Null until the web app has shown the room. */
   openMembers: Roster | null;
   /** Whether the room is so large that `openMembers` has only some. */
   lacksMembers: boolean;

@@ -175,8 +175,8 @@ export type Panel = "none" | "thread" | "pins" | "mentions" | "files" | "threads
 
 /** The web app's requests for the counts of unread messages. */
 export interface Counts {
-  /** `list`: the node is too old for `unread`, so the web app begins with the counts in the list of rooms. */
-  source: "unknown" | "node" | "list";
+  /** Whether a node has counted, or refused to, since the user signed in. Much of the start waits for that. */
+  hasAnswer: boolean;
   /** The rooms for which the web app has to ask again; `ALL_ROOMS` stands for all. */
   stale: string[];
   isAsking: boolean;
@@ -204,8 +204,6 @@ export interface SearchState {
    */
   query: string;
   serverQuery: string;
-  /** Whether the query has found nothing at an older node, so that `serverQuery` now asks for the words that begin with its words. */
-  byPrefix: boolean;
   /** The room to search; null means all rooms. */
   room: string | null;
   /** The number of the current search. The web app ignores responses to requests of an older search. */
@@ -265,10 +263,7 @@ export interface State {
    * them.
    */
   needsConversations: boolean;
-  /**
-   * Whether the server has sent its list of rooms since the web app was loaded. When the first list arrives, the web
-   * app opens the rooms that the user has joined on other devices.
-   */
+  /** Whether the server has sent its list of rooms since the web app was loaded. */
   hasRoomList: boolean;
   signInForm: SignInForm;
   /** The team's name, ready to be shown. It outlasts a sign-out. */
@@ -323,8 +318,6 @@ export interface State {
   roomsRequestedAt: number;
   /** When to ask for the list of rooms, in milliseconds; null while the list is current. */
   roomsDueAt: number | null;
-  /** Whether the node is too old to tell of new rooms, so that the web app has to ask again and again. */
-  isListPolled: boolean;
   outbox: OutboxEntry[];
   unreplicated: UnreplicatedMessage[];
   pendingRequests: Record<string, PendingRequest>;
@@ -414,7 +407,7 @@ export function initialState(): State {
     isRoomUnchosen: false,
     attention: initialAttention(),
     counts: {
-      source: "unknown",
+      hasAnswer: false,
       stale: [],
       isAsking: false,
       awaitsFirst: false,
@@ -454,7 +447,6 @@ export function initialState(): State {
     reportedPartners: [],
     roomsRequestedAt: 0,
     roomsDueAt: null,
-    isListPolled: false,
     outbox: [],
     unreplicated: [],
     pendingRequests: {},
@@ -477,7 +469,6 @@ export function initialState(): State {
     search: {
       query: "",
       serverQuery: "",
-      byPrefix: false,
       room: null,
       serial: 0,
       phase: "idle",
@@ -509,15 +500,9 @@ export function hasNode({ connection }: State): boolean {
   return connection.phase === "up" && !connection.hasNoNode;
 }
 
-/** Conversations show replies inline, and so do rooms at a node that knows no followed threads. */
+/** Conversations show replies inline. */
 export function foldsRepliesIn(state: State, room: Room): boolean {
-  return state.foldsReplies && room.threadId === null && !isConversation(room) && state.attention.isSupported;
-}
-
-/** Records that the node lacks the requests of version 0.4.0. It reads only whole rooms, so a jump holds nothing unread. */
-export function assumeOlderNode(state: State): void {
-  state.attention.isSupported = false;
-  for (const room of state.rooms) room.hasJumped = false;
+  return state.foldsReplies && room.threadId === null && !isConversation(room);
 }
 
 /** Returns the present time by the node's clock, in microseconds. */
@@ -592,7 +577,7 @@ export function unreadCount(state: State, room: Room): number {
 
 /** Notes that the web app has to ask the node for the counts of a room again, or for those of `ALL_ROOMS`. */
 export function recount({ counts }: State, room: string): void {
-  if (counts.source !== "list" && !counts.stale.includes(room)) counts.stale.push(room);
+  if (!counts.stale.includes(room)) counts.stale.push(room);
 }
 
 export function closePanel(state: State): void {

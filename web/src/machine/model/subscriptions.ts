@@ -71,7 +71,7 @@ export function freePlace(context: UpdateContext): void {
   context.ask({ type: "unsubscribe", room: name }, (answer, context) => {
     const room = findRoom(context.state, name);
     if (!room || answer?.type !== "error") return;
-    // An older node keeps the session in the room.
+    // The node has kept the session in the room.
     room.isSubscribed = true;
     requestJoin(context, room);
   });

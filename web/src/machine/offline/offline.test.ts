@@ -95,11 +95,12 @@ test("retention applies without a connection", () => {
   expect([client.texts(), stored(client)]).toEqual([[], []]);
 });
 
-test("an older node, which cannot check the copy, ends it", () => {
+test("a node that refuses to check the copy ends it", () => {
   const client = restarted(lobby(), 1);
   client.loseConnection();
   client.node.isMember = true;
-  client.node.knowsExtensions = false;
-  client.connect("join", "rooms");
-  expect([stored(client), client.texts()]).toEqual([null, []]);
+  client.node.refuse("offline_copy", "forbidden");
+  client.connect("join");
+  client.settle(35_000);
+  expect(client.state.offline.copy.rooms.size).toBe(0);
 });

@@ -69,8 +69,7 @@ export function tickSync(context: UpdateContext): void {
   const { state } = context;
   const { copy } = state.offline;
   if (copy.uid === null || copy.overtaking || state.counts.awaitsFirst) return;
-  if (state.counts.source === "list") discardCopy(context);
-  else if (state.counts.source === "node") context.inBackground(syncIfDue);
+  if (state.counts.hasAnswer) context.inBackground(syncIfDue);
 }
 
 function syncIfDue(context: UpdateContext): void {
@@ -113,7 +112,7 @@ function requestPage(context: UpdateContext, request: CopyRequest, earlier?: Pro
     // The pages of two nodes do not fit together.
     if (page?.type !== "offline_copy" || context.state.sessionCount !== sessionCount) {
       copy.overtaking = null;
-      // An older node cannot tell what was deleted.
+      // A copy that the node does not check would keep deleted texts.
       if (page?.type === "error" && !TRANSIENT_ERRORS.has(page.code)) return discardCopy(context);
       return syncSoon(context, RETRY_AFTER_MS);
     }

@@ -7,9 +7,8 @@ import type { NotifyLevel, TargetInfo, TargetText } from "../../protocol/generat
 import { localZone } from "../../text/zones";
 import { momentText } from "../../text/time";
 import { pausedUntil } from "../attention/alertRules";
-import { changeLocally, MINUTE_US } from "../attention/alertSettings";
+import { changeLocally } from "../attention/alertSettings";
 import { nodeKeepsSettings } from "../attention/notifySettings";
-import type { AlertSettings } from "../model/alertState";
 import { nodeTime, placeName, type ComposerNote, type State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestAnswer } from "../people/accountRequests";
@@ -27,17 +26,14 @@ export function setLevel(context: UpdateContext, room: string, level: NotifyLeve
     mentions: `Only mentions in ${place} notify you.`,
     none: `Nothing in ${place} notifies you.`,
   }[level];
-  if (isNodeTooOld(context.state)) keepLocally(context, { levels: { [room]: level } }, text, report);
-  else request(context, { type: "notify", room, level }, () => text, report);
+  request(context, { type: "notify", room, level }, () => text, report);
 }
 
 /** Turns "do not disturb" on for some minutes, or off for 0. */
 export function setPause(context: UpdateContext, pause: number, report: Report): void {
   const { state } = context;
-  const until = pause === 0 ? 0 : nodeTime(state) + pause * MINUTE_US;
   const text = (until = 0) => (pause === 0 ? "Do not disturb is off." : `${pauseText(state, until)}.`);
-  if (isNodeTooOld(state)) keepLocally(context, { pausedUntil: until }, text(until), report);
-  else request(context, { type: "notify", pause }, (answer) => text(answer.paused_until), report);
+  request(context, { type: "notify", pause }, (answer) => text(answer.paused_until), report);
 }
 
 export function isPaused(state: State): boolean {
@@ -53,8 +49,10 @@ export function pauseText(state: State, until = pausedUntil(state)): string {
 export function setQuiet(context: UpdateContext, hours: string, report: Report): void {
   const quiet = { hours, zone: localZone() };
   const text = hours === "" ? "You have no quiet hours now." : quietText(quiet);
-  if (!nodeKeepsSettings(context.state)) keepLocally(context, { quiet }, text, report);
-  else request(context, { type: "notify", quiet: hours, zone: quiet.zone }, () => text, report);
+  if (nodeKeepsSettings(context.state))
+    return request(context, { type: "notify", quiet: hours, zone: quiet.zone }, () => text, report);
+  changeLocally(context, { quiet });
+  report({ text: `${text} ${SAVED_LOCALLY}`, tone: "info" }, context);
 }
 
 export function quietText({ hours, zone }: { hours: string; zone: string }): string {
@@ -96,11 +94,8 @@ export function setTargetText(
 }
 
 export function setOnlyUrgent(context: UpdateContext, target: TargetInfo, on: boolean, report: Report): void {
-  const describe = ({ targets }: Frame<"notify">): string =>
-    targets.some(({ id, only_urgent }) => id === target.id && only_urgent) === on
-      ? `${targetName(target)} gets ${on ? "only pages" : "all your notifications"}.`
-      : "Not changed: this setting needs a node of version 0.6.0.";
-  request(context, { type: "notify_target", id: target.id, only_urgent: on }, describe, report);
+  const text = `${targetName(target)} gets ${on ? "only pages" : "all your notifications"}.`;
+  request(context, { type: "notify_target", id: target.id, only_urgent: on }, () => text, report);
 }
 
 export function removeTarget(context: UpdateContext, target: TargetInfo, report: Report): void {
@@ -142,15 +137,6 @@ export function targetName({ kind, name }: TargetInfo): string {
 function answeredTarget({ targets, target }: Frame<"notify">): string {
   const found = targets.find(({ id }) => id === target);
   return found ? targetName(found) : "the address";
-}
-
-export function isNodeTooOld({ counts }: State): boolean {
-  return counts.source === "list";
-}
-
-function keepLocally(context: UpdateContext, change: AlertSettings, text: string, report: Report): void {
-  changeLocally(context, change);
-  report({ text: `${text} ${SAVED_LOCALLY}`, tone: "info" }, context);
 }
 
 function request(

@@ -43,11 +43,7 @@ export function returnToPlace(
   if (!room?.joined) return;
   if (top) {
     enterRoom(context, room);
-    Object.assign(room, {
-      opensAtUnread: false,
-      jumpOffset: top.offset,
-      hasJumped: state.attention.isSupported,
-    });
+    Object.assign(room, { opensAtUnread: false, jumpOffset: top.offset, hasJumped: true });
     jumpInRoom(context, room, top.id, true);
   } else if (name === state.current && room.unread === 0) goToNewest(context, room);
   else {

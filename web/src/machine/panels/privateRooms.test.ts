@@ -61,19 +61,6 @@ describe("somebody who is added to a private room", () => {
       expect.objectContaining({ type: "notify", room: LEADS, title: "alice added you to &leads." }),
     );
   });
-
-  test("at an older node, a browser that does not know the user's rooms opens private ones, and later only unread ones", () => {
-    const entry = { topic: "", total: 1, private: true, joined: false, last: 1 };
-    const client = TestClient.atOlderNode();
-    client.state.needsConversations = true;
-    client.receive({ type: "rooms", rooms: [{ ...entry, room: LEADS, unread: 0 }] });
-    expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "join", room: LEADS }));
-    client.receive({ type: "rooms", rooms: [{ ...entry, room: "&quiet", unread: 0 }] });
-    expect(client.roomNames()).toEqual(["lobby", LEADS]);
-    expect(client.state.otherRooms.map(({ name }) => name)).toEqual(["&quiet"]);
-    client.receive({ type: "rooms", rooms: [{ ...entry, room: "&quiet", unread: 1 }] });
-    expect(client.roomNames()).toEqual(["lobby", LEADS, "&quiet"]);
-  });
 });
 
 describe("a private room that the user loses", () => {

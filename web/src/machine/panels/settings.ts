@@ -6,7 +6,7 @@ import type { UpdateContext } from "../model/updateContext";
 import { KEYWORD_CHARS_MAX, KEYWORDS_MAX } from "../../protocol/limits";
 import { sanitizeLine } from "../../text/sanitize";
 import { saveList } from "../attention/mentions";
-import { requestAnswer, requestWithToast } from "../people/accountRequests";
+import { requestWithToast } from "../people/accountRequests";
 
 /**
  * Switches to the next theme. From "system", it goes to "light" if the OS theme is dark and to "dark" otherwise, so
@@ -50,13 +50,8 @@ export function setNotifyPreference(
 }
 
 export function setAlarmsWhenQuiet(context: UpdateContext, on: boolean): void {
-  requestAnswer(context, { type: "preferences", alarms_when_quiet: on }, (answer, context) => {
-    if (answer.type === "error") context.showToast(answer.message, "warn");
-    // A node of version 0.4.0 ignores this setting, and answers as if it had stored it.
-    else if (answer.type === "preferences" && (answer.alarms_when_quiet === true) !== on)
-      context.showToast("The server is too old for this: it needs an upgrade.", "warn");
-    else context.showToast(`Alarms ${on ? "notify" : "do not notify"} you in quiet hours and pauses.`);
-  });
+  const success = `Alarms ${on ? "notify" : "do not notify"} you in quiet hours and pauses.`;
+  requestWithToast(context, { type: "preferences", alarms_when_quiet: on }, success);
 }
 
 /** Folds a section of the list of rooms, or with `unread` shows only unread rooms; again, it ends that. */

@@ -38,6 +38,7 @@ function requestOnce(context: UpdateContext, frame: ClientFrame, onAnswer: OnAns
     onAnswer: (answer, context) => {
       if (answer?.type === "error" && answer.code === "line_too_long" && frame.type === "people")
         return requestPeoplePages(context, [], undefined, onAnswer);
+      // During an upgrade, the node may run the version before that of the web app.
       if (answer?.type === "error" && answer.code === "unknown_type")
         return onAnswer(
           { ...answer, message: "The server is too old for this: it needs an upgrade." },
@@ -67,7 +68,7 @@ function requestPeoplePages(
   });
 }
 
-/** Reads the pages after `after`, and calls `onAnswer` with what `devices` would answer. Older nodes have no pages. */
+/** Reads the pages after `after`, and calls `onAnswer` with what `devices` would answer. */
 function requestDevicePages(
   context: UpdateContext,
   soFar: DeviceInfo[],
@@ -76,8 +77,6 @@ function requestDevicePages(
 ): void {
   const request: ClientFrame = { type: "list_devices", ...(after === undefined ? {} : { after }) };
   requestOnce(context, request, (page, context) => {
-    if (page.type === "error" && page.code === "unknown_type")
-      return requestOnce(context, { type: "devices" }, onAnswer);
     if (page.type !== "devices_page") return onAnswer(page, context);
     const devices = [...soFar, ...page.devices];
     if (page.next !== undefined) return requestDevicePages(context, devices, page.next, onAnswer);

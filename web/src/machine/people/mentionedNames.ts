@@ -6,7 +6,7 @@ import { hasName } from "./knownPeople";
 
 /** `signed` is the `@` and the name. In scripts without spaces, further words may follow the name. */
 export function mentionsSomebody(state: State, room: Room, signed: string): boolean {
-  // An older node has no directory, so any name may be somebody's.
+  // Until the directory has arrived, any name may be somebody's.
   if (state.directory.size === 0 || GROUP_MENTIONS.includes(signed.toLowerCase())) return true;
   const isAscii = /^[ -~]*$/.test(signed);
   const isMeant = (named: { name: string }) =>

@@ -2,8 +2,6 @@
 
 import type { State } from "../model/state";
 
-export const STATUS_STAYS = "The status is set, but will not end by itself: the server is too old for that.";
-
 /** Returns the field of `profile` for a time by the browser's clock, in milliseconds. */
 export function statusEnd({ connection }: State, until?: number | null): { status_until?: number } {
   return until ? { status_until: Math.round((until - connection.clockAhead) * 1000) } : {};

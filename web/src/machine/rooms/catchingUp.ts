@@ -1,7 +1,6 @@
 /** The user's actions for catching up: going to the next unread room, and marking messages as read or unread. */
 import type { ClientFrame } from "../../protocol/frames";
-import { UNREAD_MAX } from "../../protocol/limits";
-import { canBeUnread, clearCounts, recordSeen, sendReadMarker } from "../attention/unread";
+import { clearCounts, sendReadMarker } from "../attention/unread";
 import {
   ALL_ROOMS,
   currentRoom,
@@ -29,20 +28,6 @@ export function nextUnreadRoom(
   return unread.find((room) => mentionCount(room) > 0) ?? unread[0];
 }
 
-/** Returns how many of a room's unread messages remain for a reader who has scrolled to the message `topId`. A
- * node that is told how far the user has read counts that itself. */
-export function unreadFrom(state: State, room: Room, topId: string | null): number {
-  const { timeline, unread } = room;
-  const first = timeline.indexOf(room.firstUnread ?? "");
-  const top = timeline.indexOf(topId ?? "");
-  if (room.isHeldUnread || state.attention.isSupported || unread >= UNREAD_MAX || first < 0 || top <= first)
-    return unread;
-  const passed = timeline
-    .slice(first, top)
-    .filter((item) => item.kind === "message" && canBeUnread(state, item));
-  return Math.min(unread, Math.max(1, unread - passed.length));
-}
-
 /** Marks a room as read, or all rooms. That also dismisses the mentions in rooms that the user is not in. */
 export function markAsRead(context: UpdateContext, name?: string): void {
   const { state } = context;
@@ -54,10 +39,8 @@ export function markAsRead(context: UpdateContext, name?: string): void {
     room.firstUnread = null;
     room.isHeldUnread = false;
     room.readBeforeRequest = state.nextRequestId;
-    if (state.counts.source === "list") recordSeen(context, room);
   }
-  if (state.counts.source !== "list")
-    sendMark(context, { type: "mark_read", ...(name === undefined ? {} : { room: name }) }, name);
+  sendMark(context, { type: "mark_read", ...(name === undefined ? {} : { room: name }) }, name);
 }
 
 /** Marks a message of the current room as unread, with all later ones. */

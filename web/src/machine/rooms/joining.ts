@@ -41,7 +41,7 @@ function joinNext(context: UpdateContext): void {
 function nextToJoin(state: State): Room | undefined {
   const isFull = isSessionFull(state);
   // Only the counts tell a conversation from a private room, and which are the most recent.
-  const needsCounts = state.counts.source === "unknown" && state.rooms.length > SESSION_ROOMS_MAX;
+  const needsCounts = !state.counts.hasAnswer && state.rooms.length > SESSION_ROOMS_MAX;
   let next: Room | undefined;
   for (const room of state.rooms) {
     if (!room.joined || room.isSubscribed || room.retryJoinAt !== null) continue;

@@ -21,7 +21,7 @@ export function jumpToMessage(context: UpdateContext, name: string, id: string):
   room.opensAtUnread = false;
   room.jumpOffset = null;
   context.state.jumpCount++;
-  room.hasJumped = context.state.attention.isSupported;
+  room.hasJumped = true;
   jumpInRoom(context, room, id);
 }
 
@@ -42,8 +42,6 @@ export function openMessageLink(
     const code = answer?.type === "error" ? answer.code : "unavailable";
     if (TRANSIENT_ERRORS.has(code))
       context.showToast("The server did not answer. Open the link again.", "warn");
-    else if (code === "unknown_type")
-      context.showToast("The server is too old for links to messages.", "warn");
     else context.showToast("This message does not exist, or you may not read it.", "warn");
   });
 }
@@ -71,7 +69,7 @@ export function onAround(context: UpdateContext, frame: Frame<"history">, reques
     showAround(context, room, frame.messages);
     setJump(room, id, isQuiet);
     requestNewer(context, room);
-  } else context.showToast("The server is too old to jump to a message.", "warn");
+  } else context.showToast(MESSAGE_GONE, "warn");
   applyDeferred(context, room);
 }
 

@@ -2,30 +2,11 @@
 import { expect, test } from "vitest";
 import { TestClient } from "../testClient";
 
-const listed = (room: string) => ({
-  room,
-  topic: "",
-  total: 1,
-  private: false,
-  joined: false,
-  last: 1,
-  unread: 0,
-  own: true,
-});
-
 test("a room that the user joins on another device opens in the background", () => {
   const client = TestClient.inLobby();
   client.receive({ type: "joined", room: "ops" });
   expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "join", room: "ops" }));
   expect(client.state.current).toBe("lobby");
-  expect(client.roomNames()).toEqual(["lobby", "ops"]);
-});
-
-test("at an older node, the first list of rooms opens what was joined elsewhere, and later lists open nothing", () => {
-  const client = TestClient.atOlderNode();
-  client.receive({ type: "rooms", rooms: [listed("ops")] });
-  expect(client.roomNames()).toEqual(["lobby", "ops"]);
-  client.receive({ type: "rooms", rooms: [listed("ops"), listed("tea")] });
   expect(client.roomNames()).toEqual(["lobby", "ops"]);
 });
 

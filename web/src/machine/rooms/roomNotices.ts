@@ -30,8 +30,7 @@ import { forgetTextsIn } from "../model/attention";
 export function openInBackground(context: UpdateContext, name: string): void {
   if (isDirect(name) && isIgnored(context.state, name.slice(1))) return;
   const { counts } = context.state;
-  if (isPrivate(name) && counts.source === "node" && !findRoom(context.state, name))
-    counts.unnamed.push(name);
+  if (isPrivate(name) && !findRoom(context.state, name)) counts.unnamed.push(name);
   const room = findOrAddRoom(context.state, name);
   // The web app may have joined the room already, because another tab has told it about the room.
   if (!room.joined) joinRoom(context, room);

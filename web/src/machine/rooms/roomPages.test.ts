@@ -4,8 +4,6 @@ import type { ServerFrame } from "../../protocol/frames";
 import { requestAnswer, ask } from "../people/accountRequests";
 import { TestClient } from "../testClient";
 
-const FITTING_ROOMS = 6_000;
-
 const listed = (room: string) => ({
   room,
   topic: "",
@@ -24,40 +22,21 @@ function sent(client: TestClient, fields: object): number {
   return Number(frame?.re);
 }
 
-function afterCutList(): TestClient {
-  const client = TestClient.atOlderNode();
-  client.receive({
-    type: "rooms",
-    rooms: Array.from({ length: FITTING_ROOMS }, (_, n) => listed(`cut-${n}`)),
-  });
-  return client;
-}
-
-test("an older node's list of rooms that may be cut is read in pages", () => {
-  const client = afterCutList();
+test("the list of rooms is read in pages", () => {
+  const client = TestClient.inLobby();
+  client.receive({ type: "rooms_changed" });
   client.receive({
     type: "rooms_page",
-    re: sent(client, { type: "list_rooms" }),
+    re: sent(client, { type: "browse_rooms" }),
     rooms: [listed("a")],
     next: "a",
   });
   client.receive({
     type: "rooms_page",
-    re: sent(client, { type: "list_rooms", after: "a" }),
+    re: sent(client, { type: "browse_rooms", after: "a" }),
     rooms: [listed("b")],
   });
   expect(otherRooms(client)).toEqual(["a", "b"]);
-});
-
-test("an older node still lists the rooms that fit", () => {
-  const client = afterCutList();
-  client.receive({
-    type: "error",
-    re: sent(client, { type: "list_rooms" }),
-    code: "unknown_type",
-    message: "no",
-  });
-  expect(otherRooms(client)).toHaveLength(FITTING_ROOMS);
 });
 
 test("people who do not fit into a line are read in pages, and sorted by rank", () => {
@@ -91,16 +70,6 @@ test("devices are read in pages, and this one comes first", () => {
   client.receive({ ...page, re: sent(client, { type: "list_devices" }), devices: [a, b], next: "b" });
   client.receive({ ...page, re: sent(client, { type: "list_devices", after: "b" }), devices: [c] });
   expect(answers).toEqual([{ type: "devices", devices: [c, b, a], undo_until: 99 }]);
-});
-
-test("an older node is asked for all devices at once", () => {
-  const client = TestClient.inLobby();
-  const answers: ServerFrame[] = [];
-  client.run(requestAnswer, { type: "devices" }, (answer) => answers.push(answer));
-  const refusal = { type: "error", code: "unknown_type", message: "no" } as const;
-  client.receive({ ...refusal, re: sent(client, { type: "list_devices" }) });
-  client.receive({ type: "devices", re: sent(client, { type: "devices" }), devices: [device("a", 5)] });
-  expect(answers).toMatchObject([{ type: "devices", devices: [device("a", 5)] }]);
 });
 
 test.each([

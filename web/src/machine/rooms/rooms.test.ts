@@ -46,14 +46,12 @@ describe("a closed conversation", () => {
   const listed = { room: "@bob", topic: "", total: 0, private: true, joined: true, last: 1, unread: 0 };
   const names = (client: TestClient) => client.state.rooms.map((room) => room.name);
 
-  test("at an older node, an unread message opens the conversation again, but the server's list of rooms does not", () => {
-    const client = TestClient.atOlderNode();
+  test("the list of rooms does not open a closed conversation again", () => {
+    const client = TestClient.inLobby();
     client.run(openRoom, "@bob");
     client.run(leaveRoom, "@bob");
-    client.receive({ type: "rooms", rooms: [listed] });
+    client.listRooms([listed]);
     expect(names(client)).toEqual(["lobby"]);
-    client.receive({ type: "rooms", rooms: [{ ...listed, unread: 1 }] });
-    expect(names(client)).toEqual(["lobby", "@bob"]);
   });
 
   test("the client sends the read marker before it closes the conversation", () => {
@@ -186,18 +184,7 @@ test("the list of rooms is read in pages, updates the user's rooms, and is asked
 test("a new account gets its 20 newest conversations, except those with ignored people", () => {
   const client = TestClient.member([], { lists: { ...emptyLists(), ignored: ["p0"] } });
   client.state.needsConversations = true;
-  client.receive({
-    type: "rooms",
-    rooms: Array.from({ length: 30 }, (_, n) => ({
-      room: `@p${n}`,
-      topic: "",
-      total: 2,
-      private: true,
-      joined: true,
-      last: 1,
-      unread: 0,
-    })),
-  });
+  client.listRooms(Array.from({ length: 30 }, (_, n) => ({ room: `@p${n}`, private: true, last: 1 })));
   client.receive({ type: "joined", room: "@p0" });
   expect([client.roomNames().length, client.roomNames()[1]]).toEqual([21, "@p1"]);
 });

@@ -1,14 +1,12 @@
 /** Joins and leaves rooms, and joins the user's rooms again on a new connection. */
-import type { Frame, WireMessage, RoomInfo } from "../../protocol/frames";
-import { ROOMS_STALE_MS } from "../../protocol/limits";
+import type { Frame, RoomInfo } from "../../protocol/frames";
 import { requestNewest, applyDeferred, fillRoom, applyMissed } from "../messages/history";
 import { showUnreadOrRead } from "../messages/jumpInRoom";
 import { isIgnored } from "../attention/ignoring";
-import { isMention } from "../attention/mentions";
 import { subscribe } from "../model/subscriptions";
 import { needsOnlinePeople, requestPeople } from "../people/presence";
 import { Roster } from "../model/roster";
-import { canBeUnread, sendReadMarker } from "../attention/unread";
+import { sendReadMarker } from "../attention/unread";
 import {
   isExternal,
   closePanel,
@@ -26,7 +24,7 @@ import {
   type State,
 } from "../model/state";
 import { dropRequests, type UpdateContext } from "../model/updateContext";
-import { isEmpty, coversMessage } from "../model/versionVector";
+import { coversMessage } from "../model/versionVector";
 import { refreshRooms, relistRooms } from "../model/roomListAge";
 import { saveRooms, saveJoined } from "../model/savedRooms";
 import { explainedName, isArchived, noteInUse, presentName, type RoomStates } from "../model/roomStates";
@@ -74,10 +72,8 @@ export function onRoom(context: UpdateContext, frame: Frame<"room">, resumed: bo
     fillRoom(context, room, frame.messages, frame.more);
     room.since = frame.since;
     room.catchUpPages = null;
-    const { source } = context.state.counts;
-    if (source === "list") countLoaded(context.state, room, frame.messages);
     // Messages between the node's count and the join did not arrive live.
-    else if (source === "node" && frame.messages.some((one) => !coversMessage(room.counted, one)))
+    if (context.state.counts.hasAnswer && frame.messages.some((one) => !coversMessage(room.counted, one)))
       recount(context.state, room.name);
     // Tells the user that the room did not exist, so that they notice a misspelt name.
     if (frame.created && room.name !== DEFAULT_ROOM && !isPrivate(room.name))
@@ -101,15 +97,6 @@ function requestMembership(context: UpdateContext, name: string): void {
   });
 }
 
-/** Finds the first unread message and the mentions among the loaded messages, because an older node tells neither. */
-function countLoaded(state: State, room: Room, messages: WireMessage[]): void {
-  if (isEmpty(room.readMarker) && !isPrivate(room.name)) return;
-  const unread = messages.filter((one) => canBeUnread(state, one) && !coversMessage(room.readMarker, one));
-  room.unread = Math.max(unread.length, unread.length === messages.length ? room.unread : 0);
-  room.mentions = unread.filter((one) => isMention(state, room, one)).length;
-  room.firstUnread = unread[0]?.id ?? null;
-}
-
 /**
  * Opens a room, and joins it if the user is not in it. Joining a public room that does not exist creates it. For a
  * private room that the web app does not know, a dialog asks first whether to create it.
@@ -118,11 +105,7 @@ export function openRoom(context: UpdateContext, name: string): void {
   const state = context.state;
   const trimmed = name.trim().replace(/^#/, "");
   const normalizedName = isDirect(trimmed) ? trimmed : presentName(state, trimmed.toLowerCase());
-  if (
-    /^[@&]?$/.test(normalizedName) ||
-    (normalizedName === `@${state.me?.name}` && !state.attention.isSupported)
-  )
-    return;
+  if (/^[@&]?$/.test(normalizedName)) return;
   state.drawer = "none";
   const isKnown =
     findRoom(state, normalizedName) ?? state.otherRooms.find(({ name }) => name === normalizedName);
@@ -218,7 +201,7 @@ export function stepRoom(context: UpdateContext, direction: number, unread: bool
 export function leaveRoom(context: UpdateContext, name: string): void {
   const isUp = context.state.connection.phase === "up";
   // The node would open the room again at the next connection.
-  if (!isUp && !isDirect(name) && context.state.counts.source === "node")
+  if (!isUp && !isDirect(name))
     return context.showToast("There is no connection at the moment, so you cannot leave the room.", "warn");
   const room = findRoom(context.state, name);
   // Sends the read marker now, without the usual delay. Otherwise the messages that the user has just read would stay
@@ -260,7 +243,7 @@ export function removeRoom(context: UpdateContext, name: string): void {
 }
 
 export function tickRooms(context: UpdateContext): void {
-  const { connection, visible, isListPolled, rooms } = context.state;
+  const { connection, rooms } = context.state;
   if (connection.phase !== "up") return;
   for (const room of rooms)
     if (room.retryJoinAt !== null && context.now >= room.retryJoinAt) {
@@ -270,42 +253,24 @@ export function tickRooms(context: UpdateContext): void {
         joinInTurn(context);
       }
     }
-  if (visible && isListPolled) refreshRooms(context, ROOMS_STALE_MS);
 }
 
 export function onRooms(context: UpdateContext, entries: RoomInfo[]): void {
   const state = context.state;
-  let hasOpened = state.needsConversations;
   let restored = state.needsConversations ? RESTORED_CONVERSATIONS : 0;
-  // A node that answers `unread` tells there which rooms are the user's, and what is unread in them.
-  const isOldNode = state.counts.source !== "node";
   const rooms = new Map(state.rooms.map((room) => [room.name, room]));
   for (const entry of entries) {
     if (isDirect(entry.room) && isIgnored(state, entry.user ?? entry.room.slice(1))) continue;
-    // The server also lists private rooms and direct conversations that the user has closed. Such a room opens again
-    // only if it has an unread message, or if the web app is restoring the user's conversations in a new browser.
-    const isOwn = isDirect(entry.room) || isPrivate(entry.room);
-    // If this is the first room list since the web app started, also opens the rooms that the user joined on other
-    // devices.
-    const isMissing = entry.own === true && !state.hasRoomList;
-    const opensRoom = isOldNode
-      ? isMissing || (isOwn && entry.unread > 0) || ((isOwn || entry.visited) && restored-- > 0)
-      : isDirect(entry.room) && restored-- > 0;
+    // The node also lists the direct conversations that the user has closed, so they open only in a new browser.
+    const opensRoom = isDirect(entry.room) && restored-- > 0;
     const room = opensRoom ? findOrAddRoom(state, entry.room) : rooms.get(entry.room);
-    if (opensRoom && room && !room.joined) {
-      joinInTurn(context, [room]);
-      hasOpened = true;
-    }
     if (!room?.joined) continue;
     room.topic = entry.topic;
     room.formerName = entry.user ?? null;
     if (!isDirect(entry.room)) room.total = entry.total;
-    // Once a room is loaded, the web app adds its live messages. Only the first list can know of more unread ones.
-    const knowsMore = !state.hasRoomList && room.unread > 0 && entry.unread > room.unread;
-    if (isOldNode && (room.phase !== "open" || knowsMore)) room.unread = entry.unread;
     room.newestTs = Math.max(room.newestTs, entry.last);
   }
-  if (hasOpened) saveJoined(context);
+  if (state.needsConversations) saveJoined(context);
   state.needsConversations = false;
   state.hasRoomList = true;
   state.formerConversations = entries.filter((entry) => entry.user ?? entry.room.startsWith("@="));

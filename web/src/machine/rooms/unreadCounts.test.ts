@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { onScrolled } from "../attention/unread";
 import { openNextUnread } from "../threads/nextUnread";
-import { markAsRead, markAsUnread, unreadFrom } from "./catchingUp";
+import { markAsRead, markAsUnread } from "./catchingUp";
 import { finishJump } from "./jump";
 import { leaveRoom, openRoom } from "./rooms";
 import {
@@ -47,16 +47,6 @@ describe("counts", () => {
     expect(counts(client)).toEqual([45, 1]);
     for (const frame of [inOps(50, "@mia"), inOps(51), inOps(52, "@mia")]) client.receive(frame);
     expect(counts(client)).toEqual([47, 2]);
-  });
-
-  test("at a node that is not told of it, the number of new messages falls while the reader scrolls past them", () => {
-    const client = afterLunch();
-    client.run(openRoom, "ops");
-    client.advance(1500);
-    client.answer();
-    client.state.attention.isSupported = false;
-    const from = (id: string) => unreadFrom(client.state, client.room("ops"), id);
-    expect(["bob.2", "bob.6", "bob.16", "bob.50"].map(from)).toEqual([45, 45, 35, 1]);
   });
 
   test("a new private room is not listed until the node has said whether it is a conversation", () => {
@@ -274,11 +264,21 @@ test.each<[string, (client: TestClient) => unknown]>([
   expect(client.roomNames()).toEqual(["lobby"]);
 });
 
-test("after the upgrade of an older node, the web app stops polling the list of rooms", () => {
-  const client = TestClient.atOlderNode();
-  client.node.knowsExtensions = true;
-  client.node.override("rooms", ({ type }) => ({ type, rooms: [] }));
-  client.loseConnection();
-  expect(only("browse_rooms", client.connect())).toHaveLength(1);
-  expect(only("rooms", client.settle(30_000))).toEqual([]);
+test("after a refusal to count, the web app says so once, shows its rooms, counts live messages, and asks again later", () => {
+  const client = new TestClient();
+  client.node.refuse("unread", "bad_frame", { message: "bad keyword" });
+  client.startAsMember({ rooms: ["lobby", "ops"] });
+  expect(client.toasts()).toEqual(["Unread messages cannot be counted: bad keyword"]);
+  client.post(1, { room: "ops" });
+  expect([client.lobby.opensAtUnread, client.state.hasRoomList, client.room("ops").unread]).toEqual([
+    false,
+    true,
+    1,
+  ]);
+  expect(only("unread", client.settle(31_000))).toHaveLength(1);
+  expect(client.toasts()).toEqual([]);
+  client.node.restore();
+  client.node.room("tea").membership = "member";
+  client.settle(30_000);
+  expect(client.roomNames()).toContain("tea");
 });

@@ -34,6 +34,9 @@ import { followLeave } from "./roomNotices";
 import { showFirstOwnRoom, removeRoom } from "./rooms";
 import { noteInUse, presentName } from "../model/roomStates";
 
+/** The pause after the node has refused to count all rooms, for example because it cannot read a keyword. */
+const REFUSED_WAIT_MS = 30_000;
+
 /** A request for counts, over all its pages. */
 interface CountRequest {
   /** A room, or `ALL_ROOMS`. */
@@ -99,14 +102,16 @@ function requestPage(context: UpdateContext, request: CountRequest, after?: stri
 
 function onFailure(context: UpdateContext, { scope }: CountRequest, answer: ServerFrame | null): void {
   const { state, now } = context;
-  if (answer === null || (answer.type === "error" && TRANSIENT_ERRORS.has(answer.code))) {
+  if (answer?.type !== "error" || TRANSIENT_ERRORS.has(answer.code)) {
     recount(state, scope);
     state.counts.notBefore = now + RETRY_WAIT_MS;
   } else if (scope === ALL_ROOMS) {
-    if (state.counts.source !== "list") relistRooms(context);
-    state.counts.source = "list";
+    // Meanwhile the web app opens the rooms that the browser has saved, and counts their live messages.
+    if (!state.counts.hasAnswer)
+      context.showToast(`Unread messages cannot be counted: ${answer.message}`, "warn");
+    Object.assign(state.counts, { hasAnswer: true, notBefore: now + REFUSED_WAIT_MS, unnamed: [] });
+    recount(state, ALL_ROOMS);
     joinInTurn(context);
-    state.counts.stale = [];
   } else state.rooms = state.rooms.filter((room) => room.joined || room.name !== scope);
 }
 
@@ -121,11 +126,7 @@ function onPage(context: UpdateContext, request: CountRequest, page: Frame<"unre
     ]),
   ];
   if (page.next !== undefined) return requestPage(context, { ...request, entries }, page.next);
-  if (state.counts.source === "list") {
-    state.isListPolled = false;
-    relistRooms(context);
-  }
-  state.counts.source = "node";
+  state.counts.hasAnswer = true;
   refreshIfOtherLog(context, page.origin);
   const rooms = entries.map(([entry]) => entry);
   const groups = rooms.filter(({ room, people }) => people && !isDirect(room)).map(({ room }) => room);

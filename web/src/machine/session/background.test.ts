@@ -107,9 +107,9 @@ test("a full session gives up its quietest conversation for the one that the use
   ]);
 });
 
-test("a room stays in the list if an older node has no place for it", () => {
+test("a room stays in the list if the node has no place for it", () => {
   const [client] = withConversations(205, 0);
-  client.node.refuse("unsubscribe", "unknown_type");
+  client.node.refuse("unsubscribe", "rate_limited");
   client.node.override("join", ({ room }) =>
     room === "room204" ? { type: "error", code: "forbidden", message: "full" } : undefined,
   );

@@ -40,7 +40,7 @@ export function refreshDirectory(context: UpdateContext): void {
   const { connection, counts, directoryRequestedAt } = context.state;
   if (
     connection.phase === "up" &&
-    counts.source === "node" &&
+    counts.hasAnswer &&
     !context.state.onDemand.lacksPeople &&
     context.now - directoryRequestedAt > DIRECTORY_FRESH_MS
   )

@@ -46,7 +46,7 @@ describe("the search for a fitter bridge", () => {
     expect(pass(clientAt(better), 60, worse).moves).toEqual([]);
   });
 
-  test("a tab does not look while its bridge is fit, or too old to say", () => {
+  test("a tab does not look while its bridge is fit, or has not said yet", () => {
     for (const client of [clientAt("fit"), TestClient.inLobby()])
       expect(pass(client, 60, "fit").looks).toEqual([]);
   });

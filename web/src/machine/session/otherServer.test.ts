@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { ServerFrame } from "../../protocol/frames";
+import { DEFAULT_LIMITS } from "../../protocol/limits";
 import { deleteCopy } from "../offline/storing";
 import { TestClient } from "../testClient";
 import { MY_UID, sessionFrame, wireMessage } from "../testFrames";
@@ -93,4 +94,32 @@ test("deleting the copy keeps the token", () => {
   client.advance(2000);
   expect(client.run(deleteCopy)).toContainEqual({ type: "store_copy", copy: null });
   expect([client.lobby.timeline.length, client.state.token]).toEqual([0, token]);
+});
+
+const OLD_GREETING = {
+  type: "connect",
+  protocol: 1,
+  server: "chat/0.6.9",
+  node: "n1",
+  time: 1,
+  limits: DEFAULT_LIMITS,
+} as const;
+
+test("a server that is too old is left at its greeting, and the token, the copy and unsent messages wait for its upgrade", () => {
+  const client = answered(OLD_GREETING);
+  client.submitText("hello", "n1");
+  expect(client.state.connection).toMatchObject({ phase: "waiting", obstacle: { kind: "too_old" } });
+  expect(hasCopy(client)).toBe(true);
+  client.dispatch({ type: "retry_due", serial: client.state.connection.serial });
+  client.connect();
+  expect([client.node.messages.at(-1)?.text, client.outbox()]).toEqual(["hello", []]);
+});
+
+test("the sign-in page says that the server is too old", () => {
+  const client = new TestClient();
+  client.start();
+  client.run(chooseName, "mia");
+  client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
+  client.receive(OLD_GREETING);
+  expect(client.state.signInForm.problem).toContain("ask its operator to upgrade it");
 });

@@ -9,8 +9,8 @@ import { dropConnection, endConnection, reconnect } from "./connection";
 
 type TokenVerdict = "revoked" | "other_chat" | "unknown_account";
 
-/** How nodes begin to refuse a token that their secret has not signed: since 0.5.0, and before. */
-const OTHER_SECRET = /^(this token belongs to another chat|the token does not belong to this cluster)/i;
+/** How nodes begin to refuse a token that their secret has not signed. */
+const OTHER_SECRET = /^this token belongs to another chat/i;
 
 /** Judges the answer to a sign-in with the token. Returns null if the answer says nothing against the token. */
 function judgeToken(state: State, answer: Frame<"error" | "session">): TokenVerdict | null {
@@ -29,6 +29,14 @@ export function leaveOtherServer(context: UpdateContext, answer: Frame<"error" |
   dropConnection(context);
   context.state.connection.obstacle = { kind };
   return true;
+}
+
+/** Leaves a server that is too old, and tries again later, at another bridge if there is one. */
+export function leaveOldServer(context: UpdateContext, message: string): void {
+  const { state } = context;
+  dropConnection(context);
+  state.connection.obstacle = { kind: "too_old", message };
+  if (state.me === null) state.signInForm.problem = message;
 }
 
 export function isOtherServer(obstacle: Obstacle | null): boolean {

@@ -33,7 +33,7 @@ function atMembersName(secure = true): TestClient {
   client.receive({
     type: "connect",
     protocol: 1,
-    server: "x/1",
+    server: "chat/0.8.0",
     node: "n1",
     time: 1,
     limits,
@@ -332,7 +332,14 @@ describe("a closed chat", () => {
     client.start();
     expect(client.effects).toContainEqual({ type: "probe_socket" });
     const { limits } = client.state;
-    const greeting = { type: "connect", protocol: 1, server: "x/1", node: "n1", time: 1, limits } as const;
+    const greeting = {
+      type: "connect",
+      protocol: 1,
+      server: "chat/0.8.0",
+      node: "n1",
+      time: 1,
+      limits,
+    } as const;
     client.dispatch({ type: "socket_probe_succeeded", greeting: { ...greeting, access: "closed" } });
     expect(client.state.connection).toMatchObject({ isChatClosed: true, phase: "idle" });
     client.run(chooseAnotherName);
@@ -494,7 +501,7 @@ test("a member is asked for the password once the server says that plain http is
       greeting: {
         type: "connect",
         protocol: 1,
-        server: "",
+        server: "chat/0.8.0",
         node: "n1",
         time: 1,
         limits: DEFAULT_LIMITS,

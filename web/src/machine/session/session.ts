@@ -103,15 +103,14 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
   context.addEffect({ type: "save_value", key: "token", value: frame.token });
   state.signInForm = newSignInForm(frame.user);
   state.sessionCount++;
-  const isReconnect = state.counts.source === "node";
+  const isReconnect = state.counts.hasAnswer;
   const loaded = state.rooms.filter(({ phase }) => phase === "open").map(({ name }) => name);
   state.counts.loadedAtReconnect = isReconnect ? loaded : null;
   state.attention.mayHaveMissedReplies = isReconnect;
-  // The session may be at another node now, of another version.
+  // The session may be at another node now.
   state.counts.stale = [ALL_ROOMS];
   state.counts.notBefore = 0;
-  const canListWait = state.hasRoomList && !state.needsConversations && state.counts.source === "node";
-  state.isListPolled = false;
+  const canListWait = state.hasRoomList && !state.needsConversations && isReconnect;
   const listWithinMs = state.onDemand.lacksRooms ? LARGE_LIST_SPREAD_MS : LONG_SPREAD_MS;
   relistRooms(context, canListWait ? listWithinMs : 0);
   refreshIfOtherNode(context, frame.node);

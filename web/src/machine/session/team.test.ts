@@ -26,13 +26,6 @@ test("each session asks for the team, and the browser keeps its name for the nex
   });
 });
 
-test("the web app goes on without a word at a node that knows no team", () => {
-  const client = TestClient.inLobby();
-  client.run(showFirstRoom);
-  client.receive({ type: "error", re: lastRequest(client), code: "unknown_type", message: "unknown type" });
-  expect(client.state).toMatchObject({ teamName: null, current: "lobby", toasts: [] });
-});
-
 test("the welcome opens once, and not over another dialog", () => {
   const client = TestClient.inLobby();
   client.receive({ ...ACME, welcome: true });

@@ -44,7 +44,7 @@ export function showFirstRoom(context: UpdateContext): void {
 /** Keeps the full name that a new member has typed into the field for the name. */
 export function saveFullName(context: UpdateContext, fullName: string): void {
   context.ask({ type: "profile", full_name: fullName }, (answer, context) => {
-    if (answer === null || (answer.type === "error" && answer.code !== "unknown_type"))
+    if (answer === null || answer.type === "error")
       context.showToast("Your full name is not saved. You can type it in Settings.", "warn");
   });
 }

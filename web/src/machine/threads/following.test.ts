@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import type { ThreadState } from "../../protocol/generated";
 import { openRoom } from "../rooms/rooms";
-import { openThreadIn, readThread, requestThreadState } from "./following";
+import { openThreadIn } from "./following";
 import { openNextUnread } from "./nextUnread";
 import { entry, MY_UID, newMessageFrame, only, wireMessage, notifyFrame } from "../testFrames";
 import { TestClient } from "../testClient";
 import { onScrolled } from "../attention/unread";
 import { onTabChange } from "../session/tabSync";
-import { openThread, setFolding, requestThreads } from "./threads";
+import { openThread, setFolding } from "./threads";
 import { toggleIgnore, toggleMute } from "../rooms/muting";
 import { toggleNotify } from "../attention/notifications";
 import { unseenCount } from "../attention/mentions";
@@ -191,14 +191,6 @@ test("a panel shows the state of its own thread only", () => {
   client.run(openThread, "bob.9");
   client.receive({ type: "thread_state", ...THREAD, following: false });
   expect(client.state.attention).toMatchObject({ openThread: null, unreadThreads: [] });
-});
-
-test("an older node gets no requests about threads", () => {
-  const { run } = TestClient.atOlderNode([wireMessage(1)]);
-  run(openThread, "bob.1");
-  expect(
-    [run(requestThreadState), run(readThread, "bob.1"), run(requestThreads, "lobby", ["bob.1"])].flat(),
-  ).toEqual([]);
 });
 
 test("a followed reply in a room that the user is not in notifies, and does not list the room", () => {

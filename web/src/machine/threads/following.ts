@@ -5,7 +5,7 @@ import { alertForMissedReplies, alertForReply } from "../attention/notifications
 import { countFollowedReply } from "../attention/unread";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
 import { RECENT_NOTIFICATIONS_MAX } from "../model/attention";
-import { assumeOlderNode, currentRoom, findRoom, foldsRepliesIn, recount } from "../model/state";
+import { currentRoom, findRoom, foldsRepliesIn, recount } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestWithToast } from "../people/accountRequests";
 import { openRoom } from "../rooms/rooms";
@@ -40,14 +40,12 @@ export function requestUnreadThreads(
     attention.isAskingThreads = false;
     if (answer?.type === "followed_threads") {
       const threads = [...soFar, ...answer.threads];
-      attention.isSupported = true;
       if (attention.threadsAre === "doubtful")
         attention.threadsAre = threads.length > 0 ? "stale" : "current";
       if (answer.next !== undefined && answer.next < (before ?? Infinity))
         requestUnreadThreads(context, threads, answer.next);
       else takeUnreadThreads(context, threads);
     } else if (answer?.type === "error" && !TRANSIENT_ERRORS.has(answer.code)) {
-      assumeOlderNode(context.state);
       attention.threadsAre = "current";
       attention.unreadThreads = [];
     } else {
@@ -109,8 +107,8 @@ export function onThreadState(
 
 /** Asks whether the user follows the open thread, and where its unread replies begin. */
 export function requestThreadState(context: UpdateContext): void {
-  const { thread, attention, connection } = context.state;
-  if (thread?.threadId && attention.isSupported && connection.phase === "up")
+  const { thread, connection } = context.state;
+  if (thread?.threadId && connection.phase === "up")
     context.request({ type: "thread_state", id: thread.threadId }, { kind: "other" });
 }
 
@@ -118,14 +116,7 @@ export function requestThreadState(context: UpdateContext): void {
 export function readThread(context: UpdateContext, id: string): void {
   const { state } = context;
   const room = currentRoom(state);
-  if (
-    !room ||
-    state.thread?.isCopy ||
-    room.isHeldUnread ||
-    !state.attention.isSupported ||
-    state.connection.phase !== "up"
-  )
-    return;
+  if (!room || state.thread?.isCopy || room.isHeldUnread || state.connection.phase !== "up") return;
   const root = state.thread?.threadId;
   if (root) room.threads.seen[root] = state.thread?.timeline.byId(id)?.ts ?? 0;
   context.ask({ type: "read_thread", id }, (answer, context) => {

@@ -1,4 +1,4 @@
-/** Pins messages. A pin is a reaction, so that older clients show it too. */
+/** Pins messages. A pin is a reaction, so it needs no event of its own. */
 import { addToOutbox } from "../messages/outbox";
 import { PIN } from "../model/reactionSigns";
 import type { Message } from "../model/state";

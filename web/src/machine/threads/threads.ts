@@ -24,7 +24,7 @@ import { threadRoots } from "./folding";
 export function requestThreads(context: UpdateContext, name: string, shown: string[]): void {
   const { connection, counts } = context.state;
   const room = findRoom(context.state, name);
-  if (!room || connection.phase !== "up" || counts.source !== "node") return;
+  if (!room || connection.phase !== "up" || !counts.hasAnswer) return;
   const { threads } = room;
   const wanted = [...new Set([...threads.changed, ...shown.filter((id) => !threads.known.has(id))])];
   if (threads.changed.length > 0) threads.changed = [];

@@ -14,16 +14,15 @@ import {
 } from "../parts/accountParts";
 import { PasswordField } from "./PasswordField";
 
-export function BecomeOwner(props: { code: string; onOlderNode: () => void }): JSX.Element {
+export function BecomeOwner(props: { code: string }): JSX.Element {
   const { state } = useChat();
-  const { request, refusal, problem, isBusy } = useRequests();
+  const { request, problem, isBusy } = useRequests();
   const close = useClose();
   const submit = async (event: SubmitEvent & { currentTarget: HTMLFormElement }): Promise<void> => {
     event.preventDefault();
     const password = new FormData(event.currentTarget).get("new-password") as string;
     if (!state.isMember && !(await request("session", { type: "password", new: password }))) return;
     if (await request("done", { type: "become_owner", ticket: props.code })) close();
-    else if (refusal()?.code === "unknown_type") props.onOlderNode();
   };
   return (
     <Show when={state.connection.isSecure} fallback={<p class="mt-1 text-sm">{insecureText()}</p>}>

@@ -115,13 +115,9 @@ export function CodeForm(): JSX.Element {
       fallback={<CodeStep code={code()} problem={refusal()} isBusy={isBusy()} lookUp={lookUp} />}
     >
       {(found) => {
-        const [needsNewAccount, setNeedsNewAccount] = createSignal(false);
         const Step = found().for === "device" ? DeviceStep : PasswordStep;
         return (
-          <Show
-            when={found().for !== "owner" || state.me === null || needsNewAccount()}
-            fallback={<BecomeOwner code={code()} onOlderNode={() => setNeedsNewAccount(true)} />}
-          >
+          <Show when={found().for !== "owner" || state.me === null} fallback={<BecomeOwner code={code()} />}>
             <Step
               ticket={found()}
               isSamePerson={isSamePerson()}

@@ -196,7 +196,7 @@ function DeviceLine(props: { device: DeviceInfo }): JSX.Element {
   );
 }
 
-/** Returns the device's name. Old clients and scripts send no name. */
+/** Returns the device's name. A client need not send one. */
 function nameOf({ name }: DeviceInfo): string {
   return name === "" ? "Unknown device" : sanitizeLine(name);
 }

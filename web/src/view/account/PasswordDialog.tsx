@@ -82,7 +82,7 @@ export function PasswordForm(props: {
 }): JSX.Element {
   const { request, refusal, isBusy } = useRequests();
   const [needsCode, setNeedsCode] = createSignal(false);
-  const problem = () => (refusal()?.code === "unknown_type" ? null : (refusal()?.message ?? null));
+  const problem = () => refusal()?.message ?? null;
   const isCodeRefused = () => needsCode() && /\bcodes?\b/.test(problem() ?? "");
   const isPasswordRefused = () => problem() !== null && !isCodeRefused();
   let form!: HTMLFormElement;
@@ -102,7 +102,7 @@ export function PasswordForm(props: {
   const sendCode = async () => {
     if (needsCode()) return (await request("done", codeFrame({}, typedCode(form)))) !== null;
     const status = await request("second_factor", { type: "second_factor" });
-    return status ? !setNeedsCode(status.on) : refusal()?.code === "unknown_type";
+    return status !== null && !setNeedsCode(status.on);
   };
   const submit = async (event: SubmitEvent) => {
     event.preventDefault();

@@ -3,7 +3,7 @@ import { createSignal, type JSX, Show } from "solid-js";
 import { changeNotifySetting, nodeKeepsSettings } from "../../machine/attention/notifySettings";
 import { keywordsProblem } from "../../machine/panels/settings";
 import { setOverlay } from "../../machine/panels/ui";
-import { STATUS_STAYS, statusEnd } from "../../machine/people/status";
+import { statusEnd } from "../../machine/people/status";
 import { onDirectoryChanged } from "../../machine/session/directory";
 import { parseFutureTime } from "../../text/times";
 import { momentText } from "../../text/time";
@@ -18,7 +18,6 @@ export function ProfileForm(): JSX.Element {
   const own = state.directory.byUid(state.me?.uid ?? "");
   const [wordsProblem, setWordsProblem] = createSignal<string | null>(null);
   const [isSaved, setSaved] = createSignal(false);
-  const hasProfile = () => state.isMember && state.counts.source !== "list";
   const save = async (event: SubmitEvent & { currentTarget: HTMLFormElement }) => {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
@@ -32,7 +31,7 @@ export function ProfileForm(): JSX.Element {
     ].filter((word) => word !== "");
     if (setWordsProblem(keywordsProblem(words)) !== null) return;
     if (words.join() !== state.lists.keywords.join()) run(changeNotifySetting, "keywords", words);
-    if (hasProfile()) {
+    if (state.isMember) {
       const when = field("status") === "" ? "" : field("status-end");
       const kept = when === "keep" ? own?.status_until : undefined;
       // The status can end while the form is open.
@@ -47,15 +46,13 @@ export function ProfileForm(): JSX.Element {
       });
       if (!answer) return;
       run(onDirectoryChanged, answer);
-      if (end.status_until && !answer.people[0]?.status_until)
-        run((context) => context.showToast(STATUS_STAYS, "warn"));
     }
     setSaved(true);
   };
   return (
     <form class="border-b border-line pb-4" onSubmit={save} onInput={() => setSaved(false)}>
       <h3 class={HEADING}>{nodeKeepsSettings(state) ? "Your account, on all devices" : "You"}</h3>
-      <Show when={hasProfile() && state.attention.isSupported}>
+      <Show when={state.isMember}>
         <div class="mt-2 flex items-center gap-3 text-sm">
           <Avatar uid={state.me?.uid ?? ""} name={state.me?.name ?? ""} class="size-9 leading-9" />
           <button
@@ -66,8 +63,6 @@ export function ProfileForm(): JSX.Element {
             Change your picture…
           </button>
         </div>
-      </Show>
-      <Show when={hasProfile()}>
         <TextField
           id="full-name"
           label="Full name"

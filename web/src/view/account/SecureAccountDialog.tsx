@@ -20,7 +20,7 @@ import { PasswordForm } from "./PasswordDialog";
 
 export function SecureAccountDialog(): JSX.Element {
   const chat = useChat();
-  const { request, refusal, problem, isBusy } = useRequests();
+  const { request, problem, isBusy } = useRequests();
   const [status, setStatus] = createSignal<FactorStatus | null>(null);
   const [credentials, setCredentials] = createSignal<WayIn[]>([]);
   const [hasNewPassword, setHasNewPassword] = createSignal(false);
@@ -67,9 +67,6 @@ export function SecureAccountDialog(): JSX.Element {
               : "Your sessions, keys and tokens are not revoked yet."}
           </p>
           <LoadProblem text={problem()} retry={endAll} />
-        </Match>
-        <Match when={refusal()?.code === "unknown_type"}>
-          <Problem text="The server is too old for this: it needs an upgrade. Until then, change your password, which signs out your other devices, and revoke your apps and invitations one by one." />
         </Match>
         <Match when={status()?.has_password && !chat.state.connection.isSecure}>
           <p class="text-sm">{insecureText()}</p>

@@ -151,7 +151,7 @@ function completePeople(state: State, room: Room, query: string): CompletionOpti
     if (other !== room && !isDirect(other.name))
       for (const user of other.users) add(user.name, user.uid, `in ${signedName(other.name)}`);
   }
-  const groups = isConversation(room) || state.counts.source === "list" ? [] : GROUP_OPTIONS;
+  const groups = isConversation(room) ? [] : GROUP_OPTIONS;
   const named = state.attention.groups.map(({ name, members, rotates }) => ({
     text: `@${name}`,
     name,

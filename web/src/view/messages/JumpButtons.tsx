@@ -35,7 +35,7 @@ export function JumpButtons(props: {
         <FirstUnreadButton room={props.room} view={props.view} list={props.list} />
         <MentionsButton room={props.room} view={props.view} list={props.list} />
       </div>
-      <JumpToNewest room={props.room} topId={props.list.firstVisibleId()} focusNewest={props.focusNewest} />
+      <JumpToNewest room={props.room} focusNewest={props.focusNewest} />
     </>
   );
 }

@@ -2,25 +2,20 @@
  * Buttons for readers who are not at the end of a room, or have marked it as unread. They say how many messages are
  * unread, jump to the newest, and mark the room as read.
  */
-import { createComputed, createMemo, Show, type JSX } from "solid-js";
+import { createComputed, Show, type JSX } from "solid-js";
 import { goToNewest } from "../../machine/messages/history";
 import type { Room } from "../../machine/model/state";
 import { inCurrentRoom } from "../../machine/model/updateContext";
 import { useChat } from "../context";
-import { markAsRead, unreadFrom } from "../../machine/rooms/catchingUp";
+import { markAsRead } from "../../machine/rooms/catchingUp";
 import { countText } from "../rooms/UnreadBadge";
 import { Down } from "../parts/icons";
 
-export function JumpToNewest(props: {
-  room: Room;
-  topId: string | null;
-  focusNewest: () => void;
-}): JSX.Element {
-  const { state, run } = useChat();
+export function JumpToNewest(props: { room: Room; focusNewest: () => void }): JSX.Element {
+  const { run } = useChat();
   const shown = () =>
     props.room.phase === "open" && (!props.room.following || props.room.hasNewer || isHeld());
   const isHeld = () => (props.room.isHeldUnread || props.room.hasJumped) && props.room.unread > 0;
-  const count = createMemo(() => unreadFrom(state, props.room, props.topId));
   let bar: HTMLDivElement | undefined;
   // Moves the focus to the newest message if the button disappears while it has the focus. This uses `createComputed`,
   // because that runs before Solid removes the button.
@@ -46,7 +41,7 @@ export function JumpToNewest(props: {
           {/* In a very low window, the words would cover all messages. */}
           <span class="very-low:sr-only">
             <Show when={props.room.unread > 0} fallback="Jump to newest">
-              {countText(count())} new {count() === 1 ? "message" : "messages"}
+              {countText(props.room.unread)} new {props.room.unread === 1 ? "message" : "messages"}
             </Show>
           </span>
         </button>

@@ -43,7 +43,7 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
   // The menu has to close first, because the question replaces its button.
   const deleteItem: MenuItem = { label: "Delete…", run: () => queueMicrotask(() => setConfirming(true)) };
   const entries = () => [
-    ...(!props.inThread && !opensThread() && state.counts.source === "node" ? [threadItem] : []),
+    ...(!props.inThread && !opensThread() ? [threadItem] : []),
     ...menuItems(state, props.message),
     ...asGroup(props.own ? [] : personItems()),
     ...asGroup(canDelete() ? [deleteItem] : []),
@@ -128,7 +128,7 @@ function menuItems(state: State, message: Message): MenuItem[] {
     dialogItem("Forward…", { kind: "forward", id: message.id, to: "" }),
     ...(isArchived(state, state.current) ? [] : [pinItem]),
     { label: "Mark as unread", startsGroup: true, run: (context) => markAsUnread(context, message.id) },
-    ...(state.attention.isSupported ? laterItems(state, message) : []),
+    ...laterItems(state, message),
   ];
 }
 

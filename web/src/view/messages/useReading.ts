@@ -35,7 +35,6 @@ export function useReading(room: () => Room, list: () => VirtualList, view: () =
         room().unread,
         isWatched(state),
         state.isRoomCovered,
-        state.attention.isSupported,
       ],
       () => (timer ??= setTimeout(look, LOOK_AFTER_MS)),
     ),

@@ -79,7 +79,7 @@ function Levels(): JSX.Element {
         </button>
         {state.lists.keywords.length > 0 ? ` (${sanitizeLine(state.lists.keywords.join(", "))}).` : "."}
       </p>
-      <Show when={state.isMember && state.attention.isSupported && state.attention.hasPreferences}>
+      <Show when={state.isMember && state.attention.hasPreferences}>
         <Option
           id="bare-names"
           label="Your name without @"

@@ -68,8 +68,6 @@ export function Targets(): JSX.Element {
 /** Returns why the user cannot add a target, or null. */
 function obstacle(state: State): string | null {
   if (state.connection.phase !== "up") return "There is no connection at the moment.";
-  if (changes.isNodeTooOld(state))
-    return "The server needs an upgrade to notify you while the web app is closed.";
   if (!state.isMember) return "Set a password to be notified while the web app is closed.";
   if (!state.connection.isSecure) return "Adding a phone needs https. The terminal client can do it too.";
   return state.alerts.kinds.length === 0 ? "This server sends no notifications." : null;

@@ -3,7 +3,6 @@ import { Match, Show, Switch, type JSX } from "solid-js";
 import { needsHomeScreen } from "../../browser/push";
 import { toggleNotify, turnNotifyOn } from "../../machine/attention/notifications";
 import type { State } from "../../machine/model/state";
-import { isNodeTooOld } from "../../machine/panels/notifyChanges";
 import { setOverlay } from "../../machine/panels/ui";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
@@ -60,7 +59,6 @@ function hint(state: State): string {
     return "This browser does not offer them here. They may work over https.";
   if (state.notify === "off") return "For mentions, replies and direct messages";
   if (isPushing(state)) return "Also while the web app is closed";
-  if (isNodeTooOld(state)) return `${whileOpen}: the server needs an upgrade for more`;
   return state.isMember ? whileOpen : `${whileOpen}, until you set a password`;
 }
 

@@ -129,7 +129,7 @@ export function formatEnd(ts: number): string {
 /** Returns the text that explains why passwords cannot be used on this connection. */
 export function insecureText(): string {
   return location.protocol === "https:"
-    ? "The server of this chat does not know passwords yet: it needs an upgrade."
+    ? "Passwords cannot be used at the moment: the server does not report an encrypted connection."
     : "Passwords need https: on this connection, others could read them. Open the chat with https:// to choose one. On a private network, the operator can use tailscale serve, --tls-cert or --encrypted-network.";
 }
 

@@ -143,7 +143,6 @@ function Person(props: { person: RoomPerson | undefined; uid: string }): JSX.Ele
   return (
     <li class="group flex items-center rounded-lg hover:bg-hover">
       <button
-        disabled={self() && !state.attention.isSupported}
         class="flex min-w-0 flex-1 items-center gap-2.5 rounded-lg px-2 py-1 text-left"
         title={self() ? "Notes to yourself" : `Write to ${sanitizeLine(person().name)}`}
         onClick={() => run(openRoom, `@${person().name}`)}

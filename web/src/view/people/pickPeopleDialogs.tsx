@@ -4,7 +4,6 @@ import { findRoom, signedName } from "../../machine/model/state";
 import { userRef } from "../../machine/people/knownPeople";
 import { addMembers, isInRoom } from "../../machine/people/roomMembers";
 import { showConversation } from "../../machine/rooms/conversations";
-import { openRoom } from "../../machine/rooms/rooms";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { AccountDialog, MAIN_BUTTON, Problem, useClose, useRequests } from "../parts/accountParts";
@@ -23,10 +22,6 @@ export function ConversationDialog(props: { names: string[] }): JSX.Element {
   const submit = async (event: SubmitEvent) => {
     event.preventDefault();
     const people = choice.all();
-    if (people.length === 1 && state.counts.source === "list") {
-      close();
-      return run(openRoom, `@${people[0]?.name}`);
-    }
     const answer = await request("conversation", { type: "conversation", users: people.map(userRef) });
     if (!answer) return;
     close();

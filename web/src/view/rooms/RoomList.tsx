@@ -85,7 +85,7 @@ export function RoomList(): JSX.Element {
   const currentAt = createMemo(() => listed().findIndex(({ name }) => name === state.current));
   createEffect(
     on(
-      () => [state.current, state.drawer, state.counts.source, currentAt() < 0],
+      () => [state.current, state.drawer, state.counts.hasAnswer, currentAt() < 0],
       () => nav.querySelector("[aria-current]")?.scrollIntoView({ block: "nearest" }),
     ),
   );

@@ -92,22 +92,20 @@ function Shortcuts(): JSX.Element {
           </span>{" "}
           <MentionsBadge />
         </PanelButton>
-        <Show when={state.attention.isSupported}>
-          <PanelButton panel="threads">
-            <Bubble class={ICON} />
-            Threads
-            <Show when={state.attention.unreadThreads.length > 0}>
-              <span class="count md:ml-auto">
-                {countText(unreadReplies(state))}
-                <span class="sr-only"> unread</span>
-              </span>
-            </Show>
-          </PanelButton>
-          <PanelButton panel="saved">
-            <Bookmark class={ICON} />
-            Saved
-          </PanelButton>
-        </Show>
+        <PanelButton panel="threads">
+          <Bubble class={ICON} />
+          Threads
+          <Show when={state.attention.unreadThreads.length > 0}>
+            <span class="count md:ml-auto">
+              {countText(unreadReplies(state))}
+              <span class="sr-only"> unread</span>
+            </span>
+          </Show>
+        </PanelButton>
+        <PanelButton panel="saved">
+          <Bookmark class={ICON} />
+          Saved
+        </PanelButton>
       </div>
       <CatchUpRow />
     </div>

@@ -128,14 +128,8 @@ function SearchResults(props: { query: string }): JSX.Element {
     if (isLoading() && search.results.length === 0) return "Searching…";
     if (search.phase === "idle" || search.problem !== null) return "";
     const count = search.results.length;
-    if (count === 0)
-      return search.byPrefix
-        ? "Nothing was found, not even as the beginning of a word."
-        : "Nothing was found in the rooms and conversations that you may read.";
-    const found = `${count}${search.more ? " and more" : ""} found`;
-    return search.byPrefix
-      ? `No exact match. ${found} with words that start with it.`
-      : `${found}, newest first`;
+    if (count === 0) return "Nothing was found in the rooms and conversations that you may read.";
+    return `${count}${search.more ? " and more" : ""} found, newest first`;
   };
   return (
     <div

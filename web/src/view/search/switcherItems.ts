@@ -127,12 +127,7 @@ function allSwitcherItems(state: State): SwitcherItem[] {
   }));
   const known = new Set([...joined, ...others].map((item) => item.room));
   const people: SwitcherItem[] = [...uids]
-    .filter(
-      ([name, uid]) =>
-        (uid !== state.me?.uid || state.attention.isSupported) &&
-        !known.has(`@${name}`) &&
-        `@${name}` !== state.current,
-    )
+    .filter(([name]) => !known.has(`@${name}`) && `@${name}` !== state.current)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, uid]) => ({
       kind: "person",

@@ -7,7 +7,7 @@ import { SignOnLink } from "./SignOnLink";
 
 const LINK = "font-semibold underline pointer-coarse:min-h-11 pointer-coarse:content-center";
 
-/** A node ends the session as it does for a ban, so that released clients keep their token. Only the words differ. */
+/** A node ends the session as it does for a ban, so that clients keep their token. Only the words differ. */
 export function hasRunOut({ connection }: State): boolean {
   return connection.phase === "ended" && /^your sign-on has run out/i.test(connection.endReason);
 }

@@ -88,6 +88,8 @@ function causeOf(obstacle: Obstacle | null): string {
       return "This server does not know your account, and may have lost its data.";
     case "not_ready":
       return `The server says: ${sanitizeLine(obstacle.message)}`;
+    case "too_old":
+      return obstacle.message;
     case "error_page":
       return `The chat's address answers with another website (status ${obstacle.status}).`;
     case undefined:

@@ -37,7 +37,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
   createEffect(on([() => state.sessionCount, isConnected], () => run(loadThread)));
   createEffect(
     on(
-      () => [state.sessionCount, state.attention.isSupported, state.attention.threadChanges],
+      () => [state.sessionCount, state.attention.threadChanges],
       () => run(requestThreadState),
     ),
   );

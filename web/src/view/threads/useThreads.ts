@@ -20,7 +20,7 @@ export function useThreads(room: () => Room, list: () => VirtualList): void {
       phase !== "open" ||
       catchUpPages !== null ||
       state.connection.phase !== "up" ||
-      state.counts.source !== "node"
+      !state.counts.hasAnswer
     )
       return;
     const rows = [...list().shown().entries.values()]
