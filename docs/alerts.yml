@@ -17,7 +17,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "chat node {{ $labels.node }} is not listed any more"
-          description: "It was forgotten, or the scraped node is of version 0.3.0 or older; this ends a day after it was last seen."
+          description: "It was forgotten; this ends a day after it was last seen."
       - alert: ChatBridgeGone
         # Selects targets that were a bridge within the last day.
         expr: up == 0 and on(job, instance) last_over_time(chat_web_link_up[1d])

@@ -49,7 +49,7 @@ def _parse_options(usage: str) -> argparse.Namespace:
     parser = argparse.ArgumentParser(usage="%(prog)s [OPTION...] [SERVER...]", add_help=False)
     parser.add_argument("-h", "--help", action="store_true")
     parser.add_argument("--programs", type=folder, default=target / "release")
-    parser.add_argument("--released", type=folder)
+    parser.add_argument("--previous", type=folder)
     parser.add_argument("--work", type=folder, default=REPOSITORY / "target/peers")
     parser.add_argument("--messages", type=int, default=500)
     parser.add_argument("--install-only", action="store_true")
@@ -71,8 +71,8 @@ def _chosen_servers(options: argparse.Namespace) -> dict[str, Server]:
         "prosody": Prosody(options.work),
     }
     chosen: dict[str, Server] = {}
-    if options.released:
-        chosen["chat, released"] = Chat(options.released)
+    if options.previous:
+        chosen["chat, previous"] = Chat(options.previous)
     for name in options.servers or known:
         if name not in known:
             sys.exit(f"compare-chats: unknown server {name}; choose from {', '.join(known)}")

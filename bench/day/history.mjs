@@ -19,7 +19,7 @@ import { calm, now_s } from "./usage.mjs";
 
 /** @typedef {import("./team.mjs").Size} Size */
 /** @typedef {import("./team.mjs").Account} Account */
-/** @typedef {{ name: string, programs: string, is_released: boolean }} Version */
+/** @typedef {{ name: string, programs: string, is_previous: boolean }} Version */
 /** @typedef {{ team: Team, size: Size, accounts: Record<string, Account>, data: string }} History */
 
 const DAY_MS = 86_400_000;
@@ -41,15 +41,15 @@ export async function histories(size, versions, cache) {
   const team = new Team(size.people);
   const record_file = join(folder, "record.json");
   let record = existsSync(record_file) ? JSON.parse(readFileSync(record_file, "utf8")) : null;
-  if (!record || Date.now() - record.built > DAY_MS || (versions[0].is_released && !record.is_released)) {
+  if (!record || Date.now() - record.built > DAY_MS || (versions[0].is_previous && !record.is_previous)) {
     rmSync(folder, { recursive: true, force: true });
     const accounts = await make_log(team, size, versions[0].programs, join(folder, "log"));
-    record = { built: Date.now(), is_released: versions[0].is_released, accounts };
+    record = { built: Date.now(), is_previous: versions[0].is_previous, accounts };
     writeFileSync(record_file, JSON.stringify(record));
   }
   const all = [];
-  for (const { programs, is_released } of versions) {
-    const data = join(folder, is_released ? "released" : "current");
+  for (const { programs, is_previous } of versions) {
+    const data = join(folder, is_previous ? "previous" : "current");
     if (!existsSync(data)) copy_data(join(folder, "log"), data);
     await with_servers(programs, async (servers) => {
       const node = await servers.start_node("n1", { data });

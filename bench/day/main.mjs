@@ -47,7 +47,7 @@ const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     programs: { type: "string", default: join(target, "release") },
-    released: { type: "string" },
+    previous: { type: "string" },
     people: { type: "string", default: "30,300" },
   },
 });
@@ -58,8 +58,8 @@ if (!teams.every((people) => Number.isInteger(people) && people >= 6))
   throw new Error("a team has 6 people at least");
 
 const versions = [
-  ...(options.released ? [{ name: "released", programs: resolve(options.released), is_released: true }] : []),
-  { name: "current", programs: resolve(String(options.programs)), is_released: false },
+  ...(options.previous ? [{ name: "previous", programs: resolve(options.previous), is_previous: true }] : []),
+  { name: "current", programs: resolve(String(options.programs)), is_previous: false },
 ];
 const prepared = new Map();
 
@@ -102,7 +102,7 @@ function table_of(part, sizes, results) {
   ]);
   columns.push(
     ...comparison(
-      "current to released",
+      "current to previous",
       results.map((by_size) => by_size[by_size.length - 1]),
     ),
   );

@@ -55,7 +55,7 @@ const people = Number(options.people);
 if (!Number.isInteger(people / 10) || people < 60)
   throw new Error("--people is a multiple of 10, and 60 at least");
 
-const version = { name: "current", programs: resolve(String(options.programs)), is_released: false };
+const version = { name: "current", programs: resolve(String(options.programs)), is_previous: false };
 const results = [];
 for (const size of [mostly_absent(people / 10), mostly_absent(people)]) {
   console.error(`${size.people} people`);

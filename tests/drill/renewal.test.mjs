@@ -40,7 +40,7 @@ test("a dead address fails a renewal until its record is deleted, and its machin
     (await survivors[0].own_names_in_web_app()).includes(dead.own_name),
     "a dead machine's name stays listed",
   );
-  const answer = await survivors[0].type(`chat forget-node ${dead.name} --yes`);
+  const answer = await survivors[0].type(`chat machine forget ${dead.name} --yes 2>&1`);
   for (const name of [SHARED_NAME, dead.own_name]) assert.ok(answer.includes(advice(name)), answer);
   const expected = survivors.map(({ own_name }) => own_name);
   for (const machine of survivors) await machine.lists_own_names(expected);

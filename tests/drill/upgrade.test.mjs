@@ -9,7 +9,7 @@ import { Office } from "./support/office.mjs";
 import { until } from "./support/processes.mjs";
 import { three_machines } from "./support/setup.mjs";
 
-assert.ok(process.env.CHAT_UPGRADE_FROM, "CHAT_UPGRADE_FROM names no program of an earlier version");
+assert.ok(process.env.CHAT_PREVIOUS, "CHAT_PREVIOUS names no program of the previous version");
 
 /** The operator's pause between two machines. An unused tab reloads itself in this time, to get the new version. */
 const PAUSE_MS = 15_000;

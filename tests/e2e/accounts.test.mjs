@@ -302,7 +302,7 @@ test("a guest who is somebody else on another device takes the conversations alo
 /** Opens the web app as a new user who is an owner. */
 async function join_as_owner(name) {
   await chat.member(name);
-  chat.people("owner", name);
+  chat.people("user", "role", name, "owner");
   return chat.sign_in(name);
 }
 
@@ -337,7 +337,7 @@ test("an invitation asks for a name and a password unless it is revoked, and a r
   await guest.keyboard.press("Enter");
   await is(guest, "online");
 
-  const { ticket } = chat.people("reset", "dora");
+  const { secret: ticket } = chat.people("user", "reset-password", "dora", "--yes");
   const other = await at_link(`${chat.url}#code=${ticket}`);
   await other.getByText("Choose a new password, dora.").waitFor();
   await expect(name_field(other)).toHaveCount(0);
@@ -352,7 +352,7 @@ test("an invitation asks for a name and a password unless it is revoked, and a r
 test("a closed chat says so, and how to get in", async () => {
   const guest = await join_as(chat.browser, chat.url, "karl");
   await chat.member("mona");
-  chat.people("close");
+  chat.people("team", "set", "--access", "invite-only", "--yes");
   await guest.getByText("this chat is invite-only").waitFor();
   await password_field(guest).waitFor();
   const stranger = await at_link(chat.url);
@@ -369,7 +369,7 @@ test("a closed chat says so, and how to get in", async () => {
   await stranger.keyboard.press("Enter");
   await is(stranger, "online");
 
-  const { ticket } = chat.people("invite");
+  const { secret: ticket } = chat.people("invitation", "create");
   await guest.getByRole("button", { name: "I have a code or an invitation" }).click();
   await guest.getByRole("textbox", { name: "Code" }).fill(ticket);
   await guest.keyboard.press("Enter");
@@ -456,7 +456,7 @@ test("an owner bans and unbans somebody, and appoints an administrator; a banned
   await expect(member.getByRole("button", { name: /^Ban|^Reset/ })).toHaveCount(0);
   assert.deepEqual(seen, []);
 
-  chat.people("remove", "rudi");
+  chat.people("user", "ban", "rudi", "--yes");
   await reason.waitFor();
   await guest.reload();
   await reason.waitFor();
@@ -485,7 +485,7 @@ test("a new owner bans by a command, closes the chat but keeps one guest, and op
   const dialog = owner.getByRole("dialog");
   await say(owner, "/ban bob");
   await owner.getByTestId("note").getByText("Only administrators can do this.").waitFor();
-  chat.people("owner", "sarah");
+  chat.people("user", "role", "sarah", "owner");
   // The menu has this item as soon as the web app knows the new rank.
   await administer(owner, "Close");
   await say(owner, "/ban bob advertising");

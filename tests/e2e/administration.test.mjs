@@ -11,8 +11,8 @@ async function owner_on(browser, on_end, device) {
   const team = await empty_team(browser, on_end);
   const script = await team.member("olga", "design", "ops");
   const leaver = await team.member("leo", "ops");
-  team.people("owner", "olga");
-  team.people("invite-only");
+  team.people("user", "role", "olga", "owner");
+  team.people("team", "set", "--access", "invite-only", "--yes");
   await script.ask({ type: "set_team", welcomed: true });
   const page = await team.sign_in("olga", device);
   if (device.isMobile) await page.getByRole("button", { name: "Show rooms" }).click();

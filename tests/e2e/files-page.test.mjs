@@ -71,8 +71,8 @@ async function download(page, name) {
 /** Holds back the page's requests that match, until the returned function is called. */
 async function hold(page, pattern) {
   let release;
-  const released = new Promise((resolve) => (release = resolve));
-  await page.route(pattern, (route) => released.then(() => route.continue()).catch(() => {}));
+  const allowed = new Promise((resolve) => (release = resolve));
+  await page.route(pattern, (route) => allowed.then(() => route.continue()).catch(() => {}));
   return release;
 }
 

@@ -32,7 +32,7 @@ test.afterAll(() => {
 });
 
 test("a newcomer's first load is at most 160 KiB", async ({ on_end }) => {
-  const downloads = (await first_visit(on_end, "mia", "block")).map(as_released);
+  const downloads = (await first_visit(on_end, "mia", "block")).map(as_packaged);
   for (const { path, encoding, chunks } of downloads.filter(({ path }) => /^\/$|\.(js|css)$/.test(path)))
     if (Buffer.concat(chunks).length > UNCOMPRESSED_BYTES_MAX) assert.equal(encoding, "br", path);
   const list = downloads.map(({ path, bytes }) => `${kib(bytes).padStart(9)}  ${path}`).join("\n");
@@ -46,7 +46,7 @@ test("a newcomer's first load is at most 160 KiB", async ({ on_end }) => {
 // does not wait for this copy, so the limit does not cover it.
 test("the offline copy downloads no asset a second time", async ({ on_end }) => {
   const downloads = await first_visit(on_end, "ben", "allow");
-  console.log(`first load and offline copy: ${kib(total(downloads.map(as_released)))}`);
+  console.log(`first load and offline copy: ${kib(total(downloads.map(as_packaged)))}`);
   const assets = downloads.map(({ path }) => path).filter((path) => path.startsWith("/assets/"));
   assert.deepEqual(assets, [...new Set(assets)]);
 });
@@ -69,11 +69,11 @@ async function first_visit(on_end, name, serviceWorkers) {
 }
 
 /** Returns the download with its size in a release. An unoptimised build compresses less, to compile faster. */
-function as_released(download) {
+function as_packaged(download) {
   if (download.encoding !== "br") return download;
   const served = Buffer.concat(download.chunks);
-  const released = brotliCompressSync(brotliDecompressSync(served), { params: { [constants.BROTLI_PARAM_QUALITY]: 11 } });
-  return { ...download, bytes: download.bytes - served.length + released.length };
+  const packaged = brotliCompressSync(brotliDecompressSync(served), { params: { [constants.BROTLI_PARAM_QUALITY]: 11 } });
+  return { ...download, bytes: download.bytes - served.length + packaged.length };
 }
 
 function total(downloads) {

@@ -40,7 +40,7 @@ function limnoria({ tmux, folder, certificate, port }, name, secret) {
 test("Limnoria answers a command from the web app, and not again after its restart", async ({ browser, on_end }) => {
   const team = await irc_team(browser, on_end);
   for (const name of ["carol", "butler"]) (await team.member(name, "ops")).close();
-  const { token } = team.people("app", "robot", "--room", "ops", "--read");
+  const { secret: token } = team.people("app", "create", "robot", "--room", "ops", "--read");
   const starters = [limnoria(team.server, "robot", token), limnoria(team.server, "butler", PASSWORD)];
   const start_both = () => Promise.all(starters.map((start) => start()));
   const [carol, bots] = await Promise.all([team.sign_in("carol", DESKTOP, `${team.url}#ops`), start_both()]);

@@ -14,7 +14,7 @@ import { DESKTOP } from "./support/team.mjs";
 import { test } from "./support/test.mjs";
 import { terminals } from "./support/tmux.mjs";
 
-const version = { name: "tested", programs: dirname(program("chat")), is_released: false };
+const version = { name: "tested", programs: dirname(program("chat")), is_previous: false };
 let servers, history, node;
 
 test.beforeAll(async () => {

@@ -149,11 +149,11 @@ test("an address gets nothing but its code until that has come back, and three c
   assert.match((await server.next()).body, /^bob in ops\n> ann, in time\n/);
 });
 
-test("chat test-mail shows what the server says, and codes that it refused do not count", async ({ on_end }) => {
+test("chat doctor --mail shows what the server says, and codes that it refused do not count", async ({ on_end }) => {
   const server = await mail_server(on_end);
   const space = workspace();
   const [ann] = await chat_with(on_end, url_of(server), {}, space)("mail=0");
-  const words = ["test-mail", "ops@example.org", "--data", `${space.folder}/n1`];
+  const words = ["doctor", "--mail", "ops@example.org", "--data", `${space.folder}/n1`];
   const test_mail = () => promisify(execFile)(program("chat"), words, { env: space.env() });
   server.refusals.push(550, 451, 451, 451);
   await assert.rejects(test_mail(), /550.*later/s);

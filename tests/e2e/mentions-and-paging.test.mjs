@@ -43,7 +43,7 @@ test("a mention of nobody is not marked, and a group from the dialog mentions it
   const team = await empty_team(browser, on_end);
   await team.member("maya");
   const noor = await team.member("noor.haddad");
-  team.people("owner", "maya");
+  team.people("user", "role", "maya", "owner");
   const page = await team.sign_in("maya");
   await say(page, "@noor please look");
   const message = article(page, "please look");
@@ -70,7 +70,7 @@ test("an urgent message waits in a bar in any room, and a member who covers a sh
   const team = await empty_team(browser, on_end);
   const owner = await team.member("maya", "lobby", "dev");
   await team.member("ivo", "lobby", "dev");
-  team.people("owner", "maya");
+  team.people("user", "role", "maya", "owner");
   await owner.ask({ type: "set_group", name: "oncall", users: ["maya"] });
   const maya = await team.sign_in("maya");
   const ivo = await team.sign_in("ivo");

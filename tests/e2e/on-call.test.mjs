@@ -17,7 +17,7 @@ test("a viewer in New York covers a shift of a Berlin rotation, and list, form a
   const ben = await team.member("ben");
   await team.member("ann");
   await ben.ask({ type: "profile", full_name: "Benno Kraus" });
-  team.people("owner", "olga");
+  team.people("user", "role", "olga", "owner");
   await olga.ask({ type: "set_group", name: "oncall", users: ["olga"] });
   await olga.ask({ type: "set_group", name: "leads", users: ["ben"] });
   const page = await team.sign_in("olga", NEW_YORK);
@@ -65,8 +65,8 @@ test("the people and a mention show who is on call, also after an external membe
   const olga = await team.member("olga", "lobby", "ops");
   await team.member("ben");
   await team.member("cleo", "ops");
-  team.people("owner", "olga");
-  team.people("invite-only");
+  team.people("user", "role", "olga", "owner");
+  team.people("team", "set", "--access", "invite-only", "--yes");
   await olga.ask({ type: "set_team", welcomed: true });
   await olga.ask({ type: "set_external", user: "cleo", on: true, add: ["ops"] });
   team.people("group", "rotate", "oncall", "ben", "cleo", "--yes");

@@ -22,7 +22,7 @@ const WAITING = [
 ].map((name) => `**/e2e/${name}.test.mjs`);
 
 /** These stories need programs that `./test` builds or downloads only on request. */
-const ON_REQUEST = ["**/e2e/released/*", "**/e2e/ready-made/*"];
+const ON_REQUEST = ["**/e2e/previous/*", "**/e2e/ready-made/*"];
 
 /** These stories test the benchmarks, and not the product. */
 const SELF_TESTS = ["**/e2e/simulated-clients.test.mjs"];
@@ -53,7 +53,7 @@ export default {
     { name: "waiting", grepInvert: /@quick/, testMatch: WAITING, workers: WAITING_WORKERS, fullyParallel: true },
     { name: "main", grepInvert: /@quick/, testIgnore: [...WAITING, ...SELF_TESTS, ...ON_REQUEST], workers: BUSY_WORKERS },
     { name: "self-tests", testMatch: SELF_TESTS, workers: WAITING_WORKERS, fullyParallel: true },
-    { name: "released", testDir: "released", workers: 1 },
+    { name: "previous", testDir: "previous", workers: 1 },
     { name: "ready-made", testDir: "ready-made", workers: 1, timeout: 1_800_000 },
   ],
 };

@@ -50,7 +50,7 @@ async function join_as_owner(name) {
   await page.getByLabel("New password").fill("tea at four");
   await page.keyboard.press("Enter");
   await page.getByRole("dialog").getByText("is yours").waitFor();
-  chat.people("owner", name);
+  chat.people("user", "role", name, "owner");
   await page.reload();
   await is(page, "online");
   return page;

@@ -39,7 +39,7 @@ test("everybody in a room sees its limit, which an operator sets and an owner ch
   const olga = await join_as(chat.browser, chat.url, "olga");
   const seen = complaints(olga);
   await choose_password(olga);
-  chat.people("owner", "olga");
+  chat.people("user", "role", "olga", "owner");
   await enter(olga, room);
   await say(olga, `/topic ${"deploys, rollbacks and who is on call; ".repeat(5)}`);
   await olga.locator("header").getByText("deploys, rollbacks").waitFor();

@@ -11,8 +11,8 @@ import { expect, test } from "./support/test.mjs";
 test("a room is renamed, shared with an external member, and archived", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
   const script = await team.member("olga", "desgin");
-  team.people("owner", "olga");
-  team.people("invite-only");
+  team.people("user", "role", "olga", "owner");
+  team.people("team", "set", "--access", "invite-only", "--yes");
   await script.ask({ type: "set_team", welcomed: true });
   const olga = await team.sign_in("olga");
   await room_link(olga, "desgin").click();
@@ -62,7 +62,7 @@ test("a room is renamed, shared with an external member, and archived", async ({
 
   await say(cleo, "/msg olga goodbye");
   await room_link(olga, "cleo").waitFor();
-  team.people("ban", "cleo");
+  team.people("user", "ban", "cleo", "--yes");
   await olga.getByText("cleo is external and can read this").waitFor({ state: "detached" });
   await room_link(olga, "cleo").getByText("external").waitFor();
   await olga.getByRole("log").getByText("external", { exact: true }).first().waitFor();

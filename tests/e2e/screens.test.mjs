@@ -240,7 +240,7 @@ test("signing in and out, and choosing a password", async ({ browser, on_end }) 
 test("private rooms and their dialogs", async ({ browser, on_end }) => {
   const chat = await empty_team(browser, on_end);
   await chat.member("ava", "open");
-  chat.people("owner", "ava");
+  chat.people("user", "role", "ava", "owner");
   const ava = await chat.sign_in("ava", WIDE, `${chat.url}#open`);
   for (const name of ["ulf-of-the-far-too-long-name-xyz", "uli"]) await chat.writer(name, "open");
   const gil = await join_as(browser, `${chat.url}#open`, "gil", PHONE);
@@ -307,7 +307,7 @@ test("the settings and the Administration view of an owner", async ({ browser, o
   const chat = await empty_team(browser, on_end);
   await chat.member("olga");
   await chat.writer("gus", "lobby");
-  chat.people("owner", "olga");
+  chat.people("user", "role", "olga", "owner");
   const owner = await chat.sign_in("olga", PHONE);
   const dialog = owner.getByRole("dialog");
   const look = (what) => check(owner, what, ["phone"]);
@@ -350,7 +350,7 @@ test("the schedule of two rotations, and its forms", async ({ browser, on_end })
   const olga = await chat.member("olga");
   for (const name of ["ann", "ben", "noor.haddad"]) await chat.member(name);
   await olga.ask({ type: "profile", full_name: "Olga Berg" });
-  chat.people("owner", "olga");
+  chat.people("user", "role", "olga", "owner");
   chat.people("group", "rotate", "nights", "noor.haddad", "olga", "--yes");
   const hours = ["--hours", "mon-fri 08:00-16:00", "--otherwise", "nights"];
   chat.people("group", "rotate", "oncall", "ann", "ben", ...hours, "--then", "nights", "--yes");

@@ -55,7 +55,7 @@ test("a member sets it up, signs in with a code by WebSocket and by polling, and
 test("where it is required, an invitation sets it up, and the team's link and a reset link ask for a code", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
   const olga = await team.member("olga");
-  team.people("owner", "olga");
+  team.people("user", "role", "olga", "owner");
   await olga.ask({ type: "second_factor_policy", required: true });
   const { ticket } = await olga.ask({ type: "team_invitation", action: "create" });
   const page = await follow(team, ticket, "tom", PASSWORD);

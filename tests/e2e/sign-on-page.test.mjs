@@ -57,7 +57,7 @@ test("alice of the staff follows a link to a message, signs on below a path and 
   const other = await open(browser, chat.url);
   await sign_on(other, "2");
   await other.getByRole("alert").getByText("Your account <b>bob</b> is not allowed").waitFor();
-  assert.doesNotMatch(chat.command("signon"), /bob/);
+  assert.doesNotMatch(chat.command("signon", "list"), /bob/);
 
   provider.stop();
   await bridge.stop();
@@ -72,7 +72,7 @@ test("alice of the staff follows a link to a message, signs on below a path and 
 
 test("a new member takes the proposal for her full name, and lands in the owner's rooms, also on her next device", async ({ browser, on_end }) => {
   const { chat } = await chat_with_provider(on_end, { 1: staff("nh1042") });
-  chat.command("team", "rooms", "general", "ops");
+  chat.command("team", "set", "--rooms", "general,ops");
   const page = await open(browser, chat.url);
   await sign_on(page, "1");
   await page.getByText("This is your first time here").waitFor();
@@ -126,7 +126,7 @@ test("a guest keeps his name, and another person's sign-on in his browser asks f
   await page.getByRole("dialog").waitFor({ state: "detached" });
   await room_is_open(page);
   await say_and_wait(page, "still me");
-  assert.match(chat.command("signon"), /^gus /m);
+  assert.match(chat.command("signon", "list"), /^gus /m);
 
   await page.context().clearCookies();
   await page.goto(`${chat.url}signon/start`);
@@ -162,6 +162,6 @@ test("carol is reminded, runs out when alice signs on, and comes back with her d
   await page.getByRole("navigation", { name: "Rooms" }).getByRole("link", { name: /leads/ }).waitFor();
   await (await chat.client({ token })).expect({ type: "join", room: "&leads" });
 
-  chat.command("ban", "carol");
+  chat.command("user", "ban", "carol", "--yes");
   assert.match((await visitor(chat.url).sign_on("3")).message, /has banned you from this chat/);
 });

@@ -157,10 +157,10 @@ test("with --signon-claim, only a verified address of one active, unclaimed pers
     const { messages } = await client.expect({ type: "history", room: "@bob" });
     assert.equal(messages.length, who === "first" ? 1 : 0, who);
   }
-  const claimed = JSON.parse(chat.command("claim", "--json")).people.filter((person) => person.claimed_by);
+  const claimed = JSON.parse(chat.command("import", "claim", "--json")).filter(({ status }) => status.startsWith("claimed"));
   assert.deepEqual(
-    claimed.map((person) => [person.name, person.claimed_by]),
-    [["ann", "first"]],
+    claimed.map((person) => [person.name, person.status.split(",")[0]]),
+    [["ann", "claimed by first"]],
   );
 });
 
@@ -180,7 +180,7 @@ test("--signon-external makes an external member for as long as the rule matches
   };
   assert.equal((await chat.session(token)).rank, "member");
   assert.deepEqual(await rooms(), []);
-  chat.command("external", "cleo", "--add", "design");
+  chat.command("user", "external", "cleo", "--add", "design", "--yes");
 
   people[1].groups = [];
   assert.match((await visitor(chat.url).sign_on("1")).message, /choose another account/);

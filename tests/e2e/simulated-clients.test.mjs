@@ -17,7 +17,7 @@ import { program, workspace } from "./support/programs.mjs";
 import { real_page, real_terminal } from "./support/recorded-clients.mjs";
 import { expect, test } from "./support/test.mjs";
 
-const version = { name: "tested", programs: dirname(program("chat")), is_released: false };
+const version = { name: "tested", programs: dirname(program("chat")), is_previous: false };
 
 let cache, history;
 

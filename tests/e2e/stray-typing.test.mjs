@@ -14,7 +14,7 @@ test("typing outside the composer", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end, { prepare: (context) => context.on("page", (page) => page.on("websocket", record)) });
   await team.member("olga", "ops");
   const bo = await team.member("bo", "ops");
-  team.people("owner", "olga");
+  team.people("user", "role", "olga", "owner");
   await bo.send("the runbook");
   const page = await team.sign_in("olga");
   await room_link(page, "ops").click();

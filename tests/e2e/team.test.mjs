@@ -92,7 +92,7 @@ test("mentions arrive from all rooms, and one view lists those that the user may
     await ivo.ask({ type: "member", room: "&leads", user: "maya", on: false });
     await secret("leads").waitFor({ state: "detached" });
     await secret("pay").waitFor();
-    team.people("ban", "maya");
+    team.people("user", "ban", "maya", "--yes");
     await secret("pay").waitFor({ state: "detached" });
   });
 });

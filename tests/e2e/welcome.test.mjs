@@ -81,7 +81,7 @@ test("the printed link makes the owner, whose one link lands people in her rooms
   await laptop.getByText("invites you").waitFor();
   await accept(laptop, "ivo");
   await room_link(laptop, /^general/).waitFor();
-  assert.doesNotMatch(team.command("people"), /ivo-2/);
+  assert.doesNotMatch(team.command("user", "list"), /ivo-2/);
 
   const stranger = await team.open();
   await stranger.getByRole("heading", { name: "Welcome to Acme" }).waitFor();
@@ -92,7 +92,7 @@ test("the printed link makes the owner, whose one link lands people in her rooms
   await stranger.goto(team.owner_link.replace(PUBLIC_URL, team.url));
   await stranger.getByRole("alert").getByText(/code/).waitFor();
   await expect(stranger.getByRole("log")).toHaveCount(0);
-  assert.doesNotMatch(team.command("people"), /eve/);
+  assert.doesNotMatch(team.command("user", "list"), /eve/);
   assert.deepEqual(seen, []);
 });
 
@@ -126,7 +126,7 @@ test("the welcome returns until it is done, and the owner changes name, rooms an
   await administer(olga, "Team settings", "Rooms for new members", "Change rooms");
   await olga.getByRole("textbox", { name: "Rooms", exact: true }).fill("release-planning, ops");
   await press(olga, "Continue", "Done", "Invitations");
-  assert.match(team.command("team"), /in release-planning, ops$/m);
+  assert.match(team.command("team", "show"), / release-planning, ops$/m);
   await table_row(olga, "team link").click();
   await press(olga, "Replace link", "Replace team link");
   const second = await credential(olga, "Link");

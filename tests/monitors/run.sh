@@ -61,7 +61,7 @@ check_script() {
 
 chat up --team Acme --ports 9001 --data "$work/chat" &>"$work/chat.log" &
 wait_until curl --silent --fail --output /dev/null http://127.0.0.1:8080/ready || fail "the chat does not start"
-code=$(chat owner | grep --only-matching --extended-regexp --max-count=1 '[0-9A-Z]{20}')
+code=$(chat invitation create --owner 2>/dev/null | grep --only-matching --extended-regexp --max-count=1 '[0-9A-Z]{20}')
 {
   printf '{"type":"user_join","ticket":"%s","name":"ann","password":"tea at four"}\n' "$code" | nc -N 127.0.0.1 9001
   chat login 127.0.0.1:9001 --name ann <<<"tea at four"

@@ -22,7 +22,7 @@ build_image
 
 serve trial '{"Env": ["CHAT_OPEN=true"]}'
 in_container chat chat send --name first --room lobby --file /usr/share/zoneinfo/UTC "kept in the volume"
-in_container chat chat invite >/dev/null || fail "nobody can be invited"
+in_container chat chat invitation create &>/dev/null || fail "nobody can be invited"
 stop_container chat
 
 serve trial '{"Env": ["CHAT_OPEN=true"]}'

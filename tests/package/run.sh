@@ -77,9 +77,9 @@ check_first_machine() {
   expect 1 "written to the node" chat tail --name root --room lobby
   expect 1 "written to the node" chat tail --name root --room lobby --node http://127.0.0.1:8080
   expect 1 "server1" chat status
-  on 1 chat invite >/dev/null || fail "root cannot invite anybody"
+  on 1 chat invitation create &>/dev/null || fail "root cannot invite anybody"
   expect 1 "with the cluster's secret" chat backup /root/backup
-  expect 1 "run sudo /usr/bin/chat" sh -c 'runuser -u nobody -- chat invite || true'
+  expect 1 "run sudo /usr/bin/chat" sh -c 'runuser -u nobody -- chat invitation create || true'
 }
 
 check_reload_and_ports() {
@@ -119,7 +119,7 @@ check_policy() {
   node=$(on 1 systemctl show --property MainPID chat-node)
   printf '#!/bin/sh\nexit 101\n' >"$policy"
   chmod +x "$policy"
-  # Version 0.2.0 left the settings readable.
+  # An installation protects settings that all users can read.
   on 1 chmod 644 /etc/chat/config.toml
   expect 1 "returned 101" apt-get install --quiet --quiet --yes --reinstall /root/chat.deb
   rm "$policy"

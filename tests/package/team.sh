@@ -27,9 +27,9 @@ check_team() {
   on 3 sed -i -E 's/^#(team|ssh|irc) = /\1 = /' /etc/chat/config.toml
   on 3 systemctl --quiet enable --now chat-node chat-web || fail "the services of a team do not start"
   expect 3 "invite-only" sh -c '! chat send --name stranger --room lobby "let me in"'
-  expect 3 "becomes the owner of Acme" chat owner
+  expect 3 "becomes the owner" chat invitation create --owner
   local code
-  code=$(on 3 chat owner | sed -n 's/.*#code=\([0-9A-Z]*\).*/\1/p' | head -n 1)
+  code=$(on 3 chat invitation create --owner 2>/dev/null | grep --only-matching --extended-regexp '[0-9A-Z]{20}')
   converse 9001 '"rank":"owner"' "{\"type\":\"user_join\",\"ticket\":\"$code\",\"name\":\"alice\",\"password\":\"$password\"}"
   check_ssh
   check_irc

@@ -1,11 +1,13 @@
 # shellcheck shell=bash
-# A part of `run.sh`: an upgrade from each earlier release asks nothing, and keeps the settings.
+# A part of `run.sh`: an upgrade from each earlier release asks nothing, and keeps the settings. One can go back only
+# to the previous release.
 #
 # An earlier package is made here from that release's scripts, units and settings in git. It has today's program,
 # because building each earlier one would take hours.
 
 # Each release that had a package, as VERSION:COMMIT.
 releases=(0.2.0:c1fc695 0.3.0:d7f6e0a 0.4.0:2d137d5 0.5.0:65b78a2 0.6.0:b8bf983 0.7.0:9c48b49)
+previous=${releases[-1]%:*}
 
 settings=/etc/chat/config.toml
 
@@ -59,22 +61,18 @@ check_interrupted_upgrade() {
 }
 
 check_going_back() {
-  step "going back to 0.6.0"
-  install_deb chat-0.6.0
-  start_with_edited_settings 1
-  install_keeps_settings chat
-  install_keeps_settings chat-0.6.0 --allow-downgrades
-  check_upgraded_machine 1
-  purge
-
-  # Here dpkg has no record of the settings, so it would ask.
-  step "going back to 0.6.0 on a machine that never had it"
-  install_deb chat
-  start_with_edited_settings 1
-  install_keeps_settings chat-0.6.0 --allow-downgrades --option Dpkg::Options::=--force-confold
-  install_keeps_settings chat
-  check_upgraded_machine 1
-  purge
+  local first
+  for first in "chat-$previous" chat; do
+    step "going back to $previous on a machine that began with $first"
+    install_deb "$first"
+    start_with_edited_settings 1
+    install_keeps_settings chat
+    install_keeps_settings "chat-$previous" --allow-downgrades
+    check_upgraded_machine 1
+    install_keeps_settings chat
+    check_upgraded_machine 1
+    purge
+  done
 }
 
 check_linked_settings() {

@@ -22,7 +22,7 @@ need_root
 prepare "${drill_programs[@]}" firefox-esr
 ran=() failed=() faults=()
 sick=(hung-disk slow-disk read-only-disk frozen-bridge isolated lost-dns all-slow)
-[[ ${*:-upgrade} != *upgrade* ]] || earlier_program CHAT_UPGRADE_FROM 0.7.0 9c48b49
+[[ ${*:-upgrade} != *upgrade* ]] || previous_program
 case $* in
   "") scenarios deaths renewal calm; scenarios "${sick[@]}"; scenarios upgrade busy; scenarios repair replacing ;;
   sick) scenarios "${sick[@]}" ;;

@@ -1,5 +1,7 @@
-# a node of version 0.4.0 agrees on who has lost access: $CHAT_PREVIOUS, or one built from git
-need "${rust_programs[@]}"
-earlier_program CHAT_PREVIOUS 0.4.0 2d137d5
-step "clusters with a node of version 0.4.0"
-rust_tests access::partitions administration::released_commands
+# clusters with programs of the previous version, an upgrade, and the way back: $CHAT_PREVIOUS, or one built from git
+prepare "${story_programs[@]}" "${rust_programs[@]}" nats-server
+previous_program
+step "stories beside the previous version"
+stories --project previous
+step "a node of the previous version agrees on who has lost access"
+rust_tests access::partitions

@@ -1,5 +1,5 @@
 # the parts that `all` leaves out, for some hours; a failure does not stop the others (as root)
-parts=(self-tests simulation platforms workflows ntfy monitors bots mcp traefik export released previous drill package fuzz) summary=()
+parts=(self-tests simulation platforms workflows ntfy monitors bots mcp traefik export previous drill package fuzz) summary=()
 install_cargo_deny
 if cargo-deny fetch db; then
   parts=(advisories "${parts[@]}")

@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"ff7e864cee777999","script":"assets/index-BczPRrO0.js","assets":["assets/ClosedLinks-MRIp39sD.js","assets/CodeForm-B0_e-vW9.js","assets/Dialogs-XRu6iC_9.js","assets/EmojiPicker-Bdpd5duW.js","assets/ListPanels-BXRwdS6V.js","assets/NewPersonForm-Cxd8r-Ea.js","assets/SearchPanel-CNHD47hg.js","assets/SetupSteps-Bm00pO6z.js","assets/ShortcutsHelp-CaadBmCg.js","assets/Switcher-Btqqrapi.js","assets/TrialGuide-Dx5UWn0C.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-TyVvDZ0u.js","assets/emoji-Crulh9yO.js","assets/emojiNames-z3O-URvv.js","assets/index-BczPRrO0.js","assets/index-Btl9UnWe.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"a28b3db693e85875","script":"assets/index-uew12zcT.js","assets":["assets/ClosedLinks-l1UCQ0td.js","assets/CodeForm-DNKzgQnX.js","assets/Dialogs-i5Z52vum.js","assets/EmojiPicker-CiLQ4v35.js","assets/ListPanels-C9jz1AP7.js","assets/NewPersonForm-48M4VY8i.js","assets/SearchPanel-DPqqgC0O.js","assets/SetupSteps-dROIeuZO.js","assets/ShortcutsHelp-Hxk4Lur0.js","assets/Switcher-BT3Sw0Vr.js","assets/TrialGuide-B3ahWG8x.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-ceEdaCBy.js","assets/emoji-DfW1HUuW.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-uew12zcT.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
@@ -213,7 +213,7 @@ async function acknowledge(room, ack) {
   });
 }
 
-/** An older node sends no count, so the icon gets a badge without a number. A test has no room, and is nothing unread. */
+/** If the node could not count, the icon gets a badge without a number. A test has no room, and is nothing unread. */
 async function showBadge({ count, room }) {
   if (count === undefined && room === "") return;
   await navigator.setAppBadge?.(...(count === undefined ? [] : [count])).catch(() => undefined);

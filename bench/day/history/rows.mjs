@@ -1,5 +1,5 @@
 // @ts-check
-// The rows of a team's history, as version 0.4.0 would have stored them: accounts, messages, marks and urgent alerts.
+// The rows of a team's history, as a node stores them: accounts, messages, marks and urgent alerts.
 
 import { blake3 } from "../../files/blake3.mjs";
 import {

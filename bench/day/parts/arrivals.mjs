@@ -31,7 +31,7 @@ export function arrivals(subject) {
       let count = 0;
       for (const tab of /** @type {import("../clients/web-app.mjs").WebApp[]} */ (tabs.clients)) {
         if (now_s() > end_s) break;
-        // A node of version 0.4.0 may need longer for the lists of a large team than the real web app waits.
+        // A slow answer is measured, although the real web app would give up on it.
         tab.deadline_of = () => Infinity;
         tab.start();
         await tab.ready();
@@ -66,7 +66,7 @@ export function arrivals(subject) {
 }
 
 /**
- * Asks for just enough to get the notices that a client gets. To load all lists for everybody would take version 0.4.0 days.
+ * Asks for just enough to get the notices that a client gets. Whole clients for everybody would take too long.
  *
  * @param {import("../clients/script.mjs").Script} script
  * @param {{ rooms: string[] }} person

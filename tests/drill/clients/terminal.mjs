@@ -247,7 +247,7 @@ async function sender(talk, send) {
 }
 
 async function app_token({ room }, { victims }) {
-  const create = () => victims[0].type(`chat app ${room} --room ${room} --read`);
+  const create = () => victims[0].type(`chat app create ${room} --room ${room} --read --yes`);
   return /app-[\w.-]+/.exec(await until("the machine knows the room", create))[0];
 }
 

@@ -41,7 +41,7 @@ async function start_first(machine, { node, web }) {
   });
   await machine.type("systemctl enable --now chat-node chat-web");
   await until(`${machine.name} has a certificate`, () => machine.certificate());
-  const [, code] = /#code=(\w+)/.exec(await machine.type("chat owner"));
+  const [, code] = /#code=(\w+)/.exec(await machine.type("chat invitation create --owner"));
   return found_team(machine, code);
 }
 

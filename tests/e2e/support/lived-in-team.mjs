@@ -43,8 +43,8 @@ export async function lived_in_team(browser, on_end) {
     await client.ask({ type: "profile", full_name });
     people.push({ ...client, name });
   }
-  team.people("owner", people[0].name);
-  team.people("team", "name", "Northwind");
+  team.people("user", "role", people[0].name, "owner");
+  team.people("team", "set", "--name", "Northwind");
   import_month(team, people);
   await write_today(people);
   for (const client of [people[0], ...people.slice(8)]) client.close();

@@ -66,7 +66,7 @@ export async function owner_in(browser, chat) {
   await page.keyboard.press("Enter");
   await page.getByRole("dialog").getByText("is yours").waitFor();
   await page.keyboard.press("Escape");
-  chat.command("owner", "olga");
+  chat.command("user", "role", "olga", "owner");
   await page.reload();
   await room_is_open(page);
   return page;

@@ -42,7 +42,7 @@ export async function each_security_view(browser, on_end, device, look) {
   const team = await empty_team(browser, on_end);
   const maya = await team.member("maya");
   const tom = await team.member("tom");
-  team.people("owner", "maya");
+  team.people("user", "role", "maya", "owner");
   await maya.ask({ type: "app", name: "backup", rooms: ["lobby"] });
   await tom.ask({ type: "app", name: "builds", rooms: ["lobby"] });
   await maya.ask({ type: "rank", user: "tom", rank: "administrator" });

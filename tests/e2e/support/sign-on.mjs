@@ -130,7 +130,7 @@ export async function team_chat(on_end, { path = "/", members = [], is_open = fa
     await member.expect({ type: "password", new: PASSWORD });
     member.close();
   }
-  chat.command("owner", "olga");
+  chat.command("user", "role", "olga", "owner");
   chat.command("team", "set", "--access", is_open ? "open" : "invite-only", "--yes");
   return chat;
 }

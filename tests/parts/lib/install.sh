@@ -91,15 +91,14 @@ install_cargo_deny() {
   fi
 }
 
-# earlier_program VARIABLE VERSION COMMIT: builds that version's `chat`, unless the variable names it already
-earlier_program() {
-  [ -z "${!1:-}" ] || return 0
-  local folder=$target/released/$2
-  step "building version $2"
+# Builds the `chat` of the previous version, unless CHAT_PREVIOUS names it already.
+previous_program() {
+  [ -z "${CHAT_PREVIOUS:-}" ] || return 0
+  local version=0.7.0 commit=9c48b49
+  local folder=$target/previous/$version
+  step "building version $version"
   mkdir -p "$folder"
-  git archive "$3" | tar --extract --directory "$folder"
-  # Cargo would otherwise take it for a part of this workspace.
-  grep -qxF '[workspace]' "$folder/Cargo.toml" || echo '[workspace]' >>"$folder/Cargo.toml"
+  git archive "$commit" | tar --extract --directory "$folder"
   (cd "$folder" && CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false cargo build --locked --quiet --bin chat --target-dir target)
-  export "$1=$folder/target/debug/chat"
+  export CHAT_PREVIOUS=$folder/target/debug/chat
 }

@@ -100,7 +100,7 @@ test("a node that refuses to check the copy ends it", () => {
   client.loseConnection();
   client.node.isMember = true;
   client.node.refuse("offline_copy", "forbidden");
-  client.connect("join");
-  client.settle(35_000);
+  client.connect();
+  client.settle();
   expect(client.state.offline.copy.rooms.size).toBe(0);
 });

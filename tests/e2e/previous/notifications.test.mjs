@@ -1,4 +1,4 @@
-// Tests notifications in a cluster that still has nodes of the last release, which send none.
+// Tests notifications in a cluster that still has nodes of the previous version.
 
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -6,20 +6,19 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../support/programs.mjs";
 import { push_service } from "../support/push-service.mjs";
 import { test } from "../support/test.mjs";
-import { mixed_cluster, RELEASED, TODAY } from "./cluster.mjs";
+import { mixed_cluster, PREVIOUS, TODAY } from "./cluster.mjs";
 
 const TURN_MS = 500;
 const NOTIFYING = ["--push-allow", "127.0.0.1", "--notify-waits", `idle=50,active=300,turn=${TURN_MS},settle=0,room=0`];
 
-test("a mention at an old node is pushed once, and settings pass through old nodes unseen", async ({ on_end }) => {
+test("a mention at an old node is pushed once, and settings pass through old nodes", async ({ on_end }) => {
   const cluster = mixed_cluster(on_end);
   const service = await push_service();
   on_end(service.close);
   const upgraded = await cluster.node("new1", TODAY, null, NOTIFYING);
-  const old = await cluster.node("old1", RELEASED, upgraded);
-  const other = await cluster.node("old2", RELEASED, upgraded);
+  const old = await cluster.node("old1", PREVIOUS, upgraded, NOTIFYING);
+  const other = await cluster.node("old2", PREVIOUS, upgraded, NOTIFYING);
   const ann = await cluster.member(upgraded, "ann");
-  const old_device = await cluster.client(old, { token: ann.token });
   await ann.expect({ type: "join", room: "lobby" });
   await ann.expect({ type: "notify", room: "lobby", level: "all", words: ["oncall"] });
   await ann.expect({ type: "notify_target", kind: "ntfy", url: `${service.origin}/ann` });
@@ -41,12 +40,11 @@ test("a mention at an old node is pushed once, and settings pass through old nod
     return true;
   });
   await upgraded.start();
-  for (const text of ["ann, with two nodes that can send", "ann, once more"]) {
+  for (const text of ["ann, with four nodes", "ann, once more"]) {
     await bob.send(text);
     assert.equal((await service.next()).text, text);
-    // By then both nodes have had their turn.
+    // By then all nodes have had their turn.
     await sleep(5 * TURN_MS);
     assert.equal(service.waiting(), 0);
   }
-  assert.deepEqual(old_device.notices.filter(({ type }) => ["read", "notify", "error"].includes(type)), []);
 });

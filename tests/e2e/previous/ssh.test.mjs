@@ -1,4 +1,4 @@
-// Tests SSH keys in a cluster that still has a node or a bridge of the last release.
+// Tests SSH keys in a cluster that still has a node or a bridge of the previous version.
 
 import assert from "node:assert/strict";
 
@@ -6,7 +6,7 @@ import { join_as } from "../support/browser.mjs";
 import { ssh_people } from "../support/ssh.mjs";
 import { PASSWORD } from "../support/team.mjs";
 import { test } from "../support/test.mjs";
-import { mixed_cluster, RELEASED, TODAY } from "./cluster.mjs";
+import { mixed_cluster, PREVIOUS, TODAY } from "./cluster.mjs";
 
 /** Starts a bridge at the node, and returns alice's `ssh` to it. */
 async function alice_at(cluster, name, node) {
@@ -28,7 +28,7 @@ async function remember_key({ tmux }, { command, fingerprint }) {
 test("a key outlasts a restart of both nodes, and with only the old one its own bridge still knows it", async ({ on_end }) => {
   const cluster = mixed_cluster(on_end);
   const upgraded = await cluster.node("new", TODAY);
-  const old = await cluster.node("old", RELEASED, upgraded);
+  const old = await cluster.node("old", PREVIOUS, upgraded);
   await cluster.client(old, { token: (await cluster.member(upgraded, "alice")).token });
   const first = await alice_at(cluster, "first", upgraded);
   await remember_key(cluster, first);
@@ -50,7 +50,7 @@ test("a browser that asks about a key through an old bridge gets no token", asyn
   await cluster.member(node, "alice");
   const alice = await alice_at(cluster, "first", node);
   await remember_key(cluster, alice);
-  const old = await cluster.bridge("old", RELEASED, node);
+  const old = await cluster.bridge("old", PREVIOUS, node);
   const page = await join_as(browser, `http://${old.ready.web}/`, "bob");
 
   const question = JSON.stringify({ type: "ssh_key", ask: "ssh_key", key: alice.fingerprint });

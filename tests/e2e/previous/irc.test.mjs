@@ -1,19 +1,19 @@
-// Tests that nodes of the last release serve today's IRC bridge.
+// Tests that nodes of the previous version serve today's IRC bridge.
 
 import assert from "node:assert/strict";
 
 import { raw_client } from "../support/irc.mjs";
 import { until } from "../support/programs.mjs";
 import { test } from "../support/test.mjs";
-import { mixed_cluster, RELEASED, TODAY } from "./cluster.mjs";
+import { mixed_cluster, PREVIOUS, TODAY } from "./cluster.mjs";
 
 const COUNT = 100;
 const numbered = (word) => Array.from({ length: COUNT }, (_, number) => `${word} ${number}`);
 
 test("an IRC client loses and repeats nothing when its old node is killed while both sides write", async ({ on_end }) => {
   const cluster = mixed_cluster(on_end);
-  const first = await cluster.node("n1", RELEASED);
-  const second = await cluster.node("n2", RELEASED, first);
+  const first = await cluster.node("n1", PREVIOUS);
+  const second = await cluster.node("n2", PREVIOUS, first);
   await cluster.client(second, { token: (await cluster.member(first, "alice")).token });
   const bob = await cluster.member(second, "bob");
   const bridge = await cluster.bridge("bridge", TODAY, first, ["--node", second.listen, "--irc", "127.0.0.1:0"]);

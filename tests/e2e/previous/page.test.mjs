@@ -1,13 +1,13 @@
-// Tests today's page and bridge at a released node, which knows neither `keep_alive` nor the list without counts.
+// Tests today's page and bridge at a node of the previous version.
 
 import { join_as, say } from "../support/browser.mjs";
 import { shows } from "../support/page-checks.mjs";
 import { test } from "../support/test.mjs";
-import { mixed_cluster, RELEASED, TODAY } from "./cluster.mjs";
+import { mixed_cluster, PREVIOUS, TODAY } from "./cluster.mjs";
 
-test("the page lists a released node's rooms, and finds a new one that a message names", async ({ browser, on_end }) => {
+test("the page lists an old node's rooms, also a new one", async ({ browser, on_end }) => {
   const cluster = mixed_cluster(on_end);
-  const old = await cluster.node("n1", RELEASED);
+  const old = await cluster.node("n1", PREVIOUS);
   const bridge = await cluster.bridge("web", TODAY, old);
   const bob = await cluster.client(old, { name: "bob" });
 

@@ -1,4 +1,4 @@
-// A cluster in the middle of an upgrade: some programs are today's, and others the `chat` that $CHAT_RELEASED names.
+// A cluster in the middle of an upgrade: some programs are today's, and others the `chat` that $CHAT_PREVIOUS names.
 
 import assert from "node:assert/strict";
 
@@ -7,7 +7,7 @@ import { tcp_client } from "../support/tcp-client.mjs";
 import { PASSWORD } from "../support/team.mjs";
 import { terminals } from "../support/tmux.mjs";
 
-export const RELEASED = { file: process.env.CHAT_RELEASED ?? assert.fail("./test released runs these tests") };
+export const PREVIOUS = { file: process.env.CHAT_PREVIOUS ?? assert.fail("./test previous runs these tests") };
 export const TODAY = {};
 
 /** Returns functions that start nodes, bridges and clients. All of them end with the test. */
@@ -25,19 +25,24 @@ export function mixed_cluster(on_end) {
     return running;
   };
 
-  /** Starts a node that joins `other`. Its `start` starts it again after `stop` or `kill`. */
+  /** Starts a node that joins `other`, or uses NATS. Its `start` starts it again after `stop` or `kill`, also in another version. */
   async function node(name, version, other, more_args = []) {
     const listen = await lasting_address();
     const peer = await lasting_address();
-    const own = ["--name", name, "--listen", listen, "--peer", peer, "--data", `${space.folder}/${name}`, "--rate", "0"];
-    const args = ["node", ...own, ...(other ? ["--join", other.peer] : []), ...more_args];
-    const started = { listen, peer, start: async () => Object.assign(started, await run(version, args)) };
+    const data = `${space.folder}/${name}`;
+    const mesh = more_args.includes("--nats") ? [] : ["--peer", peer, ...(other ? ["--join", other.peer] : [])];
+    const args = ["node", "--name", name, "--listen", listen, "--data", data, "--rate", "0", ...mesh, ...more_args];
+    const started = { listen, peer, data, start: async (next = version) => Object.assign(started, await run(next, args)) };
     return started.start();
   }
 
-  /** Starts a bridge with a state folder of its own. */
-  const bridge = (name, version, { listen }, more_args = []) =>
-    run(version, ["web", "--listen", "127.0.0.1:0", "--node", listen, ...more_args], { XDG_STATE_HOME: `${space.folder}/${name}` });
+  /** Starts a bridge with a state folder of its own. It starts again like a node. */
+  async function bridge(name, version, { listen }, more_args = []) {
+    const args = ["web", "--listen", await lasting_address(), "--node", listen, ...more_args];
+    const env = { XDG_STATE_HOME: `${space.folder}/${name}` };
+    const started = { start: async (next = version) => Object.assign(started, await run(next, args, env)) };
+    return started.start();
+  }
 
   /** Signs in at a node and joins #ops, as soon as that node lets the user in. `notices` has what it got unasked. */
   async function client({ listen }, claim) {
