@@ -125,7 +125,7 @@ groups:
         annotations:
           summary: "requests failed on {{ $labels.node }} because of an internal error: see its log"
       - alert: ChatStrangersOnPeerPort
-        expr: rate(chat_node_peer_links_refused_total[5m]) + rate(chat_node_peer_datagrams_refused_total[5m]) > 0.3
+        expr: rate(chat_node_peer_links_refused_total[5m]) > 0.3
         for: 5m
         labels: {severity: warning}
         annotations:
