@@ -11,7 +11,9 @@ export const alertmanager = {
   row: "an alert from Alertmanager, with its push",
   limit_s: 60,
   async start({ room }, { victims, survivor, team }) {
-    const [hook] = /https:\S+/.exec(await victims[0].type("chat app create prometheus --room alerts --webhook --yes"));
+    const [hook] = /https:\S+/.exec(
+      await victims[0].type("chat app create prometheus --room alerts --webhook --yes"),
+    );
     const home = folder(room);
     const [, manual] = /```yaml\n([^`]+)```/.exec(readFileSync("docs/WEBHOOKS.md", "utf8"));
     writeFileSync(`${home}/settings.yml`, manual.replace(/https:[^"]+/, hook));
