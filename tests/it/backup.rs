@@ -179,7 +179,7 @@ async fn a_changed_bit_anywhere_in_a_backup_is_refused() {
 }
 
 #[tokio::test]
-async fn a_backup_has_no_deleted_rows_and_one_without_a_checksum_is_still_restored() {
+async fn a_backup_has_no_deleted_rows() {
     let folder = filled_folder().await;
     let space = Workspace::new();
     let data = folder.path().join("n1");
@@ -193,20 +193,6 @@ async fn a_backup_has_no_deleted_rows_and_one_without_a_checksum_is_still_restor
         position(&std::fs::read(&file).unwrap(), "deleted row"),
         None
     );
-
-    // Version 0.2.0 wrote the log with this table.
-    let label = "CREATE TABLE backup (node TEXT NOT NULL, secret BLOB); INSERT INTO backup VALUES ('n1', NULL); \
-                 PRAGMA journal_mode = DELETE";
-    log.execute_batch(label).unwrap();
-    drop(log);
-    let old = data.join("log.sqlite3");
-    let restored = space.path("restored");
-    let said = space.run(
-        "chat",
-        &["restore", path_str(&old), "--data", path_str(&restored)],
-    );
-    assert!(said.err.contains("has no checksum"), "{said:?}");
-    said.assert_success();
 }
 
 #[tokio::test]

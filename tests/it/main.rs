@@ -81,6 +81,7 @@ mod private_room_members;
 mod private_rooms;
 mod public_url;
 mod rate_limits;
+mod releases;
 mod remote_machine;
 mod repair;
 mod reserved_names;

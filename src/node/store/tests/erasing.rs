@@ -341,25 +341,3 @@ async fn expired_messages_leave_the_file_and_the_file_shrinks() {
     assert!(size < size_before / 2, "{size_before} became {size}");
     node.check_integrity();
 }
-
-#[tokio::test]
-async fn a_file_of_an_earlier_version_loses_what_was_deleted_from_it() {
-    let mut node = TestStore::start("n1");
-    node.send("lasting").await;
-    node.store.close().await;
-    let earlier = rusqlite::Connection::open(node.file()).unwrap();
-    earlier
-        .execute_batch(
-            "PRAGMA auto_vacuum = NONE; VACUUM; PRAGMA secure_delete = OFF;
-             CREATE TABLE former (text); INSERT INTO former VALUES ('obsolete'); DROP TABLE former;",
-        )
-        .unwrap();
-    drop(earlier);
-    assert_eq!(node.on_disk("obsolete"), 1);
-    let mut node = node.restart("n1").await;
-    node.erase(&[]).await;
-    assert_eq!(
-        (node.on_disk("obsolete"), node.texts()),
-        (0, vec!["lasting".to_owned()])
-    );
-}
