@@ -157,9 +157,9 @@ test("with --signon-claim, only a verified address of one active, unclaimed pers
     const { messages } = await client.expect({ type: "history", room: "@bob" });
     assert.equal(messages.length, who === "first" ? 1 : 0, who);
   }
-  const claimed = JSON.parse(chat.command("import", "claim", "--json")).filter(({ status }) => status.startsWith("claimed"));
+  const claimed = JSON.parse(chat.command("import", "claim", "--json")).filter(({ status }) => status[0].startsWith("claimed"));
   assert.deepEqual(
-    claimed.map((person) => [person.name, person.status.split(",")[0]]),
+    claimed.map((person) => [person.name, person.status[0]]),
     [["ann", "claimed by first"]],
   );
 });
