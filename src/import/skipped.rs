@@ -13,6 +13,7 @@ pub(super) enum Skipped {
     UndatedMessages,
     UnknownMessages,
     UnknownLines,
+    Characters,
     EmptyMessages,
     DeletedMessages,
     FormerTexts,
@@ -111,6 +112,9 @@ impl Skipped {
             Skipped::UndatedMessages => "messages without a date",
             Skipped::UnknownMessages => "messages of an unknown kind",
             Skipped::UnknownLines => "lines in an unknown format",
+            Skipped::Characters => {
+                "characters that are not valid in the encoding (their lines come, with � in their place)"
+            }
             Skipped::EmptyMessages => "messages without visible text",
             Skipped::DeletedMessages => "deleted messages",
             Skipped::FormerTexts => "records of edits (the last text comes)",

@@ -52,7 +52,7 @@ fn as_saved(text: &str) -> Vec<Vec<u8>> {
         text.replace('\n', "\r").into(),
         format!("\n{text}\n\x1a").into(),
         marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
-        text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
         gzip(text.as_bytes()),
         tar_gz(&[("inner", text)]),
     ]
@@ -98,6 +98,7 @@ fn an_error_names_the_cause_and_the_line() {
         (b"<html>", "line 1: is damaged"),
         (b"\n", "is empty"),
         (b"\xff\xfe\0\0{\0\0\0", "is in UTF-32"),
+        (b"{\0}\0", "UTF-16 without a byte order mark"),
         (b"\xfd7zXZ\0", "is packed with xz: unpack it first"),
         (&gzip(&packed), "is packed with gzip: unpack it first"),
         (&packed[..packed.len() - 9], "input: "),

@@ -1,9 +1,10 @@
-//! Reads a text file as editors and Windows save it: with a byte order mark, in UTF-16, and with any line ends.
+//! Reads a text file as editors and Windows save it: with a byte order mark, also in UTF-16, and with any line ends.
 
-use std::io::{self, BufRead, BufReader, Cursor, Read};
+use std::io::{BufRead, BufReader, Read};
 use std::path::PathBuf;
 
-use encoding_rs::{Decoder, Encoding, UTF_16BE, UTF_16LE};
+use chat_common::text_file;
+use encoding_rs_io::DecodeReaderBytesBuilder;
 
 use super::wrapping::Unwrapped;
 use super::{MIB, ReadError, unreadable};
@@ -22,14 +23,6 @@ pub(crate) struct TextFile<'a> {
     pub(super) line_end: u8,
 }
 
-/// Turns UTF-16 into UTF-8.
-struct Utf16Reader<'a> {
-    source: BufReader<Box<dyn Read + 'a>>,
-    /// `None` after the end.
-    decoder: Option<Decoder>,
-    decoded: Cursor<Vec<u8>>,
-}
-
 impl<'a> TextFile<'a> {
     pub(super) fn new(file: impl Read + 'a, path: PathBuf) -> Result<TextFile<'a>, ReadError> {
         let file =
@@ -37,29 +30,19 @@ impl<'a> TextFile<'a> {
         if let Some(wrapping) = file.wrapping() {
             return Err(ReadError::new(&path, wrapping.refusal()));
         }
-        let utf16: Option<&'static Encoding> = match file.head.as_slice() {
-            [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => {
-                return Err(ReadError::new(&path, "is in UTF-32: save it as UTF-8"));
-            }
-            [0xff, 0xfe, ..] | [1..=0x7f, 0, 1..=0x7f, 0, ..] => Some(UTF_16LE),
-            [0xfe, 0xff, ..] | [0, 1..=0x7f, 0, 1..=0x7f, ..] => Some(UTF_16BE),
-            _ => None,
-        };
+        text_file::check_supported(&file.head).map_err(|error| ReadError::new(&path, error))?;
         let line_end = if file.head.contains(&b'\r') && !file.head.contains(&b'\n') {
             b'\r'
         } else {
             b'\n'
         };
-        let content: Box<dyn Read + 'a> = match utf16 {
-            Some(encoding) => Box::new(Utf16Reader {
-                source: BufReader::new(file.content),
-                decoder: Some(encoding.new_decoder_with_bom_removal()),
-                decoded: Cursor::default(),
-            }),
-            None => file.content,
-        };
+        // Only UTF-16 is converted. Other bytes stay, because JSON rejects invalid ones, and IRC has `--encoding` for them.
+        let content = DecodeReaderBytesBuilder::new()
+            .utf8_passthru(true)
+            .strip_bom(true)
+            .build(file.content);
         Ok(TextFile {
-            reader: BufReader::new(content),
+            reader: BufReader::new(Box::new(content)),
             path,
             line_end,
         })
@@ -93,25 +76,5 @@ impl<'a> TextFile<'a> {
             }
         }
         Ok(())
-    }
-}
-
-impl Read for Utf16Reader<'_> {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        while self.decoded.fill_buf()?.is_empty()
-            && let Some(decoder) = &mut self.decoder
-        {
-            let bytes = self.source.fill_buf()?;
-            let is_last = bytes.is_empty();
-            // Two bytes become three at most. The decoder may still hold the half of a character.
-            let mut text = String::with_capacity(2 * bytes.len() + 16);
-            let (_, read, _) = decoder.decode_to_string(bytes, &mut text, is_last);
-            self.source.consume(read);
-            self.decoded = Cursor::new(text.into_bytes());
-            if is_last {
-                self.decoder = None;
-            }
-        }
-        self.decoded.read(buffer)
     }
 }

@@ -144,6 +144,11 @@ impl LogReader<'_> {
             Ok(text) => Cow::Borrowed(text),
             Err(_) => self.encoding.decode_without_bom_handling(bytes).0,
         };
+        let replaced = text.matches(char::REPLACEMENT_CHARACTER).count();
+        let place = || files::line_of(&self.path, number);
+        self.archive
+            .skipped
+            .add_at(Skipped::Characters, replaced, place);
         let plain = formatting::without_formatting(&text);
         match IrcLine::parse(&plain) {
             IrcLine::Day(day) => self.day = day.or(self.named_day),

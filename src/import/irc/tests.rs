@@ -221,3 +221,15 @@ fn a_message_has_the_id_that_version_0_2_0_gave_it() {
     let history = import(&[("#ops.log", ONE_LINE)], &options()).unwrap();
     assert_eq!(first_id(&history), "kdimdc64ghf7.db1b0e5535ad32fdcd9a0060");
 }
+
+#[test]
+fn a_character_that_is_invalid_in_the_encoding_is_reported() {
+    let options = IrcOptions {
+        encoding: encoding_rs::UTF_8,
+        ..options()
+    };
+    let log = b"2021-01-05 10:00:00\tkim\tcaf\xe9\n";
+    let history = import(&[("#ops.log", log)], &options).unwrap();
+    assert_eq!(transcript(&history), ["ops kim: caf\u{fffd}"]);
+    assert_eq!(history.skipped.counts[&Skipped::Characters], 1);
+}
