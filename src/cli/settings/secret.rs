@@ -10,6 +10,7 @@ use std::path::Path;
 use chat_common::private_file;
 use chat_common::text_file::{self, DecodeError};
 use chat_protocol::cluster_secret::{SECRET_BYTES_MIN, Secret};
+use data_encoding::HEXLOWER;
 
 use super::dirs;
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
@@ -187,11 +188,7 @@ fn shared_secret() -> Result<Secret, ExitError> {
 fn random_secret() -> io::Result<String> {
     let mut bytes = [0u8; 32];
     getrandom::fill(&mut bytes).map_err(io::Error::other)?;
-    Ok(bytes
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .collect::<String>()
-        + "\n")
+    Ok(HEXLOWER.encode(&bytes) + "\n")
 }
 
 #[cfg(test)]

@@ -1,9 +1,9 @@
 //! The key pair that all nodes of a cluster use for TLS on their client ports.
 
-use std::fmt::Write as _;
 use std::sync::Arc;
 
 use chat_protocol::cluster_secret::Secret;
+use data_encoding::HEXLOWER;
 use ring::digest::{SHA256, digest};
 use rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer};
 use rustls::version::TLS13;
@@ -120,12 +120,7 @@ pub(super) fn fingerprint(certificate: &CertificateDer<'_>) -> Result<String, Er
 }
 
 pub(super) fn fingerprint_of_key(key_info: &[u8]) -> String {
-    let hash = digest(&SHA256, key_info);
-    let mut digits = String::with_capacity(64);
-    for byte in hash.as_ref() {
-        let _ = write!(digits, "{byte:02x}");
-    }
-    digits
+    HEXLOWER.encode(digest(&SHA256, key_info).as_ref())
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use chat_common::private_file;
+use data_encoding::HEXLOWER;
 
 /// The name of the file with the administrator's token, in the node's data folder.
 pub const FILE_NAME: &str = "admin-token";
@@ -69,7 +70,7 @@ impl AdminToken {
     fn make(folder: &Path) -> io::Result<AdminToken> {
         let mut bytes = [0u8; TOKEN_BYTES];
         getrandom::fill(&mut bytes).map_err(io::Error::other)?;
-        let token: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+        let token = HEXLOWER.encode(&bytes);
         private_file::replace_as_only_writer(&folder.join(FILE_NAME), &format!("{token}\n"))?;
         Ok(AdminToken(token))
     }

@@ -6,6 +6,8 @@ use std::process::{Command, Stdio};
 use std::sync::mpsc::sync_channel;
 use std::time::Duration;
 
+use data_encoding::HEXUPPER_PERMISSIVE;
+
 use crate::tty::pipe::pipe_into;
 
 /// How long the program that owns the clipboard may take. Keys wait meanwhile, so that Enter cannot overtake the image.
@@ -73,8 +75,7 @@ fn is_at_a_mac() -> bool {
 fn decode_applescript_png(printed: &[u8]) -> Option<Vec<u8>> {
     let printed = str::from_utf8(printed).ok()?.trim_end();
     let digits = printed.strip_prefix("«data PNGf")?.strip_suffix('»')?;
-    let byte_at = |at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
-    (0..digits.len()).step_by(2).map(byte_at).collect()
+    HEXUPPER_PERMISSIVE.decode(digits.as_bytes()).ok()
 }
 
 pub(super) fn is_set(variable: &str) -> bool {

@@ -2,6 +2,7 @@
 
 use chat_markup::slack_markup::Names;
 use chat_protocol::{Ts, Uid, UserName};
+use data_encoding::{HEXUPPER, HEXUPPER_PERMISSIVE};
 
 /// A bridge serves one team.
 pub(super) const TEAM: &str = "TCHAT";
@@ -66,18 +67,11 @@ pub(super) fn parse_group(id: &str) -> Option<String> {
 }
 
 pub(super) fn to_hex(text: &str) -> String {
-    text.bytes().map(|byte| format!("{byte:02X}")).collect()
+    HEXUPPER.encode(text.as_bytes())
 }
 
 pub(super) fn from_hex(digits: &str) -> Option<String> {
-    let byte = |at| u8::from_str_radix(digits.get(at..at + 2)?, 16).ok();
-    String::from_utf8(
-        (0..digits.len())
-            .step_by(2)
-            .map(byte)
-            .collect::<Option<_>>()?,
-    )
-    .ok()
+    String::from_utf8(HEXUPPER_PERMISSIVE.decode(digits.as_bytes()).ok()?).ok()
 }
 
 /// Returns the user of an id that begins with one of these letters.

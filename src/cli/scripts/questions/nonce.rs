@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use chat_client::connection::new_nonce;
 use chat_protocol::{Nonce, Uid};
+use data_encoding::HEXLOWER;
 
 use super::Kind;
 
@@ -73,11 +74,7 @@ pub(super) fn of_note(question: &Nonce, topic: &str) -> Nonce {
 fn checksum(people: &BTreeSet<Uid>) -> String {
     let ids = Vec::from_iter(people.iter().map(Uid::as_str)).join(" ");
     let digest = ring::digest::digest(&ring::digest::SHA256, ids.as_bytes());
-    String::from_iter(
-        digest.as_ref()[..6]
-            .iter()
-            .map(|byte| format!("{byte:02x}")),
-    )
+    HEXLOWER.encode(&digest.as_ref()[..6])
 }
 
 fn random() -> String {

@@ -5,6 +5,8 @@
 //! they ignore emoji. SQLite's trigram tokenizer finds nothing shorter than three characters. So this module splits the
 //! texts, and gives the index words with spaces between them.
 
+use data_encoding::HEXLOWER;
+
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
@@ -127,11 +129,7 @@ pub(super) fn is_tag(word: &str) -> bool {
 /// Returns an artificial word (tag) for the text. The tag contains the text as hexadecimal digits, so that the index
 /// treats any text as a single word.
 fn tag(kind: char, text: &str) -> String {
-    let mut word = format!("{TAG_PREFIX}{kind}");
-    for byte in text.bytes() {
-        word.push_str(&format!("{byte:02x}"));
-    }
-    word
+    format!("{TAG_PREFIX}{kind}{}", HEXLOWER.encode(text.as_bytes()))
 }
 
 #[cfg(test)]
