@@ -1,7 +1,7 @@
 //! Waits that tests can change. They are no settings for operators, and may go away in any version.
 //!
-//! Each such wait is a [`Timer`]. The released options `--notify-waits` and `--alarm-minute` set some of them, and so do
-//! the durations in the public `Tuning` of a node and of a bridge.
+//! Each such wait is a [`Timer`]. The options `--notify-waits` and `--alarm-minute` set some of them, and so do
+//! the durations in the `Tuning` of a node and of a bridge.
 
 use std::sync::LazyLock;
 use std::time::Duration;

@@ -11,11 +11,11 @@ use chat_protocol::peer::Incarnation;
 use chat_protocol::version::{FLOOR, Requirement, Version};
 use chat_protocol::{Origin, Ts, Uid, VersionVector};
 
+use super::Node;
 use super::accounts::account_store::{DAMAGED_FACTS, FactLog};
 use super::config::{Config, PeerPort};
 use super::replicator::node_handle::NodeHandle;
 use super::store::StoreError;
-use super::{Node, Tuning};
 
 /// The test fails if a decision about a person takes longer than this to reach another node.
 const DEADLINE: Duration = Duration::from_secs(10);
@@ -40,7 +40,7 @@ async fn start(folder: &Path, name: &str, join: Option<&Node>) -> Node {
         copies: 1,
         rate: 0,
     };
-    Node::start_tuned(config, Tuning::default()).await.unwrap()
+    Node::start(config).await.unwrap()
 }
 
 fn uid(name: &str) -> Uid {

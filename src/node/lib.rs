@@ -67,7 +67,6 @@ pub use self::shared::catching_up::EarlierChat;
 use self::shared::replicator_trait::Alone;
 pub use self::shared::trial::TrialControl;
 pub use self::shared::{Shared, Tuning};
-pub use self::start::Features;
 pub use self::start::StartError;
 pub use self::transport::control_socket::FILE_NAME as CONTROL_SOCKET;
 pub use self::transport::{accept, bridge, connection, text_mode};
@@ -99,29 +98,40 @@ impl Node {
     /// A [`StartError`], whose text is one line for the person who starts the node. After this error, no task of the
     /// node is still running.
     pub async fn start(config: Config) -> Result<Node, StartError> {
-        Node::start_tuned(config, Tuning::default()).await
+        Node::start_built_in(config, Tuning::default(), &[]).await
     }
 
-    /// Starts a node with non-default internal limits; for tests.
+    /// Starts a node with optional settings. It runs the mesh if the configuration has a peer port, and replicates
+    /// through NATS if `nats` has a server.
     ///
     /// # Errors
-    /// Returns a [`StartError`], whose text is one line for the person who starts the node.
-    pub async fn start_tuned(config: Config, tuning: Tuning) -> Result<Node, StartError> {
-        Node::start_built_in(config, tuning, None, Features::default()).await
-    }
-
-    /// Starts a node that replicates through these NATS servers. If the configuration has a peer port, the node runs the
-    /// mesh too.
-    ///
-    /// # Errors
-    /// Returns a [`StartError`], whose text is one line for the person who starts the node. Servers that cannot be
-    /// reached are no error.
-    pub async fn start_on_nats(
+    /// Returns a [`StartError`], whose text is one line for the person who starts the node. NATS servers that cannot
+    /// be reached are no error.
+    // The caller's crate would compile an `async fn` again, with all the request handlers that it reaches.
+    #[inline(never)]
+    pub fn start_built_in(
         config: Config,
-        tuning: Tuning,
-        servers: &[NatsServer],
-    ) -> Result<Node, StartError> {
-        Node::start_built_in(config, tuning, Some(servers), Features::default()).await
+        mut tuning: Tuning,
+        nats: &[NatsServer],
+    ) -> BoxFuture<'_, Result<Node, StartError>> {
+        Box::pin(async move {
+            if practice::is_marked(&config.data) {
+                tracing::warn!("{}", practice::NOTICE);
+                tuning.notify.is_off = true;
+                let node = start::start(config, tuning, Alone).await?;
+                node.shared.forget_node(ALL_NODES).await;
+                return Ok(node);
+            }
+            let nats = (!nats.is_empty()).then(|| NatsEngine::new(nats, &config));
+            match (config.peer.map(MeshEngine::new), nats) {
+                (Some(mesh), Some(nats)) => {
+                    start::start(config, tuning, BothEngines { mesh, nats }).await
+                }
+                (Some(mesh), None) => start::start(config, tuning, mesh).await,
+                (None, Some(nats)) => start::start(config, tuning, nats).await,
+                (None, None) => start::start(config, tuning, Alone).await,
+            }
+        })
     }
 
     /// Starts a node that uses `engine` to replicate to other nodes; [`replicator`] describes the contract. The
@@ -139,7 +149,7 @@ impl Node {
         tuning: Tuning,
         engine: impl Engine,
     ) -> Result<Node, StartError> {
-        start::start(config, tuning, engine, Features::default()).await
+        start::start(config, tuning, engine).await
     }
 
     /// Tells all clients that the node shuts down, stores the events that it has accepted, and
@@ -208,36 +218,6 @@ impl Node {
                 .keep_free
                 .saturating_add(files.settings().max),
         }
-    }
-
-    /// Starts a node with the engines that its peer port and the NATS servers call for.
-    // The caller's crate would compile an `async fn` again, with all the request handlers that it reaches.
-    #[inline(never)]
-    pub fn start_built_in(
-        config: Config,
-        tuning: Tuning,
-        nats: Option<&[NatsServer]>,
-        features: Features,
-    ) -> BoxFuture<'_, Result<Node, StartError>> {
-        Box::pin(async move {
-            if practice::is_marked(&config.data) {
-                tracing::warn!("{}", practice::NOTICE);
-                let mut features = features;
-                features.notify.is_off = true;
-                let node = start::start(config, tuning, Alone, features).await?;
-                node.shared.forget_node(ALL_NODES).await;
-                return Ok(node);
-            }
-            let nats = nats.map(|servers| NatsEngine::new(servers, &config));
-            match (config.peer.map(MeshEngine::new), nats) {
-                (Some(mesh), Some(nats)) => {
-                    start::start(config, tuning, BothEngines { mesh, nats }, features).await
-                }
-                (Some(mesh), None) => start::start(config, tuning, mesh, features).await,
-                (None, Some(nats)) => start::start(config, tuning, nats, features).await,
-                (None, None) => start::start(config, tuning, Alone, features).await,
-            }
-        })
     }
 }
 

@@ -9,9 +9,7 @@ use std::time::Duration;
 
 use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::{ClusterKey, KeyCreationError};
-use chat_common::timers::Timers;
 use chat_protocol::Uid;
-use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::peer::Incarnation;
 use chat_protocol::register::Preference;
 use tokio::net::TcpListener;
@@ -23,21 +21,20 @@ use super::accounts::account_store::AccountStore;
 use super::accounts::admin::{self, AdminToken};
 use super::clock::NodeClock;
 use super::config::Config;
-use super::files::FileSettings;
-use super::health::{ALARM_MINUTE, HealthOptions};
+use super::health::ALARM_MINUTE;
 use super::jobs::supervision::start_job;
 use super::jobs::{
     access, erasing, external_members, files, forwarding, health, housekeeping, mention_notices,
     notifying, on_call, publish, restore_record, retention, room_changes, unused_rooms,
 };
-use super::notify::{NotifyOptions, Waits};
+use super::notify::Waits;
 use super::online::names::Names;
 use super::online::people::People;
 use super::online::presence::Presence;
 use super::replicator::engine::{Engine, EngineError};
 use super::replicator::node_handle::NodeHandle;
 use super::rooms::Hub;
-use super::shared::catching_up::{EarlierChat, content_of};
+use super::shared::catching_up::content_of;
 use super::shared::{Parts, Shared, Tuning};
 use super::store::damage::WAY_OUT;
 use super::store::provenance::{FolderRecord, Provenance};
@@ -74,26 +71,10 @@ pub enum StartError {
     NoRandom(String),
 }
 
-/// The operator's settings that the public [`Config`] lacks.
-#[derive(Clone, Default)]
-pub struct Features {
-    pub files: FileSettings,
-    pub notify: NotifyOptions,
-    pub health: HealthOptions,
-    /// The value of `--team`.
-    pub team: Option<String>,
-    /// With `None`, the node never changes the chat's access by itself.
-    pub exposure: Option<Exposure>,
-    pub password_min: Option<u8>,
-    pub earlier_chat: Option<EarlierChat>,
-    pub timers: Timers,
-}
-
 pub(super) async fn start(
     config: Config,
     tuning: Tuning,
     mut engine: impl Engine,
-    features: Features,
 ) -> Result<Node, StartError> {
     let listener = listen(config.listen).await?;
     let listen = listener
@@ -105,9 +86,9 @@ pub(super) async fn start(
     let tls = ClusterKey::new(&config.secret)?;
     engine.claim().await?;
     let clock = Arc::new(NodeClock::start_wrong(tuning.clock_error_us));
-    let minute = features.timers.get(ALARM_MINUTE);
-    clock.prepare(minute, features.health.trusts_clock);
-    let opened = open(config.clone(), tuning, Arc::clone(&clock)).await?;
+    let minute = tuning.timers.get(ALARM_MINUTE);
+    clock.prepare(minute, tuning.health.trusts_clock);
+    let opened = open(config.clone(), tuning.node_silent, Arc::clone(&clock)).await?;
     let shared = Shared::new(Parts {
         hub: Hub::new(opened.store.held()),
         people: opened.people,
@@ -117,28 +98,27 @@ pub(super) async fn start(
         clock,
         store: opened.store,
         config,
-        tuning,
+        tuning: tuning.clone(),
         listen,
     });
-    shared.timers.get_or_init(|| features.timers);
     if opened.record.provenance != Provenance::Own {
         shared.files.forget_sent().await;
     }
     shared.catch_up.begin(opened.record);
-    if let Some(chat) = &features.earlier_chat {
+    if let Some(chat) = &tuning.earlier_chat {
         shared.catch_up.expect(chat, &shared.config.data);
     }
-    shared.prepare_team(features.team, features.exposure);
-    shared.passwords.prepare(features.password_min);
-    shared.files.prepare(features.files).await;
+    shared.prepare_team(tuning.team, tuning.exposure);
+    shared.passwords.prepare(tuning.password_min);
+    shared.files.prepare(tuning.files).await;
     shared.measure_disk().await;
-    let waits = Waits::of(features.timers);
+    let waits = Waits::of(tuning.timers);
     shared
         .notifier
-        .prepare(features.notify, waits, opened.preferences);
+        .prepare(tuning.notify, waits, opened.preferences);
     shared
         .health
-        .prepare(features.health, minute, &shared.config.data, shared.now());
+        .prepare(tuning.health, minute, &shared.config.data, shared.now());
     shared.resume_clock();
     apps::restore_progress(&shared);
     let tasks = TaskTracker::new();
@@ -266,10 +246,10 @@ struct OpenedData {
 
 async fn open(
     config: Config,
-    tuning: Tuning,
+    node_silent: Duration,
     clock: Arc<NodeClock>,
 ) -> Result<OpenedData, StartError> {
-    let opening = tokio::task::spawn_blocking(move || open_blocking(&config, tuning, clock));
+    let opening = tokio::task::spawn_blocking(move || open_blocking(&config, node_silent, clock));
     match opening.await {
         Ok(opened) => opened,
         Err(error) => std::panic::resume_unwind(error.into_panic()),
@@ -278,7 +258,7 @@ async fn open(
 
 fn open_blocking(
     config: &Config,
-    tuning: Tuning,
+    node_silent: Duration,
     clock: Arc<NodeClock>,
 ) -> Result<OpenedData, StartError> {
     let in_folder = |error| match error {
@@ -325,7 +305,7 @@ fn open_blocking(
     let people = People {
         // Node names are not unique, so nodes identify each other by their origin.
         presence: Presence::new(store.origin().as_str(), incarnation)
-            .with_silence(tuning.node_silent.as_micros() as i64),
+            .with_silence(node_silent.as_micros() as i64),
         names,
     };
     Ok(OpenedData {

@@ -71,14 +71,16 @@ pub struct App {
 impl App {
     /// Creates the state at the start of the web bridge, when it has no sessions and has not reached any node yet.
     pub fn new(
-        options: BridgeOptions,
+        options: &BridgeOptions,
         guard: OriginGuard,
         addresses: Addresses,
         nodes: &[String],
         tls: Option<Tls>,
     ) -> App {
         let tuning = options.tuning;
-        let mut gateway = Gateway::new(Nodes::new(nodes, options.other_nodes.unwrap_or_default()));
+        let other_nodes = options.other_nodes.clone().unwrap_or_default();
+        let mut gateway = Gateway::new(Nodes::new(nodes, other_nodes));
+        gateway.exposure = options.exposure;
         gateway.certificate = tls.clone().map(|tls| Arc::new(tls) as _);
         App {
             tuning,
@@ -90,10 +92,10 @@ impl App {
             wrong_ack_tokens: None,
             signon: None,
             slack_api: None,
-            ssh_host_key: None,
-            proxies: TrustedProxies::new(options.trusted_proxies),
-            encrypted_networks: Vec::new(),
-            base_path: options.base_path,
+            ssh_host_key: options.ssh_host_key.clone(),
+            proxies: TrustedProxies::new(options.trusted_proxies.clone()),
+            encrypted_networks: options.encrypted_networks.clone(),
+            base_path: options.base_path.clone(),
             open_per_address: Counts::default(),
             proxy_warnings: ProxyWarnings::default(),
             assets: Assets::load(),

@@ -34,7 +34,7 @@ pub struct Config {
 }
 
 /// The optional settings of a web bridge, beside its [`Config`].
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default)]
 pub struct BridgeOptions {
     /// Proxies whose `X-Forwarded-For` and `Forwarded` headers are trusted.
     pub trusted_proxies: Vec<IpNet>,
@@ -45,11 +45,6 @@ pub struct BridgeOptions {
     /// of the cluster's other nodes. With `None`, the web bridge uses only [`Config::nodes`].
     pub other_nodes: Option<Vec<String>>,
     pub tuning: Tuning,
-}
-
-/// The settings that came after version 0.2.0, since the public structs get no new field.
-#[derive(Debug, Default)]
-pub struct BridgeFeatures {
     /// Orders the certificates of [`Config::tls`].
     pub acme: Option<Acme>,
     pub signon: Option<signon::Settings>,

@@ -65,7 +65,6 @@ use tokio_util::task::TaskTracker;
 use self::addresses::Addresses;
 use self::app::App;
 pub use self::base_path::{BadBasePath, BasePath};
-pub use self::config::BridgeFeatures;
 pub use self::config::{BridgeOptions, Config, Tuning};
 use self::origin_guard::OriginGuard;
 pub use self::tls::{Tls, TlsError};
@@ -125,7 +124,7 @@ impl Bridge {
     /// # Errors
     /// See [`StartError`]. After an error, no task keeps running.
     pub async fn start_with(config: Config, options: BridgeOptions) -> Result<Bridge, StartError> {
-        Bridge::start_with_features(config, options, BridgeFeatures::default()).await
+        Bridge::launch(config, options, Purpose::Chat).await
     }
 
     /// Starts a server that serves only `/metrics` and `/health` for the configured nodes, without any access check.
@@ -133,20 +132,7 @@ impl Bridge {
     /// # Errors
     /// See [`StartError`]. After an error, no task keeps running.
     pub async fn start_figures(config: Config) -> Result<Bridge, StartError> {
-        let (options, features) = Default::default();
-        Bridge::launch(config, options, features, Purpose::Metrics).await
-    }
-
-    /// Starts a web bridge with other limits, for tests.
-    ///
-    /// # Errors
-    /// See [`StartError`].
-    pub async fn start_tuned(config: Config, tuning: Tuning) -> Result<Bridge, StartError> {
-        let options = BridgeOptions {
-            tuning,
-            ..BridgeOptions::default()
-        };
-        Bridge::start_with(config, options).await
+        Bridge::launch(config, BridgeOptions::default(), Purpose::Metrics).await
     }
 
     // The caller's crate would compile an `async fn` again, with all the tasks that it starts.
@@ -154,16 +140,14 @@ impl Bridge {
     fn launch(
         config: Config,
         options: BridgeOptions,
-        features: BridgeFeatures,
         purpose: Purpose,
     ) -> BoxFuture<'static, Result<Bridge, StartError>> {
-        Box::pin(Bridge::start_tasks(config, options, features, purpose))
+        Box::pin(Bridge::start_tasks(config, options, purpose))
     }
 
     async fn start_tasks(
         config: Config,
         options: BridgeOptions,
-        features: BridgeFeatures,
         purpose: Purpose,
     ) -> Result<Bridge, StartError> {
         if config.nodes.is_empty() {
@@ -173,24 +157,21 @@ impl Bridge {
         let address = listener.local_addr().unwrap_or(config.listen);
         let https = config.tls.is_some();
         let mut origins = config.origins;
-        origins.extend(features.own_origin.clone());
+        origins.extend(options.own_origin.clone());
         let guard = OriginGuard::new(address, https, &origins);
         let guard = guard.map_err(StartError::BadOrigin)?;
         let learns = options.other_nodes.is_some();
-        let addresses = Addresses::new(&config.secret, address, features.former_urls);
-        let mut app = App::new(options, guard, addresses, &config.nodes, config.tls);
-        app.encrypted_networks = features.encrypted_networks;
-        app.ssh_host_key = features.ssh_host_key;
-        let gateway = Arc::get_mut(&mut app.gateway).expect("no task has the gateway yet");
-        gateway.exposure = features.exposure;
+        let addresses = Addresses::new(&config.secret, address, options.former_urls.clone());
+        let mut app = App::new(&options, guard, addresses, &config.nodes, config.tls);
         app.file_keys = files::FileKeys::of(&config.secret);
         app.wrong_ack_tokens = Some(ack::WrongTokenLimit::new(&config.secret));
         app.slack_api = Some(slack_api::SlackApi::new(&config.secret));
-        app.signon =
-            (features.signon).map(|settings| signon::SignOn::new(settings, &config.secret));
+        app.signon = options
+            .signon
+            .map(|settings| signon::SignOn::new(settings, &config.secret));
         if purpose == Purpose::Chat {
             app.cluster
-                .introduce(address, features.own_origin, features.process);
+                .introduce(address, options.own_origin, options.process);
         }
         let app = Arc::new(app);
         let stop_link = CancellationToken::new();
@@ -212,7 +193,7 @@ impl Bridge {
             }));
         }
         spawn(Box::pin(poll::sweep_expired(Arc::clone(&app))));
-        if let Some(acme) = features.acme {
+        if let Some(acme) = options.acme {
             spawn(Box::pin(acme.run(Arc::clone(&app), address)));
         }
         let router = match purpose {
@@ -276,14 +257,6 @@ impl Bridge {
         {
             tracing::warn!("the connection to the node did not close in time");
         }
-    }
-
-    pub async fn start_with_features(
-        config: Config,
-        options: BridgeOptions,
-        features: BridgeFeatures,
-    ) -> Result<Bridge, StartError> {
-        Bridge::launch(config, options, features, Purpose::Chat).await
     }
 
     /// Lets the server of another protocol use the bridge's link. It stops with the bridge.

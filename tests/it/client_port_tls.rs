@@ -128,7 +128,7 @@ async fn a_broken_or_endless_handshake_ends_only_its_own_connection() {
         hello: Duration::from_millis(500),
         ..Tuning::default()
     };
-    let node = TestNode::start_with(|_| {}, tuning).await;
+    let node = TestNode::start_with(|_| {}, tuning.clone()).await;
     let mut alice = with_timers_up_to(tuning.hello / 2, node.user_in("alice", "lobby")).await;
     let garbage = [0x16; 3000];
     let hello_of_a_browser_from_2009 = [&[0x16, 3, 1, 0, 5, 1, 0, 0, 1][..], &[0]].concat();

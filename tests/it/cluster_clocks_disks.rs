@@ -54,7 +54,7 @@ impl Machine {
             address: SocketAddr::from(([127, 0, 0, 1], 0)),
             search: false,
         });
-        let started = start_with_timers(config, self.tuning, AWAITING_COPIES, None);
+        let started = start_with_timers(config, self.tuning.clone(), AWAITING_COPIES, None);
         started.await.unwrap()
     }
 

@@ -64,7 +64,11 @@ async fn a_browser_whose_machine_disappears_leaves_its_rooms() {
         vanished_after: DEAD_AFTER,
         ..chat_web::Tuning::default()
     };
-    let bridge = chat_web::Bridge::start_tuned(config, tuning).await.unwrap();
+    let options = chat_web::BridgeOptions {
+        tuning,
+        ..Default::default()
+    };
+    let bridge = chat_web::Bridge::start_with(config, options).await.unwrap();
     let stream = machine.connect(bridge.address).await;
     let url = format!("ws://{}/ws", bridge.address);
     let (mut browser, _) = client_async(url, stream).await.unwrap();

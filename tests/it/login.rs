@@ -227,7 +227,7 @@ async fn a_client_that_does_not_log_in_is_disconnected() {
         hello: Duration::from_millis(200),
         ..Tuning::default()
     };
-    let node = TestNode::start_with(|_| {}, tuning).await;
+    let node = TestNode::start_with(|_| {}, tuning.clone()).await;
     let mut alice = with_timers_up_to(tuning.hello / 2, node.user("alice")).await;
     let mut nobody = node.connect().await;
     nobody.send(json!({"type": "ping"})).await;

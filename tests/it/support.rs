@@ -12,7 +12,6 @@ use std::path::Path;
 use std::time::Duration;
 
 use chat_common::timers::Timers;
-use chat_node::Features;
 use chat_node::cluster::nats::NatsServer;
 use chat_node::store::NewEvent;
 use chat_node::{Config, Node, StartError, Tuning};
@@ -76,11 +75,12 @@ pub async fn start_with_timers(
     timers: Timers,
     nats: Option<&[NatsServer]>,
 ) -> Result<Node, StartError> {
-    let features = Features {
-        timers,
-        ..Features::default()
-    };
-    Node::start_built_in(config, tuning, nats, features).await
+    Node::start_built_in(
+        config,
+        Tuning { timers, ..tuning },
+        nats.unwrap_or_default(),
+    )
+    .await
 }
 
 impl TestNode {
@@ -104,7 +104,7 @@ impl TestNode {
         let folder = tempfile::tempdir().unwrap();
         let mut config = config(&folder);
         change(&mut config);
-        let node = Node::start_tuned(config, tuning).await.unwrap();
+        let node = Node::start_built_in(config, tuning, &[]).await.unwrap();
         TestNode { node, folder }
     }
 

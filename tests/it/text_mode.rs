@@ -467,7 +467,7 @@ async fn a_telnet_user_has_more_time_to_log_in_than_a_program() {
         hello: Duration::from_secs(2),
         ..Tuning::default()
     };
-    let node = TestNode::start_with(|_| {}, tuning).await;
+    let node = TestNode::start_with(|_| {}, tuning.clone()).await;
     let mut person = with_timers_up_to(tuning.hello / 2, async {
         let mut person = TextClient::connect(node.node.listen).await;
         person.type_line("/help").await;

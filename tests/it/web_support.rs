@@ -28,7 +28,11 @@ pub async fn bridge_with(nodes: &[SocketAddr], change: impl FnOnce(&mut Config))
 
 /// Starts a web bridge with the time limits in `tuning` instead of the defaults.
 pub async fn bridge_with_tuning(nodes: &[SocketAddr], tuning: Tuning) -> Bridge {
-    Bridge::start_tuned(config(nodes), tuning).await.unwrap()
+    let options = BridgeOptions {
+        tuning,
+        ..BridgeOptions::default()
+    };
+    bridge_with_options(nodes, options).await
 }
 
 /// Starts a web bridge with the settings in `options`, such as the addresses of trusted proxies.

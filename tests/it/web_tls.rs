@@ -76,7 +76,11 @@ impl CertificateFiles {
 async fn bridge(nodes: &[SocketAddr], tls: &Tls, tuning: Tuning) -> Bridge {
     let mut config = config(nodes);
     config.tls = Some(tls.clone());
-    Bridge::start_tuned(config, tuning).await.unwrap()
+    let options = chat_web::BridgeOptions {
+        tuning,
+        ..Default::default()
+    };
+    Bridge::start_with(config, options).await.unwrap()
 }
 
 /// The expiry time of the certificate from [`CertificateFiles::write_expired`], in seconds since the epoch.

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use chat_protocol::public_url::PublicUrl;
 use chat_web::acme::HostName;
-use chat_web::{BasePath, Bridge, BridgeOptions};
+use chat_web::{BasePath, Bridge};
 use clap::{Args, Parser};
 use ipnet::IpNet;
 
@@ -101,15 +101,6 @@ pub struct Reached {
 }
 
 impl Reached {
-    /// Converts the parsed command line options to the options of the bridge.
-    pub fn options(&self) -> BridgeOptions {
-        BridgeOptions {
-            trusted_proxies: self.trusted_proxy.clone(),
-            base_path: self.base_path.clone(),
-            ..BridgeOptions::default()
-        }
-    }
-
     /// Returns the origins of the web pages that may use the bridge. The bridge's own web app is one of them.
     pub fn origins(&self) -> Vec<String> {
         let own = self.public_url.as_ref().map(PublicUrl::origin);

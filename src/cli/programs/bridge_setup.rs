@@ -9,7 +9,7 @@ use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::public_url::PublicUrl;
 use chat_web::acme::{Acme, HostName};
-use chat_web::{Bridge, BridgeFeatures, BridgeOptions, Config, Tls};
+use chat_web::{Bridge, BridgeOptions, Config, Tls};
 
 use super::entrances::EntranceSetup;
 use super::tls;
@@ -25,7 +25,7 @@ pub(super) struct BridgeSetup {
     /// With the public address that is in effect.
     pub reached: Reached,
     pub tls: Option<Tls>,
-    features: BridgeFeatures,
+    options: BridgeOptions,
     entrances: Vec<EntranceSetup>,
 }
 
@@ -73,7 +73,9 @@ impl BridgeSetup {
                 .is_some_and(|url| !url.is_local())
             || tls.is_some()
             || signon.is_some();
-        let features = BridgeFeatures {
+        let options = BridgeOptions {
+            trusted_proxies: reached.trusted_proxy.clone(),
+            base_path: reached.base_path.clone(),
             acme,
             own_origin,
             former_urls,
@@ -85,12 +87,13 @@ impl BridgeSetup {
                 stays_open,
             },
             ssh_host_key: entrances.iter().find_map(EntranceSetup::ssh_host_key),
+            ..BridgeOptions::default()
         };
         Ok(BridgeSetup {
             listen,
             reached,
             tls,
-            features,
+            options,
             entrances,
         })
     }
@@ -108,7 +111,7 @@ impl BridgeSetup {
 
     /// Returns whether the bridge is meant for other machines.
     pub fn is_public(&self) -> bool {
-        self.features.exposure.is_public
+        self.options.exposure.is_public
     }
 
     /// Starts the bridge. `other_nodes` is as in [`BridgeOptions`].
@@ -127,9 +130,9 @@ impl BridgeSetup {
         };
         let options = BridgeOptions {
             other_nodes,
-            ..self.reached.options()
+            ..self.options
         };
-        let bridge = Bridge::start_with_features(config, options, self.features).await;
+        let bridge = Bridge::start_with(config, options).await;
         let bridge = bridge.map_err(failure)?;
         self.reached.announce(&bridge);
         for entrance in self.entrances {

@@ -12,7 +12,7 @@ use chat_common::timers::Timers;
 use chat_node::cluster::nats::NatsServer;
 use chat_node::config::{Config, PeerPort};
 use chat_node::store::MARKS;
-use chat_node::{Features, Node, Tuning, practice};
+use chat_node::{Node, Tuning, practice};
 use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::text::clean;
@@ -77,7 +77,7 @@ pub(crate) async fn run(
     tls::reload_on_hangup(None, &stop)?;
     let secret = configs[0].secret.clone();
     let timers = all.notify.set_timers(Timers::default());
-    let features = Features {
+    let tuning = Tuning {
         files: all.files.settings(all.file_cache),
         notify: all.notify.options(),
         health: all.health.options(),
@@ -89,8 +89,9 @@ pub(crate) async fn run(
         password_min: all.team.password_min,
         earlier_chat: earlier_chat::find(&all.health, &configs),
         timers: all.health.set_timers(timers),
+        ..Tuning::default()
     };
-    let nodes = start_nodes(configs, &nats, features, source).await?;
+    let nodes = start_nodes(configs, &nats, &tuning, source).await?;
     let figures = match args.metrics {
         Some(listen) => match serve_metrics(listen, &nodes, secret).await {
             Ok(figures) => Some(figures),
@@ -351,7 +352,7 @@ fn peer_port_request(config: &Config) -> Option<PortRequest> {
 pub(crate) async fn start_nodes(
     configs: Vec<Config>,
     nats: &[NatsServer],
-    features: Features,
+    tuning: &Tuning,
     source: &SettingsSource,
 ) -> Result<Vec<Node>, ExitError> {
     let mut nodes: Vec<Node> = Vec::new();
@@ -360,8 +361,7 @@ pub(crate) async fn start_nodes(
         config.join.extend(others.map(|peer| peer.to_string()));
         let data = config.data.clone();
         let secret = config.secret.clone();
-        let nats = (!nats.is_empty()).then_some(nats);
-        match Node::start_built_in(config, Tuning::default(), nats, features.clone()).await {
+        match Node::start_built_in(config, tuning.clone(), nats).await {
             Ok(node) => {
                 secret::warn_if_restored_with_another(&data, &secret);
                 source.save(&data);

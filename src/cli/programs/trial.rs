@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chat_node::config::PeerPort;
-use chat_node::{Config, Features, Node, TrialControl};
+use chat_node::{Config, Node, TrialControl};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
@@ -17,7 +17,6 @@ const ANSWER_TIME: Duration = Duration::from_millis(200);
 
 pub(super) struct Trial<'a> {
     pub control: Arc<TrialControl>,
-    pub features: Features,
     pub source: &'a SettingsSource,
     pub stop: &'a CancellationToken,
 }
@@ -47,6 +46,7 @@ impl Trial<'_> {
                 .collect(),
             ..stopped.shared().config.clone()
         };
+        let tuning = stopped.shared().tuning.clone();
         node::stop_all(vec![stopped]).await;
         TrialControl::announce_stop(nodes[0].shared(), name).await;
         if self
@@ -57,8 +57,7 @@ impl Trial<'_> {
         {
             return Ok(());
         }
-        let started =
-            node::start_nodes(vec![config], &[], self.features.clone(), self.source).await?;
+        let started = node::start_nodes(vec![config], &[], &tuning, self.source).await?;
         nodes.splice(at..at, started);
         self.control.attach(nodes[at].shared());
         self.stop

@@ -2,7 +2,7 @@
 
 use chat_common::output::Stream;
 use chat_common::timers::Timers;
-use chat_node::{Config, Features, Node, TrialControl};
+use chat_node::{Config, Node, TrialControl, Tuning};
 use chat_protocol::bridge::handshake::Exposure;
 
 use super::bridge_setup::{BridgeSetup, entrance_addresses};
@@ -17,9 +17,9 @@ use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
 use crate::cli::process::stop_signal;
 use crate::cli::settings::secret;
 
-fn features(options: &FileOptions, configs: &[Config], is_public: bool) -> Features {
+fn tuning(options: &FileOptions, configs: &[Config], is_public: bool) -> Tuning {
     let timers = options.up_notify.set_timers(Timers::default());
-    Features {
+    Tuning {
         files: options.up.settings(None),
         notify: options.up_notify.options(),
         health: options.up_health.options(),
@@ -31,6 +31,7 @@ fn features(options: &FileOptions, configs: &[Config], is_public: bool) -> Featu
         password_min: options.up_team.password_min,
         earlier_chat: earlier_chat::find(&options.up_health, configs),
         timers: options.up_health.set_timers(timers),
+        ..Tuning::default()
     }
 }
 
@@ -76,14 +77,14 @@ pub(crate) async fn run(
     tls::reload_on_hangup(setup.tls.as_ref(), &stop)?;
 
     let is_public = has_bridge && setup.is_public();
-    let features = features(newer, &configs, is_public);
-    let mut nodes = node::start_nodes(configs, &[], features.clone(), &newer.source).await?;
+    let tuning = tuning(newer, &configs, is_public);
+    let mut nodes = node::start_nodes(configs, &[], &tuning, &newer.source).await?;
     let control = TrialControl::new(
         chat_command(),
         nodes.iter().map(|node| node.name.clone()).collect(),
     );
     let addresses = nodes.iter().map(|node| node.listen.to_string()).collect();
-    if !is_public && features.team.is_none() {
+    if !is_public && tuning.team.is_none() {
         nodes.iter().for_each(|node| control.attach(node.shared()));
     }
     let public_url = setup.reached.public_url.clone();
@@ -119,7 +120,6 @@ pub(crate) async fn run(
     super::warn_if_unoptimised();
     let trial = Trial {
         control,
-        features,
         source: &newer.source,
         stop: &stop,
     };

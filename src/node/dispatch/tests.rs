@@ -19,12 +19,10 @@ use chat_protocol::cluster_secret::Secret;
 
 use super::{handle_line, sign_in};
 use crate::session::{Answer, AnswerFuture, Effect, Handling, NodeSession, PendingReply};
-use crate::{Config, Node, Tuning};
+use crate::{Config, Node};
 
 async fn start(folder: &std::path::Path) -> Node {
-    Node::start_tuned(config(folder), Tuning::default())
-        .await
-        .unwrap()
+    Node::start(config(folder)).await.unwrap()
 }
 
 fn config(folder: &std::path::Path) -> Config {

@@ -11,8 +11,8 @@ use futures_util::FutureExt;
 
 use super::reading::DOWNLOADS_MAX;
 use super::*;
+use crate::Node;
 use crate::support::peer_channel::PeerChannel;
-use crate::{Node, Tuning};
 
 /// The link to a node up to version 0.2.0, which ignores all frames about files.
 struct ReleasedPeer;
@@ -34,7 +34,7 @@ async fn start() -> (Node, Arc<Files>, tempfile::TempDir) {
         copies: 2,
         rate: 0,
     };
-    let node = Node::start_tuned(config, Tuning::default()).await.unwrap();
+    let node = Node::start(config).await.unwrap();
     let files = Arc::clone(&node.shared().files);
     (node, files, folder)
 }

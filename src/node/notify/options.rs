@@ -6,7 +6,7 @@ use lettre::message::Mailbox;
 
 use super::mail::MailServer;
 
-#[derive(Clone, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct NotifyOptions {
     pub is_off: bool,
     /// The networks in which targets may lie although they are private, or not https on port 443.
@@ -16,7 +16,7 @@ pub struct NotifyOptions {
     pub mail: Option<MailOptions>,
 }
 
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub struct MailOptions {
     pub server: MailServer,
     pub from: Mailbox,

@@ -36,7 +36,6 @@ use std::time::{Duration, Instant};
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::ClusterKey;
-use chat_common::timers::Timers;
 use chat_protocol::MessageId;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::fact::Rank;
@@ -87,7 +86,6 @@ const COUNTS_AT_ONCE: usize = 2;
 pub struct Shared {
     pub config: Config,
     pub tuning: Tuning,
-    pub(crate) timers: OnceLock<Timers>,
     /// The address on which the node listens for clients. If the configuration names port 0, this contains the port
     /// that the system has chosen.
     pub listen: SocketAddr,
@@ -186,7 +184,6 @@ impl Shared {
             app_limits: Mutex::new(RateLimits::new(config.rate)),
             metrics: Metrics::new(&config.name),
             bridge_warnings: Warnings::default(),
-            timers: OnceLock::new(),
             config,
             tuning,
             listen,

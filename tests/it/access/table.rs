@@ -72,7 +72,7 @@ async fn two_days_ago(space: &Workspace, days: u32) -> ([Value; 2], Value) {
         clock_error_us: -2 * DAY_US,
         ..Tuning::default()
     };
-    let node = Node::start_tuned(config, tuning).await.unwrap();
+    let node = Node::start_built_in(config, tuning, &[]).await.unwrap();
     let at = node.listen;
     let data = space.path("n1");
     let mut olga = member(at, "olga").await;

@@ -43,7 +43,7 @@ async fn start(
     };
     match engines {
         Engines::Mesh => Node::start(config).await.unwrap(),
-        Engines::Both | Engines::Nats => Node::start_on_nats(config, Tuning::default(), servers)
+        Engines::Both | Engines::Nats => Node::start_built_in(config, Tuning::default(), servers)
             .await
             .unwrap(),
     }

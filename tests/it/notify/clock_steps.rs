@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use chat_common::timers::Timers;
-use chat_node::Features;
 use chat_node::config::PeerPort;
 use chat_node::{Node, Tuning};
 use serde_json::{Value, json};
@@ -40,24 +39,21 @@ impl Machine {
         trusts_clock: bool,
     ) -> Machine {
         let mut config = config(&folder);
-        let mut features = Features::default();
+        let mut tuning = Tuning {
+            clock_error_us,
+            timers: TIMERS,
+            ..Tuning::default()
+        };
         config.name = name.to_owned();
         config.peer = Some(PeerPort {
             address: config.listen,
             search: false,
         });
         config.join = Vec::from_iter(join.iter().map(|it| it.node.peer.unwrap().to_string()));
-        features.timers = TIMERS;
-        features.health.room = "off".parse().unwrap();
-        features.health.trusts_clock = trusts_clock;
-        features.notify.allow = vec!["127.0.0.0/8".parse().unwrap()];
-        let tuning = Tuning {
-            clock_error_us,
-            ..Tuning::default()
-        };
-        let node = Node::start_built_in(config, tuning, None, features)
-            .await
-            .unwrap();
+        tuning.health.room = "off".parse().unwrap();
+        tuning.health.trusts_clock = trusts_clock;
+        tuning.notify.allow = vec!["127.0.0.0/8".parse().unwrap()];
+        let node = Node::start_built_in(config, tuning, &[]).await.unwrap();
         Machine { node, folder }
     }
 

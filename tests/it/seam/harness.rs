@@ -120,7 +120,7 @@ impl<G: EngineUnderTest> Cluster<G> {
             .collect();
         let node = self
             .engine
-            .start(config, self.tuning, self.timers, &others)
+            .start(config, self.tuning.clone(), self.timers, &others)
             .await
             .unwrap();
         member.listen = node.listen;

@@ -61,7 +61,7 @@ impl EngineUnderTest for NatsUnderTest {
     /// Tries to start a node with a wrong password.
     async fn refused(&self, config: Config, _: &Node) -> Result<Node, StartError> {
         let server = format!("chat:wrong@{}", self.servers.address(0));
-        Node::start_on_nats(config, Tuning::default(), &[server.parse().unwrap()]).await
+        Node::start_built_in(config, Tuning::default(), &[server.parse().unwrap()]).await
     }
 
     fn cut(&self, one: &Node, other: &Node) {

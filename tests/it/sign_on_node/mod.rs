@@ -99,7 +99,7 @@ fn days_ago(days: i64) -> Tuning {
 async fn restart_days_ago(node: TestNode, days: i64) -> TestNode {
     let TestNode { node, folder } = node;
     node.stop().await;
-    let node = Node::start_tuned(config(&folder), days_ago(days)).await;
+    let node = Node::start_built_in(config(&folder), days_ago(days), &[]).await;
     let node = node.unwrap();
     TestNode { node, folder }
 }

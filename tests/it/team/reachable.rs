@@ -207,7 +207,7 @@ async fn an_older_chat_of_guests_stays_open_after_it_has_found_an_empty_node() {
         clock_error_us: -3_600_000_000,
         ..Tuning::default()
     };
-    let old = Node::start_tuned(settings.clone(), an_hour_ago)
+    let old = Node::start_built_in(settings.clone(), an_hour_ago, &[])
         .await
         .unwrap();
     let mut guest = Client::connect(old.listen).await;

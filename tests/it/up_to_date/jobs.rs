@@ -70,7 +70,7 @@ impl Machine {
             clock_error_us: (day - 50) * DAY_US,
             ..Tuning::default()
         };
-        Node::start_tuned(config, tuning).await.unwrap()
+        Node::start_built_in(config, tuning, &[]).await.unwrap()
     }
 }
 
