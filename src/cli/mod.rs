@@ -25,17 +25,11 @@ use chat_client::bridge_stream;
 use chat_common::output;
 use clap::CommandFactory;
 
-use self::admin::{backup, files, import, machine};
-use self::args::{
-    AnyChat, AnyChatCommand, AnyImport, AnyOwner, ChatCommand, Common, FileOptions, Passed,
-};
-use self::commands::released::{imports, operator, people, rooms, team};
-use self::commands::routing::{self, Route};
+use self::args::{Common, Passed};
+use self::commands::{Chat, spellings};
 use self::process::exit_error::{self, ExitError, failure};
 use self::process::{logging, open_files};
-use self::programs::{node, tui, up, web};
-use self::scripts::files::get;
-use self::scripts::{export, send, status, tail};
+use self::programs::{node, tui, web};
 use self::settings::bundle::SettingsSource;
 use self::settings::config_layers::{ConfigLayers, with_default_command};
 
@@ -87,10 +81,10 @@ impl Program {
     /// Returns the program's clap definition, without the names of the options' environment variables.
     fn options(self) -> clap::Command {
         match self {
-            Program::Chat => AnyChat::command(),
-            Program::Node => args::AnyNodeArgs::command(),
-            Program::Web => args::AnyWeb::command(),
-            Program::Tui => args::AnyTui::command(),
+            Program::Chat => Chat::command(),
+            Program::Node => args::NodeArgs::command(),
+            Program::Web => args::Web::command(),
+            Program::Tui => args::Tui::command(),
         }
     }
 }
@@ -131,38 +125,26 @@ fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitErr
         output::never_block();
     }
     match program {
-        Program::Chat => match routing::route(arguments)? {
-            Route::Tree(noun, options) => commands::run(*noun, options),
-            Route::Released(chat) => run_any_command(*chat),
-        },
+        Program::Chat => commands::run(spellings::parse(arguments)?),
         Program::Node => {
             let mut source = SettingsSource::default();
-            let node: args::AnyNodeArgs = layers.read_noting(&arguments, &mut source)?;
-            let ready = node.released.ready.open_notifier()?;
-            run_async(
-                &node.released.common,
-                "info",
-                node::run(&node, &source, ready),
-            )
+            let node: args::NodeArgs = layers.read_noting(&arguments, &mut source)?;
+            let ready = node.ready.open_notifier()?;
+            run_async(&node.common, "info", node::run(&node, &source, ready))
         }
         Program::Web => {
-            let web: args::AnyWeb = layers.read(&arguments)?;
-            let ready = web.released.ready.open_notifier()?;
-            run_async(&web.released.common, "info", web::run(&web, ready))
+            let web: args::Web = layers.read(&arguments)?;
+            let ready = web.ready.open_notifier()?;
+            run_async(&web.common, "info", web::run(&web, ready))
         }
         Program::Tui => {
             let mut arguments = arguments;
             let message = tui::take_message_link(&mut arguments)?;
-            let args::AnyTui {
-                released: mut tui,
-                images,
-                chats,
-                save_as,
-            } = layers.read(&arguments)?;
+            let mut tui: args::Tui = layers.read(&arguments)?;
             if tui.check_config {
                 return report_valid_config();
             }
-            if chats {
+            if tui.chats {
                 return discovery::chats::names::print();
             }
             discovery::chats::names::check_spelling(&tui.at)?;
@@ -170,11 +152,7 @@ fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitErr
             tui.person.node.append(&mut tui.at);
             trust_authority(&tui.person.ca);
             let ticket = tui::ticket_of_link(&arguments)?;
-            run_async(
-                &tui.common,
-                "off",
-                tui::run(&tui, images, ticket, message, save_as),
-            )
+            run_async(&tui.common, "off", tui::run(&tui, ticket, message))
         }
     }
 }
@@ -185,131 +163,6 @@ fn is_server(program: Program, arguments: &[OsString]) -> bool {
         Program::Chat => command.is_some_and(|command| command == "up"),
         Program::Node | Program::Web => true,
         Program::Tui => false,
-    }
-}
-
-fn run_any_command(chat: AnyChat) -> Result<(), ExitError> {
-    match chat.command {
-        AnyChatCommand::Import(AnyImport::Files(args)) => {
-            run_command(ChatCommand::Import(*args), &chat.files)
-        }
-        AnyChatCommand::Import(AnyImport::Undo(args)) => {
-            let undoing = imports::undo(&args, chat.files.is_confirmed);
-            run_async(&args.common, "warn", undoing)
-        }
-        AnyChatCommand::Released(command) => run_command(*command, &chat.files),
-        AnyChatCommand::Doctor(args::DoctorArgs {
-            mail: Some(to),
-            shell,
-            ..
-        }) => {
-            let args = args::TestMailArgs { to, shell };
-            run_async(&args.shell.common, "warn", operator::test_mail(&args))
-        }
-        AnyChatCommand::Doctor(args) => {
-            trust_authority(&args.ca);
-            run_async(&args.shell.common, "warn", doctor::run(&args))
-        }
-        AnyChatCommand::Get(args) => {
-            trust_authority(&args.person.ca);
-            run_async(&args.common, "warn", get::run(&args))
-        }
-        AnyChatCommand::Owner(AnyOwner::Person(command)) => {
-            run_command(ChatCommand::People(*command), &chat.files)
-        }
-        AnyChatCommand::Owner(AnyOwner::Link(shell)) => {
-            run_async(&shell.common, "warn", team::print_owner_link(&shell))
-        }
-        AnyChatCommand::Team(args) => run_async(&args.shell.common, "warn", team::run(&args)),
-        AnyChatCommand::Machine(args) => run_async(
-            &Common {
-                config: None,
-                log: None,
-            },
-            "warn",
-            machine::run(&args),
-        ),
-        AnyChatCommand::Invite(args) if args.terms.external => {
-            run_async(&args.shell.common, "warn", rooms::invite_external(&args))
-        }
-        AnyChatCommand::Invite(args) => run_command(
-            ChatCommand::People(rooms::plain_invite(*args)?),
-            &chat.files,
-        ),
-        AnyChatCommand::Room(args) => run_async(&args.shell.common, "warn", rooms::room(&args)),
-        AnyChatCommand::External(args) => {
-            run_async(&args.shell.common, "warn", rooms::external(&args))
-        }
-        AnyChatCommand::Files(args) => files::run(&args),
-        AnyChatCommand::Group(args) => {
-            run_async(&args.shell.common, "warn", operator::group(&args))
-        }
-        AnyChatCommand::Signon(args) => {
-            run_async(&args.shell.common, "warn", operator::sign_on_links(&args))
-        }
-        AnyChatCommand::SecondFactor(args) => {
-            run_async(&args.shell.common, "warn", operator::second_factor(&args))
-        }
-        AnyChatCommand::EndAccess(args) => {
-            run_async(&args.shell.common, "warn", operator::end_access(&args))
-        }
-        AnyChatCommand::TestMail(args) => {
-            run_async(&args.shell.common, "warn", operator::test_mail(&args))
-        }
-    }
-}
-
-fn run_command(command: ChatCommand, files: &FileOptions) -> Result<(), ExitError> {
-    match command {
-        ChatCommand::Up(up) => {
-            let ready = up.ready.open_notifier()?;
-            run_async(&up.common, "warn", up::run(&up, files, ready))
-        }
-        ChatCommand::Send(send) => {
-            trust_authority(&send.person.ca);
-            run_async(&send.common, "warn", send::run(&send, &files.send))
-        }
-        ChatCommand::Tail(tail) => {
-            trust_authority(&tail.person.ca);
-            let ready = tail.ready.open_notifier()?;
-            run_async(&tail.common, "warn", tail::run(&tail, ready))
-        }
-        ChatCommand::Status(status) => {
-            trust_authority(&status.ca);
-            run_async(&status.common, "warn", status::run(&status))
-        }
-        ChatCommand::Export(export) => {
-            trust_authority(&export.person.ca);
-            run_async(&export.common, "warn", export::run(&export, &files.export))
-        }
-        ChatCommand::Import(args) => run_async(&args.common, "warn", async {
-            import::run(&args, &files.import).await
-        }),
-        ChatCommand::People(command) => {
-            let running = people::run(&command, files.is_confirmed);
-            run_async(&command.shell().common, "warn", running)
-        }
-        ChatCommand::Forward(args) => run_async(
-            &args.shell.common,
-            "warn",
-            operator::forward(&args, files.is_confirmed),
-        ),
-        ChatCommand::Claim(args) => run_async(
-            &args.shell.common,
-            "warn",
-            imports::claim(&args, &files.claim, files.is_confirmed),
-        ),
-        ChatCommand::Backup(args) => {
-            run_async(&args.common, "warn", backup::save(&args, &files.backup))
-        }
-        ChatCommand::Restore(args) => run_async(&args.common, "warn", async {
-            backup::restore::run(&args, &files.restore)
-        }),
-        ChatCommand::Tui(passed) => run_forwarded(Program::Tui, passed),
-        ChatCommand::Node(passed) => run_forwarded(Program::Node, passed),
-        ChatCommand::Web(passed) => run_forwarded(Program::Web, passed),
-        ChatCommand::Completions(asked) => man_and_completions::print_completions(&asked),
-        ChatCommand::Man(asked) => man_and_completions::write_man_pages(&asked.folder),
     }
 }
 
@@ -337,7 +190,7 @@ fn report_valid_config() -> Result<(), ExitError> {
     Ok(())
 }
 
-/// Runs the program for `chat tui`, `chat node` or `chat web`. `passed` contains the arguments after this command.
+/// Runs the program for `chat tui`, `chat monitor`, `chat node` or `chat web`. `passed` contains the arguments after this command.
 fn run_forwarded(program: Program, passed: Passed) -> Result<(), ExitError> {
     let name = OsString::from(program.name());
     let arguments = std::iter::once(name).chain(passed.arguments);
@@ -375,7 +228,7 @@ mod tests {
             ("/usr/bin/chat-node", Program::Node),
             ("chat-web", Program::Web),
             ("./chat-tui", Program::Tui),
-            ("chat-0.1.0", Program::Chat),
+            ("chat-1.2.3", Program::Chat),
             ("", Program::Chat),
         ] {
             let found = Program::from_command_name(Some(OsStr::new(called)));

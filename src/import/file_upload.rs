@@ -11,8 +11,8 @@ use chat_node::store::file_folder::is_intact;
 use chat_protocol::control::{ControlAnswer, ControlRequest};
 use chat_protocol::files::FileKey;
 
-use crate::host::{Host, ImportError, Node, failure, usage_error};
-use crate::options::{Import, ImportFormat};
+use crate::host::{Host, ImportError, Node, failure};
+use crate::options::Import;
 use chat_protocol::files::count;
 
 /// Bytes of a file in one request.
@@ -23,11 +23,6 @@ pub(crate) fn find(args: &Import) -> Result<Vec<(FileKey, PathBuf)>, ImportError
     let Some(root) = &args.files_folder else {
         return Ok(Vec::new());
     };
-    if args.source != ImportFormat::Json {
-        return Err(usage_error(
-            "--files works only with chat import json: leave it out",
-        ));
-    }
     let mut found = Vec::new();
     for message in entries(root)?.iter().filter(|path| path.is_dir()) {
         for folder in entries(message)?.iter().filter(|path| path.is_dir()) {

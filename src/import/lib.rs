@@ -30,15 +30,14 @@ mod upload;
 use self::archive::Archive;
 use self::attachments::Attachments;
 use self::files::ReadError;
+use self::host::failure;
 pub use self::host::{Host, ImportError, Node};
-use self::host::{failure, usage_error};
 pub use self::options::{Import, ImportFormat};
 use self::skipped::Skipped;
 use self::slack::Downloader;
 
 pub async fn run(args: &Import, host: &impl Host) -> Result<(), ImportError> {
     let exported_files = file_upload::find(args)?;
-    check_options(args)?;
     let downloader = Downloader::new(args)?;
     let mut attachments = match args.source {
         ImportFormat::Slack | ImportFormat::Mattermost => Attachments::for_node(host).await?,
@@ -62,25 +61,6 @@ pub async fn run(args: &Import, host: &impl Host) -> Result<(), ImportError> {
     summary::check_understood(&history, counts.messages.future).map_err(failure)?;
     summary::check_downloaded(&history).map_err(failure)?;
     file_upload::send(args, &exported_files, host).await
-}
-
-fn check_options(args: &Import) -> Result<(), ImportError> {
-    if args.download.is_some() && args.source != ImportFormat::Slack {
-        return Err(usage_error(
-            "--download works only with chat import slack: leave it out",
-        ));
-    }
-    let irc_options = [
-        ("--room", args.room.is_some()),
-        ("--encoding", args.encoding.is_some()),
-        ("--zone", args.zone.is_some()),
-    ];
-    match irc_options.iter().find(|(_, is_given)| *is_given) {
-        Some((option, _)) if args.source != ImportFormat::Irc => Err(usage_error(format!(
-            "{option} works only with chat import irc: leave it out"
-        ))),
-        Some(_) | None => Ok(()),
-    }
 }
 
 async fn read(

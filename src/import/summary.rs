@@ -25,7 +25,7 @@ const DONE: Wording = Wording {
     renamed: "Renamed:",
     removed: "Removed:",
     skipped: "Left out:",
-    next_step: "`chat claim` lists the imported people, and `chat claim --links` makes the links by which they get in.",
+    next_step: "`chat import claim` lists the imported people, and `chat import claim --links` makes the links by which they get in.",
 };
 
 const DRY_RUN: Wording = Wording {
@@ -33,7 +33,7 @@ const DRY_RUN: Wording = Wording {
     renamed: "Will be renamed:",
     removed: "Will be removed:",
     skipped: "Will be left out:",
-    next_step: "Nothing was stored. Import without --dry-run, then hand people to their owners with `chat claim`.",
+    next_step: "Nothing was stored. Import without --dry-run, then hand people to their owners with `chat import claim`.",
 };
 
 pub(super) fn format(history: &ImportedHistory, counts: &UploadCounts, dry_run: bool) -> String {
@@ -56,7 +56,7 @@ pub(super) fn format(history: &ImportedHistory, counts: &UploadCounts, dry_run: 
     let undo = counts
         .run
         .iter()
-        .map(|run| format!("`chat import --undo {run}` takes this run out again."));
+        .map(|run| format!("`chat import undo {run}` takes this run out again."));
     let closing: Vec<String> = advice(history)
         .into_iter()
         .chain(undo)
@@ -114,7 +114,7 @@ fn advice(history: &ImportedHistory) -> Option<String> {
     has_unlisted.then(|| advice.to_owned())
 }
 
-pub(super) fn section(title: &str, lines: &[String]) -> String {
+fn section(title: &str, lines: &[String]) -> String {
     if lines.is_empty() {
         return String::new();
     }

@@ -390,9 +390,9 @@ fn a_command_whose_output_cannot_be_written_fails() {
     let data = space.path("n1");
     send(&space, &address, "hello");
     for arguments in [
-        &["forward", "--data", path_str(&data)][..],
-        &["claim", "--data", path_str(&data)],
-        &["people", "--data", path_str(&data)],
+        &["app", "list", "--data", path_str(&data)][..],
+        &["import", "claim", "--data", path_str(&data)],
+        &["user", "list", "--data", path_str(&data)],
         &["tail", "--node", &address, "--room", "ops"],
         &["export", "--node", &address],
         &["status", "--node", &address],

@@ -1,4 +1,4 @@
-//! Tests `chat import` and `chat claim` with real nodes.
+//! Tests `chat import` and `chat import claim` with real nodes.
 
 mod undoing;
 
@@ -146,7 +146,7 @@ async fn slack_history_reaches_every_node_with_its_times_and_notifies_nobody() {
             "open rooms: 1 (ops)",
             "private rooms: 1",
             "messages: 4 new",
-            "chat claim",
+            "chat import claim",
         ],
     );
     assert!(!summary.contains("leads"), "{summary}");
@@ -212,8 +212,10 @@ async fn a_dry_run_stores_nothing_and_later_runs_add_only_what_is_new() {
         ],
     );
     assert_eq!(stored_events(&node), 0);
-    let people = chat(&space, data(&node), &["claim"]).await.assert_success();
-    assert_contains(&people, &["nobody was imported"]);
+    let people = chat(&space, data(&node), &["import", "claim"])
+        .await
+        .assert_success();
+    assert_eq!(people.lines().count(), 1, "{people}");
 
     import(&space, data(&node), "slack", &export).await;
     let stored = stored_events(&node);
@@ -242,7 +244,7 @@ async fn private_history_opens_only_to_those_who_claim_its_people() {
     assert_eq!(page(&mut robert, "&leads").await["code"], "no_such_room");
     assert_eq!(search(&mut robert, "secret").await, [""; 0]);
 
-    let claimed = chat(&space, data(&node), &["claim", "ann", "--json"]).await;
+    let claimed = chat(&space, data(&node), &["import", "claim", "ann", "--json"]).await;
     let answer: Value = serde_json::from_str(&claimed.assert_success()).unwrap();
     let mut ann = node.connect().await;
     let code = &answer["ticket"]["ticket"];
@@ -253,16 +255,24 @@ async fn private_history_opens_only_to_those_who_claim_its_people() {
     listed_room(&mut ann, "@bob").await;
     assert_eq!(texts(&page(&mut ann, "@bob").await), ["secret lunch"]);
 
-    chat(&space, data(&node), &["claim", "bob", "--by", "robert"])
-        .await
-        .assert_success();
+    chat(
+        &space,
+        data(&node),
+        &["import", "claim", "bob", "--by", "robert"],
+    )
+    .await
+    .assert_success();
     robert.join("&leads").await;
     assert_eq!(texts(&page(&mut robert, "&leads").await), ["secret plan"]);
     assert_eq!(texts(&page(&mut robert, "@ann").await), ["secret lunch"]);
-    let audit = chat(&space, data(&node), &["audit"]).await.assert_success();
+    let audit = chat(&space, data(&node), &["audit-log"])
+        .await
+        .assert_success();
     assert_contains(&audit, &["set robert as the owner of the imported bob"]);
-    let people = chat(&space, data(&node), &["claim"]).await.assert_success();
-    assert_contains(&people, &["  imported 20", "claimed by robert"]);
+    let people = chat(&space, data(&node), &["import", "claim"])
+        .await
+        .assert_success();
+    assert_contains(&people, &["claimed by robert"]);
 
     assert_eq!(page(&mut stranger, "&leads").await["code"], "no_such_room");
     assert_eq!(texts(&page(&mut stranger, "@ann").await), [""; 0]);
@@ -290,8 +300,10 @@ async fn a_damaged_file_is_named_and_stores_nothing() {
     let refused = chat(&space, data(&node), &arguments).await;
     refused.assert_error(1, &["slack.zip", "not a complete ZIP file"]);
     assert_eq!(stored_events(&node), 0);
-    let people = chat(&space, data(&node), &["claim"]).await.assert_success();
-    assert_contains(&people, &["nobody was imported"]);
+    let people = chat(&space, data(&node), &["import", "claim"])
+        .await
+        .assert_success();
+    assert_eq!(people.lines().count(), 1, "{people}");
     node.stop().await;
 }
 
@@ -390,7 +402,7 @@ async fn an_export_adds_nothing_to_its_own_chat_and_everything_to_another() {
 }
 
 pub fn run_of(summary: &str) -> &str {
-    let (_, rest) = summary.split_once("--undo ").expect(summary);
+    let (_, rest) = summary.split_once("chat import undo ").expect(summary);
     rest.split_once('`').unwrap().0
 }
 

@@ -329,11 +329,10 @@ fn a_script_sends_as_an_app_until_its_token_is_revoked() {
     let address = node.address();
     let first = ["send", "--node", &address, "--room", "ops", "first"];
     space.run("chat", &first).assert_success();
-    let app = |more: &[&str]| space.run("chat", &[&["app", "cron"], more].concat());
-    let answer: Value =
-        serde_json::from_str(&app(&["--room", "ops", "--json"]).assert_success()).unwrap();
+    let create = ["app", "create", "cron", "--room", "ops"];
+    let created = space.run("chat", &create).assert_success();
     let file = space.path("cron.token");
-    fs::write(&file, format!("{}\n", answer["token"].as_str().unwrap())).unwrap();
+    fs::write(&file, created).unwrap();
 
     let token = path_str(&file);
     let send = [
@@ -350,7 +349,9 @@ fn a_script_sends_as_an_app_until_its_token_is_revoked() {
     assert_eq!((sent.code, sent.err.as_str()), (Some(0), ""));
     assert_eq!(field(&room_messages(&space, &node), "from")[1], "cron");
 
-    app(&["--revoke"]).assert_success();
+    space
+        .run("chat", &["app", "revoke", "cron"])
+        .assert_success();
     let refused = space.run("chat", &send);
     let reason = "chat: this app's token was revoked or replaced: create a new one, or check that this is its chat\n";
     assert_eq!((refused.code, refused.err.as_str()), (Some(1), reason));

@@ -143,12 +143,12 @@ async fn chat_erase_counts_first_and_then_removes_what_a_person_has_left() {
     olga.next_where("the deletion", is_deletion).await;
     assert_eq!(history(&mut olga, "ops").await[0]["reactions"], Value::Null);
     wait_gone(data(&node), "zanzibar").await;
-    let audit = chat(data(&node), &["audit"]).await.assert_success();
+    let audit = chat(data(&node), &["audit-log"]).await.assert_success();
     assert!(
-        audit.contains("a shell erased the messages, reactions and devices of bob"),
+        audit.contains("the operator erased the messages, reactions and devices of bob"),
         "{audit}"
     );
-    chat(data(&node), &["remove", "bob", "--undo"])
+    chat(data(&node), &["user", "unban", "bob"])
         .await
         .assert_error(1, &["was erased"]);
     chat(data(&node), &["user", "erase", "olga", "--yes"])

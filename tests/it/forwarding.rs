@@ -90,9 +90,9 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Posted<S> {
     }
 }
 
-/// Runs `chat forward` with these arguments.
-async fn forward(data: &Path, arguments: &[&str]) -> ProgramOutput {
-    let all = [&["forward", "--yes", "--data", path_str(data)], arguments].concat();
+/// Runs `chat app` with these arguments.
+async fn app_command(data: &Path, arguments: &[&str]) -> ProgramOutput {
+    let all = [&["app", "--yes", "--data", path_str(data)], arguments].concat();
     let mut command = Workspace::new().command("chat", &all);
     let output = tokio::task::spawn_blocking(move || command.output().unwrap());
     ProgramOutput::from_output(&output.await.unwrap())
@@ -100,11 +100,20 @@ async fn forward(data: &Path, arguments: &[&str]) -> ProgramOutput {
 
 /// Creates the webhook `bot` for the room `ops`, and returns its signing key.
 async fn forward_ops(data: &Path, url: &str, more: &[&str]) -> Vec<u8> {
-    let arguments = ["bot", "--room", "ops", "--to", url, "--allow", "127.0.0.1"];
-    let said = forward(data, &[&arguments, more].concat())
+    let arguments = [
+        "create",
+        "bot",
+        "--room",
+        "ops",
+        "--post-to",
+        url,
+        "--allow",
+        "127.0.0.1",
+    ];
+    let said = app_command(data, &[&arguments, more].concat())
         .await
         .assert_success();
-    let secret = said.split(' ').next().unwrap().strip_prefix("whsec_");
+    let secret = said.trim().strip_prefix("whsec_");
     STANDARD.decode(secret.unwrap()).unwrap()
 }
 
@@ -179,9 +188,11 @@ async fn undelivered_messages_follow_in_order_after_a_restart() {
     assert_eq!(receiver.answer_next(307).await, "two");
     let unanswered = receiver.next().await;
     assert!(unanswered.head.starts_with("POST /in?"));
-    let listed = forward(data(&node), &[]).await.assert_success();
+    let listed = app_command(data(&node), &["show", "bot"])
+        .await
+        .assert_success();
     assert!(
-        listed.contains("waiting: the receiver answers 307") && !listed.contains("sesame"),
+        listed.contains("the receiver answers 307") && !listed.contains("sesame"),
         "{listed}"
     );
     alice
@@ -249,13 +260,22 @@ async fn an_address_of_this_machine_is_refused_unless_the_operator_names_it() {
     node.user_in("alice", "ops").await;
     let by_name = receiver.url().replace("127.0.0.1", "localhost");
     for url in [receiver.url(), by_name] {
-        let arguments = ["bot", "--room", "ops", "--to", &url, "--allow", "127.0.0.2"];
-        forward(data(&node), &arguments)
+        let arguments = [
+            "create",
+            "bot",
+            "--room",
+            "ops",
+            "--post-to",
+            &url,
+            "--allow",
+            "127.0.0.2",
+        ];
+        app_command(data(&node), &arguments)
             .await
             .assert_error(1, &["is private", "--allow"]);
     }
-    let listed = forward(data(&node), &[]).await.assert_success();
-    assert_eq!(listed, "there are no outgoing webhooks\n");
+    let listed = app_command(data(&node), &["--json"]).await.assert_success();
+    assert_eq!(listed, "[]\n");
     node.stop().await;
 }
 
@@ -268,16 +288,16 @@ async fn posting_stops_when_the_room_becomes_private() {
     let close = json!({"type": "access", "room": "ops", "access": "closed", "keep": ["alice"]});
     assert_eq!(at_shell(data(&node), close).await["access"], "closed");
     wait_until("the webhook has stopped", async || {
-        forward(data(&node), &[])
+        app_command(data(&node), &[])
             .await
             .assert_success()
             .contains("the room is private now")
     })
     .await;
-    forward(data(&node), &["bot", "--off"])
+    app_command(data(&node), &["revoke", "bot", "--outgoing"])
         .await
         .assert_success();
-    forward(data(&node), &["bot", "--off"])
+    app_command(data(&node), &["revoke", "bot", "--outgoing"])
         .await
         .assert_error(1, &["no outgoing webhook bot"]);
     node.stop().await;
@@ -318,8 +338,8 @@ async fn the_answer_410_ends_the_webhook_on_all_nodes_and_the_audit_log_says_why
         audit.to_string().contains("410 Gone")
     })
     .await;
-    let listed = forward(folder, &[]).await.assert_success();
-    assert_eq!(listed, "there are no outgoing webhooks\n");
+    let listed = app_command(folder, &["--json"]).await.assert_success();
+    assert_eq!(listed, "[]\n");
 }
 
 #[tokio::test]
@@ -345,12 +365,19 @@ async fn a_webhook_that_has_to_wait_long_is_an_alarm_until_it_is_changed() {
 }
 
 #[tokio::test]
-async fn a_login_in_the_url_is_sent_as_basic_authentication_and_never_shown() {
+async fn a_login_in_a_url_from_a_file_is_sent_as_basic_authentication_and_never_shown() {
     let node = TestNode::start().await;
     let receiver = Receiver::start().await;
     let mut alice = node.user_in("alice", "ops").await;
     let url = receiver.url().replace("://", "://ci:hunter%2F2@");
-    forward_ops(data(&node), &url, &[]).await;
+    let space = Workspace::new();
+    let file = space.path("url");
+    std::fs::write(&file, url + "\r\n").unwrap();
+    let create = ["create", "bot", "--room", "ops", "--allow", "127.0.0.1"];
+    let from_file = ["--post-to-file", path_str(&file)];
+    app_command(data(&node), &[&create[..], &from_file].concat())
+        .await
+        .assert_success();
     alice.say("ops", "let me in").await;
     let posted = receiver.next().await;
     let login = format!("Basic {}", STANDARD.encode("ci:hunter/2"));
@@ -358,7 +385,9 @@ async fn a_login_in_the_url_is_sent_as_basic_authentication_and_never_shown() {
     assert!(!posted.head.contains("hunter"), "{}", posted.head);
     posted.answer(401).await;
     let _again = receiver.next().await;
-    let listed = forward(data(&node), &["--json"]).await.assert_success();
+    let listed = app_command(data(&node), &["show", "bot", "--json"])
+        .await
+        .assert_success();
     let audit = at_shell(data(&node), json!({"type": "audit"})).await;
     let shown = format!("{listed} {audit}");
     assert!(
@@ -427,16 +456,19 @@ async fn a_proxy_gets_the_checked_address_and_the_receiver_its_name() {
     let folder = space.path("n1");
     let address = receiver.0.local_addr().unwrap();
     let url = format!("https://localhost:{}/in", address.port());
-    forward(&folder, &["bot", "--room", "ops", "--to", &url])
-        .await
-        .assert_error(1, &["is private"]);
+    app_command(
+        &folder,
+        &["create", "bot", "--room", "ops", "--post-to", &url],
+    )
+    .await
+    .assert_error(1, &["is private"]);
     forward_ops(&folder, &url, &[]).await;
     send(&space, &node, "through the tunnel");
 
     let mut refused = proxy.next().await.stream;
     refused.write_all(b"HTTP/1.1 407 X\r\n\r\n").await.unwrap();
     let mut tunnel = proxy.next().await;
-    let listed = forward(&folder, &[]).await.assert_success();
+    let listed = app_command(&folder, &[]).await.assert_success();
     assert!(
         listed.contains("answers 407") && !listed.contains("hunter"),
         "{listed}"
@@ -472,7 +504,7 @@ async fn a_proxy_gets_a_name_only_if_the_operator_has_allowed_all_addresses() {
         send(&space, &node, "hello");
         let posted = proxy.next().await;
         assert!(posted.head.starts_with(begins), "{}", posted.head);
-        forward(&space.path("n1"), &["bot", "--off"])
+        app_command(&space.path("n1"), &["revoke", "bot", "--outgoing"])
             .await
             .assert_success();
     }

@@ -183,36 +183,27 @@ async fn people_are_managed_from_a_shell() {
     let mut bob = Client::connect(listen).await;
     bob.user_join(json!({"name": "bob"})).await;
     let folder = space.path("n1");
-    let mut steps = spawn_blocking(move || {
+    let (log, _node, _space) = spawn_blocking(move || {
         let run = |arguments: &[&str]| {
             let data = ["--data", path_str(&folder)];
             space
                 .run("chat", &[arguments, &data].concat())
                 .assert_success()
         };
-        let people = run(&["people"]);
+        let people = run(&["user", "list"]);
         assert!(
             people.contains("alice") && people.contains("bob"),
             "{people}"
         );
-        run(&["owner", "alice"]);
-        let reset = run(&["reset", "alice"]);
-        assert!(
-            reset.contains("lets alice choose a new password"),
-            "{reset}"
-        );
-        let removed = run(&["remove", "bob", "--why", "spam"]);
-        assert!(
-            removed.contains("bob is removed") && removed.contains("only making it invite-only"),
-            "{removed}"
-        );
-        let token = run(&["app", "cron", "--room", "ops", "--json"]);
-        let token: Value = serde_json::from_str(&token).unwrap();
+        run(&["user", "role", "alice", "owner"]);
+        run(&["user", "reset-password", "alice"]);
+        run(&["user", "ban", "bob", "--reason", "spam"]);
+        let token = run(&["app", "create", "cron", "--room", "ops"]);
         let file = space.path("token");
-        std::fs::write(&file, token["token"].as_str().unwrap()).unwrap();
-        let closed = run(&["close"]);
-        assert!(closed.contains("the chat is invite-only"), "{closed}");
-        let log = run(&["audit", "--json"]);
+        std::fs::write(&file, token).unwrap();
+        let closed = run(&["team", "set", "--access", "invite-only"]);
+        assert!(closed.contains("The chat is invite-only"), "{closed}");
+        let log = run(&["audit-log"]);
         let at = node.address();
         let send = [
             "send",
@@ -225,15 +216,13 @@ async fn people_are_managed_from_a_shell() {
             "disk is full",
         ];
         space.run("chat", &send).assert_success();
-        (serde_json::from_str::<Value>(&log).unwrap(), node, space)
+        (log, node, space)
     })
     .await
     .unwrap();
     assert_eq!(alice.next("rank").await["rank"], "owner");
     assert_eq!(bob.next("disconnect").await["reason"], "banned");
-    let entries = steps.0["entries"].take();
-    let spam = |entry: &Value| entry["did"] == "remove" && entry["why"] == "spam";
-    assert!(entries.as_array().unwrap().iter().any(spam), "{entries}");
+    assert!(log.contains("banned bob: spam"), "{log}");
     let heard = alice.next("new_message").await;
     assert_eq!(
         (&heard["from"], &heard["text"]),
@@ -306,7 +295,14 @@ async fn an_owner_becomes_a_member_again_from_a_shell() {
     olga.user_join(json!({"name": "olga"})).await;
     promote(&folder, &mut olga, "olga", "owner").await;
     assert_eq!(olga.next("rank").await["rank"], "owner");
-    let off = ["owner", "olga", "--off", "--data", path_str(&folder)];
+    let off = [
+        "user",
+        "role",
+        "olga",
+        "member",
+        "--data",
+        path_str(&folder),
+    ];
     space.run("chat", &off).assert_success();
     assert_eq!(olga.next("rank").await["rank"], "member");
 }

@@ -129,7 +129,7 @@ async fn too_many_people_for_a_line_fail_one_request_and_come_in_pages() {
             .len(),
         GUESTS + 1
     );
-    let printed = chat(&["people", "--data", path_str(data(&node))])
+    let printed = chat(&["user", "list", "--data", path_str(data(&node))])
         .await
         .assert_success();
     assert_eq!(printed.matches("guest-").count(), GUESTS);

@@ -335,7 +335,7 @@ fn commands_reach_a_node_whose_data_folder_is_too_deep_for_the_address_of_a_sock
     let folder = workspace.path(&"deep".repeat(40));
     let node = Process::start(&folder, "");
     let data = folder.join("n1");
-    let invite = |data| workspace.run("chat", &["invite", "--data", path_str(data)]);
+    let invite = |data| workspace.run("chat", &["invitation", "create", "--data", path_str(data)]);
     invite(&data).assert_success();
     invite(&folder).assert_success();
     node.kill();

@@ -50,7 +50,7 @@ async fn restore_before_a_removal(space: &Workspace) -> (RunningProgram, Value) 
     two.stop();
     let mut carol = connect(&one).await;
     carol.user_join(json!({"token": token})).await;
-    shell(space, "n1", &["remove", "carol"]).assert_success();
+    shell(space, "n1", &["user", "ban", "carol"]).assert_success();
     std::fs::remove_dir_all(space.path("n2")).unwrap();
     shell(space, "n2", &["restore", path_str(&backup)]).assert_success();
     (
@@ -120,7 +120,7 @@ async fn a_restored_node_that_finds_nobody_serves_with_an_alarm_until_the_operat
             "{note}"
         );
     }
-    shell(&space, "n2", &["forget", "n1", "--yes"]).assert_success();
+    shell(&space, "n2", &["machine", "forget", "n1", "--yes"]).assert_success();
     for node in [&two, &three] {
         wait_until("the alarm ends", async || {
             state(node).await["note"].is_null()
@@ -139,7 +139,7 @@ async fn a_new_node_that_reaches_nobody_says_why_and_begins_a_chat_only_when_tol
     let sign_in = json!({"type": "user_join", "name": "alice"});
     let refused = connect(&one).await.request(sign_in.clone()).await;
     assert_eq!(refused["code"], "unavailable");
-    shell(&space, "n1", &["invite"]).assert_error(1, &[&nobody, "without --join"]);
+    shell(&space, "n1", &["invitation", "create"]).assert_error(1, &[&nobody, "without --join"]);
 
     let token = std::fs::read_to_string(space.path("n1/admin-token")).unwrap();
     let mut operator = connect(&one).await;
@@ -155,7 +155,7 @@ async fn a_new_node_that_reaches_nobody_says_why_and_begins_a_chat_only_when_tol
         "forbidden"
     );
 
-    shell(&space, "n1", &["forget", "all", "--yes"]).assert_success();
+    shell(&space, "n1", &["machine", "forget", "all", "--yes"]).assert_success();
     two.stop();
     for node in [one, space.node("n2", &[])] {
         assert_eq!(

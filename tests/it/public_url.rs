@@ -76,7 +76,9 @@ async fn terminals_telnet_and_shells_show_the_link() {
     let bridge = space.start("chat-web", &options);
     let link = "https://chat.example/team/#code=";
     wait_until("an invitation from a shell has a link", async || {
-        let invited = space.run("chat", &["invite"]).assert_success();
+        let invited = space
+            .run("chat", &["invitation", "create"])
+            .assert_success();
         let last = invited.lines().last().unwrap();
         last.starts_with(link)
     })

@@ -126,7 +126,10 @@ async fn a_former_address_redirects_people_and_still_takes_webhooks() {
     assert_eq!((page.status, page.header("location")), (307, to));
 
     let mut reader = Browser::user_in(web, "ann", "ops").await;
-    let made = space.run("chat", &["webhook", "builds", "--room", "ops"]);
+    let made = space.run(
+        "chat",
+        &["app", "create", "builds", "--webhook", "--room", "ops"],
+    );
     let made = made.assert_success();
     let (_, token) = made.split_once("/hook/").unwrap();
     let line = format!("POST /hook/{}", token.split_whitespace().next().unwrap());

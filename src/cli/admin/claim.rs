@@ -1,4 +1,4 @@
-//! `chat claim`: lists the imported people, and hands one or all of them to their owners.
+//! `chat import claim`: hands one imported person, or all of them, to their owners.
 
 use std::io::IsTerminal;
 
@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::control_client::ControlClient;
 use super::printing::{local_time, print_lines};
-use crate::cli::args::{ClaimArgs, ClaimOptions};
+use crate::cli::args::ClaimArgs;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 use crate::cli::process::private_output::keep_output_private;
 
@@ -38,33 +38,33 @@ struct Handover {
     note: String,
 }
 
-pub(crate) async fn run(args: &ClaimArgs, options: &ClaimOptions) -> Result<(), ExitError> {
-    let mut node = ControlClient::connect(args.shell.data.as_ref()).await?;
-    let prints_link = args.name.is_some() && args.by.is_none() && !options.undo;
-    if prints_link || options.links || options.mail {
+pub(crate) async fn run(
+    mut node: ControlClient,
+    args: &ClaimArgs,
+    json: bool,
+) -> Result<(), ExitError> {
+    let prints_link = args.name.is_some() && args.by.is_none() && !args.undo;
+    if prints_link || args.links || args.mail {
         keep_output_private();
     }
     let request = match &args.name {
-        None if options.links || options.mail || options.joined => {
-            return hand_over_all(&mut node, options, args.shell.json).await;
-        }
-        None => ControlRequest::ImportedPeople,
-        Some(name) if options.undo => ControlRequest::UndoClaim {
+        None => return hand_over_all(&mut node, args, json).await,
+        Some(name) if args.undo => ControlRequest::UndoClaim {
             person: name.to_string(),
         },
         Some(name) => {
             for warning in warnings(&mut node, name, args.by.as_ref()).await? {
-                if args.shell.json {
+                if json {
                     print_notice("chat", &warning);
                 } else {
                     print_lines(&[format!("warning: {warning}")])?;
                 }
             }
-            claim_request(name, args.by.as_ref(), options.days.unwrap_or(CODE_DAYS))
+            claim_request(name, args.by.as_ref(), args.days.unwrap_or(CODE_DAYS))
         }
     };
     let answer = node.control(&request).await?;
-    if args.shell.json {
+    if json {
         print_json(&answer)
     } else {
         print_lines(&lines(answer))
@@ -90,7 +90,7 @@ async fn warnings(
     let mut warnings = Vec::new();
     if let Some(by) = by.filter(|_| person.guest) {
         warnings.push(format!(
-            "{name} was a guest, and {by} keeps their rights here; chat external {by} --add ROOM limits them"
+            "{name} was a guest, and {by} keeps their rights here; chat user external {by} --add ROOM limits them"
         ));
     } else if person.guest
         && let Some(why) = obstacles(node).await?.external
@@ -107,11 +107,11 @@ async fn warnings(
 
 async fn hand_over_all(
     node: &mut ControlClient,
-    options: &ClaimOptions,
+    args: &ClaimArgs,
     json: bool,
 ) -> Result<(), ExitError> {
     let obstacles = obstacles(node).await?;
-    if let Some(why) = obstacles.mail.as_ref().filter(|_| options.mail) {
+    if let Some(why) = obstacles.mail.as_ref().filter(|_| args.mail) {
         return Err(failure(why));
     }
     let mut expected = people(node).await?;
@@ -128,7 +128,7 @@ async fn hand_over_all(
         let owner = person
             .namesake
             .clone()
-            .filter(|_| options.joined && namesakes.nth(1).is_none());
+            .filter(|_| args.joined && namesakes.nth(1).is_none());
         let mut row = Handover {
             person: person.clone(),
             ticket: None,
@@ -152,18 +152,18 @@ async fn hand_over_all(
             row.person.claimed_by = Some(owner);
         } else if let Some(note) = joined_note(person) {
             row.note = note;
-        } else if !options.links && !options.mail {
+        } else if !args.links && !args.mail {
             continue;
         } else if let Some(why) = obstacles.external.as_ref().filter(|_| person.guest) {
             row.note = format!("no link, because this guest would be a full member: {why}");
         } else {
-            has_failed |= !row.make_link(node, options).await?;
+            has_failed |= !row.make_link(node, args).await?;
         }
         rows.push(row);
     }
     if json {
         print_json(&serde_json::json!({ "people": rows }))?;
-    } else if options.links || options.mail {
+    } else if args.links || args.mail {
         print_output(&table(&rows))?;
     } else if rows.is_empty() {
         print_lines(&["no member has the name of an unclaimed person".to_owned()])?;
@@ -194,16 +194,16 @@ impl Handover {
     async fn make_link(
         &mut self,
         node: &mut ControlClient,
-        options: &ClaimOptions,
+        args: &ClaimArgs,
     ) -> Result<bool, ExitError> {
         let uid = UserRef::Uid(self.person.uid.clone());
-        let request = claim_request(&uid, None, options.days.unwrap_or(LINK_DAYS));
+        let request = claim_request(&uid, None, args.days.unwrap_or(LINK_DAYS));
         let ControlAnswer::Ticket { ticket } = node.control(&request).await? else {
             return Err(other_answer());
         };
         let mut notes = Vec::new();
         let mut has_failed = false;
-        match self.person.email.clone().filter(|_| options.mail) {
+        match self.person.email.clone().filter(|_| args.mail) {
             Some(to) => match node
                 .control(&ControlRequest::MailClaim {
                     to,
@@ -218,7 +218,7 @@ impl Handover {
                 }
                 Err(error) => return Err(error),
             },
-            None if options.mail => notes.push("not mailed: the export has no address".to_owned()),
+            None if args.mail => notes.push("not mailed: the export has no address".to_owned()),
             None => {}
         }
         notes.extend(self.is_mailed.then(|| "mailed".to_owned()));
@@ -234,7 +234,7 @@ impl Handover {
                 .then(|| "an earlier link works too, until one is used".to_owned()),
         );
         // The operator has no use for a link that its owner has.
-        self.ticket = Some(ticket).filter(|_| !self.is_mailed || options.links);
+        self.ticket = Some(ticket).filter(|_| !self.is_mailed || args.links);
         self.note = notes.join(", ");
         Ok(!has_failed)
     }
@@ -244,7 +244,7 @@ fn joined_note(person: &ImportedPersonInfo) -> Option<String> {
     let name = &person.name;
     let member = person.namesake.as_ref()?;
     Some(format!(
-        "{name} may have joined as {member}: then use chat claim {name} --by {member}, because a code makes a second account"
+        "{name} may have joined as {member}: then use chat import claim {name} --by {member}, because a code makes a second account"
     ))
 }
 
@@ -309,8 +309,6 @@ const NOBODY: &str = "nobody was imported; see chat import --help";
 
 fn lines(answer: ControlAnswer) -> Vec<String> {
     match answer {
-        ControlAnswer::ImportedPeople { people } if people.is_empty() => vec![NOBODY.to_owned()],
-        ControlAnswer::ImportedPeople { people } => people.iter().map(person_line).collect(),
         ControlAnswer::Ticket { ticket } => {
             account_text::lines(&AccountAnswer::Ticket(ticket), local_time)
         }
@@ -329,29 +327,6 @@ fn lines(answer: ControlAnswer) -> Vec<String> {
         }],
         _ => vec!["done".to_owned()],
     }
-}
-
-fn person_line(person: &ImportedPersonInfo) -> String {
-    let state = match (&person.claimed_by, &person.namesake) {
-        (Some(owner), _) => format!("claimed by {owner}"),
-        (None, Some(member)) => format!("not claimed, may have joined as {member}"),
-        (None, None) if person.has_code => "not claimed, has a code".to_owned(),
-        (None, None) => "not claimed".to_owned(),
-    };
-    let name = person.name.as_str();
-    let imported = local_time(person.imported_at);
-    let details = [
-        person.full_name.clone(),
-        person.email.as_ref().map(|email| format!("<{email}>")),
-        person.guest.then(|| "(guest)".to_owned()),
-        person.inactive.then(|| "(inactive)".to_owned()),
-    ];
-    let details = Vec::from_iter(details.into_iter().flatten()).join(" ");
-    let line = format!(
-        "{name:<20} ={}  imported {imported}  {state:<24}  {details}",
-        person.uid
-    );
-    line.trim_end().to_owned()
 }
 
 fn claim_request(person: &UserRef, by: Option<&UserRef>, days: u32) -> ControlRequest {

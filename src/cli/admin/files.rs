@@ -1,23 +1,19 @@
-//! `chat files`: lists the files in a node's data folder. It shows no names, because the rooms may be private.
+//! `chat machine files`: lists the files in a node's data folder. It shows no names, because the rooms may be private.
 
 use std::cmp::Reverse;
+use std::path::PathBuf;
 
 use chat_node::store::backup::{BackupError, LOG_FILE};
 use chat_node::store::file_folder::FileFolder;
 use chat_protocol::files::{ByteSize, FileKey, count};
 
-use crate::cli::args::FilesArgs;
-use crate::cli::discovery::target::operator_folder;
-use crate::cli::process::exit_error::{ExitError, failure, print_output};
+use crate::cli::process::exit_error::{ExitError, failure};
 
 /// So many files of each list are shown without `--all`.
 pub(crate) const LISTED_MAX: usize = 10;
 
 /// Returns the stored and the missing files, the largest first, and the free space.
-pub(crate) fn read(
-    data: Option<&std::path::PathBuf>,
-) -> Result<(Vec<FileKey>, Vec<FileKey>, ByteSize), ExitError> {
-    let data = operator_folder(data)?;
+pub(crate) fn read(data: PathBuf) -> Result<(Vec<FileKey>, Vec<FileKey>, ByteSize), ExitError> {
     if !data.join(LOG_FILE).exists() {
         return Err(failure(BackupError::NoNode(data)));
     }
@@ -39,23 +35,4 @@ pub(crate) fn total(files: &[FileKey]) -> String {
             .map(|key| key.file.size)
             .fold(0, u64::saturating_add),
     )
-}
-
-pub(crate) fn run(args: &FilesArgs) -> Result<(), ExitError> {
-    let (stored, wanted, free) = read(args.data.as_ref())?;
-    let limit = if args.all { usize::MAX } else { LISTED_MAX };
-    let stored = list("stored", &stored, limit);
-    let wanted = list("wanted", &wanted, limit);
-    print_output(&format!("{stored}{wanted}free on the disk: {free}\n")).map(drop)
-}
-
-fn list(title: &str, files: &[FileKey], limit: usize) -> String {
-    let mut text = format!("{title}: {}\n", total(files));
-    for key in files.iter().take(limit) {
-        text += &format!("{:>12}  {key}\n", ByteSize(key.file.size));
-    }
-    if files.len() > limit {
-        text += &format!("  and {} more; --all lists them\n", files.len() - limit);
-    }
-    text
 }

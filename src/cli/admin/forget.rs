@@ -43,17 +43,6 @@ pub(crate) fn gives_up_data(name: &str, checkup: &Checkup) -> bool {
     health.is_some_and(|health| lost_data(name, health, &checkup.stats.node).is_some())
 }
 
-/// Returns the effects to confirm, unless it is certain that no data is given up. Without a checkup, it is not.
-pub(crate) fn severe_effects(name: &str, checkup: Option<&Checkup>) -> Option<Vec<String>> {
-    match checkup {
-        Some(checkup) => gives_up_data(name, checkup).then(|| effects(name, checkup)),
-        None => Some(vec![
-            "The node has not told whether it waits for data.".to_owned(),
-            clean(&stops_waiting(name), false),
-        ]),
-    }
-}
-
 /// Describes the data that the node `own` gives up if it forgets `name`.
 fn lost_data(name: &str, health: &Health, own: &str) -> Option<String> {
     let node = |name: &str| health.nodes.iter().find(|node| node.name == name);
@@ -141,12 +130,6 @@ mod tests {
     use chat_protocol::health::{Alarm, Backlog, NodeStatus};
 
     use super::*;
-
-    #[test]
-    fn forgetting_needs_a_confirmation_if_the_checkup_has_failed() {
-        let effects = severe_effects("n2", None).unwrap().join(" ");
-        assert!(effects.contains("stop waiting for n2"), "{effects}");
-    }
 
     #[test]
     fn forgetting_gives_up_data_only_while_the_node_waits_for_some() {

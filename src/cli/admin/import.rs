@@ -1,41 +1,23 @@
-//! `chat import` and `chat export --all`: gives the crate `chat-import` its options, the node on this machine, and the terminal.
+//! `chat import` and `chat export --all`: gives the crate `chat-import` the node on this machine and the terminal.
 
 use std::path::{Path, PathBuf};
 
-use chat_import::{Host, ImportError, Node};
+use chat_import::{Host, Import, ImportError, Node};
 use chat_protocol::control::{ControlAnswer, ControlRequest};
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::control_client::ControlClient;
-use crate::cli::args::{Import, ImportFiles, ImportFormat};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 
-pub(crate) async fn run(args: &Import, files: &ImportFiles) -> Result<(), ExitError> {
-    let options = chat_import::Import {
-        source: match args.source {
-            ImportFormat::Slack => chat_import::ImportFormat::Slack,
-            ImportFormat::Mattermost => chat_import::ImportFormat::Mattermost,
-            ImportFormat::Irc => chat_import::ImportFormat::Irc,
-            ImportFormat::Json => chat_import::ImportFormat::Json,
-        },
-        files: args.files.clone(),
-        dry_run: args.dry_run,
-        room: args.room.clone(),
-        encoding: args.encoding,
-        zone: args.zone.clone(),
-        files_folder: files.files_folder.clone(),
-        download: files.download.clone(),
-        slack_token_file: files.slack_token_file.clone(),
-        allow: files.allow.clone(),
-    };
-    chat_import::run(&options, &Shell(args.data.as_ref()))
+pub(crate) async fn run(import: &Import, data: &PathBuf) -> Result<(), ExitError> {
+    chat_import::run(import, &Shell(data))
         .await
         .map_err(exit_error)
 }
 
 /// A signal drops the export, and with it the unfinished file.
 pub(crate) async fn export_all(path: &Path, data: &PathBuf) -> Result<(), ExitError> {
-    let shell = Shell(Some(data));
+    let shell = Shell(data);
     let mut terminate = signal(SignalKind::terminate()).map_err(failure)?;
     tokio::select! {
         done = chat_import::export::run(path, data, &shell) => return done.map_err(exit_error),
@@ -47,12 +29,12 @@ pub(crate) async fn export_all(path: &Path, data: &PathBuf) -> Result<(), ExitEr
     ))
 }
 
-/// Has the data folder, if the operator has named one.
-struct Shell<'a>(Option<&'a PathBuf>);
+/// Has the node's data folder.
+struct Shell<'a>(&'a PathBuf);
 
 impl Host for Shell<'_> {
     async fn connect(&self) -> Result<impl Node, ImportError> {
-        let connected = ControlClient::connect(self.0).await;
+        let connected = ControlClient::connect(Some(self.0)).await;
         connected.map_err(import_error)
     }
 

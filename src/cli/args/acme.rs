@@ -10,8 +10,7 @@ use socket2::{Domain, Socket, Type};
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::settings::dirs;
 
-// It has no doc comment, which would replace the help of its commands.
-#[derive(Debug, Default, Args)]
+#[derive(Debug, Args)]
 #[command(mut_args(adapt_to_https))]
 pub(crate) struct AcmeArgs {
     /// Serve https for this host name, on port 443 of all addresses unless another is given; gets and renews the
@@ -86,22 +85,21 @@ mod tests {
     use clap::Parser;
     use clap::error::ErrorKind;
 
-    use crate::cli::args::{AnyChat, AnyChatCommand, AnyWeb, ChatCommand};
+    use crate::cli::args::Web;
+    use crate::cli::commands::{Chat, ChatCommand};
 
     /// Returns where `chat-web` and `chat up` would listen. `PLACE` stands for the option that says so.
     fn addresses(options: &str) -> [Result<SocketAddr, ErrorKind>; 2] {
         let line = format!("chat-web {}", options.replace("PLACE", "--listen"));
-        let web = AnyWeb::try_parse_from(line.split_whitespace());
+        let web = Web::try_parse_from(line.split_whitespace());
         let line = format!("chat up {}", options.replace("PLACE", "--web"));
-        let up = AnyChat::try_parse_from(line.split_whitespace()).map(|chat| {
-            if let AnyChatCommand::Released(command) = chat.command
-                && let ChatCommand::Up(up) = *command
-            {
-                return up.web;
-            }
-            panic!("{line} is another command");
+        let up = Chat::try_parse_from(line.split_whitespace()).map(|chat| {
+            let ChatCommand::Up(up) = chat.command else {
+                panic!("{line} is another command");
+            };
+            up.web
         });
-        [web.map(|web| web.released.listen), up].map(|read| read.map_err(|error| error.kind()))
+        [web.map(|web| web.listen), up].map(|read| read.map_err(|error| error.kind()))
     }
 
     #[test]
@@ -127,8 +125,8 @@ mod tests {
     #[test]
     fn a_name_of_a_private_network_needs_an_authority_of_its_own() {
         let is_accepted = |options: &str| {
-            let web = AnyWeb::parse_from(format!("chat-web {options}").split(' '));
-            web.newer.acme.settings().is_ok()
+            let web = Web::parse_from(format!("chat-web {options}").split(' '));
+            web.bridge.acme.settings().is_ok()
         };
         assert!(!is_accepted("--https chat.internal"));
         assert!(!is_accepted("--https localhost"));

@@ -2,16 +2,13 @@
 
 use std::path::PathBuf;
 
-use clap::{Args, Command};
+use clap::Args;
 
 use super::Common;
 
 /// Save all data and the settings of a running node in one file
 #[derive(Debug, Args)]
 pub struct Backup {
-    /// The new file; an existing one is not replaced
-    #[arg(value_name = "FILE")]
-    pub file: PathBuf,
     /// The node's data folder [default: that of a node that you run on this machine]
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,
@@ -23,35 +20,26 @@ pub struct Backup {
     pub without_secret: bool,
     #[command(flatten)]
     pub common: Common,
-}
-
-/// Create a node's data folder from a backup
-#[derive(Debug, Args)]
-pub struct Restore {
-    /// A file that `chat backup` has written
-    #[arg(value_name = "FILE")]
-    pub file: PathBuf,
-    /// The data folder of the node [default: for root, that of the package's service; or else the one in the node's settings,
-    /// or in the XDG data folder]
-    #[arg(long, value_name = "DIR")]
-    pub data: Option<PathBuf>,
-    #[command(flatten)]
-    pub common: Common,
-}
-
-// These have no doc comments, which would replace the help of their commands.
-#[derive(Debug, Default, Args)]
-pub(crate) struct BackupOptions {
     /// Leave the files of messages out of the backup
     #[arg(long)]
     pub without_files: bool,
     /// Write the backup to standard output instead of FILE; it is verified in $TMPDIR first
     #[arg(long, conflicts_with = "file")]
     pub stdout: bool,
+    /// The new file; an existing one is not replaced
+    #[arg(value_name = "FILE", required_unless_present = "stdout")]
+    pub file: Option<PathBuf>,
 }
 
-#[derive(Debug, Default, Args)]
-pub(crate) struct RestoreOptions {
+/// Create a node's data folder from a backup
+#[derive(Debug, Args)]
+pub struct Restore {
+    /// The data folder of the node [default: for root, that of the package's service; or else the one in the node's settings,
+    /// or in the XDG data folder]
+    #[arg(long, value_name = "DIR")]
+    pub data: Option<PathBuf>,
+    #[command(flatten)]
+    pub common: Common,
     /// Try the backup in a copy that notifies nobody and connects to no other node; it goes into --data, or else into
     /// ./chat-practice
     #[arg(long)]
@@ -62,21 +50,7 @@ pub(crate) struct RestoreOptions {
     /// If the data folder is in use, set its content aside in a subfolder; a running node does that when you restart it
     #[arg(long, conflicts_with = "practice")]
     pub replace: bool,
-}
-
-pub(super) fn with_backup_options(backup: Command) -> Command {
-    with_pipe(BackupOptions::augment_args(backup), "stdout")
-}
-
-pub(super) fn with_restore_options(restore: Command) -> Command {
-    with_pipe(RestoreOptions::augment_args(restore), "stdin")
-}
-
-/// Lets this flag stand for FILE. The released structs need a value for it, and `-` has always been a file's name.
-fn with_pipe(command: Command, flag: &'static str) -> Command {
-    command.mut_arg("file", |file| {
-        file.required(false)
-            .required_unless_present(flag)
-            .default_value_if(flag, "true", flag)
-    })
+    /// A file that `chat backup` has written
+    #[arg(value_name = "FILE", required_unless_present = "stdin")]
+    pub file: Option<PathBuf>,
 }

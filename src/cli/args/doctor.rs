@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use chat_protocol::public_url::PublicUrl;
 use clap::Args;
 
-use super::Shell;
+use super::Common;
 
 /// Check this machine's chat for common mistakes, and say how to fix them
 ///
@@ -22,6 +22,12 @@ pub(crate) struct DoctorArgs {
     /// Only send a test e-mail to this address, and show the mail server's answer
     #[arg(long, value_name = "ADDRESS")]
     pub mail: Option<String>,
+    /// The data folder of a node that runs here [default: the node that started last]
+    #[arg(long, value_name = "DIR")]
+    pub data: Option<PathBuf>,
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
     #[command(flatten)]
-    pub shell: Shell,
+    pub common: Common,
 }

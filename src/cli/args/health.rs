@@ -11,8 +11,7 @@ use jiff::civil::Time;
 use crate::cli::admin::backup::nightly::Schedule;
 use crate::cli::process::process_id;
 
-// It has no doc comment, which would replace the help of its commands.
-#[derive(Debug, Default, Args)]
+#[derive(Debug, Args)]
 pub(crate) struct HealthArgs {
     /// Notify the owners of alarms in this room; `off` turns these messages off [default: by direct message]
     #[arg(long, value_name = "ROOM")]

@@ -14,8 +14,7 @@ const DEFAULT_NAME: &str = "chat.internal";
 /// Maximum bytes of a server's name (RFC 2812).
 const NAME_BYTES_MAX: usize = 63;
 
-// It has no doc comment, which would replace the help of its commands.
-#[derive(Debug, Default, Args)]
+#[derive(Debug, Args)]
 pub(crate) struct IrcArgs {
     /// Where IRC clients connect with TLS, such as 0.0.0.0:6697; needs --https or --tls-cert
     #[arg(long, value_name = "ADDR:PORT", value_parser = listen_address)]

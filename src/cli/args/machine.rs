@@ -1,18 +1,9 @@
-//! The options of `chat machine`.
+//! The options of `chat machine export` and `chat machine add`.
 
 use std::path::PathBuf;
 
 use chat_web::acme::HostName;
-use clap::{Args, Subcommand};
-
-/// Add a machine to a chat that a package runs
-///
-/// On the new machine, as root: ssh FIRST chat machine export | chat machine add -
-#[derive(Debug, Args)]
-pub(crate) struct MachineArgs {
-    #[command(subcommand)]
-    pub command: MachineCommand,
-}
+use clap::Subcommand;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum MachineCommand {

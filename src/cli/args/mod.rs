@@ -2,27 +2,21 @@
 //! use this definition.
 //!
 //! Every option `--some-thing` of a program also has an environment variable (`CHAT_NODE_SOME_THING`) and a key in the
-//! configuration file (`some-thing` in the table `[node]`). `config_layers` adds them.
+//! configuration file (`some-thing` in the table `[node]`). `config_layers` adds them. The tree of
+//! `chat`'s commands, and the options of the nouns, are in `commands`.
 
-mod access;
 mod acme;
 mod backup;
+mod claim;
 mod doctor;
 mod files;
-mod former_secret;
-mod group;
 mod health;
-mod import;
 mod irc;
 mod machine;
 mod node;
 mod notify;
-mod operator;
-mod people;
-mod rooms;
 mod scripts;
 mod signon;
-mod signon_links;
 mod ssh;
 mod team;
 mod tui;
@@ -33,134 +27,26 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use chat_protocol::UserName;
-use clap::{Args, Parser, Subcommand};
+use clap::Args;
 
-pub(crate) use self::access::{EndAccessArgs, SecondFactorArgs, TestMailArgs};
 pub(crate) use self::acme::AcmeArgs;
-pub use self::backup::{Backup, Restore};
-pub(crate) use self::backup::{BackupOptions, RestoreOptions};
+pub(crate) use self::backup::{Backup, Restore};
+pub(crate) use self::claim::ClaimArgs;
 pub(crate) use self::doctor::DoctorArgs;
-pub(crate) use self::files::{
-    ExportFiles, FileLimits, FileOptions, FilesArgs, GetArgs, ImportFiles, RoomSource, SendFiles,
-};
-pub(crate) use self::former_secret::FormerSecretArgs;
-pub(crate) use self::group::{GroupAction, GroupArgs};
+pub(crate) use self::files::{FileLimits, GetArgs};
 pub(crate) use self::health::HealthArgs;
-pub(crate) use self::import::{AnyImport, UndoImport};
-pub use self::import::{Import, ImportFormat};
 pub(crate) use self::irc::IrcArgs;
-pub(crate) use self::machine::{MachineArgs, MachineCommand};
-pub(crate) use self::node::AnyNodeArgs;
-pub use self::node::NodeArgs;
+pub(crate) use self::machine::MachineCommand;
+pub(crate) use self::node::NodeArgs;
 pub(crate) use self::notify::NotifyArgs;
-pub(crate) use self::operator::ClaimOptions;
-pub use self::operator::{ClaimArgs, ForwardArgs};
-pub use self::people::{PeopleCommand, Shell};
-pub(crate) use self::rooms::{AnyInvite, ExternalArgs, RoomAction, RoomArgs};
-pub use self::scripts::{Export, ExportFormat, Send, Status, Tail};
-pub(crate) use self::signon::SignOnArgs;
-pub(crate) use self::signon_links::SignOnLinksArgs;
+pub(crate) use self::scripts::{Export, ExportFormat, RoomSource, Send, Status, Tail};
+pub(crate) use self::signon::{SignOnArgs, read_secret};
 pub(crate) use self::ssh::SshArgs;
-pub(crate) use self::team::{AnyOwner, TeamArgs, TeamCommandArgs};
-pub(crate) use self::tui::AnyTui;
-pub use self::tui::Tui;
-pub(crate) use self::web::{AnyWeb, BridgeArgs, encrypted_network};
-pub use self::web::{Https, Reached};
+pub(crate) use self::team::TeamArgs;
+pub(crate) use self::tui::Tui;
+pub(crate) use self::web::{BridgeArgs, Https, Reached, Web, encrypted_network};
+use super::settings::bundle::SettingsSource;
 use super::settings::value_parsers::{listen_address, log_filter, node_or_bridge_address, port};
-
-/// A chat for small teams that stays up: any node serves everyone, and each holds every message.
-#[derive(Debug, Parser)]
-#[command(name = "chat", version, subcommand_required = true)]
-#[command(after_help = AFTER_HELP)]
-pub struct Chat {
-    #[command(subcommand)]
-    pub command: ChatCommand,
-}
-
-const AFTER_HELP: &str =
-    "Without a command, `chat up`. Exit codes: 0 done, 1 failed, 2 wrong usage.";
-
-// The command line of `chat`: that of the public `Chat`, and the newer commands. The comment below is the help.
-/// A chat for small teams that stays up: any node serves everyone, and each holds every message.
-#[derive(Debug, Parser)]
-#[command(name = "chat", version, subcommand_required = true)]
-#[command(after_help = AFTER_HELP)]
-#[command(mut_subcommand("import", import::with_undo))]
-#[command(mut_subcommand("up", TeamArgs::augment_args))]
-#[command(mut_subcommand("up", FormerSecretArgs::augment_args))]
-#[command(mut_subcommand("up", BridgeArgs::augment_args))]
-#[command(mut_subcommand("up", FileLimits::augment_args))]
-#[command(mut_subcommand("up", NotifyArgs::augment_args))]
-#[command(mut_subcommand("up", HealthArgs::augment_args))]
-#[command(mut_subcommand("owner", team::with_optional_name))]
-#[command(mut_subcommand("invite", rooms::with_external))]
-#[command(mut_subcommand("send", SendFiles::augment_args))]
-#[command(mut_subcommand("export", ExportFiles::augment_args))]
-#[command(mut_subcommand("import", ImportFiles::augment_args))]
-#[command(mut_subcommand("claim", ClaimOptions::augment_args))]
-#[command(mut_subcommands(files::with_confirmation))]
-#[command(mut_subcommand("backup", backup::with_backup_options))]
-#[command(mut_subcommand("restore", backup::with_restore_options))]
-pub(crate) struct AnyChat {
-    // It comes first, because reading the command consumes its options.
-    #[command(flatten)]
-    pub files: FileOptions,
-    #[command(subcommand)]
-    pub command: AnyChatCommand,
-}
-
-#[derive(Debug, Subcommand)]
-pub(crate) enum AnyChatCommand {
-    // It comes first, so that it gets the command before the released ones do.
-    #[command(flatten)]
-    Import(AnyImport),
-    #[command(flatten)]
-    Owner(AnyOwner),
-    #[command(flatten)]
-    Invite(Box<AnyInvite>),
-    #[command(flatten)]
-    Released(Box<ChatCommand>),
-    Group(GroupArgs),
-    Room(RoomArgs),
-    External(ExternalArgs),
-    Signon(SignOnLinksArgs),
-    #[command(name = "2fa")]
-    SecondFactor(SecondFactorArgs),
-    EndAccess(EndAccessArgs),
-    TestMail(TestMailArgs),
-    Doctor(DoctorArgs),
-    Machine(MachineArgs),
-    Get(GetArgs),
-    Files(FilesArgs),
-    Team(TeamCommandArgs),
-}
-
-#[derive(Debug, Subcommand)]
-pub enum ChatCommand {
-    Up(Up),
-    Send(Send),
-    Tail(Tail),
-    Status(Status),
-    Export(Export),
-    Import(Import),
-    #[command(flatten)]
-    People(PeopleCommand),
-    Forward(ForwardArgs),
-    Claim(ClaimArgs),
-    Backup(Backup),
-    Restore(Restore),
-    /// Run `chat-tui`, the terminal client, with its options
-    #[command(disable_help_flag = true)]
-    Tui(Passed),
-    /// Run `chat-node`, one node, with its options
-    #[command(disable_help_flag = true)]
-    Node(Passed),
-    /// Run `chat-web`, the bridge to browsers, with its options
-    #[command(disable_help_flag = true)]
-    Web(Passed),
-    Completions(Completions),
-    Man(Man),
-}
 
 /// The arguments that `chat` passes on to another program, so that users need to know only the command `chat`.
 #[derive(Debug, Args)]
@@ -200,6 +86,21 @@ pub struct Up {
     pub ready: Ready,
     #[command(flatten)]
     pub common: Common,
+    #[command(flatten)]
+    pub team: TeamArgs,
+    /// File with the cluster's previous secret, so that rotating the secret signs nobody out
+    #[arg(long, value_name = "FILE")]
+    pub former_secret_file: Option<PathBuf>,
+    #[command(flatten)]
+    pub bridge: BridgeArgs,
+    #[command(flatten)]
+    pub files: FileLimits,
+    #[command(flatten)]
+    pub notify: NotifyArgs,
+    #[command(flatten)]
+    pub health: HealthArgs,
+    #[arg(skip)]
+    pub source: SettingsSource,
 }
 
 /// Print shell completions for the programs' options

@@ -63,14 +63,6 @@ pub struct NodeArgs {
     pub ready: Ready,
     #[command(flatten)]
     pub common: Common,
-}
-
-// The options of `chat-node`, with those that came after version 0.2.0. The help has the texts of `NodeArgs`.
-#[derive(Debug, Parser)]
-#[command(name = "chat-node", version)]
-pub(crate) struct AnyNodeArgs {
-    #[command(flatten)]
-    pub released: NodeArgs,
     #[command(flatten)]
     pub team: TeamArgs,
     /// File with the login for NATS: a .creds file (JWT), an NKey seed, or one line with USER:PASSWORD or a token

@@ -9,8 +9,7 @@ use clap::Args;
 use ipnet::IpNet;
 use lettre::message::Mailbox;
 
-// It has no doc comment, which would replace the help of its commands.
-#[derive(Debug, Default, Args)]
+#[derive(Debug, Args)]
 pub(crate) struct NotifyArgs {
     /// Send no Web Push, no ntfy messages and no mail from this node
     #[arg(long)]

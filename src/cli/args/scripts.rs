@@ -1,12 +1,15 @@
-//! The options of the commands for scripts: `chat send`, `chat tail`, `chat status`.
+//! The options of the commands for scripts: `chat send`, `chat tail`, `chat status` and `chat export`.
 
 use std::path::PathBuf;
 
-use chat_protocol::{RoomRef, Ts};
+use chat_protocol::files::FileLink;
+use chat_protocol::{MessageId, RoomRef, Ts};
 use clap::{Args, ValueEnum};
 use encoding_rs::Encoding;
 
+use super::files::file_link;
 use super::{Common, Person, Ready};
+use crate::cli::scripts::requests::parse_message;
 use crate::cli::scripts::stdin::parse_encoding;
 use crate::cli::settings::value_parsers::{date, node_or_bridge_address, room};
 
@@ -40,6 +43,49 @@ pub struct Send {
     pub encoding: Option<&'static Encoding>,
     #[command(flatten)]
     pub common: Common,
+    #[arg(skip)]
+    pub room_source: RoomSource,
+    /// Attach this file, or with `-` standard input; repeatable. TEXT is then optional
+    #[arg(long, value_name = "FILE")]
+    pub file: Vec<PathBuf>,
+    /// Attach a copy of the file of another message; repeatable
+    #[arg(long, value_name = "LINK", value_parser = file_link)]
+    pub forward: Vec<FileLink>,
+    /// The name of the file from standard input, or of the only file
+    #[arg(long, value_name = "NAME", requires = "file")]
+    pub file_name: Option<String>,
+    /// Keep the metadata of photos and videos, such as where they were recorded
+    #[arg(long)]
+    pub original: bool,
+    /// Page the people and groups that the text names, until one of them acknowledges it. The exit code is 1 if one of them cannot be paged
+    #[arg(long)]
+    pub urgent: bool,
+    /// Reply in the thread of this message, which is in the same room
+    #[arg(long, value_name = "LINK | ID", value_parser = parse_message)]
+    pub reply_to: Option<MessageId>,
+    /// Print the new message's id
+    #[arg(long)]
+    pub print_id: bool,
+    /// Print the new message's id and URL as JSON
+    #[arg(long = "json", id = Send::JSON)]
+    pub json: bool,
+}
+
+impl Send {
+    /// The id of `--json`. A variable or setting of that name is meant for `chat tail`, and must not make `send` print.
+    pub(crate) const JSON: &str = "send_json";
+}
+
+/// Says how `chat send` was told its room.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum RoomSource {
+    /// `--room`, or a first argument with `#`.
+    #[default]
+    Explicit,
+    /// A first argument without `#`, with which a person or a private room may be meant.
+    BareName,
+    /// `$CHAT_ROOM` or the configuration file.
+    Setting,
 }
 
 /// Print a room's newest messages
@@ -105,6 +151,24 @@ pub struct Export {
     pub format: ExportFormat,
     #[command(flatten)]
     pub common: Common,
+    /// As the operator: write the whole chat into this ZIP file, in Slack's export format, with people, private rooms,
+    /// direct messages and files. The audit log shows it
+    #[arg(long = "all", id = Export::ALL, value_name = "FILE", conflicts_with_all = ["room", "since", "format", "files_folder"])]
+    pub all: Option<PathBuf>,
+    /// Save the files of the messages in this folder; HTML and Markdown then link there
+    #[arg(long = "files", value_name = "DIR")]
+    pub files_folder: Option<PathBuf>,
+    /// As the operator, without signing in: export the public rooms of the node with this data folder
+    #[arg(long = "data", id = Export::DATA, value_name = "DIR")]
+    pub data: Option<PathBuf>,
+}
+
+impl Export {
+    /// The id of `--data`, which no variable sets: a `$CHAT_DATA` for other commands would change whose export it is.
+    pub(crate) const DATA: &str = "export_data";
+
+    /// No variable sets `--all` either.
+    pub(crate) const ALL: &str = "export_all";
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

@@ -34,8 +34,7 @@ const CHOSEN_CLAIMS: [&str; 6] = [
     "preferred_username",
 ];
 
-// It has no doc comment, which would replace the help of its commands.
-#[derive(Debug, Default, Args)]
+#[derive(Debug, Args)]
 pub(crate) struct SignOnArgs {
     /// Single sign-on with this OpenID Connect provider; register PUBLIC_URL/signon/callback there
     #[arg(long, value_name = "URL", help_heading = HEADING)]
@@ -238,7 +237,8 @@ impl SignOnArgs {
     }
 }
 
-fn read_secret(option: &str, path: &Path) -> Result<String, String> {
+/// Reads a secret that is one line of text.
+pub(crate) fn read_secret(option: &str, path: &Path) -> Result<String, String> {
     let shown = path.display();
     let text = text_file::read(path)
         .map_err(|error| format!("{option} {shown}: cannot be read: {error}"))?;

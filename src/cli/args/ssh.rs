@@ -10,8 +10,7 @@ use crate::cli::process::exit_error::ExitError;
 use crate::cli::settings::dirs;
 use crate::cli::settings::value_parsers::listen_address;
 
-// It has no doc comment, which would replace the help of its commands.
-#[derive(Debug, Default, Args)]
+#[derive(Debug, Args)]
 pub(crate) struct SshArgs {
     /// Where `ssh` opens the terminal client, such as 0.0.0.0:2222
     #[arg(long, value_name = "ADDR:PORT", value_parser = listen_address)]

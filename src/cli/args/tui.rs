@@ -64,14 +64,6 @@ pub struct Tui {
     pub check_config: bool,
     #[command(flatten)]
     pub common: Common,
-}
-
-// The options of `chat-tui`, with those that came after version 0.2.0. The help has the texts of `Tui`.
-#[derive(Debug, Parser)]
-#[command(name = "chat-tui", version)]
-pub(crate) struct AnyTui {
-    #[command(flatten)]
-    pub released: Tui,
     /// How to show images: auto, kitty, iterm2, sixel, blocks or off
     #[arg(long, value_name = "HOW", default_value = "auto", value_parser = ImageSetting::parse)]
     pub images: ImageSetting,

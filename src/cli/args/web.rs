@@ -42,23 +42,15 @@ pub struct Web {
     pub ready: Ready,
     #[command(flatten)]
     pub common: Common,
-}
-
-// The options of `chat-web`, with those that came after version 0.2.0. The help has the texts of `Web`.
-#[derive(Debug, Parser)]
-#[command(name = "chat-web", version)]
-pub(crate) struct AnyWeb {
     #[command(flatten)]
-    pub released: Web,
-    #[command(flatten)]
-    pub newer: BridgeArgs,
+    pub bridge: BridgeArgs,
     /// Let everybody in who can reach the chat, without an invitation or a password. Otherwise a chat that other machines can reach is invite-only. This does not reopen an invite-only chat
     #[arg(long)]
     pub open: bool,
 }
 
-// The bridge's options that came after version 0.2.0. A doc comment would replace the help of its commands.
-#[derive(Debug, Default, Args)]
+/// The bridge's other names, and its servers for certificates, single sign-on, SSH and IRC.
+#[derive(Debug, Args)]
 pub(crate) struct BridgeArgs {
     /// A host name that leads to this machine alone, such as b.chat.example.org; browsers fail over to it when another machine is down. Give a URL if its scheme or port differs from the public address
     #[arg(long, value_name = "HOST", value_parser = own_name)]

@@ -1,16 +1,17 @@
 //! `chat app`.
 
+use std::path::PathBuf;
+
+use chat_protocol::UserName;
 use chat_protocol::admin::{Action, AppKind, ChangeReport, Credential, ListName};
 use chat_protocol::control::{ControlAnswer, ControlRequest, ForwardInfo};
-use chat_protocol::{RoomName, UserName};
 use clap::{Args, Subcommand};
 
 use super::{Context, ExitError, Filter, output};
+use crate::cli::args::read_secret;
 use crate::cli::exit_error::{failure, usage_error};
 use crate::cli::process::asking::{OLDER_NODE, refused};
 use crate::cli::settings::value_parsers::room_name;
-
-pub(super) const CREATE_OUTGOING: &str = "Create the outgoing webhook";
 
 const EXAMPLES: &str = "Examples:
   chat app list
@@ -52,7 +53,7 @@ enum Verb {
     Create(Create),
     /// Change an app's rooms; if somebody other than its creator adds a room, the token is replaced
     ///
-    /// A webhook's URL posts only to the first room. After the first change, the chat cannot be downgraded to 0.4.0.
+    /// A webhook's URL posts only to the first room.
     Rooms {
         /// The name of the app or webhook
         name: String,
@@ -65,7 +66,7 @@ enum Verb {
     },
     /// Page somebody if the app stops sending heartbeats (a dead man's switch)
     ///
-    /// A heartbeat is a GET, HEAD or POST to the webhook's URL, followed by /alive. After the first use, the chat cannot be downgraded to 0.5.0.
+    /// A heartbeat is a GET, HEAD or POST to the webhook's URL, followed by /alive.
     #[command(alias = "heartbeat")]
     Expect {
         /// The name of the app or webhook
@@ -98,6 +99,7 @@ enum Verb {
 }
 
 #[derive(Debug, Args)]
+#[command(group = clap::ArgGroup::new("outgoing").args(["post_to", "post_to_file"]))]
 struct Create {
     /// The name under which its messages appear
     #[arg(value_parser = UserName::parse)]
@@ -120,11 +122,14 @@ struct Create {
     /// An outgoing webhook: post the room's messages to this URL, and print the signing secret (operator only)
     #[arg(long, value_name = "URL", group = "kind")]
     post_to: Option<String>,
+    /// Like --post-to, with the URL in this file, which keeps a password in it off the command line
+    #[arg(long, value_name = "FILE", group = "kind")]
+    post_to_file: Option<PathBuf>,
     /// With --post-to: only messages that begin with this word, such as '!deploy'
-    #[arg(long, requires = "post_to", conflicts_with_all = ["read", "webhook"])]
+    #[arg(long, requires = "outgoing", conflicts_with_all = ["read", "webhook"])]
     word: Option<String>,
     /// With --post-to: allow this private address or network, such as 10.0.0.0/8
-    #[arg(long, value_name = "NETWORK", value_delimiter = ',', requires = "post_to", conflicts_with_all = ["read", "webhook"])]
+    #[arg(long, value_name = "NETWORK", value_delimiter = ',', requires = "outgoing", conflicts_with_all = ["read", "webhook"])]
     allow: Vec<String>,
 }
 
@@ -139,7 +144,9 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
                 .await
         }
         Verb::Show { name } => context.show(ListName::Apps, name).await,
-        Verb::Create(asked) if asked.post_to.is_some() => create_outgoing(context, asked).await,
+        Verb::Create(asked) if asked.post_to.is_some() || asked.post_to_file.is_some() => {
+            create_outgoing(context, asked).await
+        }
         Verb::Create(Create {
             name,
             rooms,
@@ -222,24 +229,31 @@ async fn create_outgoing(
         name,
         rooms,
         post_to,
+        post_to_file,
         word,
         allow,
         ..
     }: Create,
 ) -> Result<(), ExitError> {
-    let ([room], Some(url)) = (&rooms[..], post_to) else {
+    let url = match post_to_file {
+        Some(file) => Some(read_secret("--post-to-file", &file).map_err(usage_error)?),
+        None => post_to,
+    };
+    let ([room], Some(url)) = (&rooms[..], url) else {
         return Err(usage_error("an outgoing webhook has one room"));
     };
     let room = room_name(room).map_err(usage_error)?;
     let before = find_outgoing(context, &name).await?;
-    let mut effects = vec![outgoing_effect(&room)];
+    let mut effects = vec![format!("New messages in {room} will be sent to that URL.")];
     effects.extend(before.iter().map(|replaced| {
         format!(
             "This replaces {name}, which posts {} to {}.",
             replaced.room, replaced.to
         )
     }));
-    context.confirm(&effects, CREATE_OUTGOING, true).await?;
+    context
+        .confirm(&effects, "Create the outgoing webhook", true)
+        .await?;
     let lines = vec![format!(
         "Created the outgoing webhook {name}. Its receiver checks the signatures with this secret."
     )];
@@ -269,10 +283,6 @@ async fn create_outgoing(
         },
         context.options.json,
     )
-}
-
-pub(super) fn outgoing_effect(room: &RoomName) -> String {
-    format!("New messages in {room} will be sent to that URL.")
 }
 
 async fn revoke_outgoing(context: &Context, name: UserName) -> Result<(), ExitError> {

@@ -58,7 +58,7 @@ pub(super) async fn run(context: &Context, mut asked: Arguments) -> Result<(), E
             .notes
             .push("There are older entries; -n COUNT shows more.".to_owned());
     }
-    if let Some(data) = context.operator().ok().and_then(|shell| shell.data) {
+    if let Ok(data) = context.operator() {
         warn_if_incomplete("chat audit-log", "the list", &data).await;
     }
     output::table(&table, context.options.json)

@@ -15,7 +15,7 @@ use jiff::tz::TimeZone;
 use super::{Options, output, prompt};
 use crate::cli::Program;
 use crate::cli::admin::control_client::ControlClient;
-use crate::cli::args::{Common, Person, Shell};
+use crate::cli::args::{Common, Person};
 use crate::cli::discovery::chats::names;
 use crate::cli::discovery::target::{self, CommandKind, Named, Target};
 use crate::cli::exit_error::{ExitError, failure};
@@ -91,33 +91,27 @@ impl Context {
         })
     }
 
-    /// Returns the options for a command that only the operator can run.
-    pub(super) fn operator(&self) -> Result<Shell, ExitError> {
+    /// Returns the node's data folder, for a command that only the operator can run.
+    pub(super) fn operator(&self) -> Result<PathBuf, ExitError> {
         if self.named().is_typed {
             return Err(failure(format!(
                 "{OPERATOR_ONLY}, without --node or --chat"
             )));
         }
-        let data = target::operator_folder(self.settings.data.as_ref())
-            .map_err(|error| with_advice(error, OPERATOR_ONLY))?;
-        Ok(Shell {
-            data: Some(data),
-            json: self.options.json,
-            common: Common {
-                config: None,
-                log: None,
-            },
-        })
+        target::operator_folder(self.settings.data.as_ref())
+            .map_err(|error| with_advice(error, OPERATOR_ONLY))
+    }
+
+    /// The node closes a connection that is idle during a long prompt, so connect again after each question.
+    pub(super) async fn connect_as_operator(&self) -> Result<ControlClient, ExitError> {
+        ControlClient::connect(Some(&self.operator()?)).await
     }
 
     pub(super) async fn control(
         &self,
         request: &ControlRequest,
     ) -> Result<ControlAnswer, ExitError> {
-        ControlClient::connect(self.operator()?.data.as_ref())
-            .await?
-            .control(request)
-            .await
+        self.connect_as_operator().await?.control(request).await
     }
 
     pub(super) async fn connect(&self) -> Result<Connection, ExitError> {

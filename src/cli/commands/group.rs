@@ -63,8 +63,7 @@ enum Verb {
     },
     /// Put people on call in turn, or stop that with `off`
     ///
-    /// People and options that you leave out keep their values, and `off` removes an option. After the first rotation, the chat
-    /// cannot be downgraded to 0.5.0, and after the first --then or --hours not to 0.6.0.
+    /// People and options that you leave out keep their values, and `off` removes an option.
     Rotate {
         /// The group's name
         name: String,

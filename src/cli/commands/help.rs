@@ -1,11 +1,11 @@
-//! The tree of today's commands, from which the help, the completions, the man pages and the reference are made.
+//! Presents the tree of commands in the help, the completions, the man pages and the reference.
 
 use std::fmt::Write;
 
-use clap::{Arg, Args, Command, CommandFactory, Subcommand, ValueEnum};
+use clap::{Arg, Command, CommandFactory};
 
-use super::{Noun, Options};
-use crate::cli::args::{AnyChat, ImportFormat};
+use super::Chat;
+use super::spellings::CLIENT_COMMANDS;
 use crate::cli::{Program, clap_definition};
 
 /// Each group's title, and the name and summary of its commands.
@@ -57,31 +57,6 @@ pub(super) const GROUPS: &[(&str, &[(&str, &str)])] = &[
     ]),
 ];
 
-/// The hidden commands of earlier versions, each with what replaces it.
-#[rustfmt::skip]
-pub(super) const REPLACED: &[(&str, &str)] = &[
-    ("people", "chat user list"),
-    ("owner", "chat user role NAME owner; chat invitation create --owner"),
-    ("ban", "chat user ban; chat user unban"),
-    ("reset-password", "chat user reset-password"),
-    ("external", "chat user external; chat user list --role external"),
-    ("2fa", "chat user list --2fa off; chat user reset-2fa; chat team set --2fa"),
-    ("invite", "chat invitation create"),
-    ("invitations", "chat invitation list; chat invitation revoke"),
-    ("invite-only", "chat team set --access invite-only"),
-    ("end-access", "chat team sign-out-all"),
-    ("webhook", "chat app create --webhook; chat app list"),
-    ("forward", "chat app create --post-to; chat app list; chat app revoke"),
-    ("claim", "chat import claim"),
-    ("forget-node", "chat machine forget"),
-    ("files", "chat machine files"),
-    ("test-mail", "chat doctor --mail"),
-];
-
-/// The commands that connect as a client, and take `--chat` in place of `--node`.
-pub(super) const CLIENT_COMMANDS: [&str; 7] =
-    ["send", "tail", "get", "status", "export", "tui", "monitor"];
-
 #[rustfmt::skip]
 const EXAMPLES: &[(&str, &str)] = &[
     ("up", "chat up --team Acme"),
@@ -96,47 +71,39 @@ const EXAMPLES: &[(&str, &str)] = &[
 
 const ROOM_HELP: &str = "The room, '&private' or @person. If $CHAT_ROOM or the configuration names a room, write --room ROOM";
 
-const AFTER_HELP: &str = "A noun such as `chat user` lists, and `chat user --help` shows its verbs.
-Exit codes: 0 done, 1 failed, 2 wrong usage.";
-
+/// Returns the tree as people type it: with the short forms of `spellings`, the options of the programs that `chat`
+/// runs, the variables and the examples.
 pub(in crate::cli) fn definition() -> Command {
-    let released = with_current_names(Program::Chat.layers().with_variables(AnyChat::command()));
-    let nouns = Noun::augment_subcommands(Command::new("chat"));
-    let about = released.get_about().cloned().unwrap_or_default();
-    let root = Command::new("chat")
-        .version(env!("CARGO_PKG_VERSION"))
-        .about(about)
-        .subcommand_required(true)
-        .max_term_width(100);
-    let commands = GROUPS
-        .iter()
-        .flat_map(|group| group.1)
-        .filter_map(|&(name, summary)| {
-            let program = Program::ALL
-                .into_iter()
-                .find(|program| program.table() == name);
-            Some(match (nouns.find_subcommand(name), program) {
-                (Some(noun), _) if name == "import" => with_options(
-                    noun.clone()
-                        .subcommands(import_formats(released.find_subcommand(name)?)),
-                ),
-                (Some(noun), _) => with_options(noun.clone()),
-                (None, Some(program)) => clap_definition(program).name(name).about(summary),
-                (None, None) if name == "monitor" => monitor().about(summary),
-                (None, None) => released.find_subcommand(name)?.clone(),
-            })
-        });
-    root.subcommands(commands).after_help(AFTER_HELP)
+    let chat = Program::Chat.layers().with_variables(Chat::command());
+    chat.mut_subcommands(|command| {
+        let name = command.get_name().to_owned();
+        let summary = command.get_about().cloned().unwrap_or_default();
+        let program = Program::ALL
+            .into_iter()
+            .find(|program| program.table() == name);
+        let passed_options = match program {
+            Some(program) => clap_definition(program),
+            None if name == "monitor" => monitor(),
+            None => return with_short_forms(with_examples(command)),
+        };
+        passed_options
+            .name(name)
+            .about(summary)
+            .display_order(command.get_display_order())
+    })
 }
 
-/// Adds the common options to a noun, and gives each verb its own lines of the noun's examples.
-fn with_options(noun: Command) -> Command {
-    let name = noun.get_name().to_owned();
-    let examples = noun
+/// Adds a command's examples. Each verb of a noun gets its own lines of the noun's examples.
+fn with_examples(command: Command) -> Command {
+    let name = command.get_name().to_owned();
+    if let Some((_, examples)) = EXAMPLES.iter().find(|examples| examples.0 == name) {
+        return command.after_help(format!("Examples:\n  {examples}\n"));
+    }
+    let examples = command
         .get_after_help()
         .map(ToString::to_string)
         .unwrap_or_default();
-    Options::augment_args(noun).mut_subcommands(|verb| {
+    command.mut_subcommands(|verb| {
         let own = examples.lines().filter(|line| {
             line.split_whitespace()
                 .take(3)
@@ -147,36 +114,22 @@ fn with_options(noun: Command) -> Command {
     })
 }
 
-/// The released parser reads `chat import slack` and its like, with the format as an argument.
-fn import_formats(released: &Command) -> impl Iterator<Item = Command> {
-    let formats = ImportFormat::value_variants()
-        .iter()
-        .filter_map(ValueEnum::to_possible_value);
-    formats.map(|format| {
-        let own: &[&str] = match format.get_name() {
-            "slack" => &["download", "slack_token_file", "allow"],
-            "irc" => &["room", "encoding", "zone"],
-            "json" => &["files_folder"],
-            _ => &[],
-        };
-        let options = released.get_arguments().filter(|option| {
-            ["files", "dry_run"]
-                .iter()
-                .chain(own)
-                .any(|id| option.get_id() == id)
+/// Shows the room as the first argument, and adds `--chat`.
+fn with_short_forms(mut command: Command) -> Command {
+    if ["send", "tail"].contains(&command.get_name()) {
+        command = command.mut_args(|option| {
+            if option.get_id() == "room" {
+                option.long(None).env(None).help(ROOM_HELP)
+            } else {
+                option
+            }
         });
-        let hidden = ["json", "yes"].map(|id| {
-            Arg::new(id)
-                .long(id)
-                .hide(true)
-                .action(clap::ArgAction::SetTrue)
-        });
-        Command::new(format.get_name().to_owned())
-            .about(format.get_help().cloned().unwrap_or_default())
-            .args(options.cloned().map(|option| option.hide_env(true)))
-            .args(hidden)
-            .display_order(0)
-    })
+        command = command.arg(Arg::new("room_option").long("room").hide(true));
+    }
+    if CLIENT_COMMANDS.contains(&command.get_name()) {
+        command = command.arg(chat_option());
+    }
+    command
 }
 
 fn monitor() -> Command {
@@ -204,46 +157,8 @@ fn chat_option() -> Arg {
         .help("A known chat (see `chat login`)")
 }
 
-/// Changes the released definition for its help. `routing` rewrites the spellings that this adds.
-pub(in crate::cli) fn with_current_names(released: Command) -> Command {
-    released.mut_subcommands(|mut command| {
-        let old = command.get_name().to_owned();
-        let name = command
-            .get_visible_aliases()
-            .next()
-            .unwrap_or(&old)
-            .to_owned();
-        if name != old {
-            command = command.visible_alias(None).name(&name).alias(old);
-        }
-        if let Some((_, new)) = REPLACED.iter().find(|replacement| replacement.0 == name) {
-            command = command.before_help(format!(
-                "This command keeps working for scripts. Its current name is: {new}"
-            ));
-        }
-        if let Some((_, examples)) = EXAMPLES.iter().find(|examples| examples.0 == name) {
-            command = command.after_help(format!("Examples:\n  {examples}\n"));
-        }
-        if name == "send" || name == "tail" {
-            command = command.mut_args(|option| {
-                if option.get_id() == "room" {
-                    option.long(None).env(None).help(ROOM_HELP)
-                } else {
-                    option
-                }
-            });
-            command = command.arg(Arg::new("room_option").long("room").hide(true));
-        }
-        if CLIENT_COMMANDS.contains(&name.as_str()) {
-            command.arg(chat_option())
-        } else {
-            command
-        }
-    })
-}
-
 /// Replaces clap's list of the commands, which has no groups.
-pub(super) fn with_grouped_commands(chat: Command) -> Command {
+pub(in crate::cli) fn with_grouped_commands(chat: Command) -> Command {
     let mut list = String::new();
     for (title, commands) in GROUPS {
         let _ = writeln!(list, "\n{title}:");
@@ -252,56 +167,4 @@ pub(super) fn with_grouped_commands(chat: Command) -> Command {
         }
     }
     chat.help_template(format!("{{about-with-newline}}\n{{usage-heading}} {{usage}}\n{list}\nOptions:\n{{options}}{{after-help}}"))
-}
-
-pub(super) fn has_verb(noun: &str, verb: &str) -> bool {
-    Noun::augment_subcommands(Command::new("chat"))
-        .find_subcommand(noun)
-        .is_some_and(|command| command.find_subcommand(verb).is_some())
-}
-
-pub(super) fn is_import_format(word: &str) -> bool {
-    ImportFormat::from_str(word, false).is_ok()
-}
-
-/// Returns what to run in place of a command line that failed, if its first two words are a common guess.
-#[rustfmt::skip]
-pub(in crate::cli) fn advice_for(noun: &str, verb: &str) -> Option<&'static str> {
-    Some(match (noun, verb) {
-        ("user", "add" | "create" | "invite") => "chat invitation create",
-        ("user", "remove" | "delete" | "rm" | "disable") => "chat user ban NAME; to delete their messages too, chat user erase NAME",
-        ("user", "promote" | "demote") => "chat user role NAME ROLE",
-        ("user", "2fa") => "chat user list --2fa off",
-        ("room", "delete" | "remove" | "rm") => "chat room archive ROOM",
-        ("room", "set" | "edit") => "chat room retention; chat room rename; chat room members",
-        ("group", "remove") => "chat group drop GROUP PERSON; chat group delete GROUP",
-        ("unban", _) => "chat user unban",
-        ("erase", _) => "chat user erase",
-        ("retention" | "retain", _) => "chat room retention; chat team set --retention",
-        ("open", _) => "chat tui; to let everybody in, chat team set --access open",
-        ("channel" | "channels", _) => "chat room",
-        ("member" | "members" | "who" | "whois" | "online", _) => "chat user",
-        ("history" | "read" | "messages" | "follow" | "watch", _) => "chat tail ROOM",
-        ("dm" | "msg" | "message" | "tell", _) => "chat send @NAME TEXT",
-        ("say" | "post" | "write" | "notify", _) => "chat send ROOM TEXT",
-        ("page", verb) if verb.starts_with('-') || has_verb(noun, verb) => return None,
-        ("page" | "urgent" | "alert", _) => "chat send ROOM --urgent '@NAME TEXT'",
-        ("ack" | "acknowledge", _) => "chat page ack",
-        ("resolve", _) => "chat page resolve",
-        ("join" | "connect" | "pins", _) => "chat tui",
-        ("mentions" | "inbox", _) => "chat unread",
-        ("reply", _) => "chat send ROOM TEXT --reply-to LINK",
-        ("approve" | "confirm", _) => "chat ask ROOM QUESTION --to NAME",
-        ("upload" | "attach", _) => "chat send ROOM --file FILE",
-        ("download", _) => "chat get LINK",
-        ("find" | "grep", _) => "chat search WORDS",
-        ("health" | "ping" | "check", _) => "chat status; chat doctor",
-        ("nodes" | "cluster" | "servers", _) | ("node", "list" | "ls") => "chat machine list",
-        ("start" | "serve" | "run", _) => "chat up",
-        ("signin" | "auth", _) => "chat login URL",
-        ("signout", _) => "chat logout",
-        ("version", _) => "chat --version",
-        ("bot" | "bots" | "token", _) => "chat app",
-        _ => REPLACED.iter().find(|replacement| replacement.0 == noun)?.1,
-    })
 }

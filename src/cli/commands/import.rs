@@ -1,19 +1,25 @@
 //! `chat import`.
 
-use chat_protocol::accounts::UserRef;
+use std::path::PathBuf;
+
+use chat_import::{Import, ImportFormat};
+use chat_protocol::RoomName;
 use chat_protocol::admin::Cell;
 use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::zones::find_zone;
 use clap::{Args, Subcommand};
+use encoding_rs::Encoding;
+use jiff::tz::TimeZone;
 
 use super::{Context, ExitError, output};
-use crate::cli::admin::control_client::ControlClient;
 use crate::cli::admin::{claim, import};
-use crate::cli::args::{ClaimArgs, ClaimOptions};
-use crate::cli::exit_error::failure;
+use crate::cli::args::ClaimArgs;
+use crate::cli::exit_error::{failure, usage_error};
 use crate::cli::process::asking::OLDER_NODE;
-use crate::cli::settings::value_parsers::user;
+use crate::cli::scripts::stdin::parse_encoding;
+use crate::cli::settings::value_parsers::room_name;
 
-pub(super) const CLAIM_JOINED: &str = "Each member will get the private rooms and direct messages of the imported person with the same name.";
+const CLAIM_JOINED: &str = "Each member will get the private rooms and direct messages of the imported person with the same name.";
 const CLAIM_LINKS: &str =
     "Whoever opens a person's link can read that person's private rooms and direct messages.";
 
@@ -48,75 +54,164 @@ enum Verb {
         #[arg(long)]
         dry_run: bool,
     },
-    /// List the imported people, or give them their accounts and messages
-    Claim {
-        /// The person's name in the other chat
-        #[arg(value_parser = user)]
-        name: Option<UserRef>,
-        /// Their account in this chat [default: print a link with which they set a password]
-        #[arg(long, value_name = "USER", value_parser = user, requires = "name")]
-        by: Option<UserRef>,
+    Claim(ClaimArgs),
+    /// A workspace's export: the ZIP file, its unpacked folder, or a folder with several; also what `chat export --all` writes
+    #[command(display_order = 0)]
+    Slack {
         #[command(flatten)]
-        options: ClaimOptions,
+        source: Source,
+        /// For slack: download the files that the export only links to, and keep them in this folder for later runs
+        #[arg(long, value_name = "DIR")]
+        download: Option<PathBuf>,
+        /// With --download: a token of Slack that may read files, if the export's addresses have none
+        #[arg(long, value_name = "FILE", requires = "download")]
+        slack_token_file: Option<PathBuf>,
+        /// With --download: let addresses lead to this private address or network, such as 10.0.0.0/8
+        #[arg(long, value_name = "NETWORK", value_delimiter = ',')]
+        allow: Vec<String>,
+    },
+    /// A bulk export: the JSONL file, the ZIP file, or its unpacked folder
+    #[command(display_order = 0)]
+    Mattermost(Source),
+    /// Logs of irssi, WeeChat, ZNC, soju, The Lounge, HexChat or Limnoria: files, folders or archives
+    #[command(display_order = 0)]
+    Irc {
+        #[command(flatten)]
+        source: Source,
+        /// For irc: the public room for all channels [default: each channel's name]
+        #[arg(long, value_name = "ROOM", value_parser = room_name)]
+        room: Option<RoomName>,
+        /// For irc: the encoding of lines that are not UTF-8 [default: windows-1252]
+        #[arg(long, value_name = "ENCODING", value_parser = parse_encoding)]
+        encoding: Option<&'static Encoding>,
+        /// For irc: the time zone of the logs, such as Europe/Berlin [default: this machine's]
+        #[arg(long, value_name = "ZONE", value_parser = time_zone)]
+        zone: Option<TimeZone>,
+    },
+    /// The output of `chat export`
+    #[command(display_order = 0)]
+    Json {
+        #[command(flatten)]
+        source: Source,
+        /// For json: the folder that `chat export --files` has written
+        #[arg(long = "files", value_name = "DIR")]
+        files_folder: Option<PathBuf>,
     },
 }
 
-pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), ExitError> {
-    let shell = context.operator()?;
-    match arguments.verb.unwrap_or(Verb::List) {
-        Verb::List => list_imports(context).await,
-        Verb::Undo { id, dry_run } => {
-            let ControlAnswer::Undone(counts) = context
-                .control(&ControlRequest::UndoImport {
-                    run: id.clone(),
-                    dry_run: true,
-                })
-                .await?
-            else {
-                return Err(failure(OLDER_NODE));
-            };
-            let what = format!(
-                "messages: {}, rooms: {}, unclaimed people: {}",
-                counts.messages, counts.rooms, counts.people
-            );
-            if dry_run {
-                return output::done(format!("This would remove {what}."), shell.json);
-            }
-            context
-                .confirm(
-                    &[format!("All nodes will remove {what}.")],
-                    "Undo the import",
-                    true,
-                )
-                .await?;
-            let mut node = ControlClient::connect(shell.data.as_ref()).await?;
-            chat_import::undo::undo(&mut node, &id, false)
-                .await
-                .map_err(import::exit_error)?;
-            output::done(
-                format!("Removed {what}.\nYou can import the files again."),
-                shell.json,
-            )
-        }
-        Verb::Claim { name, by, options } => {
-            let effect = match (&name, &by) {
-                (Some(name), _) if options.undo => format!(
-                    "Whoever has claimed {name} will lose that person's messages and rooms."
-                ),
-                (Some(name), Some(by)) => format!(
-                    "{by} will get the messages of {name}, and can read their private rooms and direct messages."
-                ),
-                (None, _) if options.joined => CLAIM_JOINED.to_owned(),
-                (None, _) if !options.links && !options.mail => return list_people(context).await,
-                _ => CLAIM_LINKS.to_owned(),
-            };
-            // With `--joined`, the readers are chosen by names that they have picked themselves.
-            context
-                .confirm(&[effect], "Continue", options.joined)
-                .await?;
-            claim::run(&ClaimArgs { name, by, shell }, &options).await
+#[derive(Debug, Args)]
+struct Source {
+    /// The exports or logs
+    #[arg(value_name = "FILE", required = true)]
+    files: Vec<PathBuf>,
+    /// Show what would be imported and what would be left out, and store nothing
+    #[arg(long)]
+    dry_run: bool,
+}
+
+impl Source {
+    fn in_format(self, format: ImportFormat) -> Import {
+        Import {
+            source: format,
+            files: self.files,
+            dry_run: self.dry_run,
+            room: None,
+            encoding: None,
+            zone: None,
+            files_folder: None,
+            download: None,
+            slack_token_file: None,
+            allow: Vec::new(),
         }
     }
+}
+
+pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), ExitError> {
+    let data = context.operator()?;
+    let asked = match arguments.verb.unwrap_or(Verb::List) {
+        Verb::List => return list_imports(context).await,
+        Verb::Undo { id, dry_run } => return undo(context, id, dry_run).await,
+        Verb::Claim(args) => return hand_over(context, &args).await,
+        Verb::Slack {
+            source,
+            download,
+            slack_token_file,
+            allow,
+        } => Import {
+            download,
+            slack_token_file,
+            allow,
+            ..source.in_format(ImportFormat::Slack)
+        },
+        Verb::Mattermost(source) => source.in_format(ImportFormat::Mattermost),
+        Verb::Irc {
+            source,
+            room,
+            encoding,
+            zone,
+        } => Import {
+            room,
+            encoding,
+            zone,
+            ..source.in_format(ImportFormat::Irc)
+        },
+        Verb::Json {
+            source,
+            files_folder,
+        } => Import {
+            files_folder,
+            ..source.in_format(ImportFormat::Json)
+        },
+    };
+    if context.options.json {
+        return Err(usage_error("an import prints no JSON: leave out --json"));
+    }
+    import::run(&asked, &data).await
+}
+
+async fn undo(context: &Context, id: String, dry_run: bool) -> Result<(), ExitError> {
+    let count = ControlRequest::UndoImport {
+        run: id.clone(),
+        dry_run: true,
+    };
+    let ControlAnswer::Undone(counts) = context.control(&count).await? else {
+        return Err(failure(OLDER_NODE));
+    };
+    let what = format!(
+        "messages: {}, rooms: {}, unclaimed people: {}",
+        counts.messages, counts.rooms, counts.people
+    );
+    let json = context.options.json;
+    if dry_run {
+        return output::done(format!("This would remove {what}."), json);
+    }
+    let effect = format!("All nodes will remove {what}.");
+    context.confirm(&[effect], "Undo the import", true).await?;
+    let mut node = context.connect_as_operator().await?;
+    let undone = chat_import::undo::undo(&mut node, id).await;
+    undone.map_err(import::exit_error)?;
+    output::done(
+        format!("Removed {what}.\nYou can import the files again."),
+        json,
+    )
+}
+
+async fn hand_over(context: &Context, args: &ClaimArgs) -> Result<(), ExitError> {
+    let effect = match (&args.name, &args.by) {
+        (Some(name), _) if args.undo => {
+            format!("Whoever has claimed {name} will lose that person's messages and rooms.")
+        }
+        (Some(name), Some(by)) => format!(
+            "{by} will get the messages of {name}, and can read their private rooms and direct messages."
+        ),
+        (None, _) if args.joined => CLAIM_JOINED.to_owned(),
+        (None, _) if !args.links && !args.mail => return list_people(context).await,
+        _ => CLAIM_LINKS.to_owned(),
+    };
+    // With `--joined`, the readers are chosen by names that they have picked themselves.
+    context.confirm(&[effect], "Continue", args.joined).await?;
+    let node = context.connect_as_operator().await?;
+    claim::run(node, args, context.options.json).await
 }
 
 async fn list_imports(context: &Context) -> Result<(), ExitError> {
@@ -192,4 +287,9 @@ async fn list_people(context: &Context) -> Result<(), ExitError> {
         ]
     });
     output::table(&output::local_table(columns, rows), context.options.json)
+}
+
+fn time_zone(name: &str) -> Result<TimeZone, String> {
+    find_zone(name)
+        .ok_or_else(|| "no time zone has that name; write it like Europe/Berlin or UTC".to_owned())
 }

@@ -8,9 +8,8 @@ use clap::{Args, Subcommand};
 use jiff::tz::TimeZone;
 
 use super::{Context, ExitError, Filter, output};
-use crate::cli::admin::control_client::ControlClient;
 use crate::cli::admin::{files, forget, machine};
-use crate::cli::args::{MachineArgs, MachineCommand};
+use crate::cli::args::MachineCommand;
 use crate::cli::exit_error::usage_error;
 use crate::cli::process::asking::{Ask, refused};
 
@@ -66,36 +65,36 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
                 "this command is about the package on this machine, so it takes neither --chat nor --data",
             ))
         }
-        Verb::Setup(command) => machine::run(&MachineArgs { command }).await,
+        Verb::Setup(command) => machine::run(&command).await,
         Verb::Forget { name } => {
-            let shell = context.operator()?;
-            let connect = || ControlClient::connect(shell.data.as_ref());
-            let before = connect().await?.checkup().await?;
+            let before = context.connect_as_operator().await?.checkup().await?;
             let effects = forget::effects(&name, &before);
             let is_severe = forget::gives_up_data(&name, &before);
             context
                 .confirm(&effects, &format!("Forget {name}"), is_severe)
                 .await?;
-            // The node closes a connection that was idle during a long prompt.
-            let mut node = connect().await?;
+            let mut node = context.connect_as_operator().await?;
             node.ask(request::Forget { node: name.clone() })
                 .await?
                 .map_err(refused)?;
             let advice = forget::dns_advice(&before, &node.checkup().await?).await;
-            output::done(format!("Forgot {name}.\n{advice}"), shell.json)
+            output::done(format!("Forgot {name}.\n{advice}"), context.options.json)
         }
         Verb::Stop { name } => {
-            let shell = context.operator()?;
             let stop = request::Trial {
                 step: TrialStep::Stop,
                 node: Some(name.clone()),
             };
-            ControlClient::connect(shell.data.as_ref())
+            context
+                .connect_as_operator()
                 .await?
                 .ask(stop)
                 .await?
                 .map_err(refused)?;
-            output::done(format!("Stopping {name} for 30 seconds."), shell.json)
+            output::done(
+                format!("Stopping {name} for 30 seconds."),
+                context.options.json,
+            )
         }
         Verb::ConfirmTime => confirm_time(context).await,
         Verb::Files { all } => {
@@ -105,23 +104,20 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
 }
 
 async fn confirm_time(context: &Context) -> Result<(), ExitError> {
-    let shell = context.operator()?;
-    let connect = || ControlClient::connect(shell.data.as_ref());
-    let health = connect().await?.checkup().await?.health;
+    let health = context.connect_as_operator().await?.checkup().await?.health;
     let time = health.map(|health| health.time).unwrap_or_default();
     let date = time.format(&TimeZone::UTC, "%Y-%m-%d %H:%M UTC");
     let effect = format!(
         "The node's time is {date}. Messages and sign-ins that have expired by then will be deleted for good."
     );
     context.confirm(&[effect], "Confirm the time", true).await?;
-    // The node closes a connection that was idle during a long prompt.
     let request = ControlRequest::ConfirmTime { time };
-    connect().await?.control(&request).await?;
-    output::done(format!("Confirmed the time {date}."), shell.json)
+    context.control(&request).await?;
+    output::done(format!("Confirmed the time {date}."), context.options.json)
 }
 
 fn list_files(context: &Context, limit: usize) -> Result<(), ExitError> {
-    let (stored, missing, free) = files::read(context.operator()?.data.as_ref())?;
+    let (stored, missing, free) = files::read(context.operator()?)?;
     let rows = [("stored", &stored), ("missing", &missing)]
         .into_iter()
         .flat_map(|(status, files)| {

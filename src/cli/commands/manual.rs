@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::error::ErrorKind;
 
-use super::routing;
+use super::spellings;
 use crate::cli::{Program, clap_definition};
 
 struct Page {
@@ -98,7 +98,8 @@ fn commands(line: &str) -> Vec<(Program, Vec<String>)> {
 
 /// A sentence may name a command without its arguments, and any command may have placeholders such as `URL`.
 fn parse(program: Program, words: &[String], is_in_sentence: bool) -> Result<(), clap::Error> {
-    if program == Program::Chat && routing::route(words.iter().map(Into::into).collect()).is_ok() {
+    if program == Program::Chat && spellings::parse(words.iter().map(Into::into).collect()).is_ok()
+    {
         return Ok(());
     }
     let has_placeholder = words

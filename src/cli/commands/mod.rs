@@ -1,5 +1,8 @@
-//! The commands of the form `chat NOUN VERB`. Each noun has a file with its verbs, their help and their handler. Most only
-//! name a list or an action of `chat_protocol::admin`; the node supplies the columns, the question and the result.
+//! The tree of all commands of `chat`.
+//!
+//! Most have the form `chat NOUN VERB`. Each noun has a file with its verbs, their help and their handler. Most verbs only
+//! name a list or an action of `chat_protocol::admin`; the node supplies the columns, the question and the result. The nouns
+//! follow these rules:
 //!
 //! 1. A noun alone lists. It changes nothing.
 //! 2. What cannot be undone, or widens access, says what will happen and asks at a terminal. `--yes` skips the question.
@@ -9,9 +12,7 @@
 //! 5. `--chat NAME` chooses a known chat.
 //! 6. Settings and variables configure the connection, never the arguments of an action.
 //!
-//! [`routing`] tells these commands from the spellings of earlier versions, which the rules do not bind.
-//!
-//! A released spelling of a command must keep its output.
+//! [`spellings`] turns the short forms of a command line into those of the tree, and [`help`] shows them.
 
 mod app;
 mod ask;
@@ -19,6 +20,7 @@ mod audit_log;
 mod context;
 mod group;
 pub(super) mod help;
+pub(super) mod hints;
 mod import;
 mod invitation;
 mod login;
@@ -33,11 +35,10 @@ mod prompt;
 mod reading;
 #[cfg(test)]
 mod reference;
-pub(super) mod released;
 mod room;
-pub(super) mod routing;
 mod search;
 mod signon;
+pub(super) mod spellings;
 mod team;
 mod thread;
 mod unread;
@@ -46,44 +47,94 @@ mod whoami;
 
 use std::path::PathBuf;
 
-use clap::{Args, Subcommand};
+use clap::{Args, Parser, Subcommand};
 
 use self::context::Context;
-use super::exit_error::ExitError;
+use super::admin::backup;
+use super::args::{
+    Backup, Completions, DoctorArgs, Export, GetArgs, Man, Passed, Restore, Send, Status, Tail, Up,
+};
+use super::process::exit_error::ExitError;
+use super::programs::up;
+use super::scripts::files::get;
+use super::scripts::{export, send, status, tail};
+use super::{Program, doctor, man_and_completions, run_async, run_forwarded, trust_authority};
+
+const AFTER_HELP: &str = "A noun such as `chat user` lists, and `chat user --help` shows its verbs.
+Exit codes: 0 done, 1 failed, 2 wrong usage.";
+
+/// A chat for small teams that stays up: any node serves everyone, and each holds every message.
+#[derive(Debug, Parser)]
+#[command(name = "chat", version, max_term_width = 100, after_help = AFTER_HELP)]
+pub(super) struct Chat {
+    #[command(subcommand)]
+    pub command: ChatCommand,
+}
 
 #[derive(Debug, Subcommand)]
-pub(super) enum Noun {
-    #[command(alias = "users")]
-    User(user::Arguments),
-    #[command(alias = "rooms")]
-    Room(room::Arguments),
-    #[command(alias = "groups")]
-    Group(group::Arguments),
-    Invitation(invitation::Arguments),
-    #[command(aliases = ["apps", "webhooks"])]
-    App(app::Arguments),
-    Team(team::Arguments),
-    AuditLog(audit_log::Arguments),
-    Signon(signon::Arguments),
-    Import(import::Arguments),
-    Machine(machine::Arguments),
-    Search(search::Arguments),
-    Unread(unread::Arguments),
-    Thread(thread::Arguments),
-    Ask(ask::Arguments),
-    Mcp(mcp::Arguments),
-    #[command(alias = "pages")]
-    Page(page::Arguments),
-    Login(login::Arguments),
+pub(super) enum ChatCommand {
+    Up(Box<Up>),
+    /// Run one node (chat-node)
+    #[command(disable_help_flag = true)]
+    Node(Passed),
+    /// Run the bridge for browsers (chat-web)
+    #[command(disable_help_flag = true)]
+    Web(Passed),
+    /// Open the terminal client (chat-tui)
+    #[command(disable_help_flag = true)]
+    Tui(Passed),
+    Login(Noun<login::Arguments>),
     /// Sign out of a chat on this machine
     ///
     /// The terminal client shares this sign-in, so it is signed out too. This deletes the account's token, offline copy and drafts, also without a server. If no server revokes the token, it stays valid, and the exit code is 1.
-    Logout,
+    Logout(Options),
     /// Show which chat and account the commands use
-    Whoami,
+    Whoami(Options),
+    Send(Send),
+    Tail(Tail),
+    Unread(Noun<unread::Arguments>),
+    Thread(Noun<thread::Arguments>),
+    Search(Noun<search::Arguments>),
+    Ask(Noun<ask::Arguments>),
+    #[command(alias = "pages")]
+    Page(Noun<page::Arguments>),
+    Get(GetArgs),
+    Mcp(Noun<mcp::Arguments>),
+    #[command(alias = "users")]
+    User(Noun<user::Arguments>),
+    Invitation(Noun<invitation::Arguments>),
+    #[command(alias = "rooms")]
+    Room(Noun<room::Arguments>),
+    #[command(alias = "groups")]
+    Group(Noun<group::Arguments>),
+    #[command(aliases = ["apps", "webhooks"])]
+    App(Noun<app::Arguments>),
+    Team(Noun<team::Arguments>),
+    Signon(Noun<signon::Arguments>),
+    AuditLog(Noun<audit_log::Arguments>),
+    Status(Status),
+    /// Watch the nodes' load and alarms
+    Monitor(Passed),
+    Doctor(DoctorArgs),
+    Machine(Noun<machine::Arguments>),
+    Backup(Backup),
+    Restore(Restore),
+    Import(Noun<import::Arguments>),
+    Export(Export),
+    Completions(Completions),
+    Man(Man),
 }
 
-// The options of all these commands.
+// A command with its own arguments and the common options. A doc comment would replace the help of each.
+#[derive(Debug, Args)]
+pub(super) struct Noun<A: Args> {
+    #[command(flatten)]
+    arguments: A,
+    #[command(flatten)]
+    options: Options,
+}
+
+// The options of all nouns.
 #[derive(Debug, Args)]
 #[command(next_help_heading = "Common options")]
 pub(super) struct Options {
@@ -137,30 +188,89 @@ impl Filter {
     }
 }
 
-pub(super) fn run(noun: Noun, options: Options) -> Result<(), ExitError> {
-    let context = &Context::new(options)?;
-    super::trust_authority(&context.settings.person.ca);
-    super::run_async(&context.settings.common, "warn", async {
-        match noun {
-            Noun::User(arguments) => user::run(context, arguments).await,
-            Noun::Room(arguments) => room::run(context, arguments).await,
-            Noun::Group(arguments) => group::run(context, arguments).await,
-            Noun::Invitation(arguments) => invitation::run(context, arguments).await,
-            Noun::App(arguments) => app::run(context, arguments).await,
-            Noun::Team(arguments) => team::run(context, arguments).await,
-            Noun::AuditLog(arguments) => audit_log::run(context, arguments).await,
-            Noun::Signon(arguments) => signon::run(context, arguments).await,
-            Noun::Import(arguments) => import::run(context, arguments).await,
-            Noun::Machine(arguments) => machine::run(context, arguments).await,
-            Noun::Search(arguments) => search::run(context, arguments).await,
-            Noun::Unread(arguments) => unread::run(context, arguments).await,
-            Noun::Thread(arguments) => thread::run(context, arguments).await,
-            Noun::Ask(arguments) => ask::run(context, arguments).await,
-            Noun::Mcp(arguments) => mcp::run(context, arguments).await,
-            Noun::Page(arguments) => page::run(context, arguments).await,
-            Noun::Login(arguments) => login::sign_in(context, arguments).await,
-            Noun::Logout => logout::run(context).await,
-            Noun::Whoami => whoami::run(context).await,
+pub(super) fn run(command: ChatCommand) -> Result<(), ExitError> {
+    match command {
+        ChatCommand::Up(up) => {
+            let ready = up.ready.open_notifier()?;
+            run_async(&up.common, "warn", up::run(&up, ready))
         }
-    })
+        ChatCommand::Node(passed) => run_forwarded(Program::Node, passed),
+        ChatCommand::Web(passed) => run_forwarded(Program::Web, passed),
+        ChatCommand::Tui(passed) => run_forwarded(Program::Tui, passed),
+        ChatCommand::Login(noun) => noun.run(login::sign_in),
+        ChatCommand::Logout(options) => options.run(logout::run),
+        ChatCommand::Whoami(options) => options.run(whoami::run),
+        ChatCommand::Send(send) => {
+            trust_authority(&send.person.ca);
+            run_async(&send.common, "warn", send::run(&send))
+        }
+        ChatCommand::Tail(tail) => {
+            trust_authority(&tail.person.ca);
+            let ready = tail.ready.open_notifier()?;
+            run_async(&tail.common, "warn", tail::run(&tail, ready))
+        }
+        ChatCommand::Unread(noun) => noun.run(unread::run),
+        ChatCommand::Thread(noun) => noun.run(thread::run),
+        ChatCommand::Search(noun) => noun.run(search::run),
+        ChatCommand::Ask(noun) => noun.run(ask::run),
+        ChatCommand::Page(noun) => noun.run(page::run),
+        ChatCommand::Get(args) => {
+            trust_authority(&args.person.ca);
+            run_async(&args.common, "warn", get::run(&args))
+        }
+        ChatCommand::Mcp(noun) => noun.run(mcp::run),
+        ChatCommand::User(noun) => noun.run(user::run),
+        ChatCommand::Invitation(noun) => noun.run(invitation::run),
+        ChatCommand::Room(noun) => noun.run(room::run),
+        ChatCommand::Group(noun) => noun.run(group::run),
+        ChatCommand::App(noun) => noun.run(app::run),
+        ChatCommand::Team(noun) => noun.run(team::run),
+        ChatCommand::Signon(noun) => noun.run(signon::run),
+        ChatCommand::AuditLog(noun) => noun.run(audit_log::run),
+        ChatCommand::Status(status) => {
+            trust_authority(&status.ca);
+            run_async(&status.common, "warn", status::run(&status))
+        }
+        ChatCommand::Monitor(mut passed) => {
+            passed.arguments.insert(0, "--monitor".into());
+            run_forwarded(Program::Tui, passed)
+        }
+        ChatCommand::Doctor(args) => {
+            trust_authority(&args.ca);
+            run_async(&args.common, "warn", doctor::run(&args))
+        }
+        ChatCommand::Machine(noun) => noun.run(machine::run),
+        ChatCommand::Backup(args) => run_async(&args.common, "warn", backup::save(&args)),
+        ChatCommand::Restore(args) => {
+            run_async(&args.common, "warn", async { backup::restore::run(&args) })
+        }
+        ChatCommand::Import(noun) => noun.run(import::run),
+        ChatCommand::Export(export) => {
+            trust_authority(&export.person.ca);
+            run_async(&export.common, "warn", export::run(&export))
+        }
+        ChatCommand::Completions(asked) => man_and_completions::print_completions(&asked),
+        ChatCommand::Man(asked) => man_and_completions::write_man_pages(&asked.folder),
+    }
+}
+
+impl<A: Args> Noun<A> {
+    fn run(
+        self,
+        handler: impl AsyncFnOnce(&Context, A) -> Result<(), ExitError>,
+    ) -> Result<(), ExitError> {
+        let Noun { arguments, options } = self;
+        options.run(async move |context| handler(context, arguments).await)
+    }
+}
+
+impl Options {
+    fn run(
+        self,
+        handler: impl AsyncFnOnce(&Context) -> Result<(), ExitError>,
+    ) -> Result<(), ExitError> {
+        let context = Context::new(self)?;
+        trust_authority(&context.settings.person.ca);
+        run_async(&context.settings.common, "warn", handler(&context))
+    }
 }

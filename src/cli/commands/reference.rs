@@ -6,8 +6,8 @@ use std::path::Path;
 
 use clap::{Arg, Args, Command};
 
-use super::help::{GROUPS, REPLACED, definition};
-use super::{Options, routing};
+use super::help::{GROUPS, definition};
+use super::{Options, spellings};
 use crate::cli::{Program, clap_definition};
 
 /// The text above this line is written by hand.
@@ -143,6 +143,15 @@ fn the_reference_has_every_command() {
     let mut common = Options::augment_args(Command::new("chat"));
     chat.build();
     common.build();
+    let grouped = GROUPS
+        .iter()
+        .flat_map(|group| group.1)
+        .map(|command| command.0);
+    let all = chat.get_subcommands().map(Command::get_name);
+    assert!(
+        grouped.eq(all.filter(|name| *name != "help")),
+        "GROUPS has to follow the tree"
+    );
     let mut page = options_table(common.get_arguments());
     for (title, commands) in GROUPS {
         write!(page, "\n## {title}\n").unwrap();
@@ -166,10 +175,6 @@ fn the_reference_has_every_command() {
                 page += &arguments(command);
             }
         }
-    }
-    page += "\n## Commands of earlier versions\n\n| still works | current name |\n|---|---|\n";
-    for (old, new) in REPLACED {
-        writeln!(page, "| `chat {old}` | `{}` |", new.replace("; ", "`, `")).unwrap();
     }
     check_page("COMMANDS.md", &page);
 }
@@ -232,7 +237,7 @@ fn every_verb_has_an_example_and_every_example_parses() {
                     part.split_whitespace().collect()
                 }
             });
-            if let Err(error) = routing::route(words.map(Into::into).collect()) {
+            if let Err(error) = spellings::parse(words.map(Into::into).collect()) {
                 panic!("{example}: {error:?}");
             }
         }

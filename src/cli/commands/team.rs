@@ -10,8 +10,6 @@ use super::{Context, ExitError};
 use crate::cli::exit_error::{failure, usage_error};
 use crate::cli::process::asking::OLDER_NODE;
 
-const NEW_TEAM_LINK: &str = "chat invitation create --team";
-
 const EXAMPLES: &str = "Examples:
   chat team show
   chat team set --name 'Acme Labs' --rooms general,ops
@@ -86,7 +84,7 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
             };
             context
                 .confirm(
-                    &ended_access_lines(&ended, "This will revoke:", NEW_TEAM_LINK),
+                    &ended_access_lines(&ended, "This will revoke:"),
                     "Sign everybody out",
                     true,
                 )
@@ -95,8 +93,7 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
                 .control(&ControlRequest::EndAccess { dry_run: false })
                 .await?;
             output::done(
-                ended_access_lines(&ended, "Signed everybody out, and revoked:", NEW_TEAM_LINK)
-                    .join("\n"),
+                ended_access_lines(&ended, "Signed everybody out, and revoked:").join("\n"),
                 context.options.json,
             )
         }
@@ -135,11 +132,7 @@ async fn set(context: &Context, asked: Set) -> Result<(), ExitError> {
     Ok(())
 }
 
-pub(super) fn ended_access_lines(
-    ended: &EndedAccess,
-    head: &str,
-    link_command: &str,
-) -> Vec<String> {
+fn ended_access_lines(ended: &EndedAccess, head: &str) -> Vec<String> {
     let list = |names: &[chat_protocol::UserName]| {
         Vec::from_iter(names.iter().map(|name| name.as_str())).join(", ")
     };
@@ -150,7 +143,7 @@ pub(super) fn ended_access_lines(
             "- the devices, SSH keys and notification targets of all {} members, who sign in again",
             ended.members
         ),
-        format!("- all invitations and codes; `{link_command}` makes a new link for the team"),
+        "- all invitations and codes; `chat invitation create --team` makes a new link for the team".to_owned(),
     ];
     if ended.second_factors > 0 {
         let count = ended.second_factors;

@@ -1,13 +1,15 @@
 //! `chat whoami`: prints which chat and account each kind of command uses. It signs in nowhere.
 
+use std::path::Path;
+
 use chat_protocol::UserName;
 use chat_protocol::admin::Cell;
 
 use super::{Context, ExitError, output};
 use crate::cli::discovery::chats::names;
 use crate::cli::discovery::identity::SavedIdentity;
-use crate::cli::discovery::node_choice;
 use crate::cli::discovery::target::{self, CommandKind, Named, Target};
+use crate::cli::discovery::{local_nodes, node_choice};
 
 pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
     let named = context.named();
@@ -22,21 +24,16 @@ pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
         ("send, tail, status, tui", CommandKind::Client, of_clients),
         ("search, page", CommandKind::Client, named),
         (
-            "user, invitation, room list",
+            "user, invitation, room, team",
             CommandKind::Administration,
             named,
         ),
-        ("team, group, room archive", CommandKind::Operator, named),
     ];
     let mut rows = Vec::new();
     for (commands, kind, named) in commands {
         let [chat, account] = match target::choose(kind, named) {
             Ok(Target::Account(addresses)) => describe_account(&addresses, login.clone()).await,
-            Ok(Target::Operator(folder)) => [
-                format!("the node in {}", folder.display()),
-                "the operator".to_owned(),
-            ]
-            .map(Cell::Text),
+            Ok(Target::Operator(folder)) => describe_operator(&folder),
             Err(ExitError::Usage(_)) => [Cell::text("choose with --chat or --data"), Cell::Empty],
             Err(_) => [
                 Cell::text("none: start a node, or run `chat login URL`"),
@@ -44,6 +41,12 @@ pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
             ],
         };
         rows.push([Cell::text(commands), chat, account]);
+    }
+    if let Ok(folder) = local_nodes::node_data(named.data)
+        && !named.is_typed
+    {
+        let [chat, account] = describe_operator(&folder);
+        rows.push([Cell::text("backup, import, doctor"), chat, account]);
     }
     if !context.options.json && rows.iter().all(|row| row[1..] == rows[0][1..]) {
         rows.truncate(1);
@@ -58,6 +61,14 @@ pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
         &output::local_table(columns, rows.into_iter()),
         context.options.json,
     )
+}
+
+fn describe_operator(folder: &Path) -> [Cell; 2] {
+    [
+        format!("the node in {}", folder.display()),
+        "the operator".to_owned(),
+    ]
+    .map(Cell::Text)
 }
 
 async fn describe_account(addresses: &[String], login: Option<UserName>) -> [Cell; 2] {

@@ -17,8 +17,6 @@ pub(crate) enum CommandKind {
     Client,
     /// Such as `user list`.
     Administration,
-    /// Such as `backup`, and the spellings of version 0.4.0, like `room archive`.
-    Operator,
 }
 
 /// The data folder and the addresses from the options and the settings.
@@ -45,13 +43,10 @@ pub(crate) fn choose(kind: CommandKind, named: Named<'_>) -> Result<Target, Exit
     if kind == CommandKind::Client || named.is_typed {
         return Ok(Target::Account(addresses));
     }
-    let is_unclear = kind == CommandKind::Administration
-        && named.data.is_none()
-        && is_elsewhere(named.addresses);
+    let is_unclear = named.data.is_none() && is_elsewhere(named.addresses);
     // Once a node has run here, a command may be meant for it, also while it is down.
     let is_only_chat = || {
-        kind == CommandKind::Administration
-            && local_nodes::last_start_or_stop().is_none()
+        local_nodes::last_start_or_stop().is_none()
             && SavedIdentity::find(None, &addresses).is_member_at(&addresses)
     };
     let is_only_account = || {
@@ -66,20 +61,16 @@ pub(crate) fn choose(kind: CommandKind, named: Named<'_>) -> Result<Target, Exit
         Err(_) if names::login_stands_in_for_node() || is_only_chat() || is_only_account() => {
             Ok(Target::Account(addresses))
         }
-        Err(ExitError::Failed(why)) if kind == CommandKind::Administration => {
-            Err(failure(match names::last_login() {
-                Some(chat) => format!(
-                    "{why}; for the chat of `chat login`, add --chat {}, or log in again",
-                    chat.name
-                ),
-                None => format!(
-                    "{why}; to manage a chat on another machine, run `chat login URL` first"
-                ),
-            }))
-        }
-        Err(error) => stopped_node::data_folder()
-            .map(Target::Operator)
-            .ok_or(error),
+        Err(ExitError::Failed(why)) => Err(failure(match names::last_login() {
+            Some(chat) => format!(
+                "{why}; for the chat of `chat login`, add --chat {}, or log in again",
+                chat.name
+            ),
+            None => {
+                format!("{why}; to manage a chat on another machine, run `chat login URL` first")
+            }
+        })),
+        Err(error) => Err(error),
     }
 }
 
@@ -111,37 +102,12 @@ pub(crate) fn client_addresses(addresses: &[String]) -> Vec<String> {
 
 /// Returns the data folder for a command that only an operator can run. Its node may be stopped.
 pub(crate) fn operator_folder(data: Option<&PathBuf>) -> Result<PathBuf, ExitError> {
-    match choose(
-        CommandKind::Operator,
-        Named {
-            data,
-            ..Named::default()
-        },
-    )? {
-        Target::Operator(folder) => {
-            if data.is_none() {
-                name_node(&folder);
-            }
-            Ok(folder)
-        }
-        Target::Account(_) => {
-            stopped_node::data_folder().ok_or_else(|| failure(local_nodes::no_node_message()))
-        }
+    let folder =
+        local_nodes::node_data(data).or_else(|error| stopped_node::data_folder().ok_or(error))?;
+    if data.is_none() {
+        name_node(&folder);
     }
-}
-
-/// Returns whether no node runs here, and an account can take the operator's place.
-pub(crate) fn account_stands_in(data: Option<&PathBuf>) -> bool {
-    matches!(
-        choose(
-            CommandKind::Operator,
-            Named {
-                data,
-                ..Named::default()
-            }
-        ),
-        Ok(Target::Account(_))
-    )
+    Ok(folder)
 }
 
 fn name_node(folder: &Path) {

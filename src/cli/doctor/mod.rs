@@ -19,6 +19,7 @@ use std::time::Duration;
 use chat_common::timers::Timer;
 use chat_protocol::Ts;
 use chat_protocol::checkup::Checkup;
+use chat_protocol::control::ControlRequest;
 use chat_protocol::health::{Alarm, AlarmKind, RecentLoad, released};
 use chat_protocol::public_url::PublicUrl;
 use tokio::time::timeout;
@@ -28,7 +29,7 @@ use super::admin::control_client::{ControlClient, no_answer};
 use super::args::DoctorArgs;
 use super::process::exit_error::{ExitError, failure, print_output};
 use super::process::how_to_run;
-use crate::cli::admin::printing::local_time;
+use crate::cli::admin::printing::{local_time, print_lines};
 use crate::cli::discovery::local_nodes;
 use crate::cli::discovery::stopped_node::{self, StartFailure};
 use crate::cli::discovery::target::operator_folder;
@@ -43,8 +44,11 @@ const DISK_HANGS: &str =
     "the node's files cannot be read, because this machine's disk does not answer";
 
 pub(super) async fn run(args: &DoctorArgs) -> Result<(), ExitError> {
+    if let Some(to) = &args.mail {
+        return send_test_mail(args, to).await;
+    }
     let now = Ts(jiff::Timestamp::now().as_microsecond());
-    let node = match ask_node(args.shell.data.clone(), now).await {
+    let node = match ask_node(args.data.clone(), now).await {
         Err(ExitError::Failed(reason)) => Err(reason),
         node => Ok(node?),
     };
@@ -75,7 +79,7 @@ pub(super) async fn run(args: &DoctorArgs) -> Result<(), ExitError> {
         }
     }
     findings.sort_by_key(|finding| finding.topic);
-    print_output(&if args.shell.json {
+    print_output(&if args.json {
         report::as_json(&findings)
     } else {
         report::as_text(&findings, &how_to_run::chat_command())
@@ -85,6 +89,20 @@ pub(super) async fn run(args: &DoctorArgs) -> Result<(), ExitError> {
     } else {
         Ok(())
     }
+}
+
+async fn send_test_mail(args: &DoctorArgs, to: &str) -> Result<(), ExitError> {
+    let mut node = ControlClient::connect(args.data.as_ref()).await?;
+    let request = ControlRequest::TestMail { to: to.to_owned() };
+    let answer = node.control(&request).await?;
+    let line = if args.json {
+        serde_json::to_string(&answer).map_err(failure)?
+    } else {
+        format!(
+            "the mail server has taken a mail to {to}; see whether it arrives, also among the spam"
+        )
+    };
+    print_lines(&[line])
 }
 
 async fn check_node(

@@ -79,7 +79,7 @@ pub(super) async fn of_team(
                 ticket.url = Some(public_url.link_to(&code));
             }
             text += "\n";
-            text += &link_text(&ticket, name.as_deref(), "invitation create --owner");
+            text += &link_text(&ticket, name.as_deref());
             if !ticket.url.is_some_and(|url| url.starts_with("https:")) {
                 text += "Over plain http, the link works only on this machine and in an --encrypted-network.\n\
                          For https, use --https HOST, tailscale serve, --tls-cert, or a proxy with --public-url.\n";
@@ -163,22 +163,8 @@ pub(super) async fn at_bridge(stays_open: bool, nodes: Vec<String>) {
     }
 }
 
-/// The output of `chat owner`.
-pub(crate) fn owner_link_text(ticket: &TicketInfo, team: Option<&str>) -> String {
-    let mut text = link_text(ticket, team, "owner");
-    if !ticket
-        .url
-        .as_ref()
-        .is_some_and(|url| url.starts_with("https:"))
-    {
-        text += "Browsers on other machines cannot use it, because passwords need https there.\n\
-                 For them, start the bridge with --https HOST, or behind a proxy with --public-url.\n";
-    }
-    text
-}
-
 /// Explains the owner's link. The link stands below its QR code, so that a small terminal still shows it.
-fn link_text(ticket: &TicketInfo, team: Option<&str>, command: &str) -> String {
+fn link_text(ticket: &TicketInfo, team: Option<&str>) -> String {
     let team = clean(team.unwrap_or("this chat"), false);
     let code = ticket.ticket.as_deref().unwrap_or_default();
     let chat = chat_command();
@@ -189,6 +175,6 @@ fn link_text(ticket: &TicketInfo, team: Option<&str>, command: &str) -> String {
     format!(
         "{picture}\nThe first who opens this link becomes the owner of {team}:\n\n  {link}\n\n\
          In the terminal client, type /code {code}\n\
-         It works until {until}; `{chat} {command}` prints another one.\n"
+         It works until {until}; `{chat} invitation create --owner` prints another one.\n"
     )
 }

@@ -34,18 +34,18 @@ impl BridgeSetup {
         listen: SocketAddr,
         reached: &Reached,
         https: &Https,
-        newer: &BridgeArgs,
+        args: &BridgeArgs,
         stays_open: bool,
         secret: &Secret,
     ) -> Result<BridgeSetup, ExitError> {
         let mut reached = reached.clone();
-        let settings = newer.acme.settings()?;
+        let settings = args.acme.settings()?;
         if let Some(url) = settings.as_ref().map(|settings| settings.host.url()) {
             reached.origin.push(url.origin());
             reached.public_url.get_or_insert_with(|| url.clone());
         }
-        let own_origin = newer.own_origin(reached.public_url.as_ref())?;
-        let former_urls = newer.former_urls(reached.public_url.as_ref(), own_origin.as_deref())?;
+        let own_origin = args.own_origin(reached.public_url.as_ref())?;
+        let former_urls = args.former_urls(reached.public_url.as_ref(), own_origin.as_deref())?;
         let (acme, tls) = match settings {
             None => (None, tls::load_certificate(https)?),
             Some(mut settings) => {
@@ -60,8 +60,8 @@ impl BridgeSetup {
                 (Some(acme), Some(tls))
             }
         };
-        let entrances = EntranceSetup::check_all(newer, &reached, tls.as_ref(), secret)?;
-        let signon = newer.signon.settings(&reached)?;
+        let entrances = EntranceSetup::check_all(args, &reached, tls.as_ref(), secret)?;
+        let signon = args.signon.settings(&reached)?;
         let mut listeners = entrances
             .iter()
             .map(|entrance| entrance.address)
@@ -79,7 +79,7 @@ impl BridgeSetup {
             acme,
             own_origin,
             former_urls,
-            encrypted_networks: newer.encrypted_network.clone(),
+            encrypted_networks: args.encrypted_network.clone(),
             process: process_id(),
             signon,
             exposure: Exposure {

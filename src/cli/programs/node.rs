@@ -20,7 +20,7 @@ use chat_web::Bridge;
 
 use super::{access_notice, earlier_chat, tls};
 use crate::cli::admin::backup::nightly;
-use crate::cli::args::{AnyNodeArgs, HealthArgs, NodeArgs};
+use crate::cli::args::{HealthArgs, NodeArgs};
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::process::port_check::{self, PortRequest, Service};
@@ -46,12 +46,11 @@ const JOIN_TIMEOUT: Duration = Duration::from_secs(2);
 const LOCALHOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
 pub(crate) async fn run(
-    all: &AnyNodeArgs,
+    args: &NodeArgs,
     source: &SettingsSource,
     ready: ReadyNotifier,
 ) -> Result<(), ExitError> {
-    let args = &all.released;
-    let nats = nats_servers(all)?;
+    let nats = nats_servers(args)?;
     let configs = node_configs(args)?;
     let option = if args.ports.is_empty() {
         "--listen"
@@ -76,19 +75,19 @@ pub(crate) async fn run(
     let stop = stop_signal::stop_signal()?;
     tls::reload_on_hangup(None, &stop)?;
     let secret = configs[0].secret.clone();
-    let timers = all.notify.set_timers(Timers::default());
+    let timers = args.notify.set_timers(Timers::default());
     let tuning = Tuning {
-        files: all.files.settings(all.file_cache),
-        notify: all.notify.options(),
-        health: all.health.options(),
-        team: all.team.team.clone(),
+        files: args.files.settings(args.file_cache),
+        notify: args.notify.options(),
+        health: args.health.options(),
+        team: args.team.team.clone(),
         exposure: Some(Exposure {
             is_public: false,
-            stays_open: all.team.open,
+            stays_open: args.team.open,
         }),
-        password_min: all.team.password_min,
-        earlier_chat: earlier_chat::find(&all.health, &configs),
-        timers: all.health.set_timers(timers),
+        password_min: args.team.password_min,
+        earlier_chat: earlier_chat::find(&args.health, &configs),
+        timers: args.health.set_timers(timers),
         ..Tuning::default()
     };
     let nodes = start_nodes(configs, &nats, &tuning, source).await?;
@@ -110,9 +109,9 @@ pub(crate) async fn run(
     })?;
     super::warn_if_unoptimised();
     let notices = futures_util::future::join3(
-        protect_data(&all.health, &nodes),
+        protect_data(&args.health, &nodes),
         warn_join_port(&args.join, &nodes),
-        access_notice::at_node(nodes[0].shared(), &all.team),
+        access_notice::at_node(nodes[0].shared(), &args.team),
     );
     stop.run_until_cancelled(notices).await;
     stop.cancelled().await;
@@ -135,8 +134,8 @@ pub(super) async fn protect_data(args: &HealthArgs, nodes: &[Node]) {
 }
 
 /// Returns the NATS servers, with the login from `--nats-credentials`.
-fn nats_servers(args: &AnyNodeArgs) -> Result<Vec<NatsServer>, ExitError> {
-    let mut servers = args.released.nats.clone();
+fn nats_servers(args: &NodeArgs) -> Result<Vec<NatsServer>, ExitError> {
+    let mut servers = args.nats.clone();
     let Some(file) = &args.nats_credentials else {
         return Ok(servers);
     };

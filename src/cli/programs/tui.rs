@@ -8,7 +8,6 @@ use chat_protocol::message_link;
 use chat_protocol::{MessageId, UserName};
 use chat_tui::input::keymap::Keymap;
 use chat_tui::runtime::{AccountFiles, Confinement, Ending};
-use chat_tui::tty::graphics::ImageSetting;
 
 use super::{monitor_output, tui_state};
 use crate::cli::args::Tui;
@@ -20,13 +19,11 @@ use crate::cli::process::how_to_run;
 use crate::cli::settings::dirs;
 
 /// Runs the program. `ticket` is the one-time sign-in code from a link on the command line, and `message` the message
-/// that such a link leads to. `save_as` is the user's name for this chat.
+/// that such a link leads to.
 pub(crate) async fn run(
     args: &Tui,
-    images: ImageSetting,
     ticket: Option<TicketCode>,
     message: Option<MessageId>,
-    save_as: Option<String>,
 ) -> Result<(), ExitError> {
     if args.once || args.json {
         return monitor_output::run(args).await;
@@ -65,7 +62,7 @@ pub(crate) async fn run(
     );
     folders::prune_offline_copies(None);
     let saved = tui_state::load(&folder, key.as_str(), name, &args.room);
-    let keep_chat = names::keeper(&identity, &search.start_nodes, save_as)?;
+    let keep_chat = names::keeper(&identity, &search.start_nodes, args.save_as.clone())?;
     search.identity = Some(identity.clone());
     let expects_own_chat = identity.is_member_at(&search.cluster_nodes());
     let mut keeper = identity.clone();
@@ -98,7 +95,7 @@ pub(crate) async fn run(
         ticket,
         joins_rooms: !args.room.is_empty(),
         message,
-        images,
+        images: args.images,
         confinement: Confinement::None,
         keep_chat: Some(keep_chat),
         account_files: Some(AccountFiles::new(&folder, key.as_str())),

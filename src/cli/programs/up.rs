@@ -9,7 +9,7 @@ use super::bridge_setup::{BridgeSetup, entrance_addresses};
 use super::start_text::Started;
 use super::trial::Trial;
 use super::{earlier_chat, node, tls};
-use crate::cli::args::{FileOptions, Up};
+use crate::cli::args::Up;
 use crate::cli::process::exit_error::ExitError;
 use crate::cli::process::how_to_run::chat_command;
 use crate::cli::process::port_check::{self, PortRequest};
@@ -17,20 +17,20 @@ use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
 use crate::cli::process::stop_signal;
 use crate::cli::settings::secret;
 
-fn tuning(options: &FileOptions, configs: &[Config], is_public: bool) -> Tuning {
-    let timers = options.up_notify.set_timers(Timers::default());
+fn tuning(args: &Up, configs: &[Config], is_public: bool) -> Tuning {
+    let timers = args.notify.set_timers(Timers::default());
     Tuning {
-        files: options.up.settings(None),
-        notify: options.up_notify.options(),
-        health: options.up_health.options(),
-        team: options.up_team.team.clone(),
+        files: args.files.settings(None),
+        notify: args.notify.options(),
+        health: args.health.options(),
+        team: args.team.team.clone(),
         exposure: Some(Exposure {
             is_public,
-            stays_open: options.up_team.open,
+            stays_open: args.team.open,
         }),
-        password_min: options.up_team.password_min,
-        earlier_chat: earlier_chat::find(&options.up_health, configs),
-        timers: options.up_health.set_timers(timers),
+        password_min: args.team.password_min,
+        earlier_chat: earlier_chat::find(&args.health, configs),
+        timers: args.health.set_timers(timers),
         ..Tuning::default()
     }
 }
@@ -48,21 +48,17 @@ fn port_requests(configs: &[Config], bridge: Option<&BridgeSetup>) -> Vec<PortRe
         .collect()
 }
 
-pub(crate) async fn run(
-    args: &Up,
-    newer: &FileOptions,
-    ready: ReadyNotifier,
-) -> Result<(), ExitError> {
+pub(crate) async fn run(args: &Up, ready: ReadyNotifier) -> Result<(), ExitError> {
     let mut secret = secret::find(None, None)?;
-    if let Some(file) = &newer.up_secret.former_secret_file {
+    if let Some(file) = &args.former_secret_file {
         secret = secret.replacing(secret::read_former(file)?);
     }
     let setup = BridgeSetup::check(
         args.web,
         &args.reached,
         &args.https,
-        &newer.up_bridge,
-        newer.up_team.open,
+        &args.bridge,
+        args.team.open,
         &secret,
     )?;
     let configs = node::configs_for_ports(&args.ports, args.data.as_deref(), &secret)?;
@@ -77,8 +73,8 @@ pub(crate) async fn run(
     tls::reload_on_hangup(setup.tls.as_ref(), &stop)?;
 
     let is_public = has_bridge && setup.is_public();
-    let tuning = tuning(newer, &configs, is_public);
-    let mut nodes = node::start_nodes(configs, &[], &tuning, &newer.source).await?;
+    let tuning = tuning(args, &configs, is_public);
+    let mut nodes = node::start_nodes(configs, &[], &tuning, &args.source).await?;
     let control = TrialControl::new(
         chat_command(),
         nodes.iter().map(|node| node.name.clone()).collect(),
@@ -106,7 +102,7 @@ pub(crate) async fn run(
         public_url,
         has_https,
     };
-    let access = started.access(&newer.up_team);
+    let access = started.access(&args.team);
     let access = stop.run_until_cancelled(access).await.unwrap_or_default();
     let text = started.connection_guide() + &access + &started.forgotten_https();
     Stream::Stdout.print(&text);
@@ -120,10 +116,10 @@ pub(crate) async fn run(
     super::warn_if_unoptimised();
     let trial = Trial {
         control,
-        source: &newer.source,
+        source: &args.source,
         stop: &stop,
     };
-    let outcome = serve(&mut nodes, newer, &trial).await;
+    let outcome = serve(&mut nodes, args, &trial).await;
     if let Some(bridge) = bridge {
         bridge.stop().await;
     }
@@ -132,14 +128,10 @@ pub(crate) async fn run(
 }
 
 /// Returns when the program is to stop, or if a node of a trial cannot start again.
-async fn serve(
-    nodes: &mut Vec<Node>,
-    options: &FileOptions,
-    trial: &Trial<'_>,
-) -> Result<(), ExitError> {
+async fn serve(nodes: &mut Vec<Node>, args: &Up, trial: &Trial<'_>) -> Result<(), ExitError> {
     loop {
         let protecting = async {
-            node::protect_data(&options.up_health, nodes).await;
+            node::protect_data(&args.health, nodes).await;
             std::future::pending().await
         };
         let name: String = tokio::select! {

@@ -5,7 +5,7 @@ use tokio::sync::watch;
 
 use super::bridge_setup::{BridgeSetup, entrance_addresses};
 use super::{access_notice, tls};
-use crate::cli::args::AnyWeb;
+use crate::cli::args::Web;
 use crate::cli::discovery::{known_nodes, node_choice};
 use crate::cli::process::exit_error::ExitError;
 use crate::cli::process::port_check;
@@ -13,8 +13,7 @@ use crate::cli::process::ready_notice::{ReadyNotifier, ServingInfo};
 use crate::cli::process::stop_signal;
 use crate::cli::settings::secret;
 
-pub(crate) async fn run(all: &AnyWeb, ready: ReadyNotifier) -> Result<(), ExitError> {
-    let args = &all.released;
+pub(crate) async fn run(args: &Web, ready: ReadyNotifier) -> Result<(), ExitError> {
     let (nodes, others) = node_choice::bridge_nodes(&args.node);
     let far = args.node.iter().find(|address| !is_loopback(address));
     let far = far.map(|address| format!("--node {address}"));
@@ -23,8 +22,8 @@ pub(crate) async fn run(all: &AnyWeb, ready: ReadyNotifier) -> Result<(), ExitEr
         args.listen,
         &args.reached,
         &args.https,
-        &all.newer,
-        all.open,
+        &args.bridge,
+        args.open,
         &secret,
     )?;
     let wanted = setup.port_requests("--listen");
@@ -35,7 +34,7 @@ pub(crate) async fn run(all: &AnyWeb, ready: ReadyNotifier) -> Result<(), ExitEr
     port_check::check_free(&wanted).await?;
     let stop = stop_signal::stop_signal()?;
     tls::reload_on_hangup(setup.tls.as_ref(), &stop)?;
-    let warning = access_notice::at_bridge(all.open, nodes.clone());
+    let warning = access_notice::at_bridge(args.open, nodes.clone());
     let bridge = setup.start(nodes, Some(others), secret).await?;
     ready.notify(&ServingInfo {
         program: "chat-web",

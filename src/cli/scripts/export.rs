@@ -17,7 +17,7 @@ use super::export_format::ExportWriter;
 use super::files::export::{FileExport, FileSource};
 use super::script_client::{ScriptClient, SignIn};
 use crate::cli::admin::{catch_up, import};
-use crate::cli::args::{Export, ExportFiles};
+use crate::cli::args::Export;
 use crate::cli::discovery::target::operator_folder;
 use crate::cli::process::asking::{Ask, refused, unless_too_old};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
@@ -35,16 +35,16 @@ enum Reader {
     Operator(PathBuf, Vec<RoomName>),
 }
 
-pub(crate) async fn run(args: &Export, options: &ExportFiles) -> Result<(), ExitError> {
-    if let Some(path) = &options.all {
-        if !args.person.node.is_empty() && options.data.is_none() {
+pub(crate) async fn run(args: &Export) -> Result<(), ExitError> {
+    if let Some(path) = &args.all {
+        if !args.person.node.is_empty() && args.data.is_none() {
             return Err(failure(
                 "--all works only on a node's machine: leave out --node, or name the node by --data DIR",
             ));
         }
-        return export_all(path, &operator_folder(options.data.as_ref())?).await;
+        return export_all(path, &operator_folder(args.data.as_ref())?).await;
     }
-    let mut reader = connect(args, options).await?;
+    let mut reader = connect(args).await?;
     let rooms = match &mut reader {
         Reader::Session(script) => choose_rooms(script, args).await?,
         Reader::Operator(data, names) => {
@@ -56,7 +56,7 @@ pub(crate) async fn run(args: &Export, options: &ExportFiles) -> Result<(), Exit
     keep_output_private();
     let mut writer = ExportWriter::new(args.format, BufWriter::new(io::stdout().lock()));
     let mut files = None;
-    if let Some(folder) = &options.files_folder {
+    if let Some(folder) = &args.files_folder {
         let source = match &mut reader {
             Reader::Session(script) => FileSource::of_session(script, &args.person).await?,
             Reader::Operator(data, _) => FileSource::Disk(FileFolder::in_data(data)),
@@ -97,8 +97,8 @@ async fn export_all(path: &Path, data: &PathBuf) -> Result<(), ExitError> {
 }
 
 /// Signs in. If a node of this machine refuses that, its operator needs no account.
-async fn connect(args: &Export, options: &ExportFiles) -> Result<Reader, ExitError> {
-    let data = match &options.data {
+async fn connect(args: &Export) -> Result<Reader, ExitError> {
+    let data = match &args.data {
         Some(named) => operator_folder(Some(named))?,
         None => {
             let mut script = ScriptClient::connect(PROGRAM, &args.person, SignIn::Exact).await?;

@@ -21,7 +21,7 @@ use super::reading::printed_id;
 use super::requests::{ask_in_time, enter, fetch, find_message};
 use super::script_client::{ScriptClient, SignIn};
 use super::{recipient, send_warnings, stdin};
-use crate::cli::args::{RoomSource, Send, SendFiles};
+use crate::cli::args::{RoomSource, Send};
 use crate::cli::process::asking::{Ask, unless_too_old};
 use crate::cli::process::exit_error::{
     ExitError, failure, print_notice, print_output, usage_error,
@@ -34,21 +34,21 @@ pub(super) const SEND_TIMEOUT: Duration = Duration::from_secs(30);
 
 const UNCALLED_TIMEOUT: Duration = Duration::from_secs(2);
 
-pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitError> {
-    let files = upload::open_all(args, options)?;
-    let has_files = !files.is_empty() || !options.forward.is_empty();
+pub(crate) async fn run(args: &Send) -> Result<(), ExitError> {
+    let files = upload::open_all(args)?;
+    let has_files = !files.is_empty() || !args.forward.is_empty();
     let mut texts = if !has_files || args.text.is_some() {
         let text = read_text(args)?;
         let is_argument = args.text.as_ref().is_some_and(|text| text != "-");
-        into_messages(&text, is_argument, is_markdown(args), options.urgent)
+        into_messages(&text, is_argument, is_markdown(args), args.urgent)
     } else {
         Vec::new()
     };
     if texts.is_empty() && !has_files {
         return Err(nothing_to_send());
     }
-    let has_unread_input = send_warnings::has_unread_input(args, options).await;
-    if options.room_source == RoomSource::Setting && (has_files || has_unread_input) {
+    let has_unread_input = send_warnings::has_unread_input(args).await;
+    if args.room_source == RoomSource::Setting && (has_files || has_unread_input) {
         reject_room_as_text(args)?;
     }
     if has_unread_input {
@@ -57,7 +57,7 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
     let sign_in = args.token_file.clone().map_or(SignIn::Brief, SignIn::App);
     let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
     script.outlast_restart().await?;
-    check_room(&mut script, &args.room, options.room_source).await?;
+    check_room(&mut script, &args.room, args.room_source).await?;
     if (!is_markdown(args) || texts.len() > 1)
         && texts
             .iter()
@@ -68,17 +68,17 @@ pub(crate) async fn run(args: &Send, options: &SendFiles) -> Result<(), ExitErro
     upload::check_links(&mut script, args, &texts).await?;
     let mut last_nonce = None;
     if has_files {
-        last_nonce = Some(upload::attach(&mut script, args, &files, options, &mut texts).await?);
+        last_nonce = Some(upload::attach(&mut script, args, &files, &mut texts).await?);
     }
     let outgoing = Outgoing {
         texts,
         last_nonce,
-        reply_to: options.reply_to.clone(),
-        is_urgent: options.urgent,
+        reply_to: args.reply_to.clone(),
+        is_urgent: args.urgent,
     };
     let mut delivered = deliver(&mut script, &args.room, outgoing, &mut print_warning).await;
     if let Ok(id) = &delivered {
-        delivered = print_result(&mut script, id, options)
+        delivered = print_result(&mut script, id, args)
             .await
             .map(|()| id.clone());
     }
@@ -93,12 +93,12 @@ pub(crate) fn print_warning(warning: String) {
 async fn print_result(
     script: &mut ScriptClient,
     id: &MessageId,
-    options: &SendFiles,
+    args: &Send,
 ) -> Result<(), ExitError> {
-    if options.json {
+    if args.json {
         let result = json!({"id": printed_id(id), "url": link_of(script, id).await});
         print_output(&format!("{result}\n"))?;
-    } else if options.print_id {
+    } else if args.print_id {
         print_output(&format!("{}\n", printed_id(id)))?;
     }
     Ok(())

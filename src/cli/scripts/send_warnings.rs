@@ -12,7 +12,7 @@ use chat_protocol::Text;
 use tokio::net::unix::pipe::Receiver;
 use tokio::time::timeout;
 
-use crate::cli::args::{Send, SendFiles};
+use crate::cli::args::Send;
 
 /// People put these into a text by mistake, and the message then lacks something.
 const OPTIONS: [&str; 5] = ["--urgent", "--reply-to", "--file", "--plain", "--markdown"];
@@ -46,10 +46,10 @@ pub(crate) fn name_in_code_block(input: &str, texts: &[Text]) -> Option<String> 
 }
 
 /// Returns whether there is standard input that is neither the text nor a file.
-pub(super) async fn has_unread_input(args: &Send, options: &SendFiles) -> bool {
-    let has_files = !options.file.is_empty() || !options.forward.is_empty();
+pub(super) async fn has_unread_input(args: &Send) -> bool {
+    let has_files = !args.file.is_empty() || !args.forward.is_empty();
     let is_text = args.text.as_deref().map_or(!has_files, |text| text == "-");
-    let is_file = options.file.iter().any(|path| path == Path::new("-"));
+    let is_file = args.file.iter().any(|path| path == Path::new("-"));
     !is_text && !is_file && may_have_input().await
 }
 

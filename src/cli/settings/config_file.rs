@@ -13,7 +13,7 @@ use clap::{Arg, ArgAction, Command};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::config_layers::{ONLY_TYPED, subcommands};
+use super::config_layers::{ONLY_TYPED, configurable_commands};
 use super::option_values;
 use crate::cli::Program;
 use crate::cli::process::exit_error::{ExitError, usage_error};
@@ -74,7 +74,8 @@ pub(super) fn read_settings(path: &Path, program: Program) -> Result<Vec<Setting
         };
         if name.get_ref() == program.table() {
             let options = program.options();
-            settings = source.read_table(program.table(), keys, &subcommands(&options))?;
+            settings =
+                source.read_table(program.table(), keys, &configurable_commands(&options))?;
         }
     }
     Ok(settings)
@@ -123,7 +124,7 @@ fn unknown_table(name: &str) -> String {
 fn tables_with(name: &str) -> Option<String> {
     let homes = Program::ALL.into_iter().filter(|program| {
         let options = program.options();
-        find_option(name, &subcommands(&options)).is_some()
+        find_option(name, &configurable_commands(&options)).is_some()
     });
     Some(Vec::from_iter(homes.map(header)).join(" or ")).filter(|tables| !tables.is_empty())
 }

@@ -11,7 +11,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use super::ignored_settings::Server;
-use crate::cli::args::{ExportFiles, SendFiles};
+use crate::cli::args::{Export, Send};
 use clap::builder::ValueParser;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::parser::ValueSource;
@@ -24,9 +24,9 @@ use super::option_values::escape_invisible;
 use super::secret::SECRET_VARIABLE;
 use super::usage_hints::CommandLine;
 use super::{config_file, dirs, option_values};
-use crate::cli::Program;
-use crate::cli::commands::help::with_current_names;
+use crate::cli::commands::help::with_grouped_commands;
 use crate::cli::process::exit_error::{ExitError, print_notice, usage_error};
+use crate::cli::{Program, clap_definition};
 
 /// Options of the terminal client that people rarely change: `-h` omits them, and `--help` has them.
 const HIDDEN_IN_HELP: [&str; 7] = [
@@ -34,12 +34,9 @@ const HIDDEN_IN_HELP: [&str; 7] = [
 ];
 
 /// Options that count only on the command line. A script that has its own `$CHAT_FILE` must not upload that file.
-pub(super) const ONLY_TYPED: [&str; 17] = [
+pub(super) const ONLY_TYPED: [&str; 14] = [
     "chats",
     "save-as",
-    "download",
-    "joined",
-    "links",
     "mail",
     "file",
     "file-name",
@@ -105,16 +102,15 @@ impl ConfigLayers {
             subcommand: part,
             arguments,
         };
-        let usage = |error| explain_clap_error(line, error);
-        let typed = self.parse_arguments(&bare, arguments).map_err(usage)?;
-        let (command, matches) = match typed.subcommand() {
-            Some((name, inner)) => (bare.find_subcommand(name).unwrap_or(&bare), inner),
-            None => (&bare, &typed),
-        };
-        // A command without `--config`, such as `chat man`, takes its options from the arguments alone.
-        if !command.get_arguments().any(|arg| arg.get_id() == "config") {
+        let usage = |error| explain_clap_error(line, self.with_own_help(error, arguments));
+        let command = part
+            .and_then(|part| bare.find_subcommand(part))
+            .unwrap_or(&bare);
+        if !has_settings(command) {
             return P::try_parse_from(arguments).map_err(usage);
         }
+        let typed = self.parse_arguments(&bare, arguments).map_err(usage)?;
+        let matches = typed.subcommand().map_or(&typed, |(_, inner)| inner);
         let mut given = Vec::new();
         self.add_layer(&mut given, command, from_arguments(command, matches))?;
         self.add_layer(&mut given, command, self.read_variables(command)?)?;
@@ -129,7 +125,7 @@ impl ConfigLayers {
             let settings = settings.into_iter().filter_map(|setting| {
                 let mut options = command
                     .get_arguments()
-                    .filter(|arg| arg.get_id() != SendFiles::JSON);
+                    .filter(|arg| arg.get_id() != Send::JSON);
                 let arg = options.find(|arg| arg.get_long() == Some(setting.key.as_str()))?;
                 let values = setting.values.into_iter().map(OsString::from).collect();
                 Some(LayerValue {
@@ -220,10 +216,6 @@ impl ConfigLayers {
             // An environment variable or the configuration file may provide the missing option.
             ErrorKind::MissingRequiredArgument => {
                 loose.ignore_errors(true).try_get_matches_from(arguments)
-            }
-            ErrorKind::DisplayHelp | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => {
-                let told = self.short_help(self.with_variables(bare.clone()));
-                Err(told.try_get_matches_from(arguments).err().unwrap_or(error))
             }
             // The parser above treats all options as optional, so its usage text is wrong. Parses again with the
             // original definition, to get an error that shows which options are required.
@@ -336,9 +328,8 @@ impl ConfigLayers {
 
     fn variable_of(&self, arg: &Arg) -> Option<String> {
         let long = arg.get_long().filter(|long| !ONLY_TYPED.contains(long));
-        let long = long.filter(|_| {
-            ![ExportFiles::DATA, ExportFiles::ALL, SendFiles::JSON].contains(&arg.get_id().as_str())
-        });
+        let long = long
+            .filter(|_| ![Export::DATA, Export::ALL, Send::JSON].contains(&arg.get_id().as_str()));
         long.map(|long| self.variable_name(long))
     }
 
@@ -388,9 +379,20 @@ impl ConfigLayers {
         map_args(bare, &with_variable)
     }
 
+    /// If `error` is clap's help, returns the shorter help of [`ConfigLayers::short_help`] in its place.
+    fn with_own_help(&self, error: clap::Error, arguments: &[OsString]) -> clap::Error {
+        if error.kind() != ErrorKind::DisplayHelp {
+            return error;
+        }
+        let own = self.short_help().try_get_matches_from(arguments).err();
+        own.filter(|own| own.kind() == error.kind())
+            .unwrap_or(error)
+    }
+
     /// Groups the commands and the options, and shortens the terminal client's help to one screen. Hides each option's
     /// environment variable, because a note at the end of the help explains the variables.
-    fn short_help(&self, command: Command) -> Command {
+    fn short_help(&self) -> Command {
+        let command = clap_definition(self.program);
         if self.program == Program::Chat {
             let shortened = |arg: Arg| match arg.get_id().as_str() {
                 "log" => arg.help("error, warn, info or debug [default: warn]"),
@@ -399,7 +401,7 @@ impl ConfigLayers {
             };
             let command = map_args(command, &shortened);
             let grouped = |part| with_grouped_options(part, self.program.table());
-            return with_current_names(command).mut_subcommands(grouped);
+            return with_grouped_commands(command.mut_subcommands(grouped));
         }
         if self.program != Program::Tui {
             return with_grouped_options(command, self.program.table());
@@ -451,7 +453,7 @@ impl LayerValue<'_> {
 }
 
 /// Returns clap's error with a hint. Control characters in the typed text are escaped for the terminal.
-pub(crate) fn explain_clap_error(typed: CommandLine<'_>, mut error: clap::Error) -> ExitError {
+fn explain_clap_error(typed: CommandLine<'_>, mut error: clap::Error) -> ExitError {
     typed.add_hint(&mut error);
     let typed = [
         ContextKind::InvalidArg,
@@ -560,26 +562,29 @@ fn parse_flag(value: &OsStr, variable: &str) -> Result<OsString, ExitError> {
     }
 }
 
-/// Returns the subcommands of a program, or the program itself if it has none. The program's table in the configuration
-/// file can set the options of these commands.
-pub(super) fn subcommands(command: &Command) -> Vec<&Command> {
-    let parts: Vec<&Command> = command.get_subcommands().collect();
-    if parts.is_empty() {
-        vec![command]
-    } else {
-        parts
-    }
+/// Returns whether variables and the file set the command's options. They do not for a command without `--config`, such
+/// as `chat man`, nor for a noun, whose global `--config` configures only its connection.
+fn has_settings(command: &Command) -> bool {
+    let mut options = command.get_arguments();
+    options.any(|arg| arg.get_id() == "config" && !arg.is_global_set())
 }
 
-fn map_args(command: Command, change: &impl Fn(Arg) -> Arg) -> Command {
-    let mut command = command.mut_args(change);
-    let names = command
-        .get_subcommands()
-        .map(|part| part.get_name().to_owned());
-    for name in names.collect::<Vec<_>>() {
-        command = command.mut_subcommand(name, |part| part.mut_args(change));
-    }
-    command
+/// Returns the commands whose options the program's table in the configuration file can set: the program itself, or
+/// some of its subcommands.
+pub(super) fn configurable_commands(program: &Command) -> Vec<&Command> {
+    let all = std::iter::once(program).chain(program.get_subcommands());
+    all.filter(|command| has_settings(command)).collect()
+}
+
+/// Changes the options of the [`configurable_commands`].
+fn map_args(program: Command, change: &impl Fn(Arg) -> Arg) -> Command {
+    program.mut_args(change).mut_subcommands(|command| {
+        if has_settings(&command) {
+            command.mut_args(change)
+        } else {
+            command
+        }
+    })
 }
 
 /// Adds the default command: `chat` alone means `chat up`.

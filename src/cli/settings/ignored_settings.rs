@@ -4,6 +4,7 @@
 use clap::Command;
 
 use super::config_file::find_option;
+use super::config_layers::configurable_commands;
 use crate::cli::Program;
 
 /// The server that is starting, or checking its settings.
@@ -75,8 +76,8 @@ impl Server<'_> {
                 if !is_own_option && (self.is_checking || key == "secret-file") =>
             {
                 let all = Program::Chat.options();
-                let readers = all
-                    .get_subcommands()
+                let readers = configurable_commands(&all)
+                    .into_iter()
                     .filter(|subcommand| find_option(key, &[subcommand]).is_some());
                 let names = Vec::from_iter(
                     readers.map(|subcommand| format!("chat {}", subcommand.get_name())),

@@ -3,12 +3,11 @@
 use std::ffi::OsString;
 
 use chat_common::nearest_word::nearest;
-use clap::Subcommand;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
-use super::config_layers::subcommands;
+use super::config_layers::configurable_commands;
 use crate::cli::Program;
-use crate::cli::commands::{Noun, help};
+use crate::cli::commands::hints;
 
 /// Option names that users may know from other software, each with the equivalent option of this project.
 const OPTION_SYNONYMS: &[(&[&str], &str)] = &[
@@ -59,12 +58,12 @@ impl CommandLine<'_> {
                 .unwrap_or_default()
         };
         let tip = match error.kind() {
-            _ if let Some(advice) = help::advice_for(word(1), word(2)).filter(|_| error.use_stderr()) => Some(format!("use: {advice}")),
+            _ if let Some(advice) = hints::advice_for(word(1), word(2)).filter(|_| error.use_stderr()) => Some(format!("use: {advice}")),
             ErrorKind::UnknownArgument if word(1) == "search" && let Some(term) = self.excluded_term(&arg) => {
                 Some(format!("to leave out messages with that word, write --without {term}"))
             }
             // clap's own suggestions fit the verbs and options of a noun.
-            _ if self.subcommand.is_none() && Noun::has_subcommand(word(1)) => None,
+            _ if hints::is_noun(word(1)) => None,
             ErrorKind::UnknownArgument if arg == "--chat" && self.program == Program::Chat => Some("this command works only on a node's own machine".to_owned()),
             ErrorKind::InvalidSubcommand => {
                 let similar = said(ContextKind::SuggestedSubcommand);
@@ -77,7 +76,7 @@ impl CommandLine<'_> {
             ErrorKind::UnknownArgument if arg == "-" && self.subcommand == Some("send") => Some("give a text or standard input; for both, attach the input with --file - --file-name NAME".to_owned()),
             ErrorKind::UnknownArgument if arg.starts_with('-') => self.suggest_option(&arg),
             ErrorKind::UnknownArgument => self.unexpected_word(&arg),
-            ErrorKind::MissingRequiredArgument if arg.contains("--room") && word(1) != "app" => {
+            ErrorKind::MissingRequiredArgument if arg.contains("--room") => {
                 let command = self.subcommand.unwrap_or("send");
                 Some(format!("name the room: chat {command} ops"))
             }
@@ -174,7 +173,7 @@ impl CommandLine<'_> {
         let others = [Program::Tui, Program::Node, Program::Web, Program::Chat];
         others.into_iter().find_map(|other| {
             let options = other.options();
-            let part = subcommands(&options)
+            let part = configurable_commands(&options)
                 .into_iter()
                 .find(|part| has_option(part, &name))?;
             let command = match other {

@@ -257,7 +257,7 @@ impl Shared {
             .map_err(unavailable)
     }
 
-    /// Checks that the node can mail the links of `chat claim`.
+    /// Checks that the node can mail the links of `chat import claim`.
     pub(crate) fn check_claims_mailable(&self) -> Result<&MailOptions, Refusal> {
         let options = self.required_mail_options()?;
         let no_public_url = || {

@@ -1,5 +1,5 @@
 //! A Unix socket in the data folder, with which the person who runs the node manages users, for example with the
-//! command `chat owner`. Requests on this socket need no password, because only the folder's owner can open it.
+//! command `chat user role`. Requests on this socket need no password, because only the folder's owner can open it.
 //!
 //! A client sends requests as lines of JSON, and gets one line as the answer to each: either requests about people from
 //! the client protocol, or those of [`chat_protocol::control`].

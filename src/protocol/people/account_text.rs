@@ -215,7 +215,7 @@ fn access_lines(
         lines.extend(person_lines(keep, time));
     }
     if access == Access::Closed {
-        let hint = "if a guest was signed out, /reset NAME or chat reset NAME gives them their account back";
+        let hint = "if a guest was signed out, /reset NAME or chat user reset-password NAME gives them their account back";
         lines.push(hint.to_owned());
     }
     let risk = (access == Access::Closed).then_some("strangers");

@@ -100,7 +100,7 @@ impl Banned {
 impl EndedInvitations {
     pub(super) fn lines(self, user: &str) -> Vec<String> {
         let team = format!(
-            "the team's link has ended, because {user} knows it; for a new one: /team invite, or chat team invite in a shell"
+            "the team's link has ended, because {user} knows it; for a new one: /team invite, or chat invitation create --team in a shell"
         );
         let others = match self.others {
             0 => None,

@@ -155,7 +155,7 @@ impl ExternalSet {
         {
             let user = &self.user;
             lines.push(format!(
-                "to let {user} in, set a later end date, or lift the ban: chat ban {user} --undo"
+                "to let {user} in, set a later end date, or lift the ban: chat user unban {user}"
             ));
         }
         lines.extend(self.invitations.lines(&self.user));

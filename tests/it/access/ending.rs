@@ -116,7 +116,7 @@ async fn accounts_follow_their_provider_to_a_new_issuer_by_command_and_a_slash_c
     let folder = data(&node).to_owned();
     let moving = move || {
         let data = crate::programs::path_str(&folder);
-        let arguments = ["signon", "--move", former, "--to", new, "--data", data];
+        let arguments = ["signon", "move", former, new, "--data", data];
         let space = crate::programs::Workspace::new();
         space.run("chat", &arguments).assert_success()
     };

@@ -78,12 +78,12 @@ async fn an_end_date_ends_an_open_session_while_the_disk_hangs() {
 #[tokio::test]
 async fn an_external_member_stays_marked_after_losing_access() {
     let mut team = Team::start().await;
-    team.run(&["ban", "cleo"]).assert_success();
-    let people = team.run(&["people"]).assert_success();
+    team.run(&["user", "ban", "cleo"]).assert_success();
+    let people = team.run(&["user", "list"]).assert_success();
     assert!(
         people
             .lines()
-            .all(|line| line.starts_with("cleo") == line.ends_with("external")),
+            .all(|line| line.starts_with("cleo") == line.contains(" external ")),
         "{people}"
     );
     let directory = accepted(&mut team.bob, json!({"type": "directory"})).await;
@@ -94,7 +94,7 @@ async fn an_external_member_stays_marked_after_losing_access() {
 #[tokio::test]
 async fn removing_a_room_demotes_no_full_member_and_a_demotion_says_what_it_costs() {
     let mut team = Team::start().await;
-    team.run(&["external", "bob", "--remove", "design"])
+    team.run(&["user", "external", "bob", "--remove", "design"])
         .assert_error(1, &["bob is a full member"]);
     team.bob.join("ops").await;
     accepted(
@@ -104,10 +104,10 @@ async fn removing_a_room_demotes_no_full_member_and_a_demotion_says_what_it_cost
     .await;
     crate::people_support::room_with(&mut team.bob, &["olga"]).await;
     let said = team
-        .run(&["external", "bob", "--add", "design"])
-        .assert_success();
+        .run(&["user", "external", "bob", "--add", "design"])
+        .err;
     assert!(
-        said.contains("have stopped: ci") && said.contains("no longer moderates &leads"),
+        said.contains("have stopped: ci") && said.contains("stop moderating private rooms"),
         "{said}"
     );
 }
@@ -147,7 +147,7 @@ async fn a_room_is_not_removed_while_an_outsider_would_get_its_successor() {
     assert_says(&team.olga.request(remove.clone()).await, "external members");
     connect(team.at, invited).await;
     assert_says(&team.olga.request(remove.clone()).await, "external members");
-    team.run(&["external", "dan", "--remove", "deal"])
+    team.run(&["user", "external", "dan", "--remove", "deal"])
         .assert_success();
     accepted(&mut team.olga, remove).await;
 }
@@ -177,14 +177,15 @@ async fn a_member_is_told_when_their_second_factor_is_turned_off_or_reset() {
     .await;
     is_told(&mut team.bob, "was turned off").await;
     Authenticator::set_up(&mut team.bob).await;
-    team.run(&["2fa", "--reset", "bob"]).assert_success();
+    team.run(&["user", "reset-2fa", "bob"]).assert_success();
     is_told(&mut team.bob, "has reset").await;
 }
 
 #[tokio::test]
 async fn a_password_alone_links_no_sign_on_while_a_second_factor_is_required() {
     let team = Team::start().await;
-    team.run(&["2fa", "--required"]).assert_success();
+    team.run(&["team", "set", "--2fa", "required"])
+        .assert_success();
     let link = sign_on("somebody", 14, json!({"name": "bob", "password": PASSWORD}));
     assert_says(
         &ask_as_bridge(team.at, b's', link).await,
@@ -196,11 +197,11 @@ async fn a_password_alone_links_no_sign_on_while_a_second_factor_is_required() {
 async fn a_ban_outlasts_an_unlink_or_an_erasure_and_a_new_secret() {
     let team = Team::start().await;
     for (name, then) in [
-        ("una", ["signon", "--unlink", "una"].as_slice()),
+        ("una", ["signon", "unlink", "una"].as_slice()),
         ("eric", &["user", "erase", "eric", "--yes"]),
     ] {
         ask_as_bridge(team.at, b's', sign_on(name, 14, json!({"name": name}))).await;
-        team.run(&["ban", name]).assert_success();
+        team.run(&["user", "ban", name]).assert_success();
         team.run(then).assert_success();
     }
     team.chat.node.stop();
@@ -221,8 +222,12 @@ async fn a_ban_outlasts_an_unlink_or_an_erasure_and_a_new_secret() {
 #[tokio::test]
 async fn banning_the_only_owner_prints_a_warning() {
     let team = Team::start().await;
-    assert_eq!(team.run(&["ban", "bob"]).err, "");
-    assert!(team.run(&["ban", "olga"]).err.contains("no owner now"));
+    assert!(!team.run(&["user", "ban", "bob"]).err.contains("no owner"));
+    assert!(
+        team.run(&["user", "ban", "olga"])
+            .err
+            .contains("no owner now")
+    );
 }
 
 #[tokio::test]

@@ -399,9 +399,10 @@ async fn a_new_secret_after_an_operator_has_left() {
     }
     scene.secret = b't';
     let data = scene.space.path("n1");
-    let end = ["end-access", "--yes", "--data", path_str(&data)];
-    let said = scene.space.run("chat", &end).assert_success();
-    assert!(said.contains("builds"), "{said}");
+    let end = ["team", "sign-out-all", "--yes", "--data", path_str(&data)];
+    let ended = scene.space.run("chat", &end);
+    assert!(ended.err.contains("builds"), "{ended:?}");
+    ended.assert_success();
     let olga = json!({"name": "olga", "password": PASSWORD});
     scene.olga = connect(scene.address(), olga).await;
     scene.assert_column("new secret", None).await;

@@ -53,35 +53,17 @@ async fn a_noun_alone_changes_nothing_and_every_list_has_a_heading_and_json() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn guessed_commands_create_and_revoke_nothing() {
+async fn closing_a_chat_again_revokes_nothing() {
     let team = Team::start().await;
     team.shell("invitation create").assert_success();
     let before = team.stored();
-    for (line, advice) in [
-        ("invite list", "chat invitation list"),
-        ("invite revoke 3fa2c91b", "chat invitation revoke"),
-        ("invite help", "chat invitation help"),
-        ("user remove bob", "chat user ban"),
-        ("webhook list", "chat app list"),
-        ("group remove oncall bob", "chat group drop"),
-    ] {
-        let ran = team.shell(line);
-        assert!(
-            ran.code == Some(2) && ran.err.contains(advice),
-            "{line}: {}",
-            ran.err
-        );
-    }
     for line in [
-        "invite-only",
-        "invite-only --keep bob",
         "team set --access invite-only",
+        "team set --access invite-only --keep bob",
     ] {
         team.shell(line).assert_success();
     }
     assert_eq!(team.stored(), before);
-    team.shell("room create help").assert_success();
-    team.shell("invite help").assert_success();
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -95,13 +77,8 @@ async fn nothing_destroys_or_exposes_messages_without_a_confirmation() {
         ("retain 1", "chat team set --retention"),
         ("machine confirm-time", "--yes"),
         ("import claim --joined", "--yes"),
-        ("claim --joined", "--yes"),
         (
             "app create out --room ops --post-to http://127.0.0.1:9/ --allow 127.0.0.1",
-            "--yes",
-        ),
-        (
-            "forward out --room ops --to http://127.0.0.1:9/ --allow 127.0.0.1",
             "--yes",
         ),
     ] {
@@ -238,7 +215,7 @@ async fn the_other_verbs_do_what_they_say() {
         ("group create oncall bob", "group", "bob"),
         ("group add oncall olga", "group", "olga"),
         ("group drop oncall bob", "group list on", "oncall  olga\n"),
-        ("group delete oncall", "group", "no groups"),
+        ("group delete oncall", "group --json", "[]"),
         (
             "team set --name Acme --rooms ops,design",
             "team show",
@@ -263,17 +240,15 @@ async fn the_other_verbs_do_what_they_say() {
 }
 
 #[test]
-fn help_shows_the_current_names() {
+fn help_shows_commands_as_people_type_them() {
     let help = |line: &str| {
         Workspace::new()
             .run("chat", &Vec::from_iter(line.split(' ')))
             .assert_success()
     };
     assert!(help("--help").contains("\n  invitation ") && !help("help").contains("invite-only"));
-    assert!(
-        help("remove --help").contains("Usage: chat ban")
-            && help("help ban").contains("chat user ban")
-    );
+    assert!(help("help user ban").contains("Usage: chat user ban"));
+    assert!(help("monitor --help").contains("Usage: chat monitor"));
     assert!(help("room rename --help").contains("chat room rename desgin design"));
     assert!(help("send --help").contains("<ROOM> [TEXT"));
 }

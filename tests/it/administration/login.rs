@@ -130,7 +130,7 @@ async fn a_node_that_starts_on_the_laptop_does_not_get_the_commands_for_the_team
     team.laptop("user ban bob")
         .assert_error(2, &["--chat", "--data"]);
     assert!(
-        team.laptop("group list")
+        team.laptop("import list")
             .err
             .contains("not with your account in acme")
     );
@@ -210,11 +210,11 @@ async fn after_a_login_beside_a_running_node_commands_say_that_they_use_the_node
     let team = Team::start().await;
     let _trial = team.home.node("trial", &[]);
     team.login("olga", PASSWORD).assert_success();
-    for line in ["group list", "status"] {
+    for line in ["import list", "status"] {
         assert!(team.laptop(line).err.contains("acme"), "{line}");
     }
     team.laptop("logout --chat acme").assert_success();
-    assert_eq!(team.laptop("group list").err, "");
+    assert_eq!(team.laptop("import list").err, "");
 }
 
 #[tokio::test(flavor = "multi_thread")]

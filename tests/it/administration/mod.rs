@@ -6,7 +6,6 @@ mod commands;
 mod details;
 mod lists;
 mod login;
-mod released_commands;
 mod side_effects;
 mod terminal;
 

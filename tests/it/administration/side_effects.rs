@@ -20,7 +20,7 @@ async fn no_change_takes_a_webhook_out_of_a_room_that_the_actor_cannot_see() {
         for line in [
             "app replace scanner --yes",
             "app rooms scanner --add design --yes",
-            "app scanner --room ops",
+            "app create scanner --room ops --yes",
         ] {
             team.shell(line).assert_error(1, &["private room"]);
         }

@@ -1,21 +1,26 @@
-//! Tests `chat import --undo`.
+//! Tests `chat import undo`.
 
 use super::*;
 
 async fn undo(space: &Workspace, data: &Path, run: &str) -> String {
-    let unconfirmed = chat(space, data, &["import", "--undo", run]).await;
+    let unconfirmed = chat(space, data, &["import", "undo", run]).await;
     assert!(
         unconfirmed.code == Some(2) && unconfirmed.err.contains("--yes"),
         "{unconfirmed:?}"
     );
-    chat(space, data, &["import", "--undo", run, "--yes"])
+    chat(space, data, &["import", "undo", run, "--yes"])
         .await
         .assert_success()
 }
 
 async fn imported_names(space: &Workspace, data: &Path) -> Vec<String> {
-    let people = chat(space, data, &["claim"]).await.assert_success();
-    let names = people.lines().filter_map(|line| line.split(' ').next());
+    let people = chat(space, data, &["import", "claim"])
+        .await
+        .assert_success();
+    let names = people
+        .lines()
+        .skip(1)
+        .filter_map(|line| line.split(' ').next());
     names.map(str::to_owned).collect()
 }
 
@@ -42,24 +47,24 @@ async fn an_undone_import_leaves_all_nodes_keeps_what_people_wrote_and_can_come_
     accepted(&mut far, reply).await;
 
     let run = run_of(&summary);
-    let listed = chat(&space, second, &["import", "--undo"])
+    let listed = chat(&space, second, &["import", "list"])
         .await
         .assert_success();
-    assert_contains(&listed, &[run, "messages: 4", "ops, 2 not named"]);
-    let counted = chat(&space, first, &["import", "--undo", run, "--dry-run"]).await;
-    assert_contains(&counted.assert_success(), &["messages: 4", "claimed: 2"]);
+    assert_contains(&listed, &[&format!("{run}  4 "), "ops"]);
+    let counted = chat(&space, first, &["import", "undo", run, "--dry-run"]).await;
+    assert_contains(
+        &counted.assert_success(),
+        &["messages: 4", "unclaimed people: 2"],
+    );
     assert_eq!(history(&mut far, "ops").await.len(), 3);
 
     undo(&space, first, run).await;
     wait_for_texts(&mut far, "ops", &["I remember"]).await;
     assert_eq!(search(&mut far, "freed").await, [""; 0]);
     assert_eq!(listed_room(&mut far, "ops").await["topic"], "");
-    for (command, expected) in [("claim", "nobody was imported"), ("audit", "undone")] {
-        assert_contains(
-            &chat(&space, first, &[command]).await.assert_success(),
-            &[expected],
-        );
-    }
+    assert_eq!(imported_names(&space, first).await, [""; 0]);
+    let audit_log = chat(&space, first, &["audit-log"]).await.assert_success();
+    assert_contains(&audit_log, &["undone"]);
 
     let again = import(&space, first, "slack", &export).await;
     assert_contains(&again, &["people: 2 new", "messages: 4 new"]);
@@ -70,7 +75,7 @@ async fn an_undone_import_leaves_all_nodes_keeps_what_people_wrote_and_can_come_
     assert_eq!(listed_room(&mut far, "ops").await["topic"], "on call");
     let stored = import(&space, first, "slack", &export).await;
     assert!(
-        stored.contains("0 new, 4 already") && !stored.contains("--undo"),
+        stored.contains("0 new, 4 already") && !stored.contains("import undo"),
         "{stored}"
     );
 }
@@ -101,12 +106,16 @@ async fn an_undo_takes_only_its_own_run_with_its_rooms_and_unclaimed_people() {
         ),
     ];
     let later = import(&space, data(&node), "slack", &slack_export(&space, &more)).await;
-    chat(&space, data(&node), &["claim", "eve", "--by", "reader"])
-        .await
-        .assert_success();
+    chat(
+        &space,
+        data(&node),
+        &["import", "claim", "eve", "--by", "reader"],
+    )
+    .await
+    .assert_success();
 
     let undone = undo(&space, data(&node), run_of(&later)).await;
-    assert_contains(&undone, &["messages: 1", "in them: 1", "claimed: 2"]);
+    assert_contains(&undone, &["messages: 1", "rooms: 1", "unclaimed people: 2"]);
     let messages = history(&mut reader, "ops").await;
     assert_eq!(
         (messages.len(), &messages[0]["text"]),
@@ -121,11 +130,11 @@ async fn an_undo_takes_only_its_own_run_with_its_rooms_and_unclaimed_people() {
     let names = imported_names(&space, data(&node)).await;
     assert_eq!(names, ["ann", "bob", "eve"]);
 
-    let listed = chat(&space, data(&node), &["import", "--undo"])
+    let listed = chat(&space, data(&node), &["import", "list"])
         .await
         .assert_success();
     assert!(listed.contains(run_of(&earlier)) && !listed.contains(run_of(&later)));
-    let unknown = chat(&space, data(&node), &["import", "--undo", "nothing"]).await;
+    let unknown = chat(&space, data(&node), &["import", "undo", "nothing"]).await;
     unknown.assert_error(1, &["there is no run nothing"]);
     node.stop().await;
 }
@@ -154,7 +163,7 @@ async fn the_code_for_a_claim_still_works_after_an_undo() {
     let space = Workspace::new();
     let node = TestNode::start().await;
     let summary = import(&space, data(&node), "slack", &slack_export(&space, &[])).await;
-    let claimed = chat(&space, data(&node), &["claim", "ann", "--json"]).await;
+    let claimed = chat(&space, data(&node), &["import", "claim", "ann", "--json"]).await;
     let answer: Value = serde_json::from_str(&claimed.assert_success()).unwrap();
     undo(&space, data(&node), run_of(&summary)).await;
 

@@ -141,7 +141,7 @@ async fn an_export_links_to_its_files_and_an_import_brings_them_until_it_is_undo
     assert!(curl(&[&url.replace(&old.url(), &new.url())]).body == bytes);
 
     let undo = |run: &str| {
-        let arguments = ["import", "--data", path_str(&data), "--undo", run, "--yes"];
+        let arguments = ["import", "--data", path_str(&data), "undo", run, "--yes"];
         new.space.run("chat", &arguments).assert_success()
     };
     let runs = at_shell(&data, json!({"control": "import_runs"})).await;

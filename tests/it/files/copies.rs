@@ -70,7 +70,7 @@ async fn an_upload_during_a_partition_has_one_copy_and_gets_the_second_afterward
 }
 
 #[tokio::test]
-async fn a_file_that_no_node_has_is_unavailable_and_listed_as_wanted() {
+async fn a_file_that_no_node_has_is_unavailable_and_listed_as_missing() {
     let chat = start_chat(&[]);
     let kept = chat.post("kept", &content(2048));
     let lost = chat.post("lost", b"lost");
@@ -79,13 +79,14 @@ async fn a_file_that_no_node_has_is_unavailable_and_listed_as_wanted() {
     assert_eq!(curl(&[&lost]).error(), (503, "unavailable".to_owned()));
     assert_eq!(curl(&[&kept]).status, 200);
     let listed = list(&chat.space, &chat.data());
-    assert!(listed.contains("stored: 1 file, 2 KiB"), "{listed}");
-    assert!(listed.contains("wanted: 1 file, 4 B"), "{listed}");
+    assert!(listed.contains("Stored: 1 file, 2 KiB"), "{listed}");
+    assert!(listed.contains("Missing: 1 file, 4 B"), "{listed}");
 }
 
 fn list(space: &Workspace, data: &Path) -> String {
-    let arguments = ["files", "--data", path_str(data)];
-    space.run("chat", &arguments).assert_success()
+    let arguments = ["machine", "files", "--data", path_str(data)];
+    let listed = space.run("chat", &arguments);
+    listed.err.clone() + &listed.assert_success()
 }
 
 #[tokio::test]

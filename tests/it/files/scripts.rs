@@ -172,9 +172,11 @@ fn a_video_loses_its_location_and_one_with_a_gps_track_needs_original() {
 #[tokio::test]
 async fn the_operator_of_a_team_exports_its_files_without_an_account() {
     let chat = start_chat(&["--team", "Acme"]);
-    let printed = chat.space.run("chat", &["owner"]).assert_success();
-    let (_, ticket) = printed.split_once("#code=").expect(&printed);
-    let ticket = ticket.split_whitespace().next();
+    let printed = chat
+        .space
+        .run("chat", &["invitation", "create", "--owner", "--json"])
+        .assert_success();
+    let ticket = &serde_json::from_str::<serde_json::Value>(&printed).unwrap()["secret"];
     let mut olga = Client::connect(chat.node.address().parse().unwrap()).await;
     olga.user_join(json!({"name": "olga", "password": PASSWORD, "ticket": ticket}))
         .await;

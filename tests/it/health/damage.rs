@@ -63,8 +63,16 @@ impl Scene {
     fn add_webhook(&self) {
         let data = self.space.path("n1");
         let url = self.service.url("hook");
-        let place = ["forward", "bot", "--room", "ops", "--data", path_str(&data)];
-        let receiver = ["--to", &url, "--allow", "127.0.0.1", "--yes"];
+        let place = [
+            "app",
+            "create",
+            "bot",
+            "--room",
+            "ops",
+            "--data",
+            path_str(&data),
+        ];
+        let receiver = ["--post-to", &url, "--allow", "127.0.0.1", "--yes"];
         self.space
             .run("chat", &[&place[..], &receiver].concat())
             .assert_success();

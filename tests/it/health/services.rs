@@ -65,7 +65,7 @@ async fn a_webhook_whose_maker_has_left_its_room_is_an_alarm_until_it_is_revoked
     let alarm = &wait_for_alarms(&mut olga, &["webhook_stopped"]).await[0];
     assert_eq!(alarm["subject"], "builds");
     let data = space.path("n1");
-    let revoke = ["app", "builds", "--revoke", "--data", path_str(&data)];
+    let revoke = ["app", "revoke", "builds", "--data", path_str(&data)];
     space.run("chat", &revoke).assert_success();
     wait_for_alarms(&mut olga, &[]).await;
 }

@@ -46,7 +46,7 @@ async fn a_node_that_does_not_return_from_a_power_cut_is_missed_until_it_is_forg
     assert!(finding(&space, &[], "problem", "ports").contains("chat machine forget n3"));
 
     let data = space.path("n1");
-    let forget = ["forget-node", "n3", "--data", path_str(&data)];
+    let forget = ["machine", "forget", "n3", "--data", path_str(&data)];
     space.run("chat", &forget).assert_success();
     wait_for_alarms(&mut olga, &[]).await;
     space

@@ -161,8 +161,7 @@ async fn the_files_of_an_export_come_again_after_an_undo() {
     let mut export = export("", &["plan"]);
     export.0["__uploads/Fplan/plan.txt"] = json!("the plan");
     let trial = chat.import(&export, &[]).await;
-    chat.run(&["import", "--undo", run_of(&trial), "--yes"])
-        .await;
+    chat.run(&["import", "undo", run_of(&trial), "--yes"]).await;
     assert_contains(&chat.import(&export, &[]).await, &["stored: 1 file"]);
     let message = open(&mut chat.node.user("kim").await, "ops").await["messages"][0].clone();
     let folder = format!("files/{}/", message["id"].as_str().unwrap());

@@ -28,7 +28,7 @@ fn row<'a>(table: &'a str, name: &str) -> &'a str {
 async fn the_table_has_a_link_for_each_active_person_and_their_first_screen_has_nothing_unread() {
     let chat = Move::invite_only().await;
     chat.import(&export(), &[]).await;
-    let table = chat.run(&["claim", "--links"]).await;
+    let table = chat.run(&["import", "claim", "--links"]).await;
     assert_eq!(table.lines().count(), 5, "{table}");
     assert!(
         row(&table, "carl").starts_with("carl,\"'=Carl, Jr.\",carl@example.org,"),
@@ -52,16 +52,17 @@ async fn the_table_has_a_link_for_each_active_person_and_their_first_screen_has_
         "{unread}"
     );
     assert_contains(
-        &chat.run(&["claim"]).await,
+        &chat.run(&["import", "claim"]).await,
         &[
             "claimed by aash",
-            "has a code",
-            "Bob Berg <bberg@example.org>",
-            "(inactive)",
+            "has a link",
+            "Bob Berg",
+            "bberg@example.org",
+            "inactive",
         ],
     );
 
-    chat.run(&["claim", "bberg", "--undo"]).await;
+    chat.run(&["import", "claim", "bberg", "--undo"]).await;
     let code = row(&table, "bberg").split(',').nth(4).unwrap();
     let refused = sign_in(
         &mut chat.node.connect().await,
@@ -79,18 +80,18 @@ async fn the_operator_is_warned_of_a_second_account_and_of_a_guest_in_an_open_ch
         &chat.import(&export(), &[]).await,
         &["guests (1) would be full members"],
     );
-    let table = chat.run(&["claim", "--links"]).await;
+    let table = chat.run(&["import", "claim", "--links"]).await;
     assert_contains(row(&table, "gus"), &[",,,,", "would be a full member"]);
     assert_contains(row(&table, "carl"), &[",,,,", "may have joined as carl"]);
     assert_contains(
-        &chat.run(&["claim", "gus"]).await,
+        &chat.run(&["import", "claim", "gus"]).await,
         &["warning: gus was a guest"],
     );
     assert_contains(
-        &chat.run(&["claim", "carl"]).await,
+        &chat.run(&["import", "claim", "carl"]).await,
         &["warning: carl may have joined"],
     );
-    chat.try_run(&["claim", "--mail"])
+    chat.try_run(&["import", "claim", "--mail"])
         .await
         .assert_error(1, &["--smtp"]);
 }
@@ -99,15 +100,10 @@ async fn the_operator_is_warned_of_a_second_account_and_of_a_guest_in_an_open_ch
 async fn somebody_who_had_a_link_in_an_undone_trial_comes_again() {
     let chat = Move::start().await;
     let trial = chat.import(&export(), &[]).await;
-    chat.run(&["claim", "carl"]).await;
-    chat.run(&["claim", "carl", "--undo"]).await;
-    chat.run(&[
-        "import",
-        "--undo",
-        crate::cli_import::run_of(&trial),
-        "--yes",
-    ])
-    .await;
+    chat.run(&["import", "claim", "carl"]).await;
+    chat.run(&["import", "claim", "carl", "--undo"]).await;
+    chat.run(&["import", "undo", crate::cli_import::run_of(&trial), "--yes"])
+        .await;
     assert_contains(&chat.import(&export(), &[]).await, &["people: 5 new"]);
     assert_eq!(sidebar(&mut chat.claim("carl").await).await.len(), 1);
 }
@@ -117,12 +113,12 @@ async fn neither_a_later_export_nor_a_password_reset_makes_a_guest_a_full_member
     let chat = Move::invite_only().await;
     let mut export = export();
     chat.import(&export, &[]).await;
-    let id = row(&chat.run(&["claim"]).await, "gus")
+    let id = row(&chat.run(&["import", "claim"]).await, "gus")
         .split_whitespace()
         .nth(1)
         .unwrap()
         .to_owned();
-    chat.try_run(&["reset-password", &id])
+    chat.try_run(&["user", "reset-password", &id])
         .await
         .assert_error(1, &["chat import claim"]);
     let mut gus = chat.claim("gus").await;
@@ -151,14 +147,17 @@ async fn a_changed_address_is_reported_and_goes_with_its_import() {
     );
     chat.run(&[
         "import",
-        "--undo",
+        "undo",
         crate::cli_import::run_of(&summary),
         "--yes",
     ])
     .await;
-    assert_contains(&chat.run(&["claim"]).await, &["<bberg@example.org>"]);
+    assert_contains(
+        &chat.run(&["import", "claim"]).await,
+        &["bberg@example.org"],
+    );
     chat.run(&["user", "erase", "bberg", "--yes"]).await;
-    assert!(!chat.run(&["claim"]).await.contains("bberg@"));
+    assert!(!chat.run(&["import", "claim"]).await.contains("bberg@"));
 }
 
 #[tokio::test]
@@ -166,11 +165,12 @@ async fn an_account_that_has_a_second_person_is_not_handed_on_with_them() {
     let chat = Move::start().await;
     chat.import(&export(), &[]).await;
     chat.claim("bberg").await;
-    chat.run(&["claim", "carl", "--by", "bberg"]).await;
-    chat.try_run(&["claim", "bberg", "--undo"])
+    chat.run(&["import", "claim", "carl", "--by", "bberg"])
+        .await;
+    chat.try_run(&["import", "claim", "bberg", "--undo"])
         .await
         .assert_error(1, &["chat import claim carl --undo"]);
     for name in ["carl", "bberg"] {
-        chat.run(&["claim", name, "--undo"]).await;
+        chat.run(&["import", "claim", name, "--undo"]).await;
     }
 }

@@ -98,7 +98,7 @@ async fn an_unclaimed_person_gets_their_new_name_and_a_leaver_with_a_link_is_rep
         json!([["A", "hello"], ["B", "hi <@A>"], ["C", "bye"]]),
     );
     chat.import(&export, &[]).await;
-    chat.run(&["claim", "bberg"]).await;
+    chat.run(&["import", "claim", "bberg"]).await;
     let users = &mut export.0["users.json"];
     users[0]["profile"]["display_name"] = "kestrel".into();
     users[1]["deleted"] = true.into();

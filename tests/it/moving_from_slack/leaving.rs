@@ -75,9 +75,9 @@ async fn an_export_lists_claimed_and_expected_people_in_their_rooms_and_banned_o
     chat.import(&export, &[]).await;
     let _ann = chat.member("ann").await;
     for command in [
-        &["claim", "aash", "--by", "ann"][..],
-        &["claim", "carl"],
-        &["ban", "carl"],
+        &["import", "claim", "aash", "--by", "ann"][..],
+        &["import", "claim", "carl"],
+        &["user", "ban", "carl"],
     ] {
         chat.run(command).await;
     }

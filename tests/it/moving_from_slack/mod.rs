@@ -96,8 +96,8 @@ impl Move {
     async fn invite_only() -> Move {
         let chat = Move::start().await;
         chat.member("olga").await;
-        chat.run(&["owner", "olga"]).await;
-        chat.run(&["invite-only"]).await;
+        chat.run(&["user", "role", "olga", "owner"]).await;
+        chat.run(&["team", "set", "--access", "invite-only"]).await;
         chat
     }
 
@@ -123,7 +123,7 @@ impl Move {
 
     async fn claim(&self, name: &str) -> Client {
         let answer: Value =
-            serde_json::from_str(&self.run(&["claim", name, "--json"]).await).unwrap();
+            serde_json::from_str(&self.run(&["import", "claim", name, "--json"]).await).unwrap();
         self.redeem(answer["ticket"]["ticket"].as_str().unwrap())
             .await
     }

@@ -40,10 +40,10 @@ async fn people_who_joined_before_the_import_have_one_history_with_each_other() 
     ann.say(&three, "here now").await;
     ann.say("@bob", "new question").await;
     chat.import(&export(), &[]).await;
-    chat.run(&["claim", "aash", "--by", "ann"]).await;
-    chat.run(&["claim", "bberg", "--by", "bob"]).await;
+    chat.run(&["import", "claim", "aash", "--by", "ann"]).await;
+    chat.run(&["import", "claim", "bberg", "--by", "bob"]).await;
     assert_contains(
-        &chat.run(&["claim", "--joined", "--yes"]).await,
+        &chat.run(&["import", "claim", "--joined", "--yes"]).await,
         &["carl: handed to carl"],
     );
 
@@ -101,7 +101,7 @@ async fn all_nodes_show_a_claimers_edits_and_a_later_import_leaves_them() {
         .assert_success()
     };
     import(export()).await;
-    chat(&space, data, &["claim", "aash", "--by", "ann"])
+    chat(&space, data, &["import", "claim", "aash", "--by", "ann"])
         .await
         .assert_success();
     let old = history(&mut ann, "ops").await;
@@ -139,12 +139,13 @@ async fn a_conversation_goes_on_when_its_last_person_is_claimed_for_an_account()
     chat.import(&export(), &[]).await;
     let mut ann = chat.claim("aash").await;
     let mut bob = chat.claim("bberg").await;
-    chat.run(&["claim", "carl"]).await;
+    chat.run(&["import", "claim", "carl"]).await;
     let before = conversation(&mut ann, &["bberg", "carl"]).await;
     ann.join(&before).await;
     ann.say(&before, "where is Carl?").await;
     let mut carlos = chat.member("carlos").await;
-    chat.run(&["claim", "carl", "--by", "carlos"]).await;
+    chat.run(&["import", "claim", "carl", "--by", "carlos"])
+        .await;
 
     assert_eq!(sidebar(&mut bob).await, ["@aash", "aash+carlos", "ops"]);
     let after = conversation(&mut carlos, &["aash", "bberg"]).await;
@@ -170,13 +171,14 @@ async fn a_mistaken_claim_for_an_account_is_undone_with_all_that_it_opened() {
     chat.import(&export(), &[]).await;
     let mut intern = chat.member("intern").await;
     let mut bob = chat.claim("bberg").await;
-    chat.run(&["claim", "aash", "--by", "intern"]).await;
+    chat.run(&["import", "claim", "aash", "--by", "intern"])
+        .await;
     assert_eq!(
         sidebar(&mut intern).await,
         ["&leads", "@bberg", "bberg+carl", "ops"]
     );
 
-    chat.run(&["claim", "aash", "--undo"]).await;
+    chat.run(&["import", "claim", "aash", "--undo"]).await;
     assert_eq!(sidebar(&mut intern).await, [""; 0]);
     for word in ["salaries", "question", "lunch"] {
         assert_eq!(search(&mut bob, "question").await, ["question"]);
@@ -190,7 +192,7 @@ async fn a_mistaken_claim_for_an_account_is_undone_with_all_that_it_opened() {
     );
     assert_eq!(sidebar(&mut bob).await, ["@aash", "aash+carl", "ops"]);
     assert_contains(
-        &chat.run(&["audit"]).await,
+        &chat.run(&["audit-log"]).await,
         &[
             "took the imported aash back from intern",
             "aash claimed the imported aash",
@@ -204,7 +206,7 @@ async fn a_code_that_the_wrong_person_has_used_is_undone_and_the_right_one_gets_
     let chat = Move::start().await;
     chat.import(&export(), &[]).await;
     let token = chat.claim("aash").await.session["token"].clone();
-    chat.run(&["claim", "aash", "--undo"]).await;
+    chat.run(&["import", "claim", "aash", "--undo"]).await;
     for credential in [
         json!({"token": token}),
         json!({"name": "aash", "password": PASSWORD}),
@@ -214,7 +216,7 @@ async fn a_code_that_the_wrong_person_has_used_is_undone_and_the_right_one_gets_
     }
 
     let mut ann = chat.member("ann").await;
-    chat.run(&["claim", "aash", "--by", "ann"]).await;
+    chat.run(&["import", "claim", "aash", "--by", "ann"]).await;
     assert_eq!(said(&mut ann, "&leads").await, ["salaries"]);
 }
 
@@ -232,14 +234,14 @@ async fn erasing_and_undoing_leave_no_address_and_no_full_name() {
         format!("{facts:?}").contains(text)
     };
     chat.member("ann").await;
-    chat.run(&["claim", "aash", "--by", "ann"]).await;
+    chat.run(&["import", "claim", "aash", "--by", "ann"]).await;
     chat.run(&["user", "erase", "ann", "--yes"]).await;
     chat.import(&export(), &[]).await;
     assert!(!has("aash@example.org") && !has("Ann Ash") && has("bberg@example.org"));
 
     chat.run(&[
         "import",
-        "--undo",
+        "undo",
         crate::cli_import::run_of(&summary),
         "--yes",
     ])
@@ -259,7 +261,7 @@ async fn people_who_are_still_to_come_have_their_names_and_full_names() {
     let summary = chat.import(&export, &[]).await;
     assert_contains(&summary, &["rooms without messages: 1 (silent)"]);
     let mut ann = chat.member("ann").await;
-    chat.run(&["claim", "aash", "--by", "ann"]).await;
+    chat.run(&["import", "claim", "aash", "--by", "ann"]).await;
     assert_eq!(open(&mut ann, "@bberg").await["room"], "@bberg");
     let directory = accepted(&mut ann, json!({"type": "directory"})).await;
     let people = directory["people"].as_array().unwrap().iter();
@@ -276,17 +278,18 @@ async fn an_external_member_does_not_get_an_employees_rooms_by_their_name() {
     let chat = Move::start().await;
     let _carl = chat.member("carl").await;
     chat.import(&export(), &[]).await;
-    chat.run(&["invite-only"]).await;
-    chat.run(&["external", "carl", "--add", "ops"]).await;
+    chat.run(&["team", "set", "--access", "invite-only"]).await;
+    chat.run(&["user", "external", "carl", "--add", "ops"])
+        .await;
     assert!(
         !chat
-            .run(&["claim", "--joined", "--yes"])
+            .run(&["import", "claim", "--joined", "--yes"])
             .await
             .contains("handed to")
     );
-    chat.run(&["external", "carl", "--off"]).await;
+    chat.run(&["user", "role", "carl", "member"]).await;
     assert_contains(
-        &chat.run(&["claim", "--joined", "--yes"]).await,
+        &chat.run(&["import", "claim", "--joined", "--yes"]).await,
         &["carl: handed to carl"],
     );
 }
@@ -300,7 +303,8 @@ async fn a_code_for_a_deactivated_person_lets_colleagues_reach_them_by_name() {
     let mut kim = chat.node.user("kim").await;
     let send = json!({"type": "send", "room": "@gone", "text": "welcome back"});
     assert_eq!(kim.error_code(send.clone()).await, "no_such_user");
-    let code: Value = serde_json::from_str(&chat.run(&["claim", "gone", "--json"]).await).unwrap();
+    let code: Value =
+        serde_json::from_str(&chat.run(&["import", "claim", "gone", "--json"]).await).unwrap();
     accepted(&mut kim, send).await;
     let mut gone = chat
         .redeem(code["ticket"]["ticket"].as_str().unwrap())
@@ -322,14 +326,17 @@ async fn an_unused_code_ends_when_it_is_undone_or_the_person_goes_to_an_account(
     .await;
     let _ann = chat.node.user("ann").await;
     for (ending, repeated) in [
-        (&["claim", "aash", "--undo"][..], "nobody has claimed aash"),
         (
-            &["claim", "aash", "--by", "ann"],
+            &["import", "claim", "aash", "--undo"][..],
+            "nobody has claimed aash",
+        ),
+        (
+            &["import", "claim", "aash", "--by", "ann"],
             "ann has claimed aash already",
         ),
     ] {
         let code: Value =
-            serde_json::from_str(&chat.run(&["claim", "aash", "--json"]).await).unwrap();
+            serde_json::from_str(&chat.run(&["import", "claim", "aash", "--json"]).await).unwrap();
         chat.run(ending).await;
         let fields =
             json!({"ticket": code["ticket"]["ticket"].as_str().unwrap(), "password": PASSWORD});
@@ -346,7 +353,7 @@ async fn an_imported_reaction_answers_no_question() {
     let chat = Move::start().await;
     let mut bob = chat.member("bob").await;
     chat.import(&export(), &[]).await;
-    chat.run(&["claim", "bberg", "--by", "bob"]).await;
+    chat.run(&["import", "claim", "bberg", "--by", "bob"]).await;
     let id = open(&mut bob, "ops").await["messages"][0]["id"].clone();
     accepted(
         &mut bob,

@@ -130,7 +130,7 @@ async fn archived_channels_are_archived_unless_people_use_the_room_or_have_decid
             "used is archived in the export, but stays",
         ],
     );
-    assert_contains(&chat.run(&["room", "archived"]).await, &["old"]);
+    assert_contains(&chat.run(&["room", "list", "--archived"]).await, &["old"]);
     assert_eq!(sidebar(&mut chat.claim("aash").await).await, ["used"]);
 
     chat.run(&["room", "unarchive", "old"]).await;
@@ -151,7 +151,7 @@ async fn real_pins_are_pins_and_follow_the_export_until_somebody_unpins_here() {
     };
     chat.import(&export([true, false]), &[]).await;
     let mut ann = chat.member("ann").await;
-    chat.run(&["claim", "aash", "--by", "ann"]).await;
+    chat.run(&["import", "claim", "aash", "--by", "ann"]).await;
     assert_eq!(pins(&mut ann, "ops").await, ["one"]);
     assert_contains(
         &chat.import(&export([false, true]), &[]).await,
@@ -208,7 +208,7 @@ async fn a_guest_sees_only_their_channels() {
     );
     assert_contains(&chat.import(&export, &[]).await, &["gus from shared"]);
     assert_eq!(open(&mut gus, "shared").await["code"], "no_such_room");
-    chat.run(&["external", "gus", "--off"]).await;
+    chat.run(&["user", "role", "gus", "member"]).await;
     chat.import(&export, &[]).await;
     assert_eq!(said(&mut gus, "inner").await, ["about Gus"]);
 }

@@ -60,7 +60,11 @@ async fn team() -> (Move, Vec<Client>) {
     let mut kim = chat.member("kim").await;
     let mut max = chat.member("max").await;
     max.say("@kim", "spam").await;
-    for command in [&["owner", "kim"][..], &["invite-only"], &["ban", "max"]] {
+    for command in [
+        &["user", "role", "kim", "owner"][..],
+        &["team", "set", "--access", "invite-only"],
+        &["user", "ban", "max"],
+    ] {
         chat.run(command).await;
     }
     chat.import(&export, &[]).await;
@@ -222,7 +226,11 @@ async fn each_person_sees_the_same_after_an_export_and_an_import() {
         &["files: 1"],
     );
     new.run(&["import", "slack", path_str(&path)]).await;
-    assert!(!new.run(&["claim", "--links"]).await.contains("\nmax,"));
+    assert!(
+        !new.run(&["import", "claim", "--links"])
+            .await
+            .contains("\nmax,")
+    );
     people.push(old.claim("carl").await);
     for (name, before) in NAMES.into_iter().chain(["carl"]).zip(&mut people) {
         let mut after = new.claim(name).await;

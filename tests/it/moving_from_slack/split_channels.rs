@@ -56,8 +56,8 @@ async fn both_names_lead_to_one_room_with_all_that_people_did_to_its_messages() 
     assert_eq!(texts(&pins), ["question"]);
     assert!(!chat.import(&last, &[]).await.contains("move from"));
 
-    assert!(!chat.run(&["import", "--undo"]).await.contains("moved"));
-    chat.run(&["import", "--undo", run_of(&summary), "--yes"])
+    assert!(!chat.run(&["import", "list"]).await.contains("moved"));
+    chat.run(&["import", "undo", run_of(&summary), "--yes"])
         .await;
     let mut reader = chat.node.user("reader").await;
     for name in ["launch", "liftoff"] {
@@ -104,7 +104,7 @@ async fn a_topic_keeps_its_room_and_a_run_whose_messages_have_moved_is_not_undon
     let summary = chat.import(&export("liftoff", 4), &[]).await;
     assert_contains(&summary, &["#launch stays, with all that people"]);
     let refusal = chat
-        .try_run(&["import", "--undo", run_of(&first), "--yes"])
+        .try_run(&["import", "undo", run_of(&first), "--yes"])
         .await
         .err;
     assert_contains(&refusal, &["has moved its messages (3)"]);

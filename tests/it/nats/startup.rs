@@ -127,7 +127,9 @@ async fn a_new_node_waits_for_a_node_that_hangs_on_nats() {
         workspace.start("chat-node", &options)
     };
     let mut one = start("n1");
-    workspace.run("chat", &["close"]).assert_success();
+    workspace
+        .run("chat", &["team", "set", "--access", "invite-only"])
+        .assert_success();
     one.signal("-STOP");
     let two = start("n2");
     let mut stranger = Client::connect(two.address().parse().unwrap()).await;

@@ -54,7 +54,7 @@ async fn outside_the_hours_the_other_group_gets_the_mentions_and_the_open_pages(
     team.page_about("Open").await;
 
     team.run(&format!("group rotate oncall --hours {}", hours(2, 3)));
-    assert_eq!(team.run("group list"), "@nights: bo\n@oncall: bo");
+    assert_eq!(team.groups(), ["nights bo", "oncall bo"]);
     is_told(&mut team.bo, "Open pages: 1").await;
     let push = team.next_push("bo", "5").await;
     assert!(

@@ -18,12 +18,12 @@ async fn the_handover_gives_the_incoming_person_the_group_a_message_and_the_open
     is_told(&mut team.bo, "Open pages: 1").await;
     team.next_push("bo", "5").await;
     team.run("group cover oncall ann");
-    assert_eq!(team.run("group list"), "@oncall: ann");
+    assert_eq!(team.groups(), ["oncall ann"]);
     team.try_run("group set oncall bo")
         .assert_error(1, &["cover"]);
     team.run("group uncover oncall 1");
     team.run("group rotate oncall off");
-    assert_eq!(team.run("group list"), "@oncall: bo");
+    assert_eq!(team.groups(), ["oncall bo"]);
     assert!(
         team.run("audit-log list")
             .contains("the chat set the group @oncall to bo")

@@ -62,6 +62,13 @@ impl Team {
         ran.out.trim().to_owned()
     }
 
+    /// Returns each group with its present members, such as `oncall ann`.
+    pub(super) fn groups(&self) -> Vec<String> {
+        let table = self.run("group list");
+        let words = |row: &str| Vec::from_iter(row.split_whitespace()).join(" ");
+        table.lines().skip(1).map(words).collect()
+    }
+
     /// `rest` follows the token in the URL.
     pub(super) async fn post(&self, rest: &str, body: Value) {
         let answer = request(

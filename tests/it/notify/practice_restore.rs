@@ -22,12 +22,13 @@ async fn a_practice_copy_serves_the_backup_and_contacts_nobody_even_if_its_setti
     let [file, copy, config] = paths.each_ref().map(|it| path_str(it));
     let chat = |words: &[&str]| real.space.run("chat", words).assert_success();
     chat(&[
-        "forward",
+        "app",
+        "create",
         "--yes",
         "bot",
         "--room",
         "deploys",
-        "--to",
+        "--post-to",
         &url,
         "--allow",
         "127.0.0.1",
@@ -60,13 +61,14 @@ async fn a_practice_copy_serves_the_backup_and_contacts_nobody_even_if_its_setti
     bob.say("deploys", "@ann only a practice").await;
     let sent = bob.say("ops", "@ann not really urgent").await;
     accepted(&mut bob, json!({"type": "urgent", "id": sent["id"]})).await;
-    let test_mail = real
-        .space
-        .run("chat", &["test-mail", "ann@example.org", "--data", copy]);
+    let test_mail = real.space.run(
+        "chat",
+        &["doctor", "--mail", "ann@example.org", "--data", copy],
+    );
     test_mail.assert_error(1, &["sends no mail"]);
 
-    chat(&["app", "real-only", "--room", "ops"]);
-    assert!(!chat(&["people", "--data", copy]).contains("real-only"));
+    chat(&["app", "create", "real-only", "--room", "ops"]);
+    assert!(!chat(&["app", "list", "--data", copy]).contains("real-only"));
     real.assert_nothing_is_pushed().await;
     node.stop();
     assert!(!outside.has_connection() && !real.service.has_connection());

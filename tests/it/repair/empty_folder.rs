@@ -136,14 +136,12 @@ async fn the_bridge_of_a_waiting_node_is_not_even_ready_for_reading() {
     })
     .await;
     assert_eq!(get(web, "/ready?for=reading").await.status, 503);
-    for forget in [&["machine", "forget", "all"][..], &["forget", "all"]] {
-        let asked = shell(&space, "n1", forget);
-        assert!(
-            asked.code == Some(2) && asked.err.contains("a new, empty chat"),
-            "{asked:?}"
-        );
-    }
-    shell(&space, "n1", &["forget", "all", "--yes"]).assert_success();
+    let asked = shell(&space, "n1", &["machine", "forget", "all"]);
+    assert!(
+        asked.code == Some(2) && asked.err.contains("a new, empty chat"),
+        "{asked:?}"
+    );
+    shell(&space, "n1", &["machine", "forget", "all", "--yes"]).assert_success();
     wait_until("it is ready", async || {
         get(web, "/ready?for=reading").await.status == 200
     })

@@ -60,7 +60,7 @@ async fn messages_count_as_lost_once_the_other_machines_are_forgotten_and_until_
         [false, true]
     );
 
-    shell(&space, "n1", &["forget", "all", "--yes"]).assert_success();
+    shell(&space, "n1", &["machine", "forget", "all", "--yes"]).assert_success();
     ann.next("offline_copy_changed").await;
     let new_copy = copy_after(&mut ann, &copy).await;
     assert_eq!(lost_texts(&new_copy["restore"], &copy), ["after"]);
@@ -100,7 +100,7 @@ async fn devices_learn_who_was_erased_after_the_restore() {
     let space = Workspace::new();
     let (n1, mut ann, copy) = restored_without_its_peer(&space).await;
     copy_after(&mut ann, &copy).await;
-    shell(&space, "n1", &["forget", "all", "--yes"]).assert_success();
+    shell(&space, "n1", &["machine", "forget", "all", "--yes"]).assert_success();
     ann.next("offline_copy_changed").await;
     let bob = in_ops(&n1, json!({"name": "bob"})).await;
     let copy = copy_after(&mut ann, &copy).await;

@@ -1,4 +1,4 @@
-//! `chat room`, `chat external` and `chat invite --external`.
+//! `chat room` and `chat invitation create --external`.
 
 use crate::programs::{Workspace, path_str};
 
@@ -25,27 +25,22 @@ fn an_operator_tidies_rooms_and_invites_an_external_member() {
         )
     };
     script("send --room desgin logo").assert_success();
-    operator("hook ci --room desgin").assert_success();
+    operator("app create ci --room desgin --webhook").assert_success();
 
     let renamed = operator("room rename desgin design").assert_success();
-    assert_eq!(
-        renamed,
-        "the room is called design, and can still be reached as desgin\n"
-    );
+    assert_eq!(renamed, "The room is named design now.\n");
     script("send --room desgin colours").assert_success();
     let asked = operator("room archive design");
-    assert!(
-        asked.out.contains("would stop these apps and webhooks: ci"),
-        "{}",
-        asked.out
-    );
-    assert!(
-        asked.code == Some(1) && asked.err.contains("--yes"),
-        "{}",
-        asked.err
-    );
+    assert_eq!(asked.code, Some(2));
+    for words in ["will stop there: ci", "--yes"] {
+        assert!(asked.err.contains(words), "{asked:?}");
+    }
     operator("room archive design --yes").assert_success();
-    assert_eq!(operator("room archived").assert_success(), "design\n");
+    assert!(
+        operator("room list --archived")
+            .assert_success()
+            .contains("\ndesign ")
+    );
     script("send --room design more").assert_error(1, &["design is archived"]);
     for line in ["tail --room desgin", "export", "export --room desgin"] {
         let read = script(line).assert_success();
@@ -56,16 +51,16 @@ fn an_operator_tidies_rooms_and_invites_an_external_member() {
     }
     operator("room unarchive desgin").assert_success();
 
-    operator("invite design --external").assert_error(1, &["invite-only"]);
-    operator("invite-only").assert_success();
-    operator("invite &leads").assert_error(2, &["public rooms only"]);
-    let invitation = operator("invite design --external --until 2099-03-31").assert_success();
-    assert!(
-        invitation.contains("who sees only design, until 2099-03-31 23:59"),
-        "{invitation}"
-    );
+    operator("invitation create --room design --external").assert_error(1, &["invite-only"]);
+    operator("team set --access invite-only").assert_success();
+    operator("invitation create --room &leads").assert_error(1, &["not a public room"]);
+    let invitation = operator("invitation create --room design --external --until 2099-03-31");
+    for words in ["see only design", "until the end of 2099-03-31"] {
+        assert!(invitation.err.contains(words), "{invitation:?}");
+    }
+    invitation.assert_success();
     assert_eq!(
-        operator("external").assert_success(),
-        "there are no external members\n"
+        operator("user list --role external --json").assert_success(),
+        "[]\n"
     );
 }

@@ -51,10 +51,7 @@ async fn only_her_password_links_a_person_with_the_member_alice() {
         let refused = ask(&node.node, "666", json!({"choice": choice})).await;
         assert_eq!(refused["code"], code, "{refused}");
     }
-    assert_eq!(
-        chat(&node.node, &["signon"]).await,
-        "nobody uses single sign-on\n"
-    );
+    assert_eq!(chat(&node.node, &["signon", "--json"]).await, "[]\n");
 
     let by_password = json!({"choice": {"name": "alice", "password": PASSWORD}});
     sign_on_with(&node.node, "1042", by_password.clone()).await;
@@ -63,7 +60,7 @@ async fn only_her_password_links_a_person_with_the_member_alice() {
     assert_eq!(history(&mut renamed, "@bob").await[0]["text"], "lunch?");
     assert_says(
         &ask(&node.node, "666", by_password).await,
-        "chat signon --unlink alice",
+        "chat signon unlink alice",
     );
     node.stop().await;
 }
@@ -120,7 +117,7 @@ async fn each_sign_on_sets_the_rank_except_an_owner_s_and_the_audit_log_says_why
         let alice = sign_on_with(&node.node, "alice", json!({"admin": admin})).await;
         assert_eq!(alice.session["rank"], rank);
     }
-    let log = chat(&node.node, &["audit"]).await;
+    let log = chat(&node.node, &["audit-log"]).await;
     for entry in [
         "single sign-on set alice to sign on at https://id.example: sign-on as a new member",
         "single sign-on made alice an administrator: sign-on, with a claim that --signon-admin names",
@@ -128,7 +125,7 @@ async fn each_sign_on_sets_the_rank_except_an_owner_s_and_the_audit_log_says_why
     ] {
         assert_eq!(log.matches(entry).count(), 1, "{log}");
     }
-    chat(&node.node, &["owner", "alice"]).await;
+    chat(&node.node, &["user", "role", "alice", "owner"]).await;
     for admin in [false, true] {
         let alice = sign_on_with(&node.node, "alice", json!({"admin": admin})).await;
         assert_eq!(alice.session["rank"], "owner");
@@ -158,7 +155,10 @@ async fn a_first_sign_on_on_both_sides_of_a_partition_makes_one_user_whose_devic
     }
     connect_with(&one.node, &phone.session["token"]).await;
     connect_with(&two.node, &laptop.session["token"]).await;
-    assert_eq!(chat(&two.node, &["signon"]).await.lines().count(), 1);
+    assert_eq!(
+        chat(&two.node, &["signon"]).await.lines().skip(1).count(),
+        1
+    );
     one.stop().await;
     two.stop().await;
 }
@@ -169,10 +169,10 @@ async fn after_an_unlink_or_an_erasure_the_person_is_unknown_and_gets_another_ac
     let first = sign_on(&node.node, "alice").await;
     let listed = chat(&node.node, &["signon"]).await;
     assert!(
-        listed.contains(" until ") && listed.ends_with(" alice at https://id.example\n"),
+        listed.contains(" active ") && listed.ends_with("  https://id.example\n"),
         "{listed}"
     );
-    chat(&node.node, &["signon", "--unlink", "alice"]).await;
+    chat(&node.node, &["signon", "unlink", "alice"]).await;
     assert_eq!(ask(&node.node, "alice", json!({})).await["new"], true);
     connect_with(&node.node, &first.session["token"]).await;
 
@@ -182,10 +182,7 @@ async fn after_an_unlink_or_an_erasure_the_person_is_unknown_and_gets_another_ac
         json!({"type": "erase", "user": "ally", "confirm": true}),
     )
     .await;
-    assert_eq!(
-        chat(&node.node, &["signon"]).await,
-        "nobody uses single sign-on\n"
-    );
+    assert_eq!(chat(&node.node, &["signon", "--json"]).await, "[]\n");
     let facts = node
         .node
         .shared()

@@ -47,7 +47,7 @@ async fn an_address_claims_its_only_active_person_once_whether_or_not_its_owner_
     assert_eq!(said(&mut late, "@bob").await, [""; 0]);
 
     for name in ["aash", "bberg"] {
-        run(&space, data(&node), &["claim", name, "--undo"])
+        run(&space, data(&node), &["import", "claim", name, "--undo"])
             .await
             .assert_success();
     }

@@ -15,7 +15,7 @@ async fn for_a_day(node: &Node, subject: &str) -> Client {
 async fn carol_lapses_when_alice_signs_on_and_her_own_sign_on_brings_everything_back() {
     let node = node_in_the_past(2 * DAY_US).await;
     let olga = for_a_day(&node.node, "olga").await.session["token"].clone();
-    chat(&node.node, &["owner", "olga"]).await;
+    chat(&node.node, &["user", "role", "olga", "owner"]).await;
     let mut carol = for_a_day(&node.node, "carol").await;
     room_with(&mut carol, &["olga"]).await;
     let app = json!({"type": "app", "name": "reader", "rooms": [LEADS], "read": true});
@@ -36,7 +36,7 @@ async fn carol_lapses_when_alice_signs_on_and_her_own_sign_on_brings_everything_
     assert_says(&refused, &advice);
     assert_eq!(try_token(&node.node, &app).await["type"], "error");
     connect_with(&node.node, &olga).await;
-    assert!(chat(&node.node, &["signon"]).await.contains("has run out"));
+    assert!(chat(&node.node, &["signon"]).await.contains("expired"));
     alice.say("@carol", "when you are back").await;
 
     for_a_day(&node.node, "carol").await;
@@ -64,7 +64,7 @@ async fn a_private_rooms_webhook_outlives_its_makers_holiday_but_not_her_ban() {
     let token = accepted(&mut carol, app).await["token"].clone();
     let node = node.restart().await;
     for_a_day(&node.node, "alice").await;
-    assert!(chat(&node.node, &["signon"]).await.contains("has run out"));
+    assert!(chat(&node.node, &["signon"]).await.contains("expired"));
     let mut pager = connect_with(&node.node, &token).await;
     pager.join(LEADS).await;
     pager.say(LEADS, "the disk is full").await;
@@ -81,10 +81,10 @@ async fn no_sign_on_and_no_unlink_lifts_a_ban_before_or_after_a_lapse() {
     let node = node_in_the_past(2 * DAY_US).await;
     for_a_day(&node.node, "bob").await;
     let carol = for_a_day(&node.node, "carol").await.session["token"].clone();
-    chat(&node.node, &["remove", "bob"]).await;
+    chat(&node.node, &["user", "ban", "bob"]).await;
     let node = node.restart().await;
     let mut alice = sign_on_with(&node.node, "alice", json!({"days": 1, "admin": true})).await;
-    assert_says(&try_token(&node.node, &carol).await, "has run out");
+    assert_says(&try_token(&node.node, &carol).await, "expired");
     accepted(&mut alice, json!({"type": "remove", "user": "carol"})).await;
     assert_says(
         &try_token(&node.node, &carol).await,
@@ -97,9 +97,9 @@ async fn no_sign_on_and_no_unlink_lifts_a_ban_before_or_after_a_lapse() {
             "does not undo that",
         );
     }
-    chat(&node.node, &["signon", "--unlink", "carol"]).await;
+    chat(&node.node, &["signon", "unlink", "carol"]).await;
     assert_says(&ask(&node.node, "carol", anew).await, "does not undo that");
-    chat(&node.node, &["remove", "bob", "--undo"]).await;
+    chat(&node.node, &["user", "unban", "bob"]).await;
     for_a_day(&node.node, "bob").await;
     node.stop().await;
 }
@@ -110,12 +110,12 @@ async fn erasing_keeps_a_ban_but_not_a_lapse_and_no_subject() {
     for name in ["bob", "carol", "dora"] {
         for_a_day(&node.node, name).await;
     }
-    chat(&node.node, &["remove", "bob"]).await;
-    chat(&node.node, &["remove", "dora"]).await;
-    chat(&node.node, &["signon", "--unlink", "dora"]).await;
+    chat(&node.node, &["user", "ban", "bob"]).await;
+    chat(&node.node, &["user", "ban", "dora"]).await;
+    chat(&node.node, &["signon", "unlink", "dora"]).await;
     node = node.restart().await;
     for_a_day(&node.node, "alice").await;
-    assert!(chat(&node.node, &["signon"]).await.contains("has run out"));
+    assert!(chat(&node.node, &["signon"]).await.contains("expired"));
     for name in ["bob", "carol", "dora"] {
         let erase = json!({"type": "erase", "user": name, "confirm": true});
         shell(&node.node, erase).await;
@@ -159,7 +159,7 @@ async fn a_lowered_limit_removes_nobody_before_three_days_of_warning() {
         }
         node = restart_days_ago(node, 1).await;
         for_a_day(&node.node, "alice").await;
-        assert_says(&try_token(&node.node, &carol).await, "has run out");
+        assert_says(&try_token(&node.node, &carol).await, "expired");
         node.stop().await;
     }
 }
@@ -197,7 +197,7 @@ async fn an_outage_of_the_provider_removes_nobody_until_sign_on_has_worked_for_t
     connect_with(&node.node, &carol).await;
     let node = node.restart().await;
     sign_on(&node.node, "alice").await;
-    assert_says(&try_token(&node.node, &carol).await, "has run out");
+    assert_says(&try_token(&node.node, &carol).await, "expired");
     node.stop().await;
 }
 
@@ -219,7 +219,7 @@ async fn only_a_node_that_is_linked_with_all_others_removes_anybody() {
         try_token(&one.node, &carol).await["type"] == "error"
     })
     .await;
-    assert_says(&on_two.next("disconnect").await, "has run out");
+    assert_says(&on_two.next("disconnect").await, "expired");
     one.stop().await;
     two.stop().await;
 }

@@ -52,6 +52,12 @@ pub(super) fn code_in(text: &str) -> String {
     rest.split_whitespace().next().unwrap().to_owned()
 }
 
+fn owner_code(space: &Workspace) -> String {
+    let created = space.run("chat", &["invitation", "create", "--owner", "--json"]);
+    let report: Value = created.assert_success().parse().unwrap();
+    report["secret"].as_str().unwrap().to_owned()
+}
+
 pub(super) async fn client_of(ready: &Value, node: usize) -> Client {
     let address = ready["nodes"][node]["listen"].as_str().unwrap();
     Client::connect(address.parse().unwrap()).await
@@ -166,7 +172,7 @@ async fn each_start_prints_a_link_until_one_of_them_has_made_the_owner() {
         "{third}"
     );
     assert!(!third.contains("#code="), "{third}");
-    let again = space.run("chat", &["owner"]);
+    let again = space.run("chat", &["invitation", "create", "--owner", "--yes"]);
     again.assert_error(1, &["has an owner", "chat user role NAME owner"]);
 }
 
@@ -195,7 +201,7 @@ async fn a_trial_becomes_a_team_and_keeps_its_guests() {
 async fn a_node_with_the_setting_that_joins_a_chat_makes_no_owner_and_closes_nothing() {
     let space = Workspace::new();
     let one = space.node("n1", &[]);
-    let code = code_in(&space.run("chat", &["owner"]).assert_success());
+    let code = owner_code(&space);
     let mut maya = client_of(&one.ready, 0).await;
     assert_eq!(redeem(&mut maya, &code, "maya").await["rank"], "owner");
 
@@ -204,8 +210,8 @@ async fn a_node_with_the_setting_that_joins_a_chat_makes_no_owner_and_closes_not
     let mut guest = client_of(&two.ready, 0).await;
     guest.user_join(json!({"name": "guest"})).await;
     let data = space.path("n2");
-    let codes = space.run("chat", &["codes", "--data", path_str(&data)]);
-    assert!(codes.assert_success().contains("no code or invitation"));
+    let codes = space.run("chat", &["invitation", "--json", "--data", path_str(&data)]);
+    assert_eq!(codes.assert_success(), "[]\n");
 }
 
 #[tokio::test]
@@ -224,7 +230,7 @@ async fn the_start_text_names_every_port_and_warns_of_an_open_chat_with_a_public
     for words in [public, ready["web"].as_str().unwrap(), "This chat is open"] {
         assert!(text.contains(words), "{text}");
     }
-    let code = code_in(&space.run("chat", &["owner"]).assert_success());
+    let code = owner_code(&space);
     let mut maya = client_of(&ready, 0).await;
     redeem(&mut maya, &code, "maya").await;
     assert_eq!(
@@ -249,24 +255,13 @@ async fn the_start_text_names_every_port_and_warns_of_an_open_chat_with_a_public
 }
 
 #[test]
-fn an_operator_who_closes_an_empty_chat_is_told_the_way_to_an_owner() {
+fn the_link_for_the_whole_team_stays_the_same() {
     let space = Workspace::new();
     let _node = space.node("n1", &[]);
-    let closed = space.run("chat", &["close"]);
-    assert!(
-        closed
-            .err
-            .contains("`chat invitation create --owner` prints a link"),
-        "{closed:?}"
-    );
-    closed.assert_success();
-    let unknown = space.run("chat", &["owner", "ann"]);
-    unknown.assert_error(1, &["there is no user ann", "--owner"]);
     let run = |arguments: &[&str]| space.run("chat", arguments).assert_success();
-    assert!(run(&["team", "name", "Acme", "Labs"]).contains("called Acme Labs"));
-    assert!(run(&["owner"]).contains("becomes the owner of Acme Labs"));
-    assert!(run(&["invite"]).contains("an invitation to Acme Labs"));
-    assert_eq!(run(&["team", "invite"]), run(&["team", "invite"]));
+    run(&["team", "set", "--access", "invite-only"]);
+    let create = ["invitation", "create", "--team"];
+    assert_eq!(run(&create), run(&create));
 }
 
 #[test]
@@ -276,8 +271,8 @@ fn commands_take_the_data_folder_that_chat_up_was_given() {
     let data = ["--data", path_str(&data)];
     let mut up = Up::spawn(&space, "0,0", &[&["--team", "Acme"], &data[..]].concat());
     up.started();
-    let link = space.run("chat", &[&["owner"], &data[..]].concat());
-    assert!(link.assert_success().contains("#code="));
+    let listed = space.run("chat", &[&["invitation", "list"], &data[..]].concat());
+    assert!(listed.assert_success().contains(" owner "));
 }
 
 #[test]

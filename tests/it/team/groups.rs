@@ -139,17 +139,17 @@ async fn in_a_team_a_new_members_name_within_a_sentence_needs_its_sign_until_the
         |words: &[&str]| space.run("chat", &[words, &["--data", path_str(&folder)]].concat());
     assert_eq!(
         chat(&["group", "set", "oncall", "will"]).assert_success(),
-        "@oncall: will\n"
+        "@oncall notifies will.\n"
     );
     chat(&["group", "set", "maya", "will"]).assert_error(1, &["another name"]);
     chat(&["group", "set", "oncall", "wil"]).assert_error(1, &["no user wil"]);
     assert!(
-        chat(&["audit"])
+        chat(&["audit-log"])
             .assert_success()
             .contains("set the group @oncall to will")
     );
     assert_eq!(
-        chat(&["group", "remove", "oncall"]).assert_success(),
-        "there are no groups\n"
+        chat(&["group", "delete", "oncall"]).assert_success(),
+        "Deleted the group @oncall.\n"
     );
 }

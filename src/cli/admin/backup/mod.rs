@@ -21,7 +21,7 @@ use chat_protocol::cluster_secret::Secret;
 use serde::{Deserialize, Serialize};
 
 use self::pipes::PipedBackup;
-use crate::cli::args::{Backup, BackupOptions};
+use crate::cli::args::Backup;
 use crate::cli::discovery::local_nodes;
 use crate::cli::discovery::target::operator_folder;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
@@ -67,8 +67,8 @@ const NEEDS_SAME_SECRET: &str = "this backup does not contain the chat's secret.
 const REBUILT_INDEX: &str = "an index in the node's database is damaged. The backup has all data, with new indexes. \
     To repair the node, stop it, back it up once more, and run `chat restore --replace` with that backup";
 
-pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), ExitError> {
-    let piped = options.stdout.then(PipedBackup::for_stdout).transpose()?;
+pub(crate) async fn save(args: &Backup) -> Result<(), ExitError> {
+    let piped = args.stdout.then(PipedBackup::for_stdout).transpose()?;
     let data = operator_folder(args.data.as_ref())?;
     let secret = if args.without_secret {
         print_notice(PROGRAM, NEEDS_SAME_SECRET);
@@ -92,14 +92,12 @@ pub(crate) async fn save(args: &Backup, options: &BackupOptions) -> Result<(), E
             let _ = write!(std::io::stderr(), "\r{:3.0} %", part * 100.0);
         }
     };
-    let file = piped
-        .as_ref()
-        .map_or_else(|| args.file.clone(), PipedBackup::file);
+    let file = pipes::file(piped.as_ref(), args.file.as_deref());
     let saved = make(
         &data,
         &file,
         secret.as_ref(),
-        !options.without_files,
+        !args.without_files,
         why_behind,
         &mut progress,
     );

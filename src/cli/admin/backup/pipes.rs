@@ -19,6 +19,12 @@ pub(super) struct PipedBackup {
     _lock: File,
 }
 
+/// Returns the file that a command works with: that of the pipe, or else the one that the user has named.
+pub(super) fn file(piped: Option<&PipedBackup>, named: Option<&Path>) -> PathBuf {
+    let file = piped.map(PipedBackup::file).or(named.map(Path::to_owned));
+    file.expect("clap requires FILE or a pipe")
+}
+
 impl PipedBackup {
     pub fn for_stdout() -> Result<PipedBackup, ExitError> {
         if io::stdout().is_terminal() {

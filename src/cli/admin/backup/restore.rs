@@ -9,10 +9,10 @@ use chat_node::store::{backup, provenance};
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::text::clean;
 
-use super::pipes::PipedBackup;
+use super::pipes::{self, PipedBackup};
 use super::target::{Source, Target};
 use crate::cli::admin::service::{self, Service, give_to_service};
-use crate::cli::args::{Restore, RestoreOptions};
+use crate::cli::args::Restore;
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::cli::process::how_to_run::shell_word;
@@ -24,11 +24,9 @@ pub(super) const PROGRAM: &str = "chat restore";
 const NO_CHECKSUM: &str = "this backup is of an earlier version and has no checksum, so only its structure was checked. \
     If the chat has other nodes, add --join or --nats";
 
-pub(crate) fn run(args: &Restore, options: &RestoreOptions) -> Result<(), ExitError> {
-    let piped = options.stdin.then(PipedBackup::from_stdin).transpose()?;
-    let file = piped
-        .as_ref()
-        .map_or_else(|| args.file.clone(), PipedBackup::file);
+pub(crate) fn run(args: &Restore) -> Result<(), ExitError> {
+    let piped = args.stdin.then(PipedBackup::from_stdin).transpose()?;
+    let file = pipes::file(piped.as_ref(), args.file.as_deref());
     reject_folder(&file)?;
     let label = backup::read_label(&file).map_err(|error| match piped {
         Some(_) => failure(
@@ -53,13 +51,13 @@ pub(crate) fn run(args: &Restore, options: &RestoreOptions) -> Result<(), ExitEr
         label: &label,
         settings: settings.as_ref(),
     };
-    if options.replace && !options.practice {
+    if args.replace && !args.practice {
         warn_of_other_machines(&label);
     }
     match &args.data {
-        data if options.practice => super::practice::restore(&source, data.as_deref())?,
-        None if service::is_root_with_package() => for_service(&source, options.replace)?,
-        data => for_user(&source, data.as_ref(), options.replace)?,
+        data if args.practice => super::practice::restore(&source, data.as_deref())?,
+        None if service::is_root_with_package() => for_service(&source, args.replace)?,
+        data => for_user(&source, data.as_ref(), args.replace)?,
     }
     if settings
         .as_ref()
@@ -68,7 +66,7 @@ pub(crate) fn run(args: &Restore, options: &RestoreOptions) -> Result<(), ExitEr
         let notice = "the backup was made --without-secret: add the passwords to the settings, and bring the files that they name";
         print_notice(PROGRAM, notice);
     }
-    if label.info.secret.is_none() && !options.practice {
+    if label.info.secret.is_none() && !args.practice {
         print_notice(PROGRAM, super::NEEDS_SAME_SECRET);
     }
     for unread in settings.iter().flat_map(|settings| &settings.unread) {
@@ -78,9 +76,9 @@ pub(crate) fn run(args: &Restore, options: &RestoreOptions) -> Result<(), ExitEr
         );
     }
     match label.others {
-        _ if options.practice => {}
+        _ if args.practice => {}
         None => print_notice(PROGRAM, NO_CHECKSUM),
-        Some(others) if others.names.is_empty() || options.replace => {}
+        Some(others) if others.names.is_empty() || args.replace => {}
         Some(others) => {
             let names = Vec::from_iter(others.names).join(", ");
             let options = match settings {

@@ -8,7 +8,7 @@ mod progress;
 use serde::{Deserialize, Serialize};
 
 use super::service;
-use crate::cli::args::{MachineArgs, MachineCommand};
+use crate::cli::args::MachineCommand;
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::settings::bundle::SettingsBundle;
 
@@ -25,13 +25,13 @@ struct Export {
     own_origins: Vec<(String, String)>,
 }
 
-pub(crate) async fn run(args: &MachineArgs) -> Result<(), ExitError> {
+pub(crate) async fn run(command: &MachineCommand) -> Result<(), ExitError> {
     if !service::is_root_with_package() {
         return Err(failure(
             "this is for root on a machine with the package; without one, see \"Run nodes and bridges by hand\" in OPERATING.md",
         ));
     }
-    match &args.command {
+    match command {
         MachineCommand::Export => export::run().await,
         MachineCommand::Add { file, own_name } => add::run(file, own_name.as_ref()).await,
     }

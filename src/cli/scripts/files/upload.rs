@@ -14,7 +14,7 @@ use tokio::time::timeout;
 
 use super::find_servers;
 use super::progress::Progress;
-use crate::cli::args::{Send, SendFiles};
+use crate::cli::args::Send;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
 use crate::cli::scripts::script_client::ScriptClient;
 
@@ -26,25 +26,22 @@ const PIPE_BYTES_MAX: u64 = 2 << 30;
 const CHECK_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Opens all files before anything is sent.
-pub(in crate::cli::scripts) fn open_all(
-    args: &Send,
-    options: &SendFiles,
-) -> Result<Vec<LocalFile>, ExitError> {
+pub(in crate::cli::scripts) fn open_all(args: &Send) -> Result<Vec<LocalFile>, ExitError> {
     let is_input = |path: &Path| path == Path::new("-");
-    let inputs = options.file.iter().filter(|path| is_input(path)).count();
-    if options.file.len() + options.forward.len() > MESSAGE_FILES_MAX {
+    let inputs = args.file.iter().filter(|path| is_input(path)).count();
+    if args.file.len() + args.forward.len() > MESSAGE_FILES_MAX {
         let wrong = format!("a message can have {MESSAGE_FILES_MAX} files at most");
         return Err(usage_error(wrong));
     } else if inputs + usize::from(args.text.as_deref() == Some("-")) > 1 {
         return Err(usage_error("standard input can be one file or the text"));
-    } else if inputs == 1 && options.file_name.is_none() {
+    } else if inputs == 1 && args.file_name.is_none() {
         return Err(usage_error("--file - needs --file-name NAME"));
-    } else if inputs == 0 && options.file.len() > 1 && options.file_name.is_some() {
+    } else if inputs == 0 && args.file.len() > 1 && args.file_name.is_some() {
         return Err(usage_error("--file-name names one file, not several"));
     }
     let mut files = Vec::new();
-    for path in &options.file {
-        let named = options.file_name.clone();
+    for path in &args.file {
+        let named = args.file_name.clone();
         let own = || {
             path.file_name()
                 .unwrap_or_default()
@@ -99,17 +96,16 @@ pub(in crate::cli::scripts) async fn attach(
     script: &mut ScriptClient,
     args: &Send,
     files: &[LocalFile],
-    options: &SendFiles,
     texts: &mut Vec<Text>,
 ) -> Result<Nonce, ExitError> {
     let servers = find_servers(script, &args.person).await?;
     let target = UploadTarget {
         room: args.room.clone(),
         nonce: new_nonce(),
-        is_original: options.original,
+        is_original: args.original,
     };
     let mut links = Vec::new();
-    for link in &options.forward {
+    for link in &args.forward {
         links.push(line_of(&link.name, servers.copy(link, &target).await)?);
     }
     for file in files {

@@ -1,6 +1,7 @@
 use super::*;
 use crate::cli::Program;
-use crate::cli::args::{Chat, NodeArgs, Tui};
+use crate::cli::args::{NodeArgs, Tui};
+use crate::cli::commands::{Chat, ChatCommand};
 
 fn words(line: &str) -> Vec<OsString> {
     line.split_whitespace().map(OsString::from).collect()
@@ -25,10 +26,7 @@ fn with_file<P: Parser>(program: Program, line: &str, content: &str) -> Result<P
 fn the_command_line_definitions_of_all_programs_are_valid() {
     for program in [Program::Chat, Program::Node, Program::Web, Program::Tui] {
         program.options().debug_assert();
-        program
-            .layers()
-            .with_variables(program.options())
-            .debug_assert();
+        clap_definition(program).debug_assert();
     }
 }
 
@@ -43,9 +41,7 @@ fn the_config_file_sets_options_that_the_command_line_omits() {
     assert_eq!(node.listen, Some("127.0.0.1:7001".parse().unwrap()));
     assert_eq!(node.join, ["a:1", "b:2"]);
     let chat: Chat = with_file(Program::Chat, "chat send hello", "[chat]\nroom = \"ops\"").unwrap();
-    assert!(
-        matches!(chat.command, crate::cli::ChatCommand::Send(send) if send.room.to_string() == "ops")
-    );
+    assert!(matches!(chat.command, ChatCommand::Send(send) if send.room.to_string() == "ops"));
 }
 
 #[test]
@@ -62,7 +58,7 @@ fn a_command_line_option_overrides_conflicting_settings_in_the_config_file() {
         "[chat]\nno-web = true",
     )
     .unwrap();
-    assert!(matches!(chat.command, crate::cli::ChatCommand::Up(up) if !up.no_web));
+    assert!(matches!(chat.command, ChatCommand::Up(up) if !up.no_web));
 }
 
 #[test]
@@ -156,7 +152,7 @@ fn an_invalid_key_binding_is_reported_with_line_key_and_value() {
 fn a_length_and_a_port_need_no_quotes() {
     let read = |content: &str| {
         let content = format!("[node]\n{content}\n");
-        with_file::<crate::cli::args::AnyNodeArgs>(Program::Node, "chat-node", &content).map(drop)
+        with_file::<NodeArgs>(Program::Node, "chat-node", &content).map(drop)
     };
     for content in [
         "password-min = 12",

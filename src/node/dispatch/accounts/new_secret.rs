@@ -1,4 +1,4 @@
-//! `chat end-access`: the end of everybody's access after an operator has left.
+//! `chat team sign-out-all`: the end of everybody's access after an operator has left.
 
 use std::time::Duration;
 

@@ -253,7 +253,7 @@ fn entry(
     };
     let extensions = || fact.changes.iter().filter_map(Change::extension);
     let (decision, user) = match change {
-        // This is `chat claim --by`. A guest's own move to another account is not listed: see `is_about_chat`.
+        // This is `chat import claim --by`. A guest's own move to another account is not listed: see `is_about_chat`.
         Change::Successor {
             uid,
             successor: Some(owner),

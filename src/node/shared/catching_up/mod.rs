@@ -57,7 +57,7 @@ const LATE_REQUEST_WAIT_MAX: Duration = Duration::from_secs(4);
 /// A node counts as behind if it lacks more events than this. While people write, it always lacks the last few.
 const BEHIND_EVENTS: u64 = 1000;
 
-/// `chat forget` takes this word for all nodes that are not linked.
+/// `chat machine forget` takes this word for all nodes that are not linked.
 pub(crate) const ALL_NODES: &str = "all";
 
 type SearchReport = Box<dyn Fn() -> PeerSearch + Send + Sync>;

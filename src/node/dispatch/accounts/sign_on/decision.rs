@@ -159,7 +159,7 @@ fn link(accounts: &Accounts, request: &SignOn, claim: &Claim, now: Ts) -> Result
         let name = accounts.name_of(uid);
         return Err(forbidden(format!(
             "{name} already signs on as somebody else of this provider: the operator can disconnect them with \
-             chat signon --unlink {name}"
+             chat signon unlink {name}"
         )));
     }
     Ok(Decided {
