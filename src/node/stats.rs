@@ -61,7 +61,7 @@ pub(crate) async fn checkup(shared: &Shared) -> Checkup {
     let is_open = shared.announced_access().is_open();
     Checkup {
         stats,
-        health: Some(health),
+        health,
         extra_figures,
         peer: shared.replicator().address().map(|peer| peer.to_string()),
         join: shared.dialed_join(),
@@ -70,7 +70,7 @@ pub(crate) async fn checkup(shared: &Shared) -> Checkup {
         is_exposed: shared.is_exposed(),
         file_max: files.max,
         keep_free: files.keep_free,
-        alarm_delivery: Some(alarm_delivery(shared)),
+        alarm_delivery: alarm_delivery(shared),
         erases_slowly: !crate::store::has_page_access(),
     }
 }

@@ -122,7 +122,7 @@ pub(crate) async fn wait_for_local_node(
     loop {
         let asked_at = Instant::now();
         let Checkup { stats, health, .. } = checkup(data).await?;
-        let mut nodes = health.unwrap_or_default().nodes;
+        let mut nodes = health.nodes;
         if nodes.len() <= 1 {
             return Ok(None);
         }
@@ -152,7 +152,7 @@ pub(crate) async fn why_incomplete(data: &PathBuf) -> Option<String> {
     let Some(Checkup { stats, health, .. }) = timely_checkup(data).await else {
         return why_stopped_is_behind(data);
     };
-    Some(clean(&health?.why_incomplete(&stats.node)?, false))
+    Some(clean(&health.why_incomplete(&stats.node)?, false))
 }
 
 /// Returns `None` if the node is stopped, or hangs.

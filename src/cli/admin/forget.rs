@@ -15,7 +15,7 @@ const LOOKUP_MAX: Duration = Duration::from_secs(3);
 
 /// Says what forgetting `name` does in the node's present state. `all` stands for all that are down.
 pub(crate) fn effects(name: &str, checkup: &Checkup) -> Vec<String> {
-    let health = checkup.health.clone().unwrap_or_default();
+    let health = &checkup.health;
     let nodes = health.nodes.iter().map(|node| (&node.name, node.state));
     let bridges = health
         .bridges
@@ -28,7 +28,7 @@ pub(crate) fn effects(name: &str, checkup: &Checkup) -> Vec<String> {
         "all" => Vec::from_iter(down.map(|(name, _)| name.as_str())),
         name => vec![name],
     };
-    let mut lines = Vec::from_iter(lost_data(name, &health, &checkup.stats.node));
+    let mut lines = Vec::from_iter(lost_data(name, health, &checkup.stats.node));
     if !forgotten.is_empty() {
         lines.push(stops_waiting(&forgotten.join(", ")));
     } else if lines.is_empty() {
@@ -39,8 +39,7 @@ pub(crate) fn effects(name: &str, checkup: &Checkup) -> Vec<String> {
 
 /// Returns whether the chat would go on without data that this node waits for.
 pub(crate) fn gives_up_data(name: &str, checkup: &Checkup) -> bool {
-    let health = checkup.health.as_ref();
-    health.is_some_and(|health| lost_data(name, health, &checkup.stats.node).is_some())
+    lost_data(name, &checkup.health, &checkup.stats.node).is_some()
 }
 
 /// Describes the data that the node `own` gives up if it forgets `name`.
@@ -76,15 +75,8 @@ fn stops_waiting(names: &str) -> String {
 
 /// Returns a line for each DNS record of the bridges that counted `before`, and no longer do.
 pub(crate) async fn dns_advice(before: &Checkup, after: &Checkup) -> String {
-    let bridges = |checkup: &Checkup| {
-        checkup
-            .health
-            .clone()
-            .map(|health: Health| health.bridges)
-            .unwrap_or_default()
-    };
-    let mut gone = bridges(before);
-    let left = bridges(after);
+    let mut gone = before.health.bridges.clone();
+    let left = &after.health.bridges;
     gone.retain(|bridge| left.iter().all(|other| other.name != bridge.name));
     let shared = before.public_url.as_deref().and_then(public_host);
     let mut text = String::new();

@@ -104,8 +104,8 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
 }
 
 async fn confirm_time(context: &Context) -> Result<(), ExitError> {
-    let health = context.connect_as_operator().await?.checkup().await?.health;
-    let time = health.map(|health| health.time).unwrap_or_default();
+    let checkup = context.connect_as_operator().await?.checkup().await?;
+    let time = checkup.health.time;
     let date = time.format(&TimeZone::UTC, "%Y-%m-%d %H:%M UTC");
     let effect = format!(
         "The node's time is {date}. Messages and sign-ins that have expired by then will be deleted for good."

@@ -90,9 +90,7 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
     }
     let found = reader.find(&search).await?;
     if !asked.without.is_empty() && found.notes.is_none() {
-        return Err(usage_error(
-            "--without needs a word, and a node of version 0.6.0 or later",
-        ));
+        return Err(usage_error("--without needs a word"));
     }
     let messages = found.messages.iter();
     let rows = messages.clone().map(|message| {

@@ -13,7 +13,7 @@ use super::report::{Finding, Topic};
 use super::web_app;
 
 pub(super) fn check(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<Finding> {
-    let mut findings = Vec::from_iter(super::alarms(checkup).iter().filter_map(finding));
+    let mut findings = Vec::from_iter(checkup.health.alarms.iter().filter_map(finding));
     let is_reported = |topic| findings.iter().any(|finding| finding.topic == topic);
     let has_clocks = is_reported(Topic::Clocks);
     let has_disk = is_reported(Topic::Disk);
@@ -144,7 +144,7 @@ fn bridges(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<Finding> 
         |alarm: &Alarm| finding(alarm).is_some_and(|finding| finding.topic == Topic::Certificate);
     let certificate = ends
         .min()
-        .filter(|_| !super::alarms(checkup).iter().any(is_reported))
+        .filter(|_| !checkup.health.alarms.iter().any(is_reported))
         .map(|end| web_app::judge_certificate(None, end, now));
     let address = Finding::warning(Topic::Address, text, fix);
     [address].into_iter().chain(certificate).collect()
@@ -180,10 +180,10 @@ mod tests {
 
     #[test]
     fn nodes_of_another_version_are_named() {
-        let finding = versions(&cluster_of(&["chat/0.2.0", SERVER, "chat/0.2.0"]));
+        let finding = versions(&cluster_of(&["chat/0.7.0", SERVER, "chat/0.7.0"]));
         assert_eq!(finding.level, Level::Warning);
         assert!(
-            finding.text.starts_with("chat/0.2.0 on n1, n3; "),
+            finding.text.starts_with("chat/0.7.0 on n1, n3; "),
             "{finding:?}"
         );
         assert_eq!(versions(&cluster_of(&[SERVER, SERVER])).level, Level::Ok);

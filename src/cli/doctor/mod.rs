@@ -20,7 +20,7 @@ use chat_common::timers::Timer;
 use chat_protocol::Ts;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::control::ControlRequest;
-use chat_protocol::health::{Alarm, AlarmKind, RecentLoad, released};
+use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::public_url::PublicUrl;
 use tokio::time::timeout;
 
@@ -48,7 +48,7 @@ pub(super) async fn run(args: &DoctorArgs) -> Result<(), ExitError> {
         return send_test_mail(args, to).await;
     }
     let now = Ts(jiff::Timestamp::now().as_microsecond());
-    let node = match ask_node(args.data.clone(), now).await {
+    let node = match ask_node(args.data.clone()).await {
         Err(ExitError::Failed(reason)) => Err(reason),
         node => Ok(node?),
     };
@@ -133,7 +133,7 @@ async fn check_node(
     .concat();
     let is_empty_here =
         |alarm: &Alarm| alarm.kind == AlarmKind::DataMissing && alarm.node == checkup.stats.node;
-    if alarms(checkup).iter().any(is_empty_here) {
+    if checkup.health.alarms.iter().any(is_empty_here) {
         // These would describe the empty folder, and not the chat.
         findings.retain(|finding| !matches!(finding.topic, Topic::Access | Topic::Backup));
     }
@@ -174,7 +174,7 @@ async fn read_disk<T: Send + 'static>(read: impl FnOnce() -> T + Send + 'static)
 }
 
 /// Returns the data folder of this machine's node, and what the node says.
-async fn ask_node(data: Option<PathBuf>, now: Ts) -> Result<(PathBuf, Checkup), ExitError> {
+async fn ask_node(data: Option<PathBuf>) -> Result<(PathBuf, Checkup), ExitError> {
     let runtime = tokio::runtime::Handle::current();
     let found = read_disk(move || {
         let data = operator_folder(data.as_ref())?;
@@ -182,15 +182,8 @@ async fn ask_node(data: Option<PathBuf>, now: Ts) -> Result<(PathBuf, Checkup), 
         node.map(|node| (data, node))
     });
     let (data, mut node) = found.await.ok_or_else(|| failure(DISK_HANGS))??;
-    let mut checkup = timeout(NODE_WAIT.get(), node.checkup())
+    let checkup = timeout(NODE_WAIT.get(), node.checkup())
         .await
         .map_err(|_| failure(no_answer(NODE_WAIT.get())))??;
-    let stats = &checkup.stats;
-    (checkup.health).get_or_insert_with(|| released::health(stats, |_| RecentLoad::default(), now));
     Ok((data, checkup))
-}
-
-/// Returns the alarms as the node has judged them.
-fn alarms(checkup: &Checkup) -> &[Alarm] {
-    checkup.health.as_ref().map_or(&[], |health| &health.alarms)
 }

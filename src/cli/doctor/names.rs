@@ -33,7 +33,7 @@ type Bridge<'a> = (&'a BridgeStatus, Vec<IpAddr>);
 type Answered = (IpAddr, BTreeSet<String>);
 
 pub(super) async fn check(url: &PublicUrl, checkup: Option<&Checkup>, now: Ts) -> Names {
-    let health = checkup.and_then(|checkup| checkup.health.as_ref());
+    let health = checkup.map(|checkup| &checkup.health);
     let running = health.into_iter().flat_map(|health| &health.bridges);
     let running = Vec::from_iter(running.filter(|bridge| bridge.state == Presence::Up));
     let own = running

@@ -19,14 +19,14 @@ pub(super) async fn check(checkup: &Checkup) -> Vec<Finding> {
     let stats = &checkup.stats;
     let own = stats.figures.iter().filter(|node| node.node == stats.node);
     let peers: Vec<&PeerFigures> = own.flat_map(|node| &node.peers).collect();
-    let nodes = checkup.health.iter().flat_map(|health| &health.nodes);
+    let nodes = checkup.health.nodes.iter();
     let address_of = |name: &str| {
         let node = nodes.clone().find(|node| node.name == name);
         node.map_or("", |node| &node.peer_address)
     };
     let mut unlinked = Vec::new();
     let mut unexplained = Vec::new();
-    for alarm in super::alarms(checkup) {
+    for alarm in &checkup.health.alarms {
         let name = &alarm.subject;
         let address = address_of(&alarm.subject);
         match alarm.kind {

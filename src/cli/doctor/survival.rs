@@ -19,12 +19,16 @@ pub(super) fn check(
     is_trial: bool,
     others: &[Finding],
 ) -> Vec<Finding> {
-    let delivery = checkup.alarm_delivery.as_ref();
-    let delivery = delivery.filter(|delivery| !is_trial || !delivery.owners.is_empty());
-    let health = checkup.health.as_ref().filter(|_| !is_trial);
-    let has_problems = others.iter().any(|finding| finding.level == Level::Problem);
-    let verdict = health.map(|health| failover(&Machines::of(health, reached_hosts), has_problems));
-    delivery.map(owners).into_iter().chain(verdict).collect()
+    let mut findings = Vec::new();
+    if !is_trial || !checkup.alarm_delivery.owners.is_empty() {
+        findings.push(owners(&checkup.alarm_delivery));
+    }
+    if !is_trial {
+        let has_problems = others.iter().any(|finding| finding.level == Level::Problem);
+        let machines = Machines::of(&checkup.health, reached_hosts);
+        findings.push(failover(&machines, has_problems));
+    }
+    findings
 }
 
 fn owners(delivery: &AlarmDelivery) -> Finding {

@@ -54,11 +54,3 @@ pub(crate) fn refused(refusal: Refusal) -> ExitError {
         _ => &refusal.message,
     })
 }
-
-/// Returns `None` if the node is too old for the request.
-pub(crate) fn unless_too_old<A>(answer: Result<A, Refusal>) -> Result<Option<A>, ExitError> {
-    match answer {
-        Err(refusal) if refusal.code != ErrorCode::UnknownType => Err(refused(refusal)),
-        answer => Ok(answer.ok()),
-    }
-}

@@ -7,7 +7,7 @@ use std::time::Duration;
 use chat_client::Command;
 use chat_node::store::file_folder::FileFolder;
 use chat_protocol::limits::HISTORY_MAX;
-use chat_protocol::requests::{AnyFrame, AnyRequest, may_be_cut};
+use chat_protocol::requests::{AnyFrame, AnyRequest};
 use chat_protocol::server::{Message, RoomInfo};
 use chat_protocol::{ErrorCode, HistoryRange, RoomName, RoomRef, ServerFrame, Ts, request};
 use tokio::time::sleep;
@@ -19,7 +19,7 @@ use super::script_client::{ScriptClient, SignIn};
 use crate::cli::admin::{catch_up, import};
 use crate::cli::args::Export;
 use crate::cli::discovery::target::operator_folder;
-use crate::cli::process::asking::{Ask, refused, unless_too_old};
+use crate::cli::process::asking::{Ask, refused};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 use crate::cli::process::private_output::keep_output_private;
 
@@ -201,34 +201,15 @@ async fn label_of(script: &mut ScriptClient, room: &RoomRef) -> Result<Option<St
 /// Returns all rooms and conversations that the user can read, the archived ones too.
 async fn all_rooms(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError> {
     let mut node = Patient(script);
-    let listed = node
+    let active = node
         .ask_all_pages(request::ListRooms { after: None })
         .await?;
-    let Some(mut all) = unless_too_old(listed)? else {
-        return rooms_of_older_node(script).await;
-    };
+    let mut rooms = active.map_err(refused)?.rooms;
     let archived = node
         .ask_all_pages(request::ArchivedRooms { after: None })
         .await?;
-    all.rooms.extend(
-        unless_too_old(archived)?
-            .into_iter()
-            .flat_map(|page| page.rooms),
-    );
-    Ok(all.rooms)
-}
-
-async fn rooms_of_older_node(script: &mut ScriptClient) -> Result<Vec<RoomInfo>, ExitError> {
-    match Patient(script)
-        .ask(request::Rooms {})
-        .await?
-        .map_err(refused)?
-    {
-        list if may_be_cut(&list.rooms) => Err(failure(
-            "this node cannot list so many rooms: upgrade it first",
-        )),
-        list => Ok(list.rooms),
-    }
+    rooms.extend(archived.map_err(refused)?.rooms);
+    Ok(rooms)
 }
 
 /// Writes all messages of the rooms from `since` on, and returns their number.

@@ -49,7 +49,7 @@ pub(super) async fn is_unknown_public_room(
         && !script.room_exists(room).await?)
 }
 
-/// Returns how to write the member, the private room and the group that have this name. Older nodes tell of none.
+/// Returns how to write the member, the private room and the group that have this name.
 pub(super) async fn other_meanings(
     script: &mut ScriptClient,
     name: &str,

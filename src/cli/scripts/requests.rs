@@ -6,7 +6,7 @@ use std::time::Duration;
 use chat_protocol::message_link::message_of;
 use chat_protocol::requests::TypedRequest;
 use chat_protocol::server::Message;
-use chat_protocol::{ErrorCode, MessageId, Refusal, RoomRef, request};
+use chat_protocol::{MessageId, Refusal, RoomRef, request};
 use tokio::time::{sleep, timeout};
 
 use super::reading::is_public;
@@ -57,12 +57,7 @@ pub(crate) async fn fetch<R: TypedRequest + Clone>(
 }
 
 pub(super) fn explain(refusal: Refusal) -> ExitError {
-    failure(match refusal.code {
-        ErrorCode::UnknownType => {
-            "this needs version 0.7.0 on the node and the bridge: ask the operator to upgrade"
-        }
-        _ => refusal.message.trim_start_matches("field \"query\": "),
-    })
+    failure(refusal.message.trim_start_matches("field \"query\": "))
 }
 
 /// Returns a message with its room.

@@ -22,7 +22,7 @@ use super::requests::{ask_in_time, enter, fetch, find_message};
 use super::script_client::{ScriptClient, SignIn};
 use super::{recipient, send_warnings, stdin};
 use crate::cli::args::{RoomSource, Send};
-use crate::cli::process::asking::{Ask, unless_too_old};
+use crate::cli::process::asking::{Ask, refused};
 use crate::cli::process::exit_error::{
     ExitError, failure, print_notice, print_output, usage_error,
 };
@@ -141,9 +141,7 @@ pub(crate) async fn guard_bots(
 ) -> Result<(), ExitError> {
     let asked = timeout(SEND_TIMEOUT, script.ask(request::Bots {})).await;
     let answer = asked.map_err(|_| failure("no node answers any more; nothing was sent"))??;
-    let bots = unless_too_old(answer)?
-        .map(|bots| bots.names)
-        .unwrap_or_default();
+    let bots = answer.map_err(refused)?.names;
     let notice = match texts.len() {
         1 => "plain or piped text mentions no bot; to give a bot a command, use --markdown",
         _ => {
@@ -291,7 +289,11 @@ async fn reasons_of_node(
             .words;
     }
     let answer = ask_in_time(script, request::Unreached { id: id.clone() }).await?;
-    let mut unreached = unless_too_old(answer)?.map_or(Vec::new(), |unreached| unreached.names);
+    let mut unreached = match answer {
+        // A node of 0.7.0 does not know this request.
+        Err(refusal) if refusal.code == ErrorCode::UnknownType => Vec::new(),
+        answer => answer.map_err(refused)?.names,
+    };
     unreached.retain(|name| uncalled.iter().all(|word| fold_name(&word.word) != *name));
     let unreached = unreached.iter().map(|name| {
         format!("nothing rings for @{name}, who is offline without a notification device, or has silenced pages")
@@ -348,7 +350,7 @@ pub(super) async fn store(
     in_time.map_err(|_| timeout_error(&course))?
 }
 
-/// The messages are stored, so a node that is too old or too slow for this question is no failure.
+/// The messages are stored, so a node that is too slow for this question is no failure.
 pub(super) async fn report_uncalled(
     script: &mut ScriptClient,
     ids: Vec<MessageId>,

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use chat_client::fitness_text::unfit_state;
 use chat_client::query;
-use chat_protocol::health::{AlarmCount, AlarmKind, AlarmLevel, released};
+use chat_protocol::health::{AlarmCount, AlarmKind, AlarmLevel};
 use chat_protocol::stats::{NodeInfo, Stats};
 use chat_protocol::text::clean;
 use chat_protocol::{answer, request};
@@ -31,7 +31,7 @@ struct Progress {
     notes: BTreeMap<String, String>,
     /// The kinds of each node's own alarms.
     troubles: BTreeMap<String, Vec<AlarmKind>>,
-    /// Those of the whole chat, as the asked node sees them; `None` if it is too old.
+    /// Those of the whole chat, as the asked node sees them; `None` if it has not answered in time.
     alarms: Option<Vec<AlarmCount>>,
 }
 
@@ -115,10 +115,6 @@ impl Progress {
                 && node == name
             {
                 progress.behind.extend(behind);
-                let kinds = note.iter().map(|note| released::alarm(note).kind);
-                progress
-                    .troubles
-                    .insert(name.clone(), kinds.filter(|_| counts.is_none()).collect());
                 progress.notes.extend(note.map(|note| (name.clone(), note)));
                 progress.waiting.extend((!serves).then_some(node));
             }

@@ -9,7 +9,7 @@ use url::Url;
 /// The default port on which a node accepts clients.
 const CLIENT_PORT: u16 = 9001;
 
-/// The ports on which nodes usually accept clients. For compatibility with version 0.1.0, an `http://` URL with one of
+/// The ports on which nodes usually accept clients. People put `http://` before any address, so such a URL with one of
 /// these ports is read as a node's address. Any other URL points to a web bridge.
 const NODE_PORTS: std::ops::Range<u16> = CLIENT_PORT..9100;
 

@@ -87,7 +87,7 @@ impl SettingsSource {
         }
     }
 
-    /// Returns `None` for a node of an earlier version.
+    /// Returns `None` if no program has saved it in this folder, as after a start by the library.
     pub(crate) fn load(data: &Path) -> Option<SettingsSource> {
         let owner = Uid::from_raw(std::fs::metadata(data).ok()?.uid());
         let author = if owner == Uid::effective() {

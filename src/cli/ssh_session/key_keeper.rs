@@ -116,7 +116,7 @@ impl KeyKeeper {
             return Ok(is_new.then(|| KeyNotice::Question(key.clone(), device.0)));
         }
         self.folder.keep(&session.token)?;
-        // Each session ties the key again, which makes up for a yes at a node that was too old. So does a new password.
+        // Each session ties the key again, which makes up for a yes that no node has stored. So does a new password.
         let sign_in = Some((device, claims.password));
         if self.tied == sign_in {
             return Ok(None);

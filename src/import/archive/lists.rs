@@ -110,7 +110,7 @@ impl Archive {
         );
     }
 
-    /// Returns the lists, and gives each person their private rooms, as nodes up to 0.3.0 read them.
+    /// Returns the lists, and gives each person their private rooms, so that the import keeps the members who have written nothing.
     pub(super) fn finish_lists(&mut self) -> Vec<RoomListing> {
         for id in &self.private_rooms {
             self.listings.remove(id.as_str());

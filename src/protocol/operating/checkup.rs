@@ -10,8 +10,7 @@ use crate::stats::Stats;
 pub struct Checkup {
     /// With the figures of all nodes that answer.
     pub stats: Stats,
-    /// `None` from a node of version 0.3.0.
-    pub health: Option<Health>,
+    pub health: Health,
     pub extra_figures: Vec<ExtraFigures>,
     /// Where the node listens for other nodes.
     pub peer: Option<String>,
@@ -25,10 +24,8 @@ pub struct Checkup {
     /// The node's `--file-max` and `--keep-free`, in bytes.
     pub file_max: u64,
     pub keep_free: u64,
-    /// `None` from a node of version 0.4.0 or before.
-    pub alarm_delivery: Option<AlarmDelivery>,
-    /// Whether [`SLOW_ERASING`] holds for the node's program. Nodes before version 0.6.0 do not say.
-    #[serde(default)]
+    pub alarm_delivery: AlarmDelivery,
+    /// Whether [`SLOW_ERASING`] holds for the node's program.
     pub erases_slowly: bool,
 }
 

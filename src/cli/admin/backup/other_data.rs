@@ -30,7 +30,7 @@ pub(super) async fn why_behind(data: &PathBuf) -> Option<String> {
         let Some(checkup) = catch_up::timely_checkup(data).await else {
             return why_stopped_is_behind(data);
         };
-        let why = why_running_is_behind(&checkup.health?, &checkup.stats.node, waited)?;
+        let why = why_running_is_behind(&checkup.health, &checkup.stats.node, waited)?;
         if waited >= CATCH_UP_MAX {
             return Some(clean(&why, false));
         }

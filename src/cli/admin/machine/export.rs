@@ -56,7 +56,7 @@ pub(super) async fn run() -> Result<(), ExitError> {
     }
     let Health {
         mut nodes, bridges, ..
-    } = checkup.health.unwrap_or_default();
+    } = checkup.health;
     let bridges = bridges
         .into_iter()
         .filter(|bridge| bridge.state == Presence::Up);

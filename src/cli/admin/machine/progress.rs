@@ -68,10 +68,10 @@ async fn wait_for_link(data: &PathBuf) -> Result<String, ExitError> {
 /// Returns whether the node reaches another one, and lets people in.
 fn has_joined(checkup: &Checkup) -> bool {
     let name = &checkup.stats.node;
-    checkup.health.as_ref().is_some_and(|health| {
-        (health.nodes.iter()).any(|node| node.name != *name && node.state == Presence::Up)
-            && !(health.alarms.iter()).any(|alarm| alarm.node == *name && alarm.kind.is_waiting())
-    })
+    let mut nodes = checkup.health.nodes.iter();
+    let mut alarms = checkup.health.alarms.iter();
+    nodes.any(|node| node.name != *name && node.state == Presence::Up)
+        && !alarms.any(|alarm| alarm.node == *name && alarm.kind.is_waiting())
 }
 
 /// Waits until the bridge is linked, and has its certificate if it orders one.
@@ -82,7 +82,7 @@ pub(super) async fn wait_for_bridge(
     let began = Instant::now();
     let host = host_name();
     while began.elapsed() < STALL_MAX {
-        let health = checkup(data).await?.health.unwrap_or_default();
+        let health = checkup(data).await?.health;
         let mut bridges = health.bridges.iter();
         if let Some(bridge) =
             bridges.find(|bridge| bridge.host == host && bridge.state == Presence::Up)
