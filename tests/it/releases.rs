@@ -103,7 +103,7 @@ impl Sample {
             clock_error_us: self.expected.time.0 - jiff::Timestamp::now().as_microsecond(),
             ..Tuning::default()
         };
-        Node::start_tuned(config, tuning).await.unwrap()
+        Node::start_built_in(config, tuning, &[]).await.unwrap()
     }
 
     /// Opens only the store, because a node would erase texts that the release has kept, which changes the hashes.

@@ -275,11 +275,11 @@ async fn check_all_proxies(
     let options = BridgeOptions {
         trusted_proxies: vec!["127.0.0.1/32".parse().unwrap()],
         base_path: base_path.map(|path| path.parse().unwrap()),
-        other_nodes: None,
         tuning: Tuning {
             ping_every: IDLE_MAX / 4,
             ..Tuning::default()
         },
+        ..BridgeOptions::default()
     };
     let bridge = bridge_with_options(&[node.node.listen], options).await;
     let start = |kind| Proxy::start(kind, heading(kind), bridge.address, IDLE_MAX);
