@@ -347,8 +347,8 @@ fn parse_legacy(stored: &str, chars_max: usize) -> Option<String> {
     is_name.then_some(name)
 }
 
-/// Decodes a stored name into the name that users see. The log stores names in an encoded form, so that older versions
-/// can read them.
+/// Decodes a stored name into the name that users see. The log stores names in an encoded form, which
+/// `stored_encoding` explains.
 pub fn name_from_stored(stored: &str) -> String {
     stored_encoding::decode(stored).unwrap_or_else(|| stored.to_owned())
 }

@@ -1,8 +1,8 @@
 //! Registers: small values that all nodes keep and merge, outside the log. A register has a key, which is a user and a
 //! room, and a value whose type says how two versions merge.
 //!
-//! Released nodes pass on no new kind of row, so a register travels and is stored as rows of a read marker. Such a row
-//! is a number, of which the greater wins. Only this module knows the encoding.
+//! A node rejects a frame with a kind of row that it does not know, so a register travels and is stored as rows of a read
+//! marker. Such a row is a number, of which the greater wins. Only this module knows the encoding.
 
 mod message_marks;
 mod monitoring;
@@ -176,7 +176,7 @@ impl Switch {
         Switch(self.0 + Seq::from(self.is_on() != on))
     }
 
-    /// The number in the switch's row, for the store and for released functions.
+    /// The number in the switch's row, for the store.
     pub fn count(self) -> Seq {
         self.0
     }

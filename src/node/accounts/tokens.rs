@@ -69,7 +69,7 @@ struct Payload {
     password: Option<Ts>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     factor: bool,
-    /// See [`KnownFactor::Newest`]. Nodes of 0.4.0 read `factor` instead.
+    /// See [`KnownFactor::Newest`]. Absent from tokens of version 0.4.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     factor_at: Option<Ts>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -178,7 +178,7 @@ impl Tokens {
         last_seen: impl Fn(&Uid) -> Option<Ts>,
     ) -> Result<(TokenUser, KnownFactor), Refusal> {
         let (user, known) = self.verify(token, now).ok_or_else(|| {
-            // Clients recognise this sentence by its first six words, because 0.5.0 says nothing else.
+            // Clients recognise this sentence by its first six words.
             bad_token("this token belongs to another chat, or is no longer valid: sign in again")
         })?;
         let used_at = last_seen(&user.uid).map_or(user.issued_at, |at| at.max(user.issued_at));

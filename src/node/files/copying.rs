@@ -26,7 +26,7 @@ use super::peers::{PARTS_IN_FLIGHT, Received};
 use super::reading::read_at;
 use super::tidying::WithoutMessage;
 
-/// A request to all peers ends after this much silence. Nodes up to version 0.2.0 never answer.
+/// A request to all peers ends after this much silence.
 const SILENCE_MAX: Duration = Duration::from_secs(2);
 
 /// How long a peer that has the file may take for a part.

@@ -14,10 +14,10 @@ use super::*;
 use crate::Node;
 use crate::support::peer_channel::PeerChannel;
 
-/// The link to a node up to version 0.2.0, which ignores all frames about files.
-struct ReleasedPeer;
+/// The link to a node that answers no frame about files.
+struct SilentPeer;
 
-impl PeerChannel for ReleasedPeer {
+impl PeerChannel for SilentPeer {
     fn send_frame(&self, _: Bytes) {}
 }
 
@@ -68,9 +68,9 @@ async fn the_next_image_waits_for_a_decoder_whose_reader_has_left_and_survives_i
 }
 
 #[tokio::test]
-async fn beside_a_released_node_an_upload_has_one_copy() {
+async fn beside_a_silent_node_an_upload_has_one_copy() {
     let (_node, files, _folder) = start().await;
-    let _link = files.peers.register(Incarnation(1), Arc::new(ReleasedPeer));
+    let _link = files.peers.register(Incarnation(1), Arc::new(SilentPeer));
     let key = FileKey::parse(&format!("k7q2m4zt5a3c.a/{:032}-1", 0)).unwrap();
     let spread = tokio::time::timeout(Duration::from_secs(30), files.spread(&key));
     assert_eq!(spread.await.unwrap(), 1);

@@ -1,5 +1,5 @@
 //! Revokes the access of external members whose end date has come. Revocations that only follow from other facts are
-//! stored as facts too: a node of 0.4.0 does not know the rules, and would let these people in.
+//! stored as facts too, which makes them final.
 
 use std::sync::Arc;
 use std::time::Duration;

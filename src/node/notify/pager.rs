@@ -1,10 +1,10 @@
 //! Decides when this node pages a device. It does no I/O and reads no clock.
 //!
 //! One notification stands for all of the device's open pages, and counts as the present round of each. So a storm of alerts
-//! costs one notification in a round, also beside nodes of version 0.5.0, which go by those rounds.
+//! costs one notification in a round.
 //!
 //! It remembers what was sent and acknowledged, and the nodes tell each other that directly. So the rounds keep their
-//! pace, and stop, whatever happens to a disk. The registers serve a node that restarts, and nodes of version 0.4.0.
+//! pace, and stop, whatever happens to a disk. The registers serve a node that restarts.
 
 #[cfg(test)]
 mod month_simulation;

@@ -1,5 +1,5 @@
-//! Sends the notices about unread messages and people that came after version 0.2.0. They go only to *watchers*: users
-//! with a session on this node that has asked `unread`, `directory` or `notify`. So older clients and scripts get none.
+//! Sends the notices about unread messages and people. They go only to *watchers*: users with a session on this node that
+//! has asked `unread`, `directory` or `notify`. So simple clients and scripts get none.
 
 use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 use std::sync::Mutex;

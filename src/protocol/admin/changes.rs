@@ -41,7 +41,7 @@ pub enum Action {
     SetGroup { name: String, members: Vec<String> },
     ChangeGroup { name: String, #[serde(default)] add: Vec<String>, #[serde(default)] remove: Vec<String> },
     DeleteGroup { name: String },
-    /// Empty values keep those of a group that rotates already. The last three are sent only if set, because older nodes reject them.
+    /// Empty values keep those of a group that rotates already.
     RotateGroup {
         name: String, people: Vec<String>, #[serde(default)] every: String, #[serde(default)] from: String,
         #[serde(default)] zone: String, #[serde(default)] escalate: String,

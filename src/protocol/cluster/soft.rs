@@ -29,7 +29,7 @@ pub enum SoftRow {
         origin: Origin,
         seq: Seq,
     },
-    /// A device on which a member has signed in. Version 0.1.0 does not recognize this kind of row.
+    /// A device on which a member has signed in.
     Device(DeviceRecord),
 }
 

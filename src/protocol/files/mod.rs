@@ -3,7 +3,7 @@
 //! A file belongs to one message, and is an ordinary link in its text. So the log says which files exist and who may read
 //! them. `docs/FILES.md` is the manual.
 //!
-//! A long name is whole only in the label of its link, because older programs accept 100 bytes in the address.
+//! A long name is whole only in the label of its link, because an address has room for 100 bytes of it.
 
 mod byte_size;
 mod link;

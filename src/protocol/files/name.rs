@@ -13,7 +13,7 @@ use crate::{ErrorCode, Refusal};
 /// Maximum bytes of a name, as in file systems.
 pub const NAME_BYTES_MAX: usize = 255;
 
-/// Maximum bytes of the name in an address. Programs of version 0.3.0 take no longer one.
+/// Maximum bytes of the name in an address. Stored links have it shortened to this length.
 pub(super) const ADDRESS_BYTES_MAX: usize = 100;
 
 /// The label and the encoded name share this many characters, so that ten links fit into a message.
@@ -135,8 +135,7 @@ impl FileName {
         self.label().chars().count() + self.in_address().encoded().len()
     }
 
-    /// Returns the label of a name that stands whole in the address. It has no escapes, because clients up to version
-    /// 0.2.0 would show them.
+    /// Returns the label of a name that stands whole in the address. It has no escapes.
     pub fn plain_label(&self) -> String {
         self.0.replace(MARKUP, "-")
     }

@@ -1,8 +1,6 @@
-//! The frames with which nodes copy files. They travel like those of [`PeerFrame`](crate::peer::PeerFrame), and
-//! nodes up to version 0.2.0 ignore them.
+//! The frames with which nodes copy files. They travel like those of [`PeerFrame`](crate::peer::PeerFrame).
 //!
-//! A frame is JSON. In `file_part`, a line end and the raw bytes follow. An old node could not skip that, but only a
-//! node that has asked gets it.
+//! A frame is JSON. In `file_part`, a line end and the raw bytes follow.
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};

@@ -4,9 +4,8 @@
 //! contains a zero-width joiner or non-joiner, or a combining mark that Unicode does not class as alphabetic, such as
 //! most tone marks.
 //!
-//! Old nodes must keep working beside newer ones, and must be able to read the data that newer ones write. So this
-//! module replaces each of these characters with a Korean syllable that would never occur at that position in a real
-//! word. Old nodes show the syllable, and newer nodes restore the original name.
+//! So the stored form has a Korean syllable for each of these characters, which would never occur at that position in a
+//! real word. The form must stay, also for new events, because nodes compare the hashes of their stored events.
 
 use std::borrow::Cow;
 
@@ -28,7 +27,7 @@ const JOINER_STORED: char = '\u{c003}';
 const FIRST_MARK: u32 = 0x300;
 const LAST_MARK: u32 = 0x17d3;
 
-/// Returns the name in its stored form, in which Korean syllables replace the characters that old nodes reject.
+/// Returns the name in its stored form, in which Korean syllables replace the characters that version 0.1.0 rejects.
 pub(super) fn encode(name: &str) -> Cow<'_, str> {
     let stored = |c: char| match c {
         NON_JOINER => NON_JOINER_STORED,

@@ -1,5 +1,5 @@
 //! After a network partition the stricter outcome holds, also at a node that joins later. With `$CHAT_PREVIOUS`, that node
-//! runs version 0.4.0, which knows the outcome only from what the others have stored.
+//! runs the previous version.
 
 use super::*;
 use crate::cluster::{ClusterNode, cut_link, linked_pair};
@@ -306,7 +306,6 @@ async fn a_new_end_date_lifts_no_ban_at_any_node() {
             set_end_date("cleo", 3600),
         )
         .await;
-        // Version 0.4.0 goes on with "removed you", and later versions with "banned you".
         assert_says(
             &try_join(node, by_token(&cleo)).await,
             "an administrator has",

@@ -130,7 +130,6 @@ async fn on_the_mesh_each_mention_is_pushed_once() {
     a_hundred_mentions_give_a_hundred_pushes_although_a_node_is_killed(None).await;
 }
 
-/// A node of an older version is as silent as this one.
 #[tokio::test]
 async fn a_node_that_never_sends_only_costs_its_turn() {
     let space = Workspace::new();

@@ -211,7 +211,7 @@ async fn in_a_crowded_room_a_watching_client_hears_only_of_the_people_whom_it_sh
             .is_some_and(|left| left.contains(&json!(shown)))
     };
     crowd[0]
-        .next_where("a released client's notice", has_left)
+        .next_where("a simple client's notice", has_left)
         .await;
     let ends = |frame: &Value| {
         assert!(

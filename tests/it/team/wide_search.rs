@@ -48,8 +48,8 @@ async fn rooms_that_one_is_not_in_are_searched_with_longer_forms_and_the_filters
             .await,
         "bad_frame"
     );
-    let released = accepted(&mut maya, json!({"type": "search", "query": "migration"})).await;
-    assert_eq!(texts(&released), [short]);
+    let plain = accepted(&mut maya, json!({"type": "search", "query": "migration"})).await;
+    assert_eq!(texts(&plain), [short]);
 }
 
 #[tokio::test]

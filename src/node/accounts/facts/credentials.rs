@@ -1,8 +1,8 @@
 //! The table of an account's credentials, and of what ends each. `docs/reference/ACCESS.md` shows it, and
 //! `tests/it/access/table.rs` tries each cell.
 //!
-//! An occasion has its own change, such as a new password, whose meaning all versions share. What the table ends beyond
-//! that, [`Accounts::endings`] ends by further changes that released nodes obey too.
+//! An occasion has its own change, such as a new password, whose meaning is fixed because stored facts have it.
+//! [`Accounts::endings`] returns further changes for all else that the table ends.
 
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Rank, TicketId, TicketPurpose};

@@ -127,7 +127,7 @@ impl Accounts {
             None => "in the web app".to_owned(),
         };
         match why {
-            // Released web apps recognise this sentence by its first five words.
+            // The web app recognises this sentence by its first five words.
             SignedOut::Removed if self.has_lapsed(uid) => Some(format!(
                 "your sign-on has run out: sign on again {} and this device works again",
                 place()

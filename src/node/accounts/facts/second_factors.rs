@@ -19,7 +19,7 @@ pub(crate) struct SecondFactors {
     by_user: HashMap<Uid, SecondFactor>,
     past: HashMap<Uid, FactorHistory>,
     pub is_required: bool,
-    /// Whether a concurrent decision against the requirement has the later time, and so wins at a node of 0.4.0.
+    /// Whether a concurrent decision against the requirement has the later time. The requirement is then stored again.
     pub(super) is_requirement_contested: bool,
 }
 

@@ -160,7 +160,7 @@ impl Accounts {
             .insert(TicketEnding::OfExternalInvitations, facts(true));
     }
 
-    /// Returns the tickets that are dead here, but that a node of 0.4.0 accepts, or that would work again if their creator
+    /// Returns the tickets that are dead although no fact revokes them, or that would work again if their creator
     /// got a role back. `closing` is the fact that keeps the chat closed.
     pub(super) fn tickets_to_revoke(&self, closing: Option<&Fact>, now: Ts) -> Vec<TicketId> {
         let is_due = |(id, ticket): &(&TicketId, &Ticket)| {

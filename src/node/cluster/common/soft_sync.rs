@@ -152,7 +152,7 @@ impl SoftProgress {
     /// to request rows. Returns `None` if this node has all rows, or if an earlier request is still open.
     pub fn next_request(&mut self, now: Moment, node: &Origin, rev: u64) -> Option<u64> {
         let progress = self.nodes.entry(node.clone()).or_default();
-        // Up to version 0.4.0, a node keeps its origin after a rollback that has lost only soft rows.
+        // A revision below the stored one shows that the node has lost soft rows without getting a new origin.
         if !std::mem::replace(&mut progress.has_announced, true) && rev < progress.stored_rev {
             progress.stored_rev = 0;
             progress.complete_rev = 0;

@@ -44,7 +44,7 @@ pub(super) async fn judge(shared: Arc<Shared>) {
             trouble if in_touch_at.elapsed() >= PATIENCE => fitness = fitness.min(trouble),
             _ => {}
         }
-        // Released clients would take a new value for `Fit`. This question is also the heartbeat that reveals a pause.
+        // Clients take a new value for `Fit`. This question is also the heartbeat that reveals a pause.
         if shared.is_filling() {
             fitness = fitness.min(Fitness::Isolated);
         }

@@ -41,8 +41,7 @@ use crate::accounts::tokens::{TOKEN_VALID_US, TokenUser};
 pub const NAME_KEPT_US: i64 = 10 * 60 * 1_000_000;
 
 /// To keep a brief session from reserving its user's name, the last-seen time is backdated by this many microseconds.
-/// Every node then treats the name as free, even if its clock is off or it is too old a version to support brief
-/// sessions.
+/// Every node then treats the name as free, even if its clock is off.
 const BRIEF_SEEN_AGE_US: i64 = 2 * NAME_KEPT_US;
 
 /// Microseconds between two updates of an online user's stored last-seen time. Every node stores each update, so the

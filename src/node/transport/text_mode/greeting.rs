@@ -78,7 +78,7 @@ mod tests {
         ] {
             let connect = Connect {
                 protocol: 1,
-                server: "chat/0.3.0".to_owned(),
+                server: "chat/0.8.0".to_owned(),
                 node: "n1".to_owned(),
                 time: Ts(1),
                 limits: Limits::CURRENT,

@@ -32,10 +32,6 @@ impl fmt::Debug for RoomStates {
     }
 }
 
-// The check only reads, and `TextMode` has to keep the traits that it was released with.
-impl std::panic::UnwindSafe for RoomStates {}
-impl std::panic::RefUnwindSafe for RoomStates {}
-
 impl TextMode {
     pub(crate) fn with_external_check(
         mut self,

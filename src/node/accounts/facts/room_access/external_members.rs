@@ -21,7 +21,7 @@ pub(crate) struct External {
     pub since: Ts,
     /// Whether a fact bans the person, or removes them for their end date.
     pub is_removal_stored: bool,
-    /// Whether a node of 0.4.0 would lift any removal together with the end date.
+    /// Whether the facts mark the removal as one that a new end date lifts.
     pub is_marked_as_ended: bool,
     /// Whether no valid fact makes the person external, but the fact that let them in was void.
     pub is_implied: bool,

@@ -17,7 +17,7 @@ const SKIPPED_FACTOR: &str =
 /// Why a session may not act.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Denial {
-    /// The released reason that has the same consequences for a client.
+    /// The reason on the wire that has the same consequences for a client.
     pub kind: SignedOut,
     /// The explanation, if the usual one for `kind` would mislead.
     pub message: Option<String>,

@@ -1,5 +1,5 @@
-//! Some rules take access away although no fact says so, for example at an end date. Nodes of 0.4.0 lack these rules.
-//! So each such outcome is also stored, as changes that they obey. That also makes it final, and puts it into the audit log.
+//! Some rules take access away although no fact says so, for example at an end date. Each such outcome is also stored as
+//! ordinary changes. That makes it final, and puts it into the audit log.
 
 use std::collections::BTreeSet;
 

@@ -359,7 +359,7 @@ fn the_facts_of_an_ordinary_day_need_no_recalculation_although_another_node_deci
 }
 
 #[test]
-fn a_fact_does_not_grow_with_the_boots_but_a_released_node_gets_all_that_it_knew() {
+fn a_fact_does_not_grow_with_the_boots_but_a_peer_gets_all_that_it_knew() {
     let mut cluster = Cluster::with_people(2);
     for boot in 0..100 {
         cluster.nodes[0].origin = cluster.new_origin();
