@@ -80,13 +80,6 @@ async fn wait_until_removed(node: &Node, name: &str) {
     }
 }
 
-/// Returns the format version of a stopped node's log file.
-fn format_version(folder: &Path, name: &str) -> u32 {
-    // SQLite's header has the version in these four bytes.
-    let log = std::fs::read(folder.join(name).join("log.sqlite3")).unwrap();
-    u32::from_be_bytes(log[60..64].try_into().unwrap())
-}
-
 #[tokio::test]
 async fn facts_reach_all_nodes_and_stay_on_their_disks() {
     let folder = tempfile::tempdir().unwrap();
@@ -172,13 +165,6 @@ async fn a_node_lets_nobody_in_before_it_has_the_facts_of_the_others() {
         restarted.stop().await;
     }
     one.stop().await;
-}
-
-#[tokio::test]
-async fn without_a_fact_the_log_keeps_the_format_that_earlier_versions_open() {
-    let folder = tempfile::tempdir().unwrap();
-    start(folder.path(), "n1", None).await.stop().await;
-    assert_eq!(format_version(folder.path(), "n1"), 2);
 }
 
 #[tokio::test]
@@ -302,7 +288,8 @@ async fn a_node_with_a_damaged_fact_serves_nobody_until_a_peer_has_sent_it_again
     wait_until_removed(&one, "trudy").await;
     two.shared.accounts.current().await;
     let on_disk = two.shared.store.read(|reader| reader.facts()).await;
-    assert_eq!(on_disk.unwrap().len(), 2);
+    let is_removal = |fact: &Arc<Fact>| matches!(fact.changes[..], [Change::Removed { .. }]);
+    assert_eq!(on_disk.unwrap().into_iter().filter(is_removal).count(), 2);
     one.stop().await;
     two.stop().await;
 }

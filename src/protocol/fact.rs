@@ -17,11 +17,6 @@ use super::accounts::Access;
 use super::ids::{MessageId, Origin, Seq, Ts, Uid, VersionVector};
 use super::names::{RoomName, UserName};
 
-/// The kinds of change in the versions that stored facts without a checksum.
-const KINDS_WITHOUT_CHECKSUM: &str = "password password_undone name rank removed access ticket ticket_revoked \
-    ticket_used app device_signed_out other_devices_signed_out room_role room_closed message_deleted muted successor \
-    retention forward imported";
-
 /// One decision about a person or the chat, such as a new rank. It never changes after it was made, except that nodes
 /// erase password hashes that cannot count any more.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -307,19 +302,6 @@ impl Change {
             } => Some((uid, *device)),
             _ => None,
         }
-    }
-
-    /// Returns whether an unknown change is rather a damaged one: its kind is missing, known, or one letter from a known
-    /// one. Only for facts that were stored without a checksum.
-    pub fn looks_damaged(&self) -> bool {
-        let Change::Unknown(fields) = self else {
-            return false;
-        };
-        let is_alike = |kind: &str| {
-            let mut known = KINDS_WITHOUT_CHECKSUM.split_whitespace();
-            known.any(|known| strsim::hamming(known, kind).is_ok_and(|letters| letters <= 1))
-        };
-        fields["kind"].as_str().is_none_or(is_alike)
     }
 }
 

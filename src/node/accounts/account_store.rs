@@ -8,7 +8,7 @@ mod unloaded_facts;
 
 use std::collections::BTreeSet;
 use std::future::Future;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use affected_users::{AffectedUsers, affects_nobody};
@@ -111,8 +111,6 @@ pub struct AccountStore {
     unstored: Mutex<FactPool>,
     /// Set while facts on the disk are damaged. `facts` is empty then.
     repair: watch::Sender<Option<FactRepair>>,
-    /// Whether the disk has facts in the form of an earlier version.
-    has_old_rows: AtomicBool,
     /// Locked after `facts`.
     replaced_passwords: Mutex<ReplacedPasswords>,
     /// It rises before another node can get the fact that raises it.
@@ -134,8 +132,6 @@ impl AccountStore {
             accounts.raise_gate(&stored.intact);
             let repair = FactRepair::new(stored.intact, stored.damaged);
             accounts.repair.send_replace(Some(repair));
-        } else {
-            accounts.has_old_rows = AtomicBool::new(stored.has_old_rows);
         }
         Ok(accounts)
     }
@@ -504,27 +500,6 @@ impl AccountStore {
         let replaced = lock(&self.replaced_passwords);
         let hash = facts.password_before(uid, changed_at);
         hash.or_else(|| replaced.get(uid, changed_at)).cloned()
-    }
-
-    /// Writes the facts again if an earlier version has stored them, without a checksum and in the long form.
-    ///
-    /// # Errors
-    /// `Unavailable`, `Closed`.
-    pub(crate) async fn upgrade_rows(&self, store: &impl FactLog) -> Result<(), StoreError> {
-        let _writing = self.writing.lock().await;
-        if self.has_old_rows.load(Ordering::Relaxed) {
-            let rows = {
-                let facts = lock(&self.facts);
-                facts
-                    .all()
-                    .iter()
-                    .map(|fact| facts.short_form(fact))
-                    .collect()
-            };
-            store.store_facts(rows).await?;
-            self.has_old_rows.store(false, Ordering::Relaxed);
-        }
-        Ok(())
     }
 
     /// Returns the facts of other nodes that are not on the disk: they wait for the rest of their list, or for the disk.

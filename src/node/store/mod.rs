@@ -36,13 +36,15 @@
 //! # Reading order
 //!
 //! `writing` (the thread, and the effects of events), `tables`, `reading`, `threads`, `soft` (soft state), `disk` (the files),
-//! `search` (full-text search), `erasing` (deleted texts leave the files).
+//! `search` (full-text search), `erasing` (deleted texts leave the files), `migrations` (the tables' definitions, and
+//! the upgrade of older files).
 
 mod day_index;
 mod disk;
 mod erasing;
 mod error;
 mod import_logs;
+mod migrations;
 mod reading;
 mod retirement;
 mod search;

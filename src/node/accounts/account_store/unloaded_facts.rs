@@ -5,7 +5,6 @@ use std::collections::{BTreeSet, HashSet};
 use std::fmt;
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use chat_common::lock::lock;
 use chat_protocol::fact::extensions::ExtensionChange;
@@ -60,8 +59,8 @@ impl AccountStore {
         })?;
         let count = stored.intact.len() + stored.damaged.len();
         let mut accounts = AccountStore::new(stored.intact);
-        // To repair or to upgrade the rows takes whole facts.
-        if stored.has_old_rows || lock(&accounts.facts).all().len() < count {
+        // A repair needs whole facts.
+        if lock(&accounts.facts).all().len() < count {
             accounts = AccountStore::load(store)?;
             unloaded.times.clear();
         }
@@ -74,7 +73,7 @@ impl AccountStore {
         let _writing = self.writing.lock().await;
         let mut facts = lock(&self.facts);
         let unloaded = &mut *lock(&self.unloaded);
-        if unloaded.store.is_some() && !self.has_old_rows.load(Ordering::Relaxed) {
+        if unloaded.store.is_some() {
             for (id, fact) in facts.unload_resolved(Ts(now.0 - LOADED_US)) {
                 unloaded
                     .times

@@ -217,7 +217,7 @@ impl Facts {
         }
     }
 
-    pub(super) fn short_form(&self, fact: &Arc<Fact>) -> Arc<Fact> {
+    fn short_form(&self, fact: &Arc<Fact>) -> Arc<Fact> {
         let indexed = self.index.get(&fact.origin, fact.seq);
         indexed.map_or_else(|| Arc::clone(fact), IndexedFact::short_form)
     }

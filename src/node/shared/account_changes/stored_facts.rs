@@ -77,9 +77,6 @@ impl Shared {
     /// Tidies the facts until the caller drops the future.
     pub(crate) async fn tidy_facts_regularly(&self) {
         loop {
-            if let Err(error) = self.accounts.upgrade_rows(&self.store).await {
-                tracing::warn!(%error, "cannot add checksums to the stored account changes yet");
-            }
             self.up_to_date(Need::ReachableFacts).await;
             self.record_floor().await;
             self.record_former_secret().await;

@@ -30,7 +30,7 @@ use super::file_folder::FileFolder;
 use super::provenance::{FolderRecord, RestoredFrom};
 use super::row_copy::copy_rows;
 use crate::store::error::StoreError;
-use crate::store::reading::reader::Reader;
+use crate::store::migrations::open_unmigrated;
 use crate::store::tables::schema;
 
 /// Time between two reports of the progress.
@@ -220,7 +220,7 @@ pub fn save_contents(
     }
     copied.map_err(not_stored)?;
     // A node would not serve with a damaged fact, so such a backup could not replace it.
-    let facts = schema::open_reader(&draft.path).and_then(|copy| Reader::new(copy).facts());
+    let facts = open_unmigrated(&draft.path).and_then(|copy| copy.facts());
     facts.map_err(not_read)?;
     let files = if contents.with_files {
         backup_files::add(&draft.path, &FileFolder::in_data(folder), progress)
@@ -444,12 +444,14 @@ pub fn inventory(folder: &Path) -> Result<Inventory, BackupError> {
     let files = FileFolder::in_data(folder).list_all();
     let files = files.map_err(BackupError::not_readable(folder))?.0.len();
     let read = || -> Result<Inventory, StoreError> {
-        let log = schema::open_reader(&folder.join(LOG_FILE))?;
-        let messages: i64 = log.query_row("SELECT count(*) FROM timeline", [], |row| row.get(0))?;
+        let log = open_unmigrated(&folder.join(LOG_FILE))?;
+        let messages: i64 = log
+            .conn()
+            .query_row("SELECT count(*) FROM timeline", [], |row| row.get(0))?;
         Ok(Inventory {
             messages: messages as u64,
             files,
-            facts: Reader::new(log).facts()?,
+            facts: log.facts()?,
         })
     };
     read().map_err(BackupError::not_readable(folder))
@@ -458,7 +460,7 @@ pub fn inventory(folder: &Path) -> Result<Inventory, BackupError> {
 /// Returns whether the log in `folder` has all events and facts of the log in `other`; false if either cannot be read.
 pub fn includes(folder: &Path, other: &Path) -> bool {
     let held = |folder: &Path| -> Result<_, StoreError> {
-        let log = Reader::new(schema::open_reader(&folder.join(LOG_FILE))?);
+        let log = open_unmigrated(&folder.join(LOG_FILE))?;
         let mut facts = VersionVector::new();
         for fact in log.facts()? {
             facts.advance(&fact.origin, fact.seq);

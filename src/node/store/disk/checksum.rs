@@ -1,5 +1,4 @@
-//! The checksum of a backup. It stands in a block behind the database, which SQLite ignores, so programs up to version
-//! 0.2.0 restore such a backup too.
+//! The checksum of a backup. It stands in a block behind the database, which SQLite ignores.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Write};

@@ -143,9 +143,8 @@ fn read(file: &File) -> Option<SentSeqs> {
     Some(SentSeqs {
         origin: Origin::parse(words.next()?).ok()?,
         event: words.next()?.parse().ok()?,
-        // Earlier versions of this program did not write these.
-        fact: words.next().map_or(Ok(0), str::parse).ok()?,
-        soft_rev: words.next().map_or(Ok(0), str::parse).ok()?,
+        fact: words.next()?.parse().ok()?,
+        soft_rev: words.next()?.parse().ok()?,
     })
 }
 
@@ -200,13 +199,6 @@ mod tests {
             HighWaterMark::open(dir.path(), &log).recorded(),
             Some(&mark("n1-0000", 1, 0)),
             "a shorter line replaces all of a longer one"
-        );
-        let earlier = format!("{:<MARK_BYTES$}", "n1-4f2a 153");
-        std::fs::write(&file.path, earlier).unwrap();
-        assert_eq!(
-            HighWaterMark::open(dir.path(), &log).recorded(),
-            Some(&mark("n1-4f2a", 153, 0)),
-            "an earlier version wrote no number of a fact"
         );
         let copy = dir.path().join("copy");
         std::fs::copy(&log, &copy).unwrap();

@@ -32,7 +32,7 @@ pub(crate) use self::findings::Findings;
 pub(crate) use self::pages::has_page_access;
 pub(super) use self::pages::{can_clean_pages, clean_pages, scan_pages};
 pub(super) use self::unclean_pages::UncleanPages;
-pub(super) use self::wiping::{WalStep, WipeStep, count_wal_clearing, prepare_file};
+pub(super) use self::wiping::{WalStep, WipeStep, ask_for_wipe, count_wal_clearing};
 use super::writing::commit::Outcome;
 use super::writing::writer::WriteRequest;
 use super::{Committed, Store, StoreError};

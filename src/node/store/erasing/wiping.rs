@@ -18,12 +18,6 @@ use crate::store::{Store, StoreError};
 const ERASURES_KEY: &str = "erased/count";
 const WIPED_KEY: &str = "erased/wiped";
 
-/// The key in `meta` that says that the one wipe after an upgrade has been asked for.
-const TRACKED_KEY: &str = "erased/tracked";
-
-/// The value of `PRAGMA auto_vacuum` with which a file can shrink step by step.
-const INCREMENTAL: i64 = 2;
-
 /// Time between two attempts to begin the write-ahead log anew.
 const WAL_RETRY_AFTER: Duration = Duration::from_millis(100);
 
@@ -67,40 +61,9 @@ pub(in crate::store) fn count_wal_clearing(conn: &Connection) -> Result<(), Stor
     set_meta_number(conn, key, meta_number(conn, key)? + 1)
 }
 
-/// Asks for a wipe after an upgrade. Rewrites a file of version 0.2.0 or before, because such a file cannot shrink and has
-/// deleted rows in its free pages.
-pub(in crate::store) fn prepare_file(conn: &Connection) -> Result<(), StoreError> {
-    let is_used: bool = conn.query_row("SELECT EXISTS (SELECT 1 FROM origins)", [], |row| {
-        row.get(0)
-    })?;
-    // The file of an earlier version has many unclean pages. A wipe cleans them now, so that the first edit need not.
-    if meta_number(conn, TRACKED_KEY)? == 0 {
-        let count = erasure_count(conn)? + i64::from(is_used);
-        let noted = set_meta_number(conn, ERASURES_KEY, count)
-            .and_then(|()| set_meta_number(conn, TRACKED_KEY, 1));
-        noted.unwrap_or_else(|error| tracing::debug!(%error, "cannot ask for a wipe"));
-    }
-    if pragma(conn, "auto_vacuum")? == INCREMENTAL {
-        return Ok(());
-    }
-    if is_used {
-        tracing::info!("the store rewrites its file once, so that it can erase and shrink");
-    }
-    conn.pragma_update(None, "auto_vacuum", INCREMENTAL)?;
-    let rewritten = conn.execute_batch("VACUUM").map_err(StoreError::from);
-    let noted = rewritten.and_then(|()| {
-        if is_used {
-            set_meta_number(conn, ERASURES_KEY, erasure_count(conn)? + 1)
-        } else {
-            Ok(())
-        }
-    });
-    if let Err(error) = noted {
-        // The attempt may have filled the disk with a write-ahead log.
-        let _ = conn.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)");
-        tracing::warn!(%error, "the store cannot rewrite its file, for which it needs twice the file's size in free space; texts that were deleted earlier may stay in it until a later start");
-    }
-    Ok(())
+/// Counts an erasure, so that a wipe follows, even after a restart.
+pub(in crate::store) fn ask_for_wipe(conn: &Connection) -> Result<(), StoreError> {
+    set_meta_number(conn, ERASURES_KEY, erasure_count(conn)? + 1)
 }
 
 impl Store {
@@ -177,10 +140,10 @@ impl Store {
 }
 
 impl Log {
-    /// Records that the open transaction has erased something, so that a wipe follows, even after a restart.
+    /// Records that the open transaction has erased something.
     pub(in crate::store) fn note_erasure(&self) -> Result<(), StoreError> {
         self.has_erased.set(true);
-        set_meta_number(&self.conn, ERASURES_KEY, erasure_count(&self.conn)? + 1)
+        ask_for_wipe(&self.conn)
     }
 
     /// Carries the step out, and returns whether it has to be repeated.

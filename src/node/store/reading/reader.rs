@@ -324,7 +324,7 @@ impl Reader {
             if event.body.is_tombstone() {
                 expired.update(&event.seq.to_le_bytes());
             } else if event.body.is_erased() {
-                // Version 0.2.0 never calculates this, so it does not compare its copy with an erased one.
+                // Each node erases at its own pace, so an erased copy must not be compared with a whole one.
                 expired.update(b"erased").update(&event.seq.to_le_bytes());
             }
             serde_json::to_writer(&mut hasher, &*event).map_err(StoreError::damaged("an event"))?;

@@ -119,7 +119,7 @@ const FILTERS: [(&str, Filter); 5] = [
     ("after:", Filter::After),
 ];
 
-/// The released request `search` takes these for words.
+/// The request `search` takes these for words.
 const WIDE_FILTERS: [(&str, Filter); 2] = [("has:", Filter::Has), ("on:", Filter::On)];
 
 /// From this length on, `find` takes a word for the beginning of longer ones too.

@@ -1,6 +1,5 @@
 //! The table of the devices on which members have signed in. It is a part of the soft state, which nodes exchange
-//! outside the log. The store creates the table when it stores the first device. This avoids raising the log's format
-//! version, which would keep earlier versions of this program from opening the file.
+//! outside the log.
 
 use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US};
 use chat_protocol::soft::{DeviceRecord, SoftRow};
@@ -17,26 +16,9 @@ use crate::store::writing::log::Log;
 /// which keeps signing in with a password does not fill the table. The device has been signed out long before.
 const ABANDONED_ROW_SIGN_INS: i64 = 2 * ABANDONED_DEVICE_SIGN_INS as i64;
 
-/// Adds the column `exposed` if an earlier version of this program has created the table without it.
-pub(crate) fn add_missing_column(conn: &Connection) -> Result<(), StoreError> {
-    let mut select = conn.prepare(
-        "SELECT EXISTS (SELECT 1 FROM pragma_table_info('soft_devices') WHERE name = 'exposed')",
-    )?;
-    let has_column: bool = select.query_row([], |row| row.get(0))?;
-    if has_devices(conn)? && !has_column {
-        conn.execute_batch(
-            "ALTER TABLE soft_devices ADD COLUMN exposed INTEGER NOT NULL DEFAULT 0",
-        )?;
-    }
-    Ok(())
-}
-
 /// Returns the highest revision (`rev`) in the table of devices, or 0 if there are no devices. The revision grows with
 /// every write.
 pub(crate) fn greatest_rev(conn: &Connection) -> Result<i64, StoreError> {
-    if !has_devices(conn)? {
-        return Ok(0);
-    }
     let select = "SELECT coalesce(max(rev), 0) FROM soft_devices";
     Ok(conn.query_row(select, [], |row| row.get(0))?)
 }
@@ -46,14 +28,6 @@ impl Log {
         &mut self,
         device: DeviceRecord,
     ) -> Result<Option<SoftRow>, StoreError> {
-        if !has_devices(&self.conn)? {
-            self.conn.execute_batch(
-                "CREATE TABLE soft_devices (uid TEXT NOT NULL, signed_in_at INTEGER NOT NULL,
-                   last_seen INTEGER NOT NULL, address TEXT NOT NULL, name TEXT NOT NULL,
-                   rev INTEGER NOT NULL UNIQUE, exposed INTEGER NOT NULL DEFAULT 0,
-                   PRIMARY KEY (uid, signed_in_at)) WITHOUT ROWID",
-            )?;
-        }
         let known = self
             .conn
             .prepare_cached(
@@ -104,9 +78,6 @@ impl Log {
 impl Reader {
     /// Returns all devices on which the user has signed in, the most recently seen device first.
     pub fn devices(&self, uid: &Uid) -> Result<Vec<DeviceRecord>, StoreError> {
-        if !has_devices(self.conn())? {
-            return Ok(Vec::new());
-        }
         let mut select = self.conn().prepare_cached(
             "SELECT uid, signed_in_at, last_seen, address, name, exposed FROM soft_devices
              WHERE uid = ?1",
@@ -122,9 +93,6 @@ impl Reader {
         rev: u64,
         limit: usize,
     ) -> Result<Vec<(u64, SoftRow)>, StoreError> {
-        if !has_devices(self.conn())? {
-            return Ok(Vec::new());
-        }
         let select =
             "SELECT uid, signed_in_at, last_seen, address, name, exposed, rev FROM soft_devices
                       WHERE rev > ?1 ORDER BY rev LIMIT ?2";
@@ -132,13 +100,6 @@ impl Reader {
             read_device(row).map(SoftRow::Device)
         })
     }
-}
-
-fn has_devices(conn: &Connection) -> Result<bool, StoreError> {
-    let mut select = conn.prepare_cached(
-        "SELECT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'soft_devices')",
-    )?;
-    Ok(select.query_row([], |row| row.get(0))?)
 }
 
 fn read_device(row: &Row<'_>) -> Result<DeviceRecord, StoreError> {

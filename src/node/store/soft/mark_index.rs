@@ -17,18 +17,7 @@ use crate::store::writing::log::Log;
 use crate::store::writing::registers::message_changes;
 use crate::store::{Participant, StoreError, threads};
 
-/// `owner` and `key` together are the register's dummy user. The times are those of [`MarkTimes`].
-pub(in crate::store) const TABLE: &str = "
-DELETE FROM meta WHERE key = 'marks/rev' AND NOT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'marks');
-CREATE TABLE IF NOT EXISTS marks (
-  owner TEXT NOT NULL, key TEXT NOT NULL, rid INTEGER NOT NULL, at INTEGER NOT NULL, listed INTEGER, due INTEGER,
-  PRIMARY KEY (owner, key, rid)) WITHOUT ROWID;
-CREATE INDEX IF NOT EXISTS marks_by_time ON marks (rid, at);
-CREATE INDEX IF NOT EXISTS listed_marks ON marks (owner, listed) WHERE listed IS NOT NULL;
-CREATE INDEX IF NOT EXISTS reminders ON marks (due) WHERE due IS NOT NULL;
-";
-
-/// The key in `meta` of a revision up to which the index has all rows. Older programs write rows without the index.
+/// The key in `meta` of a revision up to which the index has all rows. It moves only now and then.
 const CURSOR_KEY: &str = "marks/rev";
 const CURSOR_EVERY_REVS: i64 = 4096;
 

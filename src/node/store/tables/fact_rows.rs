@@ -1,9 +1,7 @@
 //! The table of facts: decisions about accounts, ranks and removed users. The table is in the same file as the log of
 //! events. But facts are not stored as events, because events go to clients and facts contain password hashes.
 //!
-//! A row has the fact's JSON, with a checksum as its first field. Rows from formats 3 and 4 have none, until the node
-//! writes them again. The table is created with the first fact. Until then the file has format version 2, which earlier
-//! versions of this program can open too.
+//! A row has the fact's JSON, with a checksum as its first field.
 
 use std::sync::Arc;
 
@@ -14,7 +12,7 @@ use chat_protocol::{Origin, Seq};
 use rusqlite::Connection;
 
 use super::interner::Oid;
-use super::schema::{CHECKED_FACTS_VERSION, raise_version};
+use super::schema::raise_version;
 use crate::store::error::StoreError;
 use crate::store::reading::reader::Reader;
 use crate::store::writing::log::Log;
@@ -30,8 +28,6 @@ pub(crate) struct StoredFacts {
     pub(crate) intact: Vec<Arc<Fact>>,
     /// The facts whose rows have changed since they were written.
     pub(crate) damaged: Vec<(Origin, Seq)>,
-    /// Whether any row has no checksum.
-    pub(crate) has_old_rows: bool,
 }
 
 impl Log {
@@ -48,13 +44,6 @@ impl Log {
         if is_own && facts.iter().any(|fact| fact.origin != *self.origin()) {
             return Ok(false);
         }
-        if !has_facts(&self.conn)? {
-            self.conn.execute_batch(
-                "CREATE TABLE facts (oid INTEGER NOT NULL, seq INTEGER NOT NULL, json TEXT NOT NULL,
-                   PRIMARY KEY (oid, seq)) WITHOUT ROWID",
-            )?;
-        }
-        raise_version(&self.conn, CHECKED_FACTS_VERSION)?;
         let mut has_replaced = false;
         for fact in facts {
             for change in fact.changes.iter().filter_map(Change::extension) {
@@ -128,13 +117,11 @@ impl Reader {
         text: &str,
         mut visit: impl FnMut(Fact),
     ) -> Result<(), StoreError> {
-        if has_facts(self.conn())? {
-            let mut select = self
-                .conn()
-                .prepare("SELECT CAST(json AS BLOB) FROM facts WHERE instr(json, ?1)")?;
-            for json in select.query_map([text], |row| row.get::<_, Vec<u8>>(0))? {
-                decode(&json?).into_iter().for_each(&mut visit);
-            }
+        let mut select = self
+            .conn()
+            .prepare("SELECT CAST(json AS BLOB) FROM facts WHERE instr(json, ?1)")?;
+        for json in select.query_map([text], |row| row.get::<_, Vec<u8>>(0))? {
+            decode(&json?).into_iter().for_each(&mut visit);
         }
         Ok(())
     }
@@ -145,9 +132,6 @@ impl Reader {
         mut shorten: impl FnMut(&mut Fact),
     ) -> Result<StoredFacts, StoreError> {
         let mut stored = StoredFacts::default();
-        if !has_facts(self.conn())? {
-            return Ok(stored);
-        }
         let select = "SELECT o.name, f.seq, f.json FROM facts f LEFT JOIN origins o USING (oid)";
         let mut select = self.conn().prepare(select)?;
         let mut rows = select.query([])?;
@@ -155,15 +139,13 @@ impl Reader {
             let name = row.get_ref(0)?.as_str().unwrap_or_default();
             let seq = row.get_ref(1)?.as_i64().unwrap_or_default() as Seq;
             let json = row.get_ref(2)?.as_bytes().unwrap_or_default();
-            let has_checksum = json.starts_with(CHECKSUM_START.as_bytes());
-            stored.has_old_rows |= !has_checksum;
             match decode(json) {
                 Some(mut fact) if fact.origin.as_str() == name && fact.seq == seq => {
                     shorten(&mut fact);
                     stored.intact.push(Arc::new(fact));
                 }
-                Some(_) if has_checksum => return Err(damaged_key()),
-                Some(_) | None => {
+                Some(_) => return Err(damaged_key()),
+                None => {
                     let origin = Origin::parse(name).map_err(|_| damaged_key())?;
                     stored.damaged.push((origin, seq));
                 }
@@ -175,20 +157,22 @@ impl Reader {
 
 fn encode(fact: &Fact) -> Result<String, StoreError> {
     let json = serde_json::to_string(fact).map_err(StoreError::damaged("a fact"))?;
-    let fields = json.strip_prefix('{').unwrap_or(&json);
-    Ok(format!("{}{fields}", checksum_field(fields.as_bytes())))
+    Ok(with_checksum(&json))
+}
+
+/// Returns the row for a fact's JSON.
+pub(in crate::store) fn with_checksum(json: &str) -> String {
+    let fields = json.strip_prefix('{').unwrap_or(json);
+    format!("{}{fields}", checksum_field(fields.as_bytes()))
 }
 
 /// Returns `None` if the row is damaged.
-fn decode(json: &[u8]) -> Option<Fact> {
-    let fact: Fact = serde_json::from_slice(json).ok()?;
-    let is_intact = if json.starts_with(CHECKSUM_START.as_bytes()) {
-        let (start, fields) = json.split_at_checked(CHECKSUM_START.len() + CHECKSUM_DIGITS + 2)?;
-        start == checksum_field(fields).as_bytes()
-    } else {
-        !fact.changes.iter().any(Change::looks_damaged)
-    };
-    is_intact.then_some(fact)
+fn decode(row: &[u8]) -> Option<Fact> {
+    let (start, fields) = row.split_at_checked(CHECKSUM_START.len() + CHECKSUM_DIGITS + 2)?;
+    if start != checksum_field(fields).as_bytes() {
+        return None;
+    }
+    serde_json::from_slice(row).ok()
 }
 
 fn checksum_field(fields: &[u8]) -> String {
@@ -208,17 +192,9 @@ fn damaged_key() -> StoreError {
 
 /// Returns the highest `seq` among the stored facts of the origin `oid`, or 0 if there are none.
 pub(crate) fn last_seq(conn: &Connection, oid: Oid) -> Result<Seq, StoreError> {
-    if !has_facts(conn)? {
-        return Ok(0);
-    }
     let select = "SELECT max(seq) FROM facts WHERE oid = ?1";
     let last: Option<i64> = conn.query_row(select, [oid], |row| row.get(0))?;
     Ok(last.unwrap_or(0) as Seq)
-}
-
-fn has_facts(conn: &Connection) -> Result<bool, StoreError> {
-    let select = "SELECT 1 FROM sqlite_schema WHERE name = 'facts'";
-    Ok(conn.prepare_cached(select)?.exists([])?)
 }
 
 #[cfg(test)]
@@ -229,25 +205,13 @@ mod tests {
 
     #[test]
     fn no_changed_bit_of_a_row_changes_the_fact_unnoticed() {
-        let fact = decode(REMOVAL.as_bytes()).unwrap();
+        let fact: Fact = serde_json::from_str(REMOVAL).unwrap();
         let row = encode(&fact).unwrap().into_bytes();
         assert_eq!(decode(&row).as_ref(), Some(&fact));
         for bit in 0..row.len() * 8 {
             let mut damaged = row.clone();
             damaged[bit / 8] ^= 1 << (bit % 8);
-            assert!(
-                decode(&damaged).is_none_or(|read| read == fact),
-                "bit {bit}"
-            );
+            assert_eq!(decode(&damaged), None, "bit {bit}");
         }
-    }
-
-    #[test]
-    fn a_damaged_row_without_a_checksum_is_not_taken_for_a_newer_kind() {
-        let changed = |from: &str, to: &str| decode(REMOVAL.replace(from, to).as_bytes());
-        assert_eq!(changed(r#""removed":"#, r#""removee":"#), None);
-        assert_eq!(changed(r#":"removed""#, r#":"removee""#), None);
-        assert_eq!(changed("kind", "kine"), None);
-        assert!(changed(r#":"removed""#, r#":"portrait""#).is_some());
     }
 }

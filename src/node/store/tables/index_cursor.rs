@@ -1,5 +1,5 @@
-//! How far an index has followed each log. The writer changes its indexes together with the messages. Older programs do
-//! not, so a starting store indexes the events behind the cursors. Without cursors, that rebuilds an index.
+//! How far an index has followed each log. The writer changes its indexes together with the messages, but moves the
+//! cursors only now and then. A starting store indexes the events behind them. Without cursors, that rebuilds an index.
 
 use rusqlite::Connection;
 

@@ -26,20 +26,6 @@ const FOUND_MAX: usize = 5_000;
 /// so that one `@` does not add a row for each possible end.
 const UNSPACED_CHARS_MAX: usize = 2;
 
-/// `word` is a hash of the word.
-///
-/// Version 0.3.0 builds the index `texts_with_at_sign` at each start. If that is there, that version has run, and may have let
-/// messages expire without deleting their rows here.
-pub(super) const TABLE: &str = "
-DELETE FROM meta WHERE key GLOB 'mentions/*' AND NOT EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'mentions');
-CREATE TABLE IF NOT EXISTS mentions (
-  word INTEGER NOT NULL, rid INTEGER NOT NULL, ts INTEGER NOT NULL, PRIMARY KEY (word, rid, ts)) WITHOUT ROWID;
-CREATE INDEX IF NOT EXISTS mentions_by_time ON mentions (ts);
-DELETE FROM mentions WHERE EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'texts_with_at_sign')
-  AND NOT EXISTS (SELECT 1 FROM timeline t WHERE t.rid = mentions.rid AND t.ts = mentions.ts);
-DROP INDEX IF EXISTS texts_with_at_sign;
-";
-
 /// Adds the words of a text.
 pub(in crate::store) fn add(
     conn: &Connection,

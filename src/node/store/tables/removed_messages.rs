@@ -10,12 +10,6 @@ use crate::store::reading::reader::Reader;
 /// The list keeps this many messages. A follower that has missed more does all its work again, which is then faster.
 const KEPT_MAX: i64 = 32 * 1024;
 
-/// `id` counts the removals from 1.
-pub(super) const TABLE: &str = "
-CREATE TABLE IF NOT EXISTS removed_messages (
-  id INTEGER PRIMARY KEY, ts INTEGER NOT NULL, oid INTEGER NOT NULL, seq INTEGER NOT NULL);
-";
-
 pub(in crate::store) fn add(conn: &Connection, at: StoredPosition) -> Result<(), StoreError> {
     let id = conn
         .prepare_cached("INSERT INTO removed_messages (ts, oid, seq) VALUES (?1, ?2, ?3)")?

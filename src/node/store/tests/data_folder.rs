@@ -112,23 +112,6 @@ async fn a_copied_log_begins_a_new_origin_and_keeps_its_history() {
 }
 
 #[tokio::test]
-async fn a_table_of_devices_from_an_earlier_version_gets_its_missing_column() {
-    let node = TestStore::start("n1");
-    node.store.close().await;
-    let log = rusqlite::Connection::open(node.dir.path().join(LOG_FILE)).unwrap();
-    log.execute_batch(
-        "CREATE TABLE soft_devices (uid TEXT NOT NULL, signed_in_at INTEGER NOT NULL, last_seen INTEGER NOT NULL,
-           address TEXT NOT NULL, name TEXT NOT NULL, rev INTEGER NOT NULL UNIQUE, PRIMARY KEY (uid, signed_in_at));
-         INSERT INTO soft_devices VALUES ('alice', 1, 2, '192.0.2.1', 'laptop', 1)",
-    )
-    .unwrap();
-    drop(log);
-    let node = node.restart("n1").await;
-    let devices = node.store.read(|log| log.devices(&uid("alice"))).await;
-    assert_eq!(devices.unwrap()[0].name, "laptop");
-}
-
-#[tokio::test]
 async fn an_older_log_put_back_into_the_same_file_begins_a_new_origin() {
     let mut node = TestStore::start("n1");
     node.send("one").await;

@@ -56,7 +56,9 @@ async fn a_reminder_outlives_its_message_until_it_is_sent() {
         .merge_soft(saved_rows(&message, Some(LATER)))
         .await
         .unwrap();
-    let node = node.restart_after("DROP TABLE marks").await;
+    let node = node
+        .restart_after("DELETE FROM marks; DELETE FROM meta WHERE key = 'marks/rev'")
+        .await;
     node.expire_before(Ts(LATER.0 + 1)).await;
     let due = |now| {
         node.store

@@ -59,21 +59,6 @@ async fn names_between_invisible_marks_and_in_text_without_spaces_are_found() {
 }
 
 #[tokio::test]
-async fn a_start_forgets_the_mentions_that_version_0_3_0_has_let_expire() {
-    let mut node = TestStore::start("n1");
-    node.apply("1", message_body("ask @bob")).await;
-    let older = "CREATE INDEX texts_with_at_sign ON events (rid, ts); DELETE FROM timeline";
-    assert_eq!(
-        node.restart("n1")
-            .await
-            .restart_after(older)
-            .await
-            .mentioning("bob"),
-        [""; 0]
-    );
-}
-
-#[tokio::test]
 async fn an_edit_that_arrives_before_its_message_decides_whom_it_mentions() {
     let [mut one, mut two, three] = ["n1", "n2", "n3"].map(TestStore::start);
     let message = one.apply("1", message_body("ask @bob")).await;
@@ -90,7 +75,7 @@ async fn an_edit_that_arrives_before_its_message_decides_whom_it_mentions() {
 }
 
 #[tokio::test]
-async fn a_start_indexes_what_an_older_program_has_stored_and_rebuilds_a_missing_index() {
+async fn a_start_indexes_the_events_behind_the_cursors_and_rebuilds_an_index_without_cursors() {
     let mut node = TestStore::start("n1");
     let edited = node.apply("1", message_body("ask somebody")).await;
     let mut node = node.restart("n1").await;
@@ -98,6 +83,8 @@ async fn a_start_indexes_what_an_older_program_has_stored_and_rebuilds_a_missing
     node.apply("2", message_body("@bob?")).await;
     let node = node.restart_after("DELETE FROM mentions").await;
     assert_eq!(node.mentioning("bob"), ["ask @bob", "@bob?"]);
-    let node = node.restart_after("DROP TABLE mentions").await;
+    let node = node
+        .restart_after("DELETE FROM mentions; DELETE FROM meta WHERE key GLOB 'mentions/*'")
+        .await;
     assert_eq!(node.mentioning("bob"), ["ask @bob", "@bob?"]);
 }

@@ -253,37 +253,6 @@ fn a_readers_snapshot_stays_the_same_while_positions_reach_the_table() {
 }
 
 #[tokio::test]
-async fn a_log_of_the_first_version_opens_and_knows_its_messages() {
-    let mut node = TestStore::start("n1");
-    let first = node.send("one").await;
-    let target = id(ALICE, "one");
-    let edit = new_event(ALICE, "edit", edit_body(&target, "uno"));
-    node.submit(edit).await.unwrap();
-    node.store.close().await;
-    let log = node.dir.path().join(LOG_FILE);
-    let conn = rusqlite::Connection::open(&log).unwrap();
-    conn.execute_batch("ALTER TABLE origins DROP COLUMN identified; PRAGMA user_version = 1;")
-        .unwrap();
-    let known: i64 = conn
-        .query_row("SELECT count(*) FROM identity", [], |row| row.get(0))
-        .unwrap();
-    assert_eq!(known, 1, "closing has put all into the table");
-    drop(conn);
-
-    let mut node = node.restart("n1").await;
-    let again = node
-        .submit(new_event(ALICE, "one", message_body("one")))
-        .await
-        .unwrap();
-    assert!(again.repeated);
-    assert_eq!(again.place, first.place);
-    node.send("two").await;
-    let mut node = node.restart("n1").await;
-    assert!(node.send("two").await.repeated);
-    assert_eq!(node.texts(), ["uno", "two"]);
-}
-
-#[tokio::test]
 async fn the_number_of_events_reread_at_a_start_stays_bounded() {
     let node = TestStore::start("n1");
     let TestStore {

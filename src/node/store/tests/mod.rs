@@ -10,6 +10,7 @@ mod marks;
 mod mention_index;
 mod merging;
 mod message_id_index;
+mod migrations;
 mod query_cost;
 mod reading;
 mod room_logs;

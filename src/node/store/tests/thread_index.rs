@@ -134,7 +134,7 @@ async fn play(steps: Vec<Step>) {
         node.expire_before(Ts(START.0 - 1_000_000_000 * left)).await;
         check(&node);
     }
-    for change in ["", "DROP TABLE thread_turns"] {
+    for change in ["", "DELETE FROM meta WHERE key GLOB 'threads/*'"] {
         node = node.restart_after(change).await;
         check(&node);
     }
@@ -161,7 +161,7 @@ proptest! {
 }
 
 #[tokio::test]
-async fn the_index_is_rebuilt_after_an_older_program_has_let_a_message_expire() {
+async fn the_index_is_rebuilt_if_it_has_missed_that_a_message_has_expired() {
     let mut node = TestStore::start("n1");
     let root = node.apply("0", message_body("see @Name0")).await;
     node.apply("2", reply_body(&root.id, "see @Name1")).await;

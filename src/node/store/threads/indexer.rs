@@ -220,7 +220,7 @@ impl Log {
         }
     }
 
-    /// Indexes the events behind the cursors. Begins from nothing if an older program has removed messages.
+    /// Indexes the events behind the cursors. Begins from nothing if the index has missed a removal.
     pub(in crate::store) fn index_missing_threads(&self) -> Result<(), StoreError> {
         let conn = &self.conn;
         let threads = self.threads();

@@ -16,7 +16,6 @@ use crate::store::erasing::{duplicates, meta_number, set_meta_number};
 use crate::store::error::StoreError;
 use crate::store::tables::event_rows::{StoredPosition, kind};
 use crate::store::tables::interner::{Oid, Rid, all_oids};
-use crate::store::tables::schema::{EXPIRY_VERSION, raise_version};
 
 /// Maximum events that one transaction examines. People's messages wait for the same writer, so it must be short.
 pub(super) const BATCH_EVENTS_MAX: usize = 256;
@@ -221,7 +220,6 @@ impl Log {
         }
         if !kept.is_empty() {
             self.note_erasure()?;
-            raise_version(&self.conn, EXPIRY_VERSION)?;
         }
         Ok(kept.len())
     }

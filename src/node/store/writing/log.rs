@@ -18,13 +18,12 @@ use super::registers;
 use crate::store::disk::high_water_mark::HighWaterMark;
 use crate::store::disk::origin;
 use crate::store::error::StoreError;
-use crate::store::soft::device_rows;
 use crate::store::tables::event_rows::StoredPosition;
 use crate::store::tables::fact_rows;
 use crate::store::tables::interner::{Interner, Oid, Rid, all_oids};
 use crate::store::tables::mention_index;
 use crate::store::tables::message_id_index::{MessagePosition, MessagePositions};
-use crate::store::{erasing, threads};
+use crate::store::threads;
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// The `seq` and timestamp of the newest stored event of one origin.
@@ -87,8 +86,6 @@ impl Log {
         mark: HighWaterMark,
         clock: Arc<dyn Clock>,
     ) -> Result<Log, StoreError> {
-        erasing::prepare_file(&conn)?;
-        device_rows::add_missing_column(&conn)?;
         let names = Interner::default();
         let previous = origin::load(&conn, &names)?;
         let own = origin::load_or_create(&conn, &names, node, identity, &mark)?;

@@ -25,7 +25,6 @@ use crate::store::reading::current_message;
 use crate::store::tables::event_rows::{self, StoredPosition, topic_target};
 use crate::store::tables::interner::{Interner, Rid};
 use crate::store::tables::message_id_index::{MessagePosition, MessagePositions};
-use crate::store::tables::schema::{EXPIRY_VERSION, raise_version};
 use crate::store::tables::{mention_index, removed_messages};
 use crate::store::threads::ThreadIndexer;
 use crate::support::injected_faults::{InjectedFault, is_injected};
@@ -53,10 +52,7 @@ impl Merge<'_> {
         event_rows::insert_event(self.conn, event, place, rid)?;
         self.message_positions.record_event(place);
         let outcome = match &event.body {
-            body if body.is_tombstone() => {
-                raise_version(self.conn, EXPIRY_VERSION)?;
-                Outcome::Hidden
-            }
+            body if body.is_tombstone() => Outcome::Hidden,
             Body::Message { .. } => self.merge_message(event, place, rid, before)?,
             Body::Edit { .. } | Body::Delete { .. } if is_forged(event) => Outcome::Hidden,
             Body::Edit { .. } | Body::Delete { .. } | Body::React { .. } | Body::Topic { .. } => {
