@@ -27,10 +27,7 @@ const LAYERS: &[(&str, &str)] = &[
         "tui",
         "text layout input model tty rows conversation reading rooms threads writing files people notifications unread urgent personal dialogs offline admin commands view monitor controls update runtime",
     ),
-    (
-        "tui::input",
-        "key keys bindings keymap composer input_history",
-    ),
+    ("tui::input", "key keys keymap composer input_history"),
     (
         "tui::model",
         "focus ignored timeline offline_copy draft unread directory device_settings room_details room quiet former_user event picker message_list files outcome held_back selection factor_prompt password_prompt reaction_picker search switcher monitor panel state unsent",
@@ -70,7 +67,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::update",
-        "files responses retention follow_ups attention_sync incoming user_activity room_answers extensions client_events mouse",
+        "files responses retention follow_ups attention_sync incoming user_activity room_answers node_frames client_events mouse",
     ),
 ];
 

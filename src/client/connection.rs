@@ -8,15 +8,14 @@ use std::ffi::OsStr;
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::AtomicI64;
+use std::sync::atomic::{AtomicI64, Ordering};
 use std::time::Duration;
 
 use chat_protocol::bridge::NO_NODE_FRAME;
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use chat_protocol::line::{Line, LineBuffer};
-use chat_protocol::requests::AnyFrame;
+use chat_protocol::requests::{AnyFrame, AnyRequest};
 use chat_protocol::{ClientFrame, Nonce, Request, RoomRef, ServerFrame, Ts};
-pub use extension_traits::{ClientExt, HandleExt};
 use futures_util::future::BoxFuture;
 use jiff::Timestamp;
 use keys::SeenKeys;
@@ -30,7 +29,6 @@ use tokio_util::sync::CancellationToken;
 use super::bridge_stream::{BadCertificate, NO_NODE};
 use super::dialing::{self, Candidate, Progress};
 use super::event::{ClientEvent, Command, Effect, Input, Moment, Options, Seek};
-use super::extensions::{AnyCommand, AnyEffect, AnyEvent, AnyInput};
 use super::keyring::Keyring;
 use super::known_keys::KeyError;
 use super::machine::{Machine, PROBE_TIMEOUT_MS, SILENCE_MS};
@@ -69,7 +67,7 @@ pub struct Busy;
 /// Sends commands to a client. Dropping the handle ends the client.
 #[derive(Debug)]
 pub struct Handle {
-    commands: mpsc::Sender<AnyCommand>,
+    commands: mpsc::Sender<Command>,
     stop: CancellationToken,
     may_start: Arc<Notify>,
     task: Option<JoinHandle<()>>,
@@ -104,35 +102,30 @@ impl Client {
         seek: Option<Box<dyn Seek>>,
         brief: bool,
     ) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        let (handle, events) = Client::spawn(options, seek, None, brief, EventSender::Released);
+        let (handle, events) = Client::prepare(options, seek, None, brief);
         handle.start();
         (handle, events)
     }
 
-    fn spawn<E>(
+    /// Creates a client that waits for [`Handle::start`]. The keyring holds the user's saved tokens, and `brief` is as in
+    /// [`Client::connect_briefly`].
+    pub fn prepare(
         options: Options,
         seek: Option<Box<dyn Seek>>,
         keyring: Option<Box<dyn Keyring>>,
         brief: bool,
-        sender: fn(mpsc::Sender<E>) -> EventSender,
-    ) -> (Handle, mpsc::Receiver<E>) {
+    ) -> (Handle, mpsc::Receiver<ClientEvent>) {
         let (commands, commanded) = mpsc::channel(COMMANDS_MAX);
         let (events, told) = mpsc::channel(EVENTS_MAX);
         let stop = CancellationToken::new();
         let seed = getrandom::u64().unwrap_or_else(|_| u64::from(std::process::id()));
         let stays_here = options.stays_here;
-        let mut machine = Machine::new(options, seed)
-            .on_device(device_name())
-            .racing();
+        let mut machine = Machine::new(options, seed).on_device(device_name());
         if seek.is_some() {
             machine = machine.seeking();
         }
         if brief {
             machine = machine.brief();
-        }
-        let events = sender(events);
-        if !matches!(events, EventSender::Released(_)) {
-            machine = machine.with_extensions();
         }
         let client = ClientTask {
             machine,
@@ -162,12 +155,18 @@ impl Client {
 }
 
 impl Handle {
+    /// Lets a client of [`Client::prepare`] connect. It first handles the commands that it has been given, so that it
+    /// does not join as a guest before a queued sign-in.
+    pub fn start(&self) {
+        self.may_start.notify_one();
+    }
+
     /// Passes a command to the client, and does not wait for its result.
     ///
     /// # Errors
     /// If too many commands wait already, or the client has ended.
     pub fn command(&self, command: Command) -> Result<(), Busy> {
-        self.command_any(AnyCommand::Released(command))
+        self.commands.try_send(command).map_err(|_| Busy)
     }
 
     /// Sends a request that writes an event: send, edit, delete, react or topic. Gives the frame a nonce if it has
@@ -185,8 +184,14 @@ impl Handle {
     ///
     /// # Errors
     /// If too many commands wait already, or the client has ended.
-    pub fn ask(&self, frame: ClientFrame) -> Result<i64, Busy> {
-        self.ask_any(frame.into())
+    pub fn ask(&self, request: impl Into<AnyRequest>) -> Result<i64, Busy> {
+        let re = self.last_re.fetch_add(1, Ordering::Relaxed) + 1;
+        let command = Command::Ask {
+            re,
+            request: request.into(),
+            priority: None,
+        };
+        self.command(command).map(|()| re)
     }
 
     /// Joins a room and, after a reconnect, joins it again.
@@ -257,27 +262,7 @@ struct ClientTask {
     /// True if the current connection is encrypted or stays on this machine, which rules out eavesdropping.
     is_private: bool,
     lines: LineBuffer,
-    events: EventSender,
-}
-
-/// The channel to the application. Only this crate's own programs get the frames that came after version 0.2.0.
-enum EventSender {
-    Released(mpsc::Sender<ClientEvent>),
-    Any(mpsc::Sender<AnyEvent>),
-}
-
-impl EventSender {
-    /// Returns false if nobody reads the events any more.
-    async fn send(&self, event: AnyEvent) -> bool {
-        match (self, event) {
-            (EventSender::Any(to), event) => to.send(event).await.is_ok(),
-            (EventSender::Released(to), AnyEvent::Released(event)) => to.send(event).await.is_ok(),
-            (
-                EventSender::Released(_),
-                AnyEvent::Frame(_) | AnyEvent::Token(..) | AnyEvent::Distrusted,
-            ) => true,
-        }
-    }
+    events: mpsc::Sender<ClientEvent>,
 }
 
 enum SocketState {
@@ -302,7 +287,7 @@ enum ConnectionEvent {
 impl ClientTask {
     async fn run(
         mut self,
-        mut commands: mpsc::Receiver<AnyCommand>,
+        mut commands: mpsc::Receiver<Command>,
         may_start: Arc<Notify>,
         stop: CancellationToken,
     ) {
@@ -317,7 +302,7 @@ impl ClientTask {
                 brought = self.connection.next_event() => self.handle_connection_event(brought).await,
                 found = self.scout.result() => self.finish_look(found).await,
                 command = commands.recv() => match command {
-                    Some(command) => self.apply_input(command).await,
+                    Some(command) => self.apply_input(Input::Command(command)).await,
                     None => false,
                 },
                 () = tokio::time::sleep(pause) => self.apply_input(Input::Tick).await,
@@ -331,12 +316,12 @@ impl ClientTask {
         self.send_quit().await;
     }
 
-    async fn apply_queued(&mut self, commands: &mut mpsc::Receiver<AnyCommand>) {
+    async fn apply_queued(&mut self, commands: &mut mpsc::Receiver<Command>) {
         for _ in 0..COMMANDS_MAX {
             let Ok(command) = commands.try_recv() else {
                 break;
             };
-            if !self.apply_input(command).await {
+            if !self.apply_input(Input::Command(command)).await {
                 break;
             }
         }
@@ -351,7 +336,8 @@ impl ClientTask {
                     .get_ref()
                     .is_some_and(|cause| cause.is::<KeyError>() || cause.is::<BadCertificate>())
                 {
-                    self.events.send(AnyEvent::Distrusted).await;
+                    // The event that follows notices if nobody reads any more.
+                    let _ = self.events.send(ClientEvent::Distrusted).await;
                 }
                 self.apply_input(Input::Lost(describe_io_error(&error)))
                     .await
@@ -382,7 +368,7 @@ impl ClientTask {
             buffer: vec![0; READ_BYTES],
             progress: node.progress,
         };
-        if !self.apply_input(AnyInput::Reached(reached)).await {
+        if !self.apply_input(Input::Reached(reached)).await {
             return false;
         }
         if let Some(key) = node.key {
@@ -420,12 +406,12 @@ impl ClientTask {
                 _ => {}
             }
             let input = match (frame, &line) {
-                (Some(frame), _) => AnyInput::from(frame),
+                (Some(frame), _) => Input::Frame(Box::new(frame)),
                 // The bridge would go on answering pings, so the client would seem to be connected to a node.
                 (None, Line::Text(text)) if text.trim_end() == NO_NODE_FRAME => {
-                    Input::Lost(NO_NODE.to_owned()).into()
+                    Input::Lost(NO_NODE.to_owned())
                 }
-                (None, _) => Input::Noise.into(),
+                (None, _) => Input::Noise,
             };
             if !self.apply_input(input).await {
                 return false;
@@ -439,7 +425,7 @@ impl ClientTask {
 
     /// Passes one input to the state machine and applies the effects that it returns. Returns false if nobody reads the
     /// client's events any more.
-    async fn apply_input(&mut self, input: impl Into<AnyInput>) -> bool {
+    async fn apply_input(&mut self, input: Input) -> bool {
         if let SocketState::Open { progress, .. } = &self.connection
             && progress.last() > self.heard_at
         {
@@ -447,45 +433,37 @@ impl ClientTask {
             let since_start = self.heard_at.duration_since(self.started);
             self.machine.note_bytes(since_start.as_millis() as u64);
         }
-        let mut input = Some(input.into());
+        let mut input = Some(input);
         while let Some(next) = input.take() {
-            let effects = self.machine.update_any(self.now(), next);
+            let effects = self.machine.update(self.now(), next);
             if let (Some(seek), Some(nodes)) = (&mut self.discovery, self.machine.take_learnt()) {
                 seek.learnt(&nodes);
             }
             for effect in effects {
-                let mut is_read = true;
                 match effect {
-                    AnyEffect::Scout(look) => self.start_look(look),
-                    AnyEffect::Move => self.move_to_offered(),
-                    AnyEffect::Tell(frame) => {
-                        is_read = self.events.send(AnyEvent::Frame(frame)).await
-                    }
-                    AnyEffect::TellVerdict(uid, verdict) => {
-                        is_read = self.events.send(AnyEvent::Token(uid, verdict)).await
-                    }
-                    AnyEffect::Released(Effect::Tell(event)) => {
+                    Effect::Scout(look) => self.start_look(look),
+                    Effect::Move => self.move_to_offered(),
+                    Effect::Tell(event) => {
                         self.note_event(&event);
-                        is_read = self.events.send(AnyEvent::Released(event)).await;
+                        if self.events.send(event).await.is_err() {
+                            return false;
+                        }
                     }
-                    AnyEffect::Released(Effect::Dial(address)) => self.dial(&address),
-                    AnyEffect::Released(Effect::HangUp) => {
+                    Effect::Dial(address) => self.dial(&address),
+                    Effect::HangUp => {
                         self.connection = SocketState::Closed;
                         self.scout.looking = None;
                     }
-                    AnyEffect::Released(Effect::Seek) => {
+                    Effect::Seek => {
                         let found = self.discovery.as_mut().map(|seek| seek.seek());
-                        input = Some(Input::Found(found.unwrap_or_default()).into());
+                        input = Some(Input::Found(found.unwrap_or_default()));
                     }
-                    AnyEffect::Released(Effect::Write(line)) => {
+                    Effect::Write(line) => {
                         if let Err(error) = self.connection.write(&line).await {
                             self.connection = SocketState::Closed;
-                            input = Some(Input::Lost(describe_io_error(&error)).into());
+                            input = Some(Input::Lost(describe_io_error(&error)));
                         }
                     }
-                }
-                if !is_read {
-                    return false;
                 }
             }
         }
@@ -598,7 +576,6 @@ fn device_name() -> String {
     }
 }
 
-mod extension_traits;
 mod keys;
 mod scout;
 

@@ -5,11 +5,14 @@ use std::io;
 use std::time::Duration;
 
 use chat_protocol::accounts::{SessionToken, TicketCode};
+use chat_protocol::health::Fitness;
 use chat_protocol::password::Password;
+use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame, Hidden};
 use chat_protocol::server::{ErrorFrame, Place, Sent, Session};
-use chat_protocol::{ClientFrame, Nonce, RoomRef, ServerFrame, Ts, UserName};
+use chat_protocol::{ClientFrame, Nonce, RoomRef, ServerFrame, Ts, Uid, UserName};
 
 use super::known_keys::KnownKeys;
+use super::token_verdict::{TokenOwner, TokenVerdict};
 
 /// A client's settings.
 #[derive(Clone, Debug)]
@@ -74,16 +77,15 @@ pub struct Found {
     pub admin: BTreeMap<String, String>,
 }
 
+/// A program's instruction to its client.
 #[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
 pub enum Command {
     /// The name to join with after [`ClientEvent::NameRefused`].
     Name(UserName),
     /// Sign in with a name and a password. Use this after [`ClientEvent::NameRefused`], or to replace the open session,
     /// which the client then ends.
-    SignIn {
-        name: UserName,
-        password: Password,
-    },
+    SignIn { name: UserName, password: Password },
     /// Sign in with a ticket: a sign-in code created on another device, or an invitation code. Use this after
     /// [`ClientEvent::NameRefused`], or to replace the open session, which the client then ends. An invitation needs a
     /// password too.
@@ -94,21 +96,29 @@ pub enum Command {
     },
     /// End the session, and sign in as another user with a token from that user's earlier sign-in. If no node accepts
     /// the token, the client signs in as the previous user again.
-    SignInAgain {
-        name: UserName,
-        token: SessionToken,
-    },
+    SignInAgain { name: UserName, token: SessionToken },
+    /// The code of a second factor, for the sign-in or the new password that follows.
+    OneTimeCode { code: Hidden, setup: Option<String> },
+    /// If a server does not know the user of the last session, keep the token and wait for the user's own chat. Without
+    /// this command, the client joins that server by name. The argument is the user before the first session.
+    WaitForOwnChat(Option<TokenOwner>),
+    /// Ends the hiding of a client that has brief sessions: others see its user from now on.
+    Appear,
     /// If an administrator removes the user, report [`ClientEvent::NameRefused`], and wait for another name or a
     /// ticket. Without this command, the client ends with [`ClientEvent::Closed`].
     StayAfterRemoval,
     /// Join the room, and join it again after each reconnect. `limit` is the number of newest messages in the response.
-    Join {
-        room: RoomRef,
-        limit: Option<usize>,
-    },
-    Leave {
-        room: RoomRef,
-    },
+    Join { room: RoomRef, limit: Option<usize> },
+    /// Leave the room, and end the user's membership.
+    Leave { room: RoomRef },
+    /// Like [`Command::Leave`], but the user stays a member.
+    Unsubscribe(RoomRef),
+    /// Names the room on the screen. From the first such command on, the client joins other rooms in the background,
+    /// asks for short read markers, and catches up only in the direct conversations whose messages it has reported.
+    Show(Option<RoomRef>),
+    /// Moves to a room's present name, and reports that by an `expelled` frame. Without it, the client stays with the
+    /// name that it was given.
+    FollowRename { from: RoomRef, to: RoomRef },
     /// Send, edit, delete, react or set a topic. The client keeps the frame until a node has responded, and sends it
     /// again after each reconnect. The frame must have a nonce.
     Write(ClientFrame),
@@ -118,14 +128,25 @@ pub enum Command {
     /// again.
     Ask {
         re: i64,
-        frame: ClientFrame,
+        request: AnyRequest,
+        /// The request's place in the background queue. `None` sends it at once, because the user waits for it.
+        priority: Option<Priority>,
     },
     /// Try to connect at once instead of waiting for the next attempt.
     Retry,
 }
 
+/// The order in the background queue. Joins come between `Normal` and `Low`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Priority {
+    High,
+    Normal,
+    Low,
+}
+
 /// An event that a client reports to the program that uses it.
 #[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
 pub enum ClientEvent {
     /// The client is connecting to the address `node`. `attempt` counts the attempts since the last session, this one
     /// included.
@@ -139,15 +160,22 @@ pub enum ClientEvent {
     /// `error.suggestion` holds a free name. If `error.member` is true, the name belongs to a user with a password, and
     /// [`Command::SignIn`] is possible too.
     NameRefused { name: UserName, error: ErrorFrame },
+    /// A server has not accepted this user's token. The event that says how the client goes on follows.
+    Token(Uid, TokenVerdict),
+    /// The server's key or certificate is not trusted. [`ClientEvent::Offline`] follows with the reason.
+    Distrusted,
     /// The connection is lost or could not be opened. If `retry_in` is zero, the client tries the next node at once.
     Offline { reason: String, retry_in: Duration },
     /// A node has ended the session for good (`kicked`, `banned`, `quit`). No event follows.
     Closed { reason: String },
     /// A frame from the server: a new event, the response to a `join`, or the response to a [`Command::Ask`].
     Frame(Box<ServerFrame>),
+    /// Like [`ClientEvent::Frame`], for an extension.
+    Extension(Box<ExtensionFrame>),
     /// The client has now reported all events that it had missed in this room.
     CaughtUp { room: RoomRef },
-    /// The node has stored a message.
+    /// The node has stored a message. If that node is cut off from the others, the client sends the message again at
+    /// the next node, and reports it a second time with the same nonce.
     Sent(Sent),
     /// The node has stored an edit, a deletion, a reaction or a topic. `place` is the position of this event in the
     /// node's event log.
@@ -175,6 +203,9 @@ impl ClientEvent {
             ClientEvent::Connecting { .. }
             | ClientEvent::Online { .. }
             | ClientEvent::NameRefused { .. }
+            | ClientEvent::Token(..)
+            | ClientEvent::Distrusted
+            | ClientEvent::Extension(_)
             | ClientEvent::Offline { .. }
             | ClientEvent::Closed { .. }
             | ClientEvent::Sent(_)
@@ -228,14 +259,16 @@ pub struct Moment {
 /// An input of the client's state machine.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Input {
-    /// The connection that [`Effect::Dial`] requested is open.
-    Dialed,
+    /// The connection that [`Effect::Dial`] or [`Effect::Move`] requested is open.
+    Reached(Reached),
+    /// The fittest server that [`Effect::Scout`] has found.
+    Scouted(Option<Reached>),
     /// The connection could not be opened, or is lost.
     Lost(String),
     /// The connection uses TLS, and the node has presented the key with this fingerprint.
     Secured(String),
     /// A frame from the server.
-    Frame(Box<ServerFrame>),
+    Frame(Box<AnyFrame>),
     /// The server has sent a line that this version of the client cannot parse as a frame.
     Noise,
     /// The nodes that the client has found after [`Effect::Seek`].
@@ -249,7 +282,7 @@ pub enum Input {
 /// An action that the client's state machine requests.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// Close any connection and open one to this address.
+    /// Close any connection and open one to this address. The caller limits the time for each machine that it tries.
     Dial(String),
     /// Send this encoded frame to the node. The bytes include the trailing line break.
     Write(Vec<u8>),
@@ -257,5 +290,37 @@ pub enum Effect {
     HangUp,
     /// Look for nodes; [`Input::Found`] returns the result.
     Seek,
+    /// Ask other servers how fit they are, and keep the connection.
+    Scout(Scouting),
+    /// Like [`Effect::Dial`], for the server that [`Input::Scouted`] has just named.
+    Move,
     Tell(ClientEvent),
+}
+
+/// A server that has answered.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Reached {
+    pub address: String,
+    pub fitness: Fitness,
+    /// How many IP addresses its name has.
+    pub machines: usize,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Scouting {
+    /// Ask all servers.
+    Look,
+    /// Ask the fittest server of the last look again.
+    Confirm,
+}
+
+impl Reached {
+    /// Returns a fit server whose name has one machine.
+    pub fn fit(address: String) -> Reached {
+        Reached {
+            address,
+            fitness: Fitness::Fit,
+            machines: 1,
+        }
+    }
 }

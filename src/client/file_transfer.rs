@@ -20,7 +20,7 @@ use http_body_util::{BodyExt, Limited};
 use hyper::body::Incoming;
 
 use super::bridge_stream::is_bridge;
-use super::files::{ByteStream, FileConnection, FilesError};
+use super::files::{ByteStream, FileConnection};
 use super::query;
 
 /// Bytes of one read of a file.
@@ -43,8 +43,6 @@ pub struct FileServers {
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TransferError {
-    #[error("{}", FilesError::TooOld)]
-    TooOld,
     /// The server cannot be reached, or the connection has broken.
     #[error("{0}")]
     Connection(String),
@@ -122,7 +120,7 @@ impl FileServers {
             done,
         };
         let uploaded = self.try_each(&mut upload, done).await?;
-        // The request has only a name that every version takes.
+        // The request has only the form of the name that fits into an address.
         let (link, base) = FileLink::of_line(&uploaded.line).ok_or_else(unreadable)?;
         let name = file.name.clone();
         let line = FileLink { name, ..link }.markdown(base);
@@ -158,7 +156,7 @@ impl FileServers {
         Ok(name.unwrap_or_else(|| link.name.clone()))
     }
 
-    /// Returns the first of the links whose file not all readers of the room can open. An older node tells of none.
+    /// Returns the first of the links whose file not all readers of the room can open.
     pub async fn find_closed(&self, links: Vec<FileLink>, room: &RoomRef) -> Option<FileLink> {
         let query = form_urlencoded::Serializer::new(String::new())
             .append_pair("readers", &room.to_string())
@@ -262,13 +260,7 @@ impl Transfer for Upload<'_> {
         let path = format!("/files/{}?{query}{copy}", name.in_address().encoded());
         let request = servers.request(Method::PUT, path);
         let request = request.header(header::CONTENT_LENGTH, size);
-        let response = match exchange(connection, request, body, StatusCode::CREATED).await {
-            Err(TransferError::Final(why)) if why.contains("copy") && why.contains("not known") => {
-                let why = "this node cannot forward files yet: it needs an upgrade";
-                return Err(TransferError::Unavailable(why.to_owned()));
-            }
-            response => response?,
-        };
+        let response = exchange(connection, request, body, StatusCode::CREATED).await?;
         match serde_json::from_str(&read_text(response).await) {
             Ok(FilesAnswer::File {
                 link: line,
@@ -404,14 +396,8 @@ impl TransferError {
 
     async fn of_refusal(response: Response<Incoming>) -> TransferError {
         let status = response.status();
-        // A bridge of an earlier version has no such route.
-        let is_unknown = matches!(
-            status,
-            StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED
-        );
         match ServerFrame::decode(&read_text(response).await) {
             Ok(ServerFrame::Error(error)) => match error.code {
-                ErrorCode::BadFrame if is_unknown => TransferError::TooOld,
                 ErrorCode::Unavailable | ErrorCode::Internal => {
                     TransferError::Unavailable(error.message)
                 }

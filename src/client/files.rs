@@ -10,6 +10,7 @@ use bytes::Bytes;
 use chat_common::{dial, starttls};
 use chat_protocol::ServerFrame;
 use chat_protocol::files::{FilesAnswer, FilesHello};
+use chat_protocol::version::check_server;
 use futures_util::stream::{self, BoxStream};
 use futures_util::{StreamExt, TryStreamExt};
 use http::header::{self, HeaderValue};
@@ -44,13 +45,10 @@ const BUFFER_BYTES_MAX: usize = 256 * 1024;
 
 pub type ByteStream = BoxStream<'static, io::Result<Bytes>>;
 
+/// The reason why a connection for files has not opened.
 #[derive(Debug, thiserror::Error)]
-pub enum FilesError {
-    #[error("{}", describe_io_error(.0))]
-    Connection(#[from] io::Error),
-    #[error("no reachable node has files: they need version 0.3.0")]
-    TooOld,
-}
+#[error("{}", describe_io_error(.0))]
+pub struct FilesError(#[from] pub io::Error);
 
 pub struct FileConnection {
     sender: SendRequest<UnsyncBoxBody<Bytes, io::Error>>,
@@ -144,22 +142,23 @@ async fn open_node(
     address: &str,
     key: Option<&str>,
     hello: FilesHello,
-) -> Result<Box<dyn Stream>, FilesError> {
+) -> io::Result<Box<dyn Stream>> {
     let mut plain = dial::connect(address).await?;
     plain.set_nodelay(true)?;
     let greeting = starttls::read_greeting(&mut plain).await?;
-    let offers_tls = match ServerFrame::decode(&String::from_utf8_lossy(&greeting)) {
-        Ok(ServerFrame::Connect(connect)) => connect.tls.is_some(),
-        Ok(ServerFrame::Error(error)) => return Err(io::Error::other(error.message).into()),
-        _ => return Err(io::Error::other("the program there is not a chat node").into()),
-    };
+    match ServerFrame::decode(&String::from_utf8_lossy(&greeting)) {
+        Ok(ServerFrame::Connect(connect)) => {
+            check_server(&connect.server).map_err(io::Error::other)?
+        }
+        Ok(ServerFrame::Error(error)) => return Err(io::Error::other(error.message)),
+        _ => return Err(io::Error::other("the program there is not a chat node")),
+    }
     let mut stream: Box<dyn Stream> = match key {
-        _ if !offers_tls => return Err(FilesError::TooOld),
         None if starttls::is_local(&plain) => Box::new(plain),
         _ => {
             let (mut secure, shown) = starttls::secure_any(starttls::buffered(plain)).await?;
             if key != Some(shown.fingerprint.as_str()) {
-                return Err(io::Error::other("the node there belongs to another chat").into());
+                return Err(io::Error::other("the node there belongs to another chat"));
             }
             read_line(&mut secure).await?;
             Box::new(secure)
@@ -169,7 +168,7 @@ async fn open_node(
     stream.flush().await?;
     match serde_json::from_slice(&read_line(&mut stream).await?) {
         Ok(FilesAnswer::Files { .. }) => Ok(stream),
-        _ => Err(FilesError::TooOld),
+        _ => Err(io::Error::other("the node refuses connections for files")),
     }
 }
 

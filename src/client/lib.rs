@@ -8,7 +8,6 @@ pub mod bridge_stream;
 pub mod connection;
 mod dialing;
 pub mod event;
-pub mod extensions;
 pub mod file_transfer;
 pub mod files;
 pub mod fitness_text;
@@ -21,7 +20,8 @@ pub mod resume_point;
 pub mod ssh_bridge;
 pub mod token_verdict;
 
-pub use connection::{Busy, Client, ClientExt, Handle, HandleExt};
-pub use event::{ClientEvent, Command, Found, Options, Seek};
+pub use connection::{Busy, Client, Handle};
+pub use dialing::says_too_old;
+pub use event::{ClientEvent, Command, Found, Options, Priority, Seek};
 pub use known_keys::KnownKeys;
 pub use resume_point::ResumePoint;

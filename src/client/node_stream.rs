@@ -9,7 +9,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 
 use super::dialing::Progress;
-use super::known_keys::{ExpectedKey, KeyError, KnownKeys};
+use super::known_keys::{KeyError, KnownKeys};
 
 pub(super) type Reader = Box<dyn AsyncRead + Send + Unpin>;
 pub(super) type Writer = Box<dyn AsyncWrite + Send + Unpin>;
@@ -84,14 +84,12 @@ impl NodeStream {
             }
             _ => {
                 return match known {
-                    Some(known) if !known.may_be_plain => {
-                        Err(io::Error::other(KeyError::Missing {
-                            known: known.key.to_owned(),
-                            file: expected.keys.file.clone(),
-                            address: expected.address,
-                        }))
-                    }
-                    Some(_) | None => Ok(NodeStream::plain(stream, greeting, progress)),
+                    Some(known) => Err(io::Error::other(KeyError::Missing {
+                        known: known.to_owned(),
+                        file: expected.keys.file.clone(),
+                        address: expected.address,
+                    })),
+                    None => Ok(NodeStream::plain(stream, greeting, progress)),
                 };
             }
         }
@@ -101,16 +99,13 @@ impl NodeStream {
                 .chain(&shown.former)
                 .cloned(),
         );
-        let known_key = known.map(|known| known.key.to_owned());
-        let former_key = shown
-            .former
-            .filter(|former| known_key.as_ref() == Some(former));
+        let former_key = shown.former.filter(|former| known == Some(former.as_str()));
         let shown = shown.fingerprint;
-        let changed = known.filter(|known| known.key != shown && former_key.is_none());
+        let changed = known.filter(|known| *known != shown && former_key.is_none());
         if let Some(known) = changed {
             return Err(io::Error::other(KeyError::Changed {
                 shown,
-                known: known.key.to_owned(),
+                known: known.to_owned(),
                 file: expected.keys.file.clone(),
                 address: expected.address,
             }));
@@ -149,12 +144,9 @@ impl Expectations {
 
     /// Returns the key that the client expects of the node. `peer` is the node's IP address and port, the form in which
     /// other nodes list it.
-    fn of(&self, peer: &str) -> Option<ExpectedKey<'_>> {
+    fn of(&self, peer: &str) -> Option<&str> {
         let by_address = self.keys.find(&self.address);
-        let cluster = self.cluster_key.as_deref().map(|key| ExpectedKey {
-            key,
-            may_be_plain: false,
-        });
+        let cluster = self.cluster_key.as_deref();
         by_address.or_else(|| self.keys.find(peer)).or(cluster)
     }
 }

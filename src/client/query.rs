@@ -17,16 +17,21 @@ pub use super::dialing::Route;
 use super::dialing::{self, Purpose, attempt};
 use super::keyring::Server;
 use super::node_stream::{Expectations, Reader, Writer};
+use super::says_too_old;
 
 /// Maximum time for a node to respond.
 pub const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
 
 #[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
 pub enum QueryError {
     #[error("{}", describe_io_error(.0))]
     Connect(#[from] std::io::Error),
     #[error("the program there is not a chat node")]
     NotANode,
+    /// Holds the sentence of [`check_server`](chat_protocol::version::check_server).
+    #[error("{0}")]
+    TooOld(String),
     #[error("no answer within {} s", QUERY_TIMEOUT.as_secs())]
     Timeout,
 }
@@ -36,7 +41,7 @@ type NodeReader = BufReader<Reader>;
 /// Connects and returns the node's greeting.
 ///
 /// # Errors
-/// If nothing listens at `address`, if it is not a chat node, or if it does not respond in time.
+/// If nothing listens at `address`, if it is not a chat node or is too old, or if it does not respond in time.
 pub async fn greeting(address: &str) -> Result<Connect, QueryError> {
     read_greeting(address, None).await
 }
@@ -77,7 +82,7 @@ async fn read_greeting(address: &str, machine: Option<&Route>) -> Result<Connect
 /// Returns the statistics that a node gives to anyone.
 ///
 /// # Errors
-/// If nothing listens at `address`, if it is not a chat node, or if it does not respond in time.
+/// If nothing listens at `address`, if it is not a chat node or is too old, or if it does not respond in time.
 pub async fn stats(address: &str) -> Result<Stats, QueryError> {
     let (mut reader, mut writer, greeting) = open(address, None).await?;
     if greeting.node.is_empty() {
@@ -108,7 +113,7 @@ pub async fn stats(address: &str) -> Result<Stats, QueryError> {
         .unwrap_or(Err(QueryError::Timeout))
 }
 
-/// Returns a node's answer to a request that anybody may send; `None` if it gives none in time, or is too old.
+/// Returns a node's answer to a request that anybody may send; `None` if it gives none in time.
 pub async fn ask<R: TypedRequest>(
     address: &str,
     request: R,
@@ -146,6 +151,7 @@ async fn open(
         ErrorKind::InvalidData | ErrorKind::UnexpectedEof if !is_bridge(address) => {
             QueryError::NotANode
         }
+        _ if says_too_old(&error.to_string()) => QueryError::TooOld(error.to_string()),
         _ => error.into(),
     })?;
     if let Some(route) = server

@@ -7,11 +7,8 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ErrorCode, Uid};
 
-/// How nodes begin to refuse a token that their secret has not signed: since 0.5.0, and before.
-const OTHER_SECRET: [&str; 2] = [
-    "this token belongs to another chat",
-    "the token does not belong to this cluster",
-];
+/// A node's refusal of a token that its secret has not signed begins with these words.
+const OTHER_SECRET: &str = "this token belongs to another chat";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TokenVerdict {
@@ -27,7 +24,7 @@ pub enum TokenVerdict {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TokenOwner {
     pub uid: Uid,
-    /// False for a guest, and for any token of 0.5.0 or earlier.
+    /// False for a guest, and for a saved token of 0.5.0 or earlier, which lacks the field.
     pub is_member: bool,
 }
 
@@ -35,11 +32,7 @@ impl TokenVerdict {
     /// Judges the refusal of a `user_join` with a token. Returns `None` if it says nothing about the token.
     pub fn of_refusal(error: &ErrorFrame) -> Option<TokenVerdict> {
         match error.code {
-            ErrorCode::BadToken
-                if OTHER_SECRET
-                    .iter()
-                    .any(|prefix| error.message.starts_with(prefix)) =>
-            {
+            ErrorCode::BadToken if error.message.starts_with(OTHER_SECRET) => {
                 Some(TokenVerdict::OtherChat)
             }
             ErrorCode::BadToken | ErrorCode::Forbidden => Some(match error.retry_after_ms {

@@ -86,9 +86,7 @@ pub struct FakeNode {
     pub outgoing: VecDeque<AnyFrame>,
     /// Whether the node refuses the client's next write, join or leave with a temporary error.
     pub is_busy: bool,
-    /// Whether the node refuses all extensions, as version 0.2.0 does.
-    pub lacks_extensions: bool,
-    /// Whether the session has asked `unread`, and so gets the notices that came after version 0.2.0.
+    /// Whether the session has asked `unread`, and so gets the notices for watchers.
     is_watched: bool,
     stored: VersionVector,
     /// The answers to alice's writes, which the node repeats if she resends one.
@@ -105,7 +103,7 @@ impl FakeNode {
     /// Opens a connection, and closes the previous one.
     pub fn connect(&mut self) {
         self.disconnect();
-        self.tell(json!({"type": "connect", "protocol": 1, "server": "chat/0", "node": "n1", "time": MORNING, "limits": Limits::CURRENT}));
+        self.tell(json!({"type": "connect", "protocol": 1, "server": "chat/0.7.0", "node": "n1", "time": MORNING, "limits": Limits::CURRENT}));
     }
 
     pub fn disconnect(&mut self) {
@@ -138,9 +136,6 @@ impl FakeNode {
     }
 
     fn refusal(&mut self, request: &Value) -> Option<Value> {
-        if self.lacks_extensions && matches!(parse(request), AnyRequest::Extension(_)) {
-            return Some(error("unknown_type"));
-        }
         let changes = request["nonce"].is_string() || matches!(kind(request), "join" | "leave");
         (changes && std::mem::take(&mut self.is_busy)).then(|| {
             with(
@@ -230,7 +225,7 @@ pub fn origin() -> Origin {
 
 fn stats() -> Value {
     let node = json!({"name": "n1", "address": "127.0.0.1:1", "up": true});
-    json!({"type": "stats", "node": "n1", "server": "chat/0", "uptime_s": 0, "nodes": [node]})
+    json!({"type": "stats", "node": "n1", "server": "chat/0.7.0", "uptime_s": 0, "nodes": [node]})
 }
 
 fn error(code: &str) -> Value {

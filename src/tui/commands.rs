@@ -4,7 +4,7 @@ use chat_common::nearest_word::nearest;
 use chat_protocol::typed_line::TypedLine;
 
 use self::support::{reject, split_word};
-pub use crate::model::outcome::Outcome;
+use crate::model::outcome::Outcome;
 use crate::model::state::{Overlay, State};
 mod account_security;
 

@@ -224,7 +224,7 @@ pub fn follow_up(state: &mut State) -> Vec<Effect> {
         effects.push(state.save_outbox());
     }
     if state.is_online() && std::mem::take(&mut state.lists_rooms) {
-        effects.extend(state.ask_rooms(ListPurpose::Refresh));
+        state.ask_rooms(ListPurpose::Refresh);
     }
     effects
 }
@@ -325,7 +325,6 @@ fn merge(state: &mut State, from: usize, into: usize) -> usize {
     room.count.unread += gone.count.unread;
     room.count.live.extend(gone.count.live);
     room.count.is_stale = true;
-    room.counted_to = room.counted_to.max(gone.counted_to);
     room.held.merge(&gone.held);
     let said: Vec<Message> = gone.timeline.messages_newest_first().cloned().collect();
     for message in said {

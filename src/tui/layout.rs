@@ -48,14 +48,9 @@ pub struct Regions {
 
 /// Divides the screen into regions. `size` is (columns, rows), `composer_rows` is the height that the composer's text
 /// needs, and `status_rows` is the height of the status area. If `aside` is true, reserves a line above the composer
-/// for the message being replied to or edited.
-pub fn regions(size: (u16, u16), composer_rows: usize, aside: bool, status_rows: u16) -> Regions {
-    regions_with_files(size, 0, composer_rows, aside, 0, status_rows)
-}
-
-/// Like [`regions`]. The region `aside` also gets `file_rows` for the composer's files, and the room list grows
-/// for titles of `title_cells`.
-pub(crate) fn regions_with_files(
+/// for the message being replied to or edited. That region also gets `file_rows` for the composer's files. The room
+/// list grows for titles of `title_cells`.
+pub(crate) fn regions(
     size: (u16, u16),
     title_cells: u16,
     composer_rows: usize,
@@ -214,13 +209,8 @@ fn framed(frame: Rect) -> PickerParts {
     PickerParts { frame, input, list }
 }
 
-/// Returns the width of the composer's text in columns, without the prompt.
-pub fn composer_width(size: (u16, u16)) -> usize {
-    composer_width_beside(size, 0)
-}
-
-/// Like [`composer_width`], beside a room list with titles of `title_cells`.
-pub(crate) fn composer_width_beside(size: (u16, u16), title_cells: u16) -> usize {
+/// Returns the width of the composer's text without the prompt, beside a room list with titles of `title_cells`.
+pub(crate) fn composer_width(size: (u16, u16), title_cells: u16) -> usize {
     let (rooms, people) = sidebar_widths(size.0, title_cells);
     usize::from((size.0 - rooms - people).saturating_sub(PROMPT_CELLS))
 }
@@ -259,10 +249,10 @@ mod tests {
 
     #[test]
     fn a_narrow_screen_shows_only_messages_and_a_wide_one_also_side_lists() {
-        let narrow = regions((40, 12), 1, false, 1);
+        let narrow = regions((40, 12), 0, 1, false, 0, 1);
         assert_eq!((narrow.rooms.width, narrow.people.width), (0, 0));
         assert_eq!(narrow.messages, Rect::new(0, 1, 40, 8));
-        let wide = regions((120, 40), 1, false, 1);
+        let wide = regions((120, 40), 0, 1, false, 0, 1);
         assert_eq!((wide.rooms.width, wide.people.width), (20, 20));
         assert_eq!(wide.messages, Rect::new(20, 1, 80, 36));
     }
@@ -271,7 +261,7 @@ mod tests {
     fn all_parts_of_the_layout_fit_the_screen_at_any_size() {
         for columns in 0..130 {
             for rows in 0..50 {
-                let all = regions((columns, rows), 100, rows % 2 == 0, 1 + rows % 3);
+                let all = regions((columns, rows), 0, 100, rows % 2 == 0, 0, 1 + rows % 3);
                 let screen = Rect::new(0, 0, columns, rows);
                 for part in [
                     all.rooms,

@@ -1,4 +1,4 @@
-//! The terminal client. In reading order: [`state`] holds all data of the client, [`event`] lists the inputs,
+//! The terminal client. In reading order: [`model::state`] holds all data of the client, [`model::event`] lists the inputs,
 //! [`update`] handles an input and changes the state, [`view`] draws the state, and [`runtime`] connects these modules
 //! to the terminal and the network.
 //!
@@ -19,50 +19,54 @@
 //! | [`runtime`] | the clock, the keyboard, the network and the files |
 //!
 //! Invariants: only [`runtime`] reads the clock, keys or sockets. [`view`] does not change the state. Text of other
-//! users reaches the screen only through [`sanitize`]. All keys are in one list (`input::bindings`, which extends
-//! [`keys`]), and all slash commands in a table ([`commands`]). The help and the [`switcher`], a search for rooms,
-//! people and commands, are built from these two.
+//! users reaches the screen only through [`text::sanitize`]. All keys are in one list ([`input::keys`]), and all
+//! slash commands in a table ([`commands`]). The help and the switcher, a search for rooms, people and commands, are
+//! built from these two.
 
 mod admin;
-pub mod commands;
-pub(crate) mod controls;
+mod commands;
+mod controls;
 mod conversation;
-pub(crate) mod dialogs;
+mod dialogs;
 mod files;
-pub mod input;
-pub mod layout;
-pub(crate) mod model;
-pub mod monitor;
+mod input;
+mod layout;
+mod model;
+mod monitor;
 mod notifications;
 mod offline;
 mod people;
 mod personal;
-pub mod reading;
-pub(crate) mod rooms;
-pub(crate) mod rows;
-pub mod runtime;
-pub mod text;
+mod reading;
+mod rooms;
+mod rows;
+mod runtime;
+mod text;
 mod threads;
-pub mod tty;
+mod tty;
 mod unread;
+mod update;
 mod urgent;
-pub(crate) mod writing;
+mod view;
+mod writing;
 
 #[cfg(test)]
 mod test_support;
-pub mod update;
-pub mod view;
-
 #[cfg(test)]
 mod tests;
 
-pub use self::controls::{selection, switcher};
-pub use self::dialogs::{reaction_picker, search};
-pub use self::input::{composer, keymap, keys};
-pub use self::model::monitor::cluster::ClusterExt;
-pub use self::model::{event, room, state, timeline};
-pub use self::reading::attention;
-pub use self::text::{sanitize, theme};
-pub use self::tty::terminal;
-pub use runtime::{Config, KeptFiles, StartOptions, run, run_with};
-pub use tty::terminal::TerminalError;
+pub use self::input::keymap::{Keymap, Rebinding};
+pub use self::model::monitor::NOT_ADMIN_TEXT;
+pub use self::model::monitor::cluster::Cluster;
+pub use self::model::monitor::json::to_json_line;
+pub use self::model::monitor::report::text_report;
+pub use self::model::quiet::Quiet;
+pub use self::monitor::UPDATE_INTERVAL_MS;
+pub use self::runtime::{
+    AccountFiles, Config, Confinement, Ending, KeepChat, KeptFiles, KeyEvent, KeyNotice, LocalZone,
+    OFFLINE_FOLDER, StartOptions, prune_offline_copies, run, run_with,
+};
+pub use self::text::sanitize::Emoji;
+pub use self::text::theme::Ground;
+pub use self::tty::graphics::ImageSetting;
+pub use self::tty::terminal::{TerminalError, is_here};

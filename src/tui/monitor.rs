@@ -1,12 +1,10 @@
-//! The monitoring pane: its state and its keys. In reading order: [`cluster`] (the nodes' statistics over the last
-//! minutes), [`events`] (found by comparing updates), [`alarms`], [`columns`] (the tables), [`report`] and [`json`]
-//! (text and JSON output for scripts). [`view`](super::view) draws the pane.
+//! The handlers of the monitoring pane. Its data is in [`model::monitor`](super::model::monitor), and
+//! [`view`](super::view) draws it.
 //!
 //! This module is pure: it receives statistics and keys, and never reads a clock.
 
 use std::time::Duration;
 
-use chat_client::Command;
 use chat_protocol::fact::Rank;
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::stats::Stats;
@@ -14,14 +12,9 @@ use chat_protocol::{Ts, request};
 use crossterm::event::{KeyCode, KeyEvent};
 
 use super::input::keys::{Action, MonitorAction};
-use super::model::event::Effect;
-pub use super::model::monitor::{
-    Detail, List, Monitor, NOT_ADMIN_TEXT, Table, alarms, cluster, columns, events, format, json,
-    report,
-};
+use super::model::monitor::{Detail, List, NOT_ADMIN_TEXT};
 use super::model::state::{ConnectionState, State};
 use super::view::monitor::detail;
-use crate::ClusterExt;
 use crate::model::state::asking::{Failure, Topic};
 
 /// Milliseconds between two updates of the nodes' statistics.
@@ -36,7 +29,7 @@ const FILTER_CHARS_MAX: usize = 64;
 const PAGE_ROWS: usize = 10;
 
 /// Opens or closes the monitoring pane. Users who may not see it get an explanation.
-pub fn toggle(state: &mut State) -> Vec<Effect> {
+pub fn toggle(state: &mut State) {
     let may = state.me.as_ref().is_none_or(|me| me.admin);
     if !state.monitor.open && state.is_online() && !may {
         state.show_flash(if state.rank >= Rank::Administrator {
@@ -44,15 +37,14 @@ pub fn toggle(state: &mut State) -> Vec<Effect> {
 } else {
 NOT_ADMIN_TEXT
 });
-        return Vec::new();
+        return;
     }
     state.monitor.open = !state.monitor.open;
     state.monitor.is_whole_program = false;
-    Vec::new()
 }
 
 /// Subscribes to the nodes' statistics while the pane is open, and unsubscribes when it is closed.
-pub fn update_subscription(state: &mut State) -> Option<Effect> {
+pub fn update_subscription(state: &mut State) {
     let may = state.me.as_ref().is_some_and(|me| me.admin);
     let wanted = state.monitor.open && state.is_online() && may;
     if wanted
@@ -61,31 +53,26 @@ pub fn update_subscription(state: &mut State) -> Option<Effect> {
             .retry_at
             .is_some_and(|until| state.now < until)
     {
-        return None;
+        return;
     }
     let every = match (wanted, state.monitor.subscription) {
         (true, None) => UPDATE_INTERVAL_MS,
         (false, Some(_)) => {
             state.monitor.subscription = None;
             if !state.is_online() {
-                return None;
+                return;
             }
             0
         }
-        (true, Some(_)) | (false, None) => return None,
+        (true, Some(_)) | (false, None) => return,
     };
     let node = (every > 0).then(|| "*".to_owned());
     let every = Some(every);
-    let effect = state
+    state.monitor.subscription = wanted.then_some(state.next_request_id);
+    let _ = state
         .ask_node(request::Stats { every, node })
         .on_failure(subscription_failed)
-        .then(|state, stats| update_stats(state, *stats))
-        .ok()?
-        .pop()?;
-    if wanted && let Effect::Net(Command::Ask { re, .. }) = &effect {
-        state.monitor.subscription = Some(*re);
-    }
-    Some(effect)
+        .then(|state, stats| update_stats(state, *stats));
 }
 
 pub(crate) fn subscription_failed(state: &mut State, failure: Failure) {
@@ -127,12 +114,11 @@ pub fn stats_refused(state: &mut State, error: &ErrorFrame) {
     state.monitor.retry_at = Some(Ts(until));
 }
 
-pub fn update_stats(state: &mut State, stats: Stats) -> Vec<Effect> {
+pub fn update_stats(state: &mut State, stats: Stats) {
     if state.monitor.open && state.monitor.subscription.is_some() {
         state.monitor.live.update(state.now, stats);
         ask_for_more(state);
     }
-    Vec::new()
 }
 
 /// Asks for what the statistics lack, unless the last such request is still open.
@@ -153,18 +139,12 @@ fn ask_for_more(state: &mut State) {
             .then(|state, figures| state.monitor.live.extra = figures.nodes);
     }
     let asking = state.ask_node(request::Health {}).about(Topic::Monitor);
-    let _ = asking
-        .on_failure(|state, failure| {
-            if failure.code.is_some() {
-                state.monitor.live.set_health(state.now, None);
-            }
-        })
-        .then(|state, health| {
-            if !std::mem::replace(&mut state.monitor.has_earlier_events, true) {
-                state.monitor.live.begin_events(state.now, &health);
-            }
-            state.monitor.live.set_health(state.now, Some(*health));
-        });
+    let _ = asking.quietly().then(|state, health| {
+        if !std::mem::replace(&mut state.monitor.has_earlier_events, true) {
+            state.monitor.live.begin_events(state.now, &health);
+        }
+        state.monitor.live.set_health(state.now, *health);
+    });
     let cluster = &mut state.monitor.live;
     let names = Vec::from_iter(cluster.nodes_up().map(|node| node.name.clone()));
     let new = names
@@ -194,17 +174,6 @@ pub(crate) fn edit_filter(state: &mut State, key: &KeyEvent, typed: Option<char>
     }
     monitor.events_row = 0;
     true
-}
-
-/// Handles a key while the monitoring pane is shown. If the key is bound to a global action rather than to one of the
-/// pane, returns that action for the caller to perform.
-pub fn press(state: &mut State, key: &KeyEvent) -> Option<Action> {
-    let action = state.keys.pane_action(key)?;
-    let Action::Pane(pane) = action else {
-        return Some(action);
-    };
-    perform(state, pane);
-    None
 }
 
 pub(crate) fn perform(state: &mut State, pane: MonitorAction) {

@@ -5,10 +5,9 @@ use std::collections::{BTreeMap, VecDeque};
 use std::io::Write;
 use std::time::Duration;
 
-use chat_client::extensions::{AnyCommand, AnyEvent};
 use chat_client::keyring::Keyring;
 use chat_client::token_verdict::TokenOwner;
-use chat_client::{Client, ClientExt, Command, Handle, HandleExt, Options};
+use chat_client::{Client, ClientEvent, Command, Handle, Options};
 use chat_protocol::{Ts, Uid};
 use crossterm::event::{Event as TerminalEvent, EventStream, KeyEventKind};
 use futures_util::StreamExt;
@@ -112,7 +111,7 @@ struct Runtime {
     /// The error of each thing whose latest save has failed. The program reports these errors when it exits.
     save_errors: BTreeMap<&'static str, String>,
     drafts: SavedItems<Draft>,
-    /// `None` over SSH and in other programs, which keep accounts apart themselves.
+    /// `None` over SSH, where each key has a folder of its own.
     account_files: Option<AccountFiles>,
     /// The member whose drafts and unsent messages are loaded.
     files_owner: Option<Uid>,
@@ -124,9 +123,9 @@ struct Runtime {
     saved_settings: DeviceSettings,
     terminal_features: Speaks,
     client: Handle,
-    client_events: mpsc::Receiver<AnyEvent>,
+    client_events: mpsc::Receiver<ClientEvent>,
     /// Commands that wait because the queue of the network task is full.
-    commands: VecDeque<AnyCommand>,
+    commands: VecDeque<Command>,
     drawn_at: Instant,
     /// Whether others do not see the user, who has started with the monitoring pane and has not gone to the chat yet.
     is_hidden: bool,
@@ -156,7 +155,6 @@ impl Runtime {
         let here = zone.take_change().unwrap_or(TimeZone::UTC);
         let mut state = State::new(now(), here, theme, (size.width, size.height), seed);
         state.keys.clone_from(&config.keys);
-        state.requests.are_sent = true;
 
         state.ssh.is_in_use = confinement.is_ssh();
         state.quiet = config.quiet;
@@ -333,24 +331,15 @@ impl Runtime {
     }
 
     /// Handles the event `first` and the events queued after it, until none is left or the time budget is used up.
-    fn handle_client_events(&mut self, first: AnyEvent) {
+    fn handle_client_events(&mut self, first: ClientEvent) {
         let mut next = Some(first);
         let begun = Instant::now();
         while let Some(event) = next {
             self.handle_event(TuiEvent::Tick(now()));
-            match event {
-                AnyEvent::Released(event) => {
-                    self.files.servers.note(&event);
-                    self.save_sign_in(&event);
-                    self.handle_event(TuiEvent::Net(event));
-                }
-                AnyEvent::Token(uid, verdict) => self.handle_verdict(&uid, verdict),
-                AnyEvent::Distrusted => {}
-                AnyEvent::Frame(frame) => {
-                    let effects = update::update_with_extension(&mut self.state, *frame);
-                    self.run_effects(effects);
-                }
-            }
+            self.files.servers.note(&event);
+            self.save_sign_in(&event);
+            self.note_rejected_name(&event);
+            self.handle_event(TuiEvent::Net(event));
             let goes_on = begun.elapsed() < CLIENT_EVENTS_BUDGET;
             next = goes_on
                 .then(|| self.client_events.try_recv().ok())
@@ -475,7 +464,7 @@ impl Runtime {
     /// Passes waiting commands to the network task until its queue is full.
     fn flush_commands(&mut self) {
         while let Some(command) = self.commands.front() {
-            if self.client.command_any(command.clone()).is_err() {
+            if self.client.command(command.clone()).is_err() {
                 return;
             }
             self.commands.pop_front();
@@ -504,7 +493,7 @@ fn panic_if_asked(event: &TerminalEvent) {
 fn connect(
     config: &mut Config,
     keyring: Option<Box<dyn Keyring>>,
-) -> (Handle, mpsc::Receiver<AnyEvent>) {
+) -> (Handle, mpsc::Receiver<ClientEvent>) {
     let options = Options {
         nodes: config.nodes.clone(),
         name: config.name.clone(),

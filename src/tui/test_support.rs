@@ -12,7 +12,8 @@ use std::time::Duration;
 use chat_client::{ClientEvent, Command};
 use chat_fake_node::{FakeNode, Person};
 pub use chat_fake_node::{MORNING, named, origin, uid, with};
-use chat_protocol::server::{Message, Sent, ServerFrame, UserInfo};
+use chat_protocol::requests::AnyRequest;
+use chat_protocol::server::{Message, RoomInfo, Sent, ServerFrame, UserInfo};
 use chat_protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Re, RoomRef, Ts, VersionVector};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind};
 use jiff::tz::TimeZone;
@@ -30,6 +31,7 @@ use super::update::update;
 use super::view;
 use crate::model::draft::Draft;
 use crate::model::focus::FocusReports;
+use crate::model::state::requests::ListPurpose;
 
 pub fn user(name: &str) -> UserInfo {
     UserInfo {
@@ -90,7 +92,6 @@ impl TestClient {
         let theme = Theme::new(Ground::Terminal, false);
         let mut state = State::new(MORNING, TimeZone::UTC, theme, (columns, rows), 1);
         state.drafts = drafts;
-        state.requests.are_sent = true;
         state.focus_reports = FocusReports::Proven;
         let parse = |name: &str| RoomRef::parse(name).unwrap();
         let rooms: Vec<RoomRef> = rooms.iter().copied().map(parse).collect();
@@ -113,13 +114,6 @@ impl TestClient {
     /// room's history has these messages.
     pub fn in_lobby(columns: u16, rows: u16, messages: Vec<Message>) -> TestClient {
         TestClient::new(columns, rows).started(messages)
-    }
-
-    /// Like [`TestClient::in_lobby`], at a node of version 0.2.0.
-    pub fn at_old_node(columns: u16, rows: u16, messages: Vec<Message>) -> TestClient {
-        let mut alice = TestClient::new(columns, rows);
-        alice.node.lacks_extensions = true;
-        alice.started(messages)
     }
 
     /// Like [`TestClient::in_lobby`], for a user who has typed `/replies show`.
@@ -323,7 +317,7 @@ impl TestClient {
         }
     }
 
-    /// Returns the effects, such as requests to the node, that the client has produced since the last call.
+    /// Returns the effects and the commands for the network client that the client has produced since the last call.
     pub fn take_effects(&mut self) -> Vec<Effect> {
         std::mem::take(&mut self.effects)
     }
@@ -341,15 +335,33 @@ impl TestClient {
         frames.collect()
     }
 
+    /// Consumes the pending effects, and returns the requests among them, with their ids.
+    pub fn take_asked(&mut self) -> Vec<(i64, ClientFrame)> {
+        let effects = self.take_effects().into_iter();
+        let asked = effects.filter_map(|effect| match effect {
+            Effect::Net(Command::Ask {
+                re,
+                request: AnyRequest::Released(frame),
+                ..
+            }) => Some((re, frame)),
+            _ => None,
+        });
+        asked.collect()
+    }
+
+    /// Applies a list of rooms, as if the switcher had asked for it.
+    pub fn receive_room_list(&mut self, rooms: &[RoomInfo]) {
+        super::update::responses::room_list(&mut self.state, &ListPurpose::Switcher, rooms);
+        self.handle_event(TuiEvent::Tick(self.state.now));
+    }
+
     /// Returns the id of the latest request that matches the predicate `wanted`.
     pub fn request_id(&mut self, wanted: impl Fn(&ClientFrame) -> bool) -> Option<Re> {
-        self.take_effects()
+        let (re, _) = self
+            .take_asked()
             .into_iter()
-            .rev()
-            .find_map(|effect| match effect {
-                Effect::Net(Command::Ask { re, frame }) if wanted(&frame) => Some(Re::Number(re)),
-                _ => None,
-            })
+            .rfind(|(_, frame)| wanted(frame))?;
+        Some(Re::Number(re))
     }
 
     /// Returns whether the client has sent a read marker since the effects were last taken.
@@ -362,13 +374,10 @@ impl TestClient {
     /// Consumes the pending effects, and returns the history requests among them, with their ids.
     pub fn history_requests(&mut self) -> Vec<(i64, HistoryRange)> {
         let asked = self
-            .take_effects()
+            .take_asked()
             .into_iter()
-            .filter_map(|effect| match effect {
-                Effect::Net(Command::Ask {
-                    re,
-                    frame: ClientFrame::History { range, .. },
-                }) => Some((re, range)),
+            .filter_map(|asked| match asked {
+                (re, ClientFrame::History { range, .. }) => Some((re, range)),
                 _ => None,
             });
         asked.collect()

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use chat_client::{Client, ClientEvent, Options};
 use chat_common::starttls::ClusterKey;
 use chat_node::Tuning;
-use chat_protocol::{ServerFrame, UserName};
+use chat_protocol::UserName;
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
@@ -112,12 +112,11 @@ async fn a_changed_secret_signs_nobody_out_while_the_nodes_name_the_former_one()
 }
 
 /// Acts as a node that serves one session over TLS, and returns after sending its `stats` response. That response lists
-/// a second node, whose address is `listed`. If `without_tls` is true, the response marks the second node as too old to
-/// offer TLS.
-async fn serve_once(listener: TcpListener, listed: String, without_tls: bool) {
+/// a second node, whose address is `listed`.
+async fn serve_once(listener: TcpListener, listed: String) {
     let mut stream = listener.accept().await.unwrap().0;
     let key = key(b's');
-    let mut greeting = json!({"type": "connect", "protocol": 1, "server": "chat/0", "node": "n1", "time": 0,
+    let mut greeting = json!({"type": "connect", "protocol": 1, "server": "chat/0.7.0", "node": "n1", "time": 0,
         "limits": {"line": 65536, "text": 4000, "name": 32, "room": 48, "history": 200}, "tls": key.fingerprint});
     stream
         .write_all(format!("{greeting}\n").as_bytes())
@@ -139,14 +138,15 @@ async fn serve_once(listener: TcpListener, listed: String, without_tls: bool) {
         let mut line = String::new();
         stream.read_line(&mut line).await.unwrap();
         let request: Value = serde_json::from_str(&line).unwrap();
-        let old: Vec<&String> = without_tls.then_some(&listed).into_iter().collect();
         answer = match request["type"].as_str().unwrap() {
             "user_join" => {
                 json!({"type": "session", "user": "alice", "uid": "aaaa", "guest": true, "role": "user",
                 "token": "t", "node": "n1"})
             }
-            "stats" => json!({"type": "stats", "node": "n1", "server": "chat/0", "uptime_s": 1,
-                "nodes": [{"name": "n2", "address": listed, "up": true}], "without_tls": old}),
+            "stats" => json!({"type": "stats", "node": "n1", "server": "chat/0.7.0", "uptime_s": 1,
+                "nodes": [{"name": "n2", "address": listed, "up": true}]}),
+            "fitness" => json!({"type": "fitness", "state": "fit"}),
+            "keep_alive" => json!({"type": "done"}),
             other => panic!("{other}"),
         };
         answer["re"] = request["re"].clone();
@@ -154,48 +154,35 @@ async fn serve_once(listener: TcpListener, listed: String, without_tls: bool) {
 }
 
 #[tokio::test]
-async fn a_node_without_tls_is_used_only_if_another_one_calls_it_old() {
+async fn a_listed_node_that_offers_no_tls_is_not_used() {
     let Some(machine) = RemoteMachine::new() else {
         return;
     };
     let node = node_on(&machine, b's').await;
-    for is_called_old in [true, false] {
-        let old = Relay::start_on(machine.here, node.node.listen).await;
-        old.hide_tls(true);
-        let first = TcpListener::bind((machine.here, 0)).await.unwrap();
-        let addresses = vec![
-            first.local_addr().unwrap().to_string(),
-            old.address.to_string(),
-        ];
-        tokio::spawn(serve_once(first, old.address.to_string(), is_called_old));
-        let (_client, mut events) = Client::connect(Options {
-            nodes: addresses,
-            name: UserName::parse("alice").unwrap(),
-            token: None,
-            take_suggestion: true,
-            admin: Default::default(),
-            stays_here: false,
-        });
-        let mut keys = Vec::new();
-        let refused = loop {
-            match timeout(DEADLINE, events.recv()).await.unwrap().unwrap() {
-                ClientEvent::Online { session, .. } => keys.push(session.node_key),
-                ClientEvent::Frame(frame) => {
-                    let is_secure = |frame| matches!(frame, ServerFrame::Connect(c) if c.secure);
-                    assert!(!is_secure(*frame), "the relay is believed");
-                }
-                ClientEvent::Offline { reason, .. } if reason.contains("missing") => break true,
-                _ => {}
-            }
-            if keys.len() == 2 {
-                break false;
-            }
-        };
-        assert_eq!(keys[0].as_ref(), Some(&key(b's').fingerprint));
-        assert_eq!(
-            (keys.get(1), refused),
-            (is_called_old.then_some(&None), !is_called_old)
-        );
+    let relay = Relay::start_on(machine.here, node.node.listen).await;
+    relay.hide_tls(true);
+    let first = TcpListener::bind((machine.here, 0)).await.unwrap();
+    let addresses = vec![
+        first.local_addr().unwrap().to_string(),
+        relay.address.to_string(),
+    ];
+    tokio::spawn(serve_once(first, relay.address.to_string()));
+    let (_client, mut events) = Client::connect(Options {
+        nodes: addresses,
+        name: UserName::parse("alice").unwrap(),
+        token: None,
+        take_suggestion: true,
+        admin: Default::default(),
+        stays_here: false,
+    });
+    let mut keys = Vec::new();
+    loop {
+        match timeout(DEADLINE, events.recv()).await.unwrap().unwrap() {
+            ClientEvent::Online { session, .. } => keys.push(session.node_key),
+            ClientEvent::Offline { reason, .. } if reason.contains("missing") => break,
+            _ => {}
+        }
     }
+    assert_eq!(keys, [Some(key(b's').fingerprint)]);
     node.stop().await;
 }

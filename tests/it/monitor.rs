@@ -204,22 +204,23 @@ fn fake_node(answers: &'static [&'static str]) -> (String, Arc<AtomicUsize>) {
 }
 
 fn answer(mut stream: TcpStream, answers: &[&str], asked: &AtomicUsize) -> Option<()> {
-    let connect = json!({"type": "connect", "protocol": 1, "server": "chat/0", "node": "n1", "time": 0,
+    let connect = json!({"type": "connect", "protocol": 1, "server": "chat/0.7.0", "node": "n1", "time": 0,
         "limits": {"line": 65536, "text": 4000, "name": 32, "room": 48, "history": 200}});
     writeln!(stream, "{connect}").ok()?;
     let lines = BufReader::new(stream.try_clone().ok()?).lines();
     for line in lines.map_while(Result::ok) {
         let request: Value = serde_json::from_str(&line).ok()?;
         let mut answer = match request["type"].as_str()? {
+            "fitness" => json!({"type": "fitness", "state": "fit"}),
             "user_join" => json!({"type": "session", "user": "alice", "uid": "aaaa",
                 "guest": true, "role": "admin", "token": "t", "node": "n1"}),
             "stats" if request["every"] == 1_000 => {
                 let at = asked.fetch_add(1, Ordering::SeqCst);
                 serde_json::from_str(answers[at.min(answers.len() - 1)]).ok()?
             }
-            // As version 0.3.0 does. The next periodic `stats` frame follows.
+            // The next periodic `stats` frame follows.
             "health" => {
-                let error = json!({"type": "error", "code": "unknown_type", "message": "no", "re": request["re"]});
+                let error = json!({"type": "error", "code": "unavailable", "message": "no", "re": request["re"]});
                 writeln!(stream, "{error}\n{STATS}").ok()?;
                 continue;
             }

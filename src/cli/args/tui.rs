@@ -1,10 +1,7 @@
 //! The options of `chat-tui`.
 
 use chat_protocol::RoomRef;
-use chat_tui::input::keymap::Rebinding;
-use chat_tui::text::sanitize::Emoji;
-use chat_tui::text::theme::Ground;
-use chat_tui::tty::graphics::ImageSetting;
+use chat_tui::{Emoji, Ground, ImageSetting, Rebinding};
 use clap::Parser;
 
 use super::{Common, Person};

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use chat_client::extensions::{AnyCommand, AnyEvent};
 use chat_client::keyring::Keyring;
-use chat_client::{Client, ClientEvent, ClientExt, Command, HandleExt, Options};
+use chat_client::says_too_old;
+use chat_client::{Client, ClientEvent, Command, Options};
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::admin::Cell;
 use chat_protocol::password::Password;
@@ -238,7 +238,7 @@ async fn open_session(
     let mut has_sent_code = false;
     while let Some(event) = events.recv().await {
         match event {
-            AnyEvent::Frame(frame) => match frame.body {
+            ClientEvent::Extension(frame) => match frame.body {
                 ExtensionBody::SecondFactorNeeded { setup: Some(_) } => {
                     return Err(failure(
                         "this chat requires two-factor authentication: set it up first, in the browser or with chat-tui",
@@ -247,35 +247,33 @@ async fn open_session(
                 ExtensionBody::SecondFactorNeeded { setup: None } => needs_code = true,
                 _ => {}
             },
-            AnyEvent::Released(ClientEvent::NameRefused { .. }) if needs_code && !has_sent_code => {
+            ClientEvent::NameRefused { .. } if needs_code && !has_sent_code => {
                 let code = Hidden(prompt::read_line("Code from your authenticator app: ").await?);
                 client
-                    .command_any(AnyCommand::OneTimeCode { code, setup: None })
+                    .command(Command::OneTimeCode { code, setup: None })
                     .map_err(failure)?;
                 client.command(command.clone()).map_err(failure)?;
                 has_sent_code = true;
             }
-            AnyEvent::Released(ClientEvent::NameRefused { error, .. }) => {
+            ClientEvent::NameRefused { error, .. } => {
                 return Err(failure(&error.message));
             }
-            AnyEvent::Released(ClientEvent::Online { session, .. }) if session.guest => {
+            ClientEvent::Online { session, .. } if session.guest => {
                 return Err(failure(
                     "that is a guest, and `chat login` needs an account with a password",
                 ));
             }
-            AnyEvent::Released(ClientEvent::Online { session, .. }) => return Ok(session),
-            AnyEvent::Released(ClientEvent::Offline { reason, retry_in })
-                if !retry_in.is_zero() =>
-            {
-                let advice = if typed_url.contains("://") {
+            ClientEvent::Online { session, .. } => return Ok(session),
+            ClientEvent::Offline { reason, retry_in } if !retry_in.is_zero() => {
+                let advice = if typed_url.contains("://") || says_too_old(&reason) {
                     ""
                 } else {
                     "; if you mean the web app's address, begin it with https:// or http://"
                 };
                 return Err(failure(format!("cannot connect: {reason}{advice}")));
             }
-            AnyEvent::Released(ClientEvent::Closed { reason }) => return Err(failure(reason)),
-            AnyEvent::Released(_) | AnyEvent::Token(..) | AnyEvent::Distrusted => {}
+            ClientEvent::Closed { reason } => return Err(failure(reason)),
+            _ => {}
         }
     }
     Err(failure("the connection was closed"))

@@ -3,6 +3,7 @@
 use std::io::{BufRead, Write};
 
 use chat_client::query;
+use chat_client::says_too_old;
 use chat_common::dial::is_loopback;
 use chat_protocol::text::clean;
 
@@ -64,6 +65,9 @@ fn next_step(is_usual: bool) -> &'static str {
 
 /// Returns one line that names the unreachable nodes, the reason and what to do.
 pub(crate) fn unreachable_error(why: &[(String, String)]) -> ExitError {
+    if why.iter().any(|(_, reason)| says_too_old(reason)) {
+        return failure(unreachable_message(why));
+    }
     // For a chat on another machine, `chat up` would only start a second, empty one.
     let advice = if why.iter().all(|(address, _)| is_loopback(address)) {
         "start one with `chat up`, or name one with --node ADDR:PORT"
@@ -75,6 +79,9 @@ pub(crate) fn unreachable_error(why: &[(String, String)]) -> ExitError {
 
 /// Returns a text that names the unreachable nodes and the reason.
 fn unreachable_message(why: &[(String, String)]) -> String {
+    if let Some((address, reason)) = why.iter().find(|(_, reason)| says_too_old(reason)) {
+        return clean(&format!("{address}: {reason}"), false);
+    }
     let all_say = why.first().map_or("nobody is there", |(_, why)| why);
     let alike = why.iter().all(|(_, other)| other == all_say);
     let said = if alike {
@@ -109,6 +116,19 @@ mod tests {
             assert_eq!(line.contains("`chat up`"), is_here, "{line}");
             assert!(line.contains("--node"), "{line}");
         }
+    }
+
+    #[test]
+    fn the_error_about_a_server_that_is_too_old_has_no_other_advice() {
+        let sentence = chat_protocol::version::check_server("chat/0.6.9").unwrap_err();
+        let why = [
+            ("127.0.0.1:1".to_owned(), sentence.clone()),
+            ("127.0.0.1:2".to_owned(), "connection refused".to_owned()),
+        ];
+        let ExitError::Failed(line) = unreachable_error(&why) else {
+            panic!("it is no failure");
+        };
+        assert_eq!(line, format!("127.0.0.1:1: {sentence}"));
     }
 
     #[tokio::test]

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use chat_protocol::{Uid, UserName};
-use chat_tui::runtime::{AccountFiles, Ending};
+use chat_tui::{AccountFiles, Ending};
 
 use super::chats::{KnownChats, folders, names};
 use super::identity::token_files::{self, TokenFile};

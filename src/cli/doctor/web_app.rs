@@ -107,7 +107,7 @@ fn explain_no_answer(web_url: &str, peer: SocketAddr, error: &FilesError) -> Fin
     let port = peer.port();
     let reason = error.to_string();
     let text = format!("{web_url}: {error}");
-    let is_refused = matches!(error, FilesError::Connection(error) if error.kind() == ErrorKind::ConnectionRefused);
+    let is_refused = error.0.kind() == ErrorKind::ConnectionRefused;
     if reason.contains("certificate") || reason.contains("fatal alert") {
         let fix = format!("it must be valid for {host}, and come with its chain\n{RENEW}");
         return Finding::problem(Topic::Certificate, text, fix);
@@ -234,7 +234,9 @@ async fn check_websocket(web_url: &str, machine: &Route) -> Finding {
     let Err(error) = query::greeting_at(web_url, machine).await else {
         return Finding::ok(Topic::WebSocket, "it opens");
     };
-    let fix = if error.to_string().contains("403") {
+    let fix = if matches!(error, query::QueryError::TooOld(_)) {
+        "upgrade that machine: see \"Upgrade\" in OPERATING.md".to_owned()
+    } else if error.to_string().contains("403") {
         format!("start the bridge with --public-url {web_url}")
     } else {
         "let the proxy pass the headers Upgrade and Connection; for nginx:\n\

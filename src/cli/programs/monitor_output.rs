@@ -5,9 +5,7 @@ use std::time::Duration;
 use chat_client::ClientEvent;
 use chat_common::timers::Timer;
 use chat_protocol::{Re, ServerFrame, Ts};
-use chat_tui::ClusterExt;
-use chat_tui::monitor::cluster::Cluster;
-use chat_tui::monitor::{UPDATE_INTERVAL_MS, json, report};
+use chat_tui::{Cluster, UPDATE_INTERVAL_MS, text_report, to_json_line};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use tokio::time::{Instant, timeout, timeout_at};
@@ -116,8 +114,9 @@ async fn print_updates(
                     _ => continue,
                 };
                 let arrived = now();
-                let health = script.health().await?;
-                cluster.set_health(arrived, health);
+                if let Some(health) = script.health().await? {
+                    cluster.set_health(arrived, health);
+                }
                 cluster.update(arrived, *stats);
                 updates += 1;
                 if args.once && updates < ONCE_UPDATES {
@@ -136,9 +135,9 @@ async fn print_updates(
 /// reader has closed the pipe.
 fn print(cluster: &Cluster, args: &Tui, told: &mut u64) -> Result<bool, ExitError> {
     let text = if args.json {
-        message_format::escape_json(&json::to_json_line(cluster, *told)) + "\n"
+        message_format::escape_json(&to_json_line(cluster, *told)) + "\n"
     } else {
-        report::text_report(cluster, &TimeZone::system())
+        text_report(cluster, &TimeZone::system())
     };
     *told = cluster.events.back().map_or(0, |last| last.number);
     print_output(&text)

@@ -6,8 +6,7 @@ use std::io::{BufRead, IsTerminal, Write};
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::message_link;
 use chat_protocol::{MessageId, UserName};
-use chat_tui::input::keymap::Keymap;
-use chat_tui::runtime::{AccountFiles, Confinement, Ending};
+use chat_tui::{AccountFiles, Confinement, Ending, Keymap};
 
 use super::{monitor_output, tui_state};
 use crate::cli::args::Tui;
@@ -173,7 +172,7 @@ fn check_terminal_and_keys(args: &Tui) -> Result<Keymap, ExitError> {
         ));
     }
     let keys = Keymap::rebound(&args.keys).map_err(|why| usage_error(format!("--keys: {why}")))?;
-    if !chat_tui::terminal::is_here() {
+    if !chat_tui::is_here() {
         return Err(failure(chat_tui::TerminalError::NotATerminal));
     }
     Ok(keys)

@@ -8,9 +8,7 @@ use std::path::{Path, PathBuf};
 use chat_common::private_file::{self, OnDisk};
 use chat_common::text_file;
 use chat_protocol::{FIRST_ROOM, Refusal, RoomRef, UserName};
-use chat_tui::input::keymap::Keymap;
-use chat_tui::reading::attention::Quiet;
-use chat_tui::text::theme::Ground;
+use chat_tui::{Ground, Keymap, Quiet};
 
 /// Returns a configuration with the files of `user` below the folder `state`. It has the default settings, and no nodes
 /// and no tokens. `named` are the rooms of `--room`.

@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, VecDeque};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use chat_client::extensions::{AnyCommand, AnyEvent};
 use chat_client::fitness_text::fitness_notice;
+use chat_client::says_too_old;
 use chat_client::ssh_bridge::{self, SshBridge};
 use chat_client::token_verdict::{TokenOwner, TokenVerdict};
-use chat_client::{Client, ClientEvent, ClientExt, Handle, HandleExt, Options, Seek};
+use chat_client::{Client, ClientEvent, Command, Handle, Options, Seek};
 use chat_common::nearest_word::nearest;
 use chat_protocol::accounts::{APP_TOKEN_PREFIX, Access};
 use chat_protocol::health::{Fitness, Health};
@@ -18,7 +18,7 @@ use chat_protocol::server::{Role, Session};
 use chat_protocol::{
     ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName, request,
 };
-use chat_tui::monitor::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
+use chat_tui::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
@@ -78,7 +78,7 @@ pub(crate) struct ScriptClient {
     pub client: Handle,
     pub stop: CancellationToken,
     sign_in: SignIn,
-    events: mpsc::Receiver<AnyEvent>,
+    events: mpsc::Receiver<ClientEvent>,
     /// The failed connection attempts before the first session: each address with its error.
     unreachable: Vec<(String, String)>,
     /// The address to which the client is connecting.
@@ -209,8 +209,8 @@ impl ScriptClient {
         let (client, events) = Client::prepare(options, seek, keyring, true);
         let owner = identity.token.as_deref().and_then(TokenOwner::of);
         if let Some(member) = owner.filter(|owner| owner.is_member && is_own_chat) {
-            let stay_member = AnyCommand::WaitForOwnChat(Some(member));
-            client.command_any(stay_member).map_err(failure)?;
+            let stay_member = Command::WaitForOwnChat(Some(member));
+            client.command(stay_member).map_err(failure)?;
         }
         client.start();
         Ok(ScriptClient {
@@ -239,13 +239,9 @@ impl ScriptClient {
     /// When no node answers at the start, the name, a room or an administrator's rights are refused, or a signal
     /// arrives.
     pub(crate) async fn next_event(&mut self) -> Result<ClientEvent, ExitError> {
-        if let Some(event) = self.kept.pop_front() {
-            return Ok(event);
-        }
-        loop {
-            if let AnyEvent::Released(event) = self.next_any_event().await? {
-                return Ok(event);
-            }
+        match self.kept.pop_front() {
+            Some(event) => Ok(event),
+            None => self.receive().await,
         }
     }
 
@@ -255,11 +251,12 @@ impl ScriptClient {
             if let Some(session) = &self.session {
                 return Ok(session.clone());
             }
-            self.next_any_event().await?;
+            self.receive().await?;
         }
     }
 
-    /// Waits for the first session. An unknown address or a bad key or certificate fails at once, because that is no restart.
+    /// Waits for the first session. An unknown address, a bad key or certificate, or a server that is too old fails at
+    /// once, because that is no restart.
     pub(crate) async fn outlast_restart(&mut self) -> Result<(), ExitError> {
         let Err(error) = self.session().await else {
             return Ok(());
@@ -267,7 +264,8 @@ impl ScriptClient {
         let known = self
             .unreachable
             .iter()
-            .find(|failure| self.has_tried_all && self.identity.has_worked_at(&failure.0));
+            .filter(|(_, reason)| !says_too_old(reason))
+            .find(|(address, _)| self.has_tried_all && self.identity.has_worked_at(address));
         let Some((address, reason)) = known.filter(|_| !self.is_distrusted) else {
             return Err(error);
         };
@@ -293,31 +291,13 @@ impl ScriptClient {
         is_interrupted
     }
 
-    async fn next_any_event(&mut self) -> Result<AnyEvent, ExitError> {
+    async fn receive(&mut self) -> Result<ClientEvent, ExitError> {
         let event = tokio::select! {
             event = self.events.recv() => event,
             () = self.stop.cancelled() => return Err(failure("interrupted")),
         };
         let event = event.ok_or_else(|| failure("the connection was closed"))?;
-        match &event {
-            AnyEvent::Released(event) => self.note(event)?,
-            AnyEvent::Token(_, verdict) => {
-                self.token_verdict = Some(*verdict);
-                // After a revocation, the node's own reason follows.
-                if *verdict != TokenVerdict::Revoked {
-                    return Err(self.rejected_sign_in(verdict.text()));
-                }
-            }
-            AnyEvent::Distrusted => self.is_distrusted = true,
-            AnyEvent::Frame(frame) => {
-                if let ExtensionBody::Fitness { state } = frame.body {
-                    let before = std::mem::replace(&mut self.fitness, state);
-                    if self.warns && fitness_notice(before) != fitness_notice(state) {
-                        self.print_fitness();
-                    }
-                }
-            }
-        }
+        self.note(&event)?;
         Ok(event)
     }
 
@@ -411,13 +391,23 @@ impl ScriptClient {
                     self.is_open_chat = greeting.access == Access::Open;
                 }
             }
-            ClientEvent::Offline { .. }
-            | ClientEvent::CaughtUp { .. }
-            | ClientEvent::Sent(_)
-            | ClientEvent::Done { .. }
-            | ClientEvent::PutOff { .. }
-            | ClientEvent::Failed { .. }
-            | ClientEvent::Unanswered { .. } => {}
+            ClientEvent::Extension(frame) => {
+                if let ExtensionBody::Fitness { state } = frame.body {
+                    let before = std::mem::replace(&mut self.fitness, state);
+                    if self.warns && fitness_notice(before) != fitness_notice(state) {
+                        self.print_fitness();
+                    }
+                }
+            }
+            ClientEvent::Token(_, verdict) => {
+                self.token_verdict = Some(*verdict);
+                // After a revocation, the node's own reason follows.
+                if *verdict != TokenVerdict::Revoked {
+                    return Err(self.rejected_sign_in(verdict.text()));
+                }
+            }
+            ClientEvent::Distrusted => self.is_distrusted = true,
+            _ => {}
         }
         Ok(())
     }
@@ -452,36 +442,29 @@ impl ScriptClient {
         self.client.ask(question).map_err(failure)
     }
 
-    /// Asks for the chat's health. Returns `None` if the node is too old, or the connection breaks. The events
+    /// Asks for the chat's health. Returns `None` if the node refuses, or the connection breaks. The events
     /// that arrive meanwhile are kept for `next_event`, except for statistics, which would pile up.
     pub(crate) async fn health(&mut self) -> Result<Option<Health>, ExitError> {
-        let asked = self
-            .client
-            .ask_any(request::Health {}.into())
-            .map_err(failure)?;
+        let asked = self.client.ask(request::Health {}).map_err(failure)?;
         loop {
-            match self.next_any_event().await? {
-                AnyEvent::Frame(frame) => {
+            match self.receive().await? {
+                ClientEvent::Extension(frame) => {
                     if let ExtensionBody::Health(health) = frame.body {
                         return Ok(Some(*health));
                     }
                 }
-                AnyEvent::Released(ClientEvent::Unanswered { re }) if re == asked => {
+                ClientEvent::Unanswered { re } if re == asked => {
                     return Ok(None);
                 }
-                AnyEvent::Released(ClientEvent::Frame(frame))
-                    if is_answer(frame.re(), Some(asked)) =>
-                {
+                ClientEvent::Frame(frame) if is_answer(frame.re(), Some(asked)) => {
                     return Ok(None);
                 }
-                AnyEvent::Released(ClientEvent::Frame(frame))
-                    if matches!(*frame, ServerFrame::Stats(_)) => {}
-                AnyEvent::Released(event @ ClientEvent::Offline { .. }) => {
+                ClientEvent::Frame(frame) if matches!(*frame, ServerFrame::Stats(_)) => {}
+                event @ ClientEvent::Offline { .. } => {
                     self.kept.push_back(event);
                     return Ok(None);
                 }
-                AnyEvent::Released(event) => self.kept.push_back(event),
-                AnyEvent::Token(..) | AnyEvent::Distrusted => {}
+                event => self.kept.push_back(event),
             }
         }
     }
@@ -642,20 +625,20 @@ impl Ask for ScriptClient {
     /// Sends a request, and returns its answer, which may be an `error`. Sends it again after the connection has
     /// broken. Drops the events that arrive meanwhile.
     async fn exchange(&mut self, question: AnyRequest) -> Result<AnyFrame, ExitError> {
-        let mut asked = Some(self.client.ask_any(question.clone()).map_err(failure)?);
+        let mut asked = Some(self.client.ask(question.clone()).map_err(failure)?);
         loop {
-            let frame = match self.next_any_event().await? {
-                AnyEvent::Frame(frame) => AnyFrame::Extension(*frame),
-                AnyEvent::Released(ClientEvent::Frame(frame)) => AnyFrame::Released(*frame),
-                AnyEvent::Released(ClientEvent::Unanswered { re }) if asked == Some(re) => {
+            let frame = match self.receive().await? {
+                ClientEvent::Extension(frame) => AnyFrame::Extension(*frame),
+                ClientEvent::Frame(frame) => AnyFrame::Released(*frame),
+                ClientEvent::Unanswered { re } if asked == Some(re) => {
                     asked = None;
                     continue;
                 }
-                AnyEvent::Released(ClientEvent::Online { .. }) if asked.is_none() => {
-                    asked = Some(self.client.ask_any(question.clone()).map_err(failure)?);
+                ClientEvent::Online { .. } if asked.is_none() => {
+                    asked = Some(self.client.ask(question.clone()).map_err(failure)?);
                     continue;
                 }
-                AnyEvent::Released(_) | AnyEvent::Token(..) | AnyEvent::Distrusted => continue,
+                _ => continue,
             };
             if is_answer(frame.re(), asked) {
                 return Ok(frame);

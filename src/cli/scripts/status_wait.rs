@@ -108,8 +108,13 @@ async fn wait_for_node(args: &Status) -> String {
     loop {
         let mut why = "no node answers yet".to_owned();
         for node in &nodes {
-            let Ok(greeting) = query::greeting(node).await else {
-                continue;
+            let greeting = match query::greeting(node).await {
+                Ok(greeting) => greeting,
+                Err(error @ query::QueryError::TooOld(_)) => {
+                    why = format!("{node}: {error}");
+                    continue;
+                }
+                Err(_) => continue,
             };
             let Some(answer::NodeState {
                 serves: false,

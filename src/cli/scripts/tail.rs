@@ -10,7 +10,7 @@ use chat_protocol::files::FileMessage;
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::server::Message;
 use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame, request};
-use chat_tui::runtime::LocalZone;
+use chat_tui::LocalZone;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 

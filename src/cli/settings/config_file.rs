@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use chat_common::nearest_word::nearest;
 use chat_common::text_file;
-use chat_tui::input::keymap::{Keymap, Rebinding};
+use chat_tui::{Keymap, Rebinding};
 use clap::{Arg, ArgAction, Command};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};

@@ -9,7 +9,7 @@ use chat_protocol::bridge::ssh_session::{KeyFingerprint, RememberKey, Start};
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use chat_protocol::server::Session;
 use chat_protocol::{ErrorCode, Uid};
-use chat_tui::runtime::{KeyEvent, KeyNotice};
+use chat_tui::{KeyEvent, KeyNotice};
 use futures_util::StreamExt;
 use tokio::io::AsyncWriteExt;
 use tokio::net::UnixStream;

@@ -15,7 +15,7 @@ use std::process::ExitCode;
 
 use chat_client::ssh_bridge::{self, SshBridge};
 use chat_protocol::bridge::ssh_session::{PROGRAM_NAME, START_VARIABLE, Start, TOKEN_FILE, Task};
-use chat_tui::runtime::Confinement;
+use chat_tui::Confinement;
 use nix::sys::signal::Signal;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;

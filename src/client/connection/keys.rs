@@ -31,9 +31,8 @@ pub(super) struct SeenKeys {
     cluster: Option<String>,
     /// Holds the known keys in memory if the client has no [`Seek`](crate::Seek) to save them in a file.
     unsaved: KnownKeys,
-    /// The list of nodes that the client saved last, kept so that it does not save an unchanged list again. Each
-    /// address has a flag that is true if the node offers no TLS.
-    listed: Vec<(String, bool)>,
+    /// The list of nodes that the client saved last, kept so that it does not save an unchanged list again.
+    listed: Vec<String>,
 }
 
 impl SeenKeys {
@@ -88,7 +87,7 @@ impl ClientTask {
         self.keys.current = Some(key.to_owned());
         self.keys.listed.clear();
         let address = self.keys.address.clone();
-        self.save_keys(|known| known.add(key, &address, false));
+        self.save_keys(|known| known.add(key, &address));
     }
 
     /// Handles a key rotation: replaces the cluster's old TLS key `former` by `key`, which is signed with the old key.
@@ -104,10 +103,6 @@ impl ClientTask {
     /// node's operator could use the token to impersonate the user in that other cluster.
     pub(super) fn check_token_issuer(&mut self, greeting: &Connect) {
         self.keys.chat = self.current_chat(greeting);
-        // Over TLS, the chat has listed this address as one of its nodes that is too old for TLS.
-        if !self.is_private && self.keys.chat != self.keys.address {
-            self.keys.proved = vec![self.keys.chat.clone()];
-        }
         if let Some(keyring) = self.keyring.as_deref() {
             return self.machine.choose_token(keyring, &self.keys.server());
         }
@@ -123,8 +118,8 @@ impl ClientTask {
 
     /// Returns an identifier of the current node's cluster. For a web bridge, this is its address, and over TLS it is
     /// the node's key. Without TLS, it is the key in the greeting if the node is on this machine. For a remote node
-    /// without TLS, it is the key saved for the address, or else the address itself.
-    fn current_chat(&mut self, greeting: &Connect) -> String {
+    /// without TLS, it is the address.
+    fn current_chat(&self, greeting: &Connect) -> String {
         let address = self.keys.address.clone();
         if is_bridge(&address) {
             return address;
@@ -135,9 +130,7 @@ impl ClientTask {
         if self.is_private {
             return greeting.tls.clone().unwrap_or_default();
         }
-        let mut known = None;
-        let read = self.change_keys(|keys| known = keys.find(&address).map(|is| is.key.to_owned()));
-        known.filter(|_| read.is_ok()).unwrap_or(address)
+        address
     }
 
     /// Records the current node's TLS key as the key of the user's cluster. Called once the node has opened a session.
@@ -145,20 +138,19 @@ impl ClientTask {
         self.keys.cluster = self.keys.current.clone().or(self.keys.cluster.take());
     }
 
-    /// Remembers the nodes that the current node lists, and which of them offer no TLS. Ignores a list that arrives
-    /// without TLS, because an attacker could have changed it in transit.
+    /// Remembers the nodes that the current node lists. Ignores a list that arrives without TLS, because an attacker
+    /// could have changed it in transit.
     pub(super) fn remember_listed_nodes(&mut self, stats: &Stats) {
         let Some(key) = self.keys.current.clone() else {
             return;
         };
         let nodes = stats.nodes.iter().map(|node| &node.address);
         let nodes = nodes.filter(|address| is_reachable(address, false));
-        let nodes = nodes.map(|address| (address.clone(), stats.without_tls.contains(address)));
-        let nodes: Vec<(String, bool)> = nodes.collect();
+        let nodes: Vec<String> = nodes.cloned().collect();
         if nodes != self.keys.listed {
             self.save_keys(|known| {
-                for (address, is_plain) in &nodes {
-                    known.add(&key, address, *is_plain);
+                for address in &nodes {
+                    known.add(&key, address);
                 }
             });
             self.keys.listed = nodes;

@@ -5,7 +5,7 @@ use futures_util::future::BoxFuture;
 use super::{ClientTask, SocketState};
 use crate::bridge_stream::is_bridge;
 use crate::dialing::{self, Candidate, Purpose, Route, attempt};
-use crate::extensions::{AnyInput, Reached, Scouting};
+use crate::event::{Input, Reached, Scouting};
 
 #[derive(Default)]
 pub(super) struct Scout {
@@ -64,7 +64,7 @@ impl ClientTask {
         self.scout.best = found.as_ref().and_then(place);
         let best = found.as_ref().map(describe);
         self.scout.offered = found;
-        let goes_on = self.apply_input(AnyInput::Scouted(best)).await;
+        let goes_on = self.apply_input(Input::Scouted(best)).await;
         self.scout.offered = None;
         goes_on
     }
@@ -80,7 +80,6 @@ pub(super) fn describe(server: &Candidate) -> Reached {
     Reached {
         address: server.address.clone(),
         fitness: server.fitness,
-        reports_changes: server.reports_changes,
         machines: server
             .route
             .as_ref()

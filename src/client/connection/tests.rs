@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
+use chat_protocol::version::check_server;
 use chat_protocol::{RoomRef, Text, UserName};
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, BufReader};
@@ -14,6 +15,8 @@ use crate::Found;
 /// Time limit for everything that a test waits for.
 const DEADLINE: Duration = Duration::from_secs(20);
 
+const TOO_OLD: &str = "chat/0.6.9";
+
 /// One connection of a scripted node.
 struct ScriptedNode(BufReader<TcpStream>);
 
@@ -24,10 +27,17 @@ impl ScriptedNode {
 
     /// Accepts a connection as a node with this TLS key.
     async fn accept_with_key(listener: &TcpListener, key: Option<&str>) -> ScriptedNode {
+        let mut node = ScriptedNode::greet(listener, "chat/0.7.0", key).await;
+        node.expect_frame("fitness").await;
+        node.send(json!({"type": "fitness", "state": "fit"})).await;
+        node
+    }
+
+    async fn greet(listener: &TcpListener, server: &str, key: Option<&str>) -> ScriptedNode {
         let (stream, _) = timeout(DEADLINE, listener.accept()).await.unwrap().unwrap();
         let mut node = ScriptedNode(BufReader::new(stream));
         node.send(
-            json!({"type": "connect", "protocol": 1, "server": "chat/0", "node": "n1", "time": 0, "tls": key,
+            json!({"type": "connect", "protocol": 1, "server": server, "node": "n1", "time": 0, "tls": key,
             "limits": {"line": 65536, "text": 4000, "name": 32, "room": 48, "history": 200}}),
         )
         .await;
@@ -220,6 +230,61 @@ async fn the_client_reports_a_server_that_is_not_a_chat_node() {
         _ => None,
     });
     assert_eq!(reason.await, "the program there is not a chat node");
+}
+
+#[tokio::test]
+async fn the_client_passes_over_a_server_that_is_too_old_and_keeps_its_message() {
+    let old = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let upgraded = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let nodes = [&old, &upgraded].map(|listener| listener.local_addr().unwrap().to_string());
+    let (client, mut events) = Client::connect(Options {
+        nodes: nodes.into(),
+        name: UserName::parse("alice").unwrap(),
+        token: Some("secret".to_owned()),
+        take_suggestion: false,
+        admin: Default::default(),
+        stays_here: false,
+    });
+    let room = RoomRef::parse("lobby").unwrap();
+    client.join(room.clone(), None).unwrap();
+    let text = Text::parse("hello").unwrap();
+    client
+        .write(ClientFrame::Send {
+            room,
+            text,
+            nonce: None,
+            reply_to: None,
+            after: None,
+        })
+        .unwrap();
+
+    let mut node = ScriptedNode::greet(&old, TOO_OLD, None).await;
+    let mut received = String::new();
+    timeout(DEADLINE, node.0.read_to_string(&mut received))
+        .await
+        .unwrap()
+        .unwrap();
+    assert_eq!(received, "");
+    let reason = wait_for_event(&mut events, |event| match event {
+        ClientEvent::Offline { reason, .. } => Some(reason),
+        _ => None,
+    });
+    assert_eq!(Err(reason.await), check_server(TOO_OLD));
+
+    let mut node = ScriptedNode::accept(&upgraded).await;
+    node.accept_session().await;
+    assert_eq!(node.expect_frame("send").await["text"], "hello");
+}
+
+#[tokio::test]
+async fn a_query_fails_at_a_server_that_is_too_old() {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let address = listener.local_addr().unwrap().to_string();
+    let (stats, _node) = tokio::join!(
+        crate::query::stats(&address),
+        ScriptedNode::greet(&listener, TOO_OLD, None)
+    );
+    assert!(matches!(stats, Err(crate::query::QueryError::TooOld(_))));
 }
 
 #[test]

@@ -8,8 +8,7 @@ use chat_common::starttls;
 use chat_protocol::health::Fitness;
 use chat_protocol::limits::{PROTOCOL_VERSION, SERVER_LINE_BYTES_MAX};
 use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionBody};
-use chat_protocol::server::Connect;
-use chat_protocol::version::{self, Version};
+use chat_protocol::version::check_server;
 use chat_protocol::{ClientFrame, ServerFrame, request};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -97,13 +96,13 @@ async fn examine(
         stream,
         chat: None,
         fitness: Fitness::NoNode,
-        reports_changes: false,
         listed_nodes: Vec::new(),
     };
     if let Ok(ServerFrame::Connect(greeting)) =
         ServerFrame::decode(&String::from_utf8_lossy(&first_line))
         && greeting.protocol == PROTOCOL_VERSION
     {
+        check_server(&greeting.server).map_err(io::Error::other)?;
         // Anybody can name a key. Only a node on this machine need not prove it.
         let named = greeting.tls.clone().filter(|_| server.stream.is_private);
         server.chat = if is_bridge(address) {
@@ -111,40 +110,20 @@ async fn examine(
         } else {
             server.stream.key.clone().or(named)
         };
-        ask_fitness(&mut server, &greeting, purpose).await?;
+        // A bridge without a node names none.
+        if !greeting.node.is_empty() {
+            server.fitness = Fitness::Fit;
+        }
+        if purpose != Purpose::Query {
+            let is_answer = |frame: &AnyFrame| matches!(frame, AnyFrame::Extension(_));
+            ask(&mut server, request::Fitness {}.into(), is_answer).await?;
+        }
         if purpose == Purpose::Session && server.fitness != Fitness::Fit && !is_bridge(address) {
             server.listed_nodes = ask_nodes(&mut server).await?;
         }
     }
     server.stream.received.splice(..0, first_line);
     Ok(server)
-}
-
-async fn ask_fitness(
-    server: &mut Candidate,
-    greeting: &Connect,
-    purpose: Purpose,
-) -> io::Result<()> {
-    if purpose != Purpose::Query && Version::of_server(&greeting.server) >= version::WITH_FITNESS {
-        let request = request::Fitness {};
-        let is_answer = |frame: &AnyFrame| matches!(frame, AnyFrame::Extension(_));
-        ask(server, request.into(), is_answer).await?;
-    }
-    // A bridge without a node names none.
-    if server.reports_changes || greeting.node.is_empty() {
-        return Ok(());
-    }
-    server.fitness = Fitness::Fit;
-    if purpose == Purpose::Comparison {
-        let is_answer =
-            |frame: &AnyFrame| matches!(frame, AnyFrame::Released(ServerFrame::Pong(_)));
-        let answer = ask(server, ClientFrame::Ping.into(), is_answer).await?;
-        if matches!(answer, AnyFrame::Released(ServerFrame::Pong(pong)) if pong.stores == Some(false))
-        {
-            server.fitness = Fitness::CannotStore;
-        }
-    }
-    Ok(())
 }
 
 async fn ask_nodes(server: &mut Candidate) -> io::Result<Vec<String>> {
@@ -178,7 +157,6 @@ async fn ask(
             && let ExtensionBody::Fitness { state } = frame.body
         {
             server.fitness = state;
-            server.reports_changes = true;
         }
         match frame {
             Ok(AnyFrame::Released(ServerFrame::Disconnect(said))) => {

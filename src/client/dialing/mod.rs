@@ -4,7 +4,8 @@
 //! or its node is not fit. So the machines behind a name race up to the point where the client could sign in. The first
 //! fit one wins; if none is fit, the fittest does. The same race serves a new connection and the search for a better one.
 //!
-//! Dialing sends no secret, and never moves the client to another chat.
+//! Dialing sends no secret, and never moves the client to another chat. A server whose version is too old fails like one
+//! that is down, so the client goes on to the next.
 
 pub(crate) mod attempt;
 mod progress;
@@ -35,7 +36,7 @@ pub(crate) enum Purpose {
     /// A question without secrets, which any server with a node can answer.
     Query,
     Session,
-    /// The client would leave a server for this one, so an older server is also asked whether it can store.
+    /// The client compares the server's fitness with another's, and needs no list of its nodes.
     Comparison,
 }
 
@@ -51,8 +52,6 @@ pub(crate) struct Candidate {
     pub chat: Option<String>,
     /// The lowest if the first line is no greeting. The reader of that line can say why.
     pub fitness: Fitness,
-    /// Whether the server will send each change of its fitness.
-    pub reports_changes: bool,
     /// The other nodes, if this node is not fit.
     listed_nodes: Vec<String>,
 }
@@ -100,6 +99,12 @@ pub(crate) async fn connect(
     Ok(best
         .filter(|best| best.fitness > first.fitness)
         .unwrap_or(first))
+}
+
+/// Returns whether the reason for a failed connection contains the sentence of
+/// [`check_server`](chat_protocol::version::check_server). Neither waiting nor other advice helps then.
+pub fn says_too_old(reason: &str) -> bool {
+    reason.contains("too old for this client")
 }
 
 /// Returns the fittest server of `chat` that answers at any of the addresses by the deadline.

@@ -48,10 +48,8 @@ impl FileServers {
                 }
             }
         }
-        let first = errors
-            .into_iter()
-            .find(|error| *error != TransferError::TooOld);
-        Err(first.unwrap_or(TransferError::TooOld))
+        let first = errors.into_iter().next();
+        Err(first.unwrap_or_else(|| TransferError::broken("the host has no address")))
     }
 
     /// Races the machines, and takes the winner out of `routes`.
@@ -137,8 +135,5 @@ async fn routes_to(address: &str) -> std::io::Result<Vec<Option<Route>>> {
 }
 
 fn unreachable(address: &str, error: FilesError) -> TransferError {
-    match error {
-        FilesError::TooOld => TransferError::TooOld,
-        error @ FilesError::Connection(_) => TransferError::broken(format!("{address}: {error}")),
-    }
+    TransferError::broken(format!("{address}: {error}"))
 }

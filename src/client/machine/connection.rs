@@ -23,11 +23,8 @@ use crate::token_verdict::TokenVerdict;
 pub const DIAL_TIMEOUT_MS: u64 = 3_000;
 
 /// Time limit in milliseconds between a node's greeting and the opening of the session. It is long, because all clients
-/// of a failed node may reconnect at the same time.
-pub const OPEN_TIMEOUT_MS: u64 = 5_000;
-
-/// The same limit at a server that reports a stalled disk, which takes it more than five seconds to notice.
-const OPEN_TIMEOUT_WITH_FITNESS_MS: u64 = 8_000;
+/// of a failed node may reconnect at the same time, and a node takes more than five seconds to report a stalled disk.
+pub const OPEN_TIMEOUT_MS: u64 = 8_000;
 
 /// Time limit in milliseconds for any answer of a server whose disk has stalled. A new connection would only wait again.
 pub(super) const STALLED_TIMEOUT_MS: u64 = 120_000;
@@ -101,21 +98,19 @@ impl Machine {
     fn phase_deadline_ms(&self) -> Option<u64> {
         match &self.phase {
             ClientPhase::Waiting { until_ms } => Some(*until_ms),
-            ClientPhase::Dialing { .. } if self.is_racing => None,
-            ClientPhase::Dialing { since_ms } | ClientPhase::Greeting { since_ms } => {
-                Some(since_ms + DIAL_TIMEOUT_MS)
+            ClientPhase::Greeting { since_ms } => Some(since_ms + DIAL_TIMEOUT_MS),
+            ClientPhase::OpeningSession { since_ms, .. } => {
+                Some(self.deadline_ms(*since_ms, OPEN_TIMEOUT_MS))
             }
-            ClientPhase::OpeningSession { since_ms, .. } => Some(if self.server.reports_changes {
-                self.deadline_ms(*since_ms, OPEN_TIMEOUT_WITH_FITNESS_MS)
-            } else {
-                self.deadline_ms(*since_ms, OPEN_TIMEOUT_MS)
-            }),
             ClientPhase::Online {
                 last_heard_ms,
                 probe_until_ms,
                 ..
             } => Some(probe_until_ms.unwrap_or(last_heard_ms + SILENCE_MS)),
-            ClientPhase::FindingNodes | ClientPhase::NeedsName | ClientPhase::Closed => None,
+            ClientPhase::FindingNodes
+            | ClientPhase::Dialing
+            | ClientPhase::NeedsName
+            | ClientPhase::Closed => None,
         }
     }
 
@@ -128,8 +123,7 @@ impl Machine {
     }
 
     fn deadline_ms(&self, asked_ms: u64, limit_ms: u64) -> u64 {
-        let is_stalled = self.server.reports_changes
-            && matches!(self.server.fitness, Fitness::Stalled | Fitness::CannotStore);
+        let is_stalled = matches!(self.server.fitness, Fitness::Stalled | Fitness::CannotStore);
         asked_ms.max(self.advanced_ms)
             + if is_stalled {
                 STALLED_TIMEOUT_MS
@@ -155,14 +149,16 @@ impl Machine {
     fn handle_phase_timeout(&mut self) {
         let reason = match self.phase {
             ClientPhase::Waiting { .. } => return self.retry_dial(),
-            ClientPhase::Dialing { .. } => "no answer to the attempt to connect",
             ClientPhase::Greeting { .. } => "the program there does not answer like a chat node",
             ClientPhase::OpeningSession { .. } => "the node does not open the session",
             ClientPhase::Online { probe_until_ms, .. } => match probe_until_ms {
                 None => return self.probe(PROBE_TIMEOUT_MS),
                 Some(_) => "the node has stopped answering",
             },
-            ClientPhase::FindingNodes | ClientPhase::NeedsName | ClientPhase::Closed => return,
+            ClientPhase::FindingNodes
+            | ClientPhase::Dialing
+            | ClientPhase::NeedsName
+            | ClientPhase::Closed => return,
         };
         self.connection_lost(reason.to_owned(), 0);
     }
@@ -173,15 +169,8 @@ impl Machine {
             node: node.clone(),
             attempt: self.nodes.attempt(),
         });
-        self.effects.push(Effect::Dial(node).into());
-        let since_ms = self.now.ms;
-        self.phase = ClientPhase::Dialing { since_ms };
-    }
-
-    pub(super) fn dialed(&mut self) {
-        let since_ms = self.now.ms;
-        self.node_key = None;
-        self.phase = ClientPhase::Greeting { since_ms };
+        self.effects.push(Effect::Dial(node));
+        self.phase = ClientPhase::Dialing;
     }
 
     /// Takes the saved token of the server's chat, unless the user is signing in another way, and decides whether the
@@ -355,8 +344,7 @@ impl Machine {
         ) {
             return;
         }
-        let spreads =
-            self.has_extensions && self.uid.is_some() && !self.brief && !self.is_bridge_silent();
+        let spreads = self.uid.is_some() && !self.brief && !self.is_bridge_silent();
         let has_spare = self.nodes.has_spare_machine(self.server.machines);
         self.hang_up();
         let chance = self.rng.next_f64();
@@ -426,7 +414,7 @@ impl Machine {
 
     /// Closes the connection and reports its pending requests as unanswered.
     pub(super) fn hang_up(&mut self) {
-        self.effects.push(Effect::HangUp.into());
+        self.effects.push(Effect::HangUp);
         self.server = ServerState::default();
         let early = std::mem::take(&mut self.queued_requests).into_iter();
         for re in self

@@ -35,7 +35,7 @@ impl Machine {
     pub(super) fn retry_dial(&mut self) {
         if self.discovery.is_enabled && self.nodes.is_new_round() {
             self.phase = ClientPhase::FindingNodes;
-            self.effects.push(Effect::Seek.into());
+            self.effects.push(Effect::Seek);
         } else {
             self.dial();
         }
@@ -89,11 +89,12 @@ impl Machine {
 mod tests {
     use std::collections::BTreeMap;
 
-    use chat_protocol::{ServerFrame, UserName};
+    use chat_protocol::UserName;
+    use chat_protocol::requests::AnyFrame;
     use serde_json::json;
 
     use super::*;
-    use crate::event::{ClientEvent, Input, Moment, Options};
+    use crate::event::{ClientEvent, Input, Moment, Options, Reached};
 
     struct DiscoveryHarness {
         machine: Machine,
@@ -148,7 +149,7 @@ mod tests {
             let tries = tries.into_iter().filter_map(|effect| match effect {
                 Effect::Dial(address) => Some(address),
                 Effect::Seek => Some("?".to_owned()),
-                Effect::Write(_) | Effect::HangUp | Effect::Tell(_) => None,
+                _ => None,
             });
             tries.collect()
         }
@@ -169,7 +170,7 @@ mod tests {
         }
 
         fn receive(&mut self, frame: serde_json::Value) {
-            let frame: ServerFrame = serde_json::from_value(frame).unwrap();
+            let frame = AnyFrame::decode(&frame.to_string()).unwrap();
             self.apply(Input::Frame(Box::new(frame)));
         }
 
@@ -185,14 +186,15 @@ mod tests {
         fn last_line(&self, kind: &str) -> serde_json::Value {
             let lines = self.effects.iter().filter_map(|effect| match effect {
                 Effect::Write(line) => serde_json::from_slice::<serde_json::Value>(line).ok(),
-                Effect::Dial(_) | Effect::HangUp | Effect::Tell(_) | Effect::Seek => None,
+                _ => None,
             });
             let mut lines = lines.filter(|line| line["type"] == kind);
             lines.next_back().unwrap()
         }
 
         fn greet(&mut self) {
-            self.apply(Input::Dialed);
+            let address = self.machine.nodes.current().to_owned();
+            self.apply(Input::Reached(Reached::fit(address)));
             self.receive(
                 json!({"type": "connect", "protocol": 1, "server": "chat/0", "node": "n1", "time": 0,
                 "limits": {"line": 65536, "text": 4000, "name": 32, "room": 48, "history": 200}}),

@@ -7,12 +7,10 @@ use std::time::Duration;
 
 use chat_protocol::health::Fitness;
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
-use chat_protocol::server::Pong;
 
 use super::{ClientPhase, Machine};
 use crate::bridge_stream::NO_NODE;
-use crate::event::ClientEvent;
-use crate::extensions::{AnyEffect, Reached, Scouting};
+use crate::event::{ClientEvent, Effect, Reached, Scouting};
 
 /// Milliseconds between the look that finds a fitter server and the look that confirms it.
 pub(super) const CONFIRM_AFTER_MS: u64 = 2_000;
@@ -21,15 +19,10 @@ pub(super) const CONFIRM_AFTER_MS: u64 = 2_000;
 const LOOK_PAUSE_MIN_MS: u64 = 2_000;
 pub(super) const LOOK_PAUSE_MAX_MS: u64 = 15_000;
 
-/// Minimum milliseconds between two moves without a look, because the disks of all nodes may be full.
-const BLIND_MOVE_PAUSE_MS: u64 = 60_000;
-
 /// The fitness of the connected server, and the search for a fitter one.
 #[derive(Debug)]
 pub(super) struct ServerState {
     pub fitness: Fitness,
-    /// False for an older server, which only says in a `pong` whether it can store.
-    pub reports_changes: bool,
     /// How many IP addresses the server's name has.
     pub machines: usize,
     /// The fitness that the application shows.
@@ -49,7 +42,6 @@ impl Default for ServerState {
     fn default() -> ServerState {
         ServerState {
             fitness: Fitness::Fit,
-            reports_changes: false,
             machines: 1,
             told: Fitness::Fit,
             search: Search::Idle,
@@ -62,34 +54,17 @@ impl Machine {
     /// Takes the winner of the race for a new connection, which need not be at the dialed address.
     pub(super) fn reached(&mut self, server: &Reached) {
         self.nodes.select(&server.address);
-        self.dialed();
+        self.node_key = None;
+        self.phase = ClientPhase::Greeting {
+            since_ms: self.now.ms,
+        };
         self.server = ServerState {
             fitness: server.fitness,
-            reports_changes: server.reports_changes,
             machines: server.machines,
             ..ServerState::default()
         };
         if server.fitness != Fitness::Fit {
             self.stay();
-        }
-    }
-
-    /// A `pong` without `re` may come from a bridge, which does not know the node's disk.
-    pub(super) fn note_pong(&mut self, pong: &Pong) {
-        match pong.stores {
-            _ if self.server.reports_changes => {}
-            Some(false) if !self.is_racing => self.leave_without_looking(),
-            Some(false) => self.set_fitness(Fitness::CannotStore),
-            _ if pong.re.is_some() => self.set_fitness(Fitness::Fit),
-            _ => {}
-        }
-    }
-
-    /// A program that drives the public [`Machine`] has one connection, so it cannot look at other nodes first.
-    fn leave_without_looking(&mut self) {
-        if self.nodes.all().count() > 1 && self.next_blind_move_ms <= self.now.ms {
-            self.next_blind_move_ms = self.now.ms + BLIND_MOVE_PAUSE_MS;
-            self.connection_lost("it cannot write to its disk".to_owned(), 0);
         }
     }
 
@@ -131,7 +106,7 @@ impl Machine {
             && at_ms <= self.now.ms
         {
             self.server.search = Search::Running(look);
-            self.effects.push(AnyEffect::Scout(look));
+            self.effects.push(Effect::Scout(look));
         }
     }
 
@@ -163,10 +138,8 @@ impl Machine {
         let retry_in = Duration::ZERO;
         self.emit(ClientEvent::Offline { reason, retry_in });
         self.emit(ClientEvent::Connecting { node, attempt: 1 });
-        self.effects.push(AnyEffect::Move);
-        self.phase = ClientPhase::Dialing {
-            since_ms: self.now.ms,
-        };
+        self.effects.push(Effect::Move);
+        self.phase = ClientPhase::Dialing;
     }
 
     fn stay(&mut self) {
@@ -189,8 +162,10 @@ impl Machine {
         if std::mem::replace(&mut self.server.told, state) != state {
             let re = None;
             let body = ExtensionBody::Fitness { state };
-            self.effects
-                .push(AnyEffect::Tell(Box::new(ExtensionFrame { re, body })));
+            self.emit(ClientEvent::Extension(Box::new(ExtensionFrame {
+                re,
+                body,
+            })));
         }
     }
 }

@@ -27,23 +27,18 @@ use chat_common::rng::Rng;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::password::Password;
-use chat_protocol::requests::{AnyRequest, ExtensionRequest, Rate, Relay, RoomUse};
+use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionRequest, Rate, Relay, RoomUse};
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName, request};
-pub use connection::{
-    ANSWER_TIMEOUT_MS, DIAL_TIMEOUT_MS, LASTING_MS, OPEN_TIMEOUT_MS, PROBE_TIMEOUT_MS, SILENCE_MS,
-    WAKE_PROBE_TIMEOUT_MS, WAKE_STEP_MS,
-};
+pub(crate) use connection::{DIAL_TIMEOUT_MS, PROBE_TIMEOUT_MS, SILENCE_MS};
 use discovery::DiscoveryState;
 use fitness::ServerState;
 use node_addresses::NodeAddresses;
-pub use node_addresses::{NODES_MAX, RETRY_DELAY_MAX, RETRY_DELAY_MIN, is_reachable};
-pub use outbox::PENDING_MAX;
-use outbox::WriteOutbox;
+pub use node_addresses::{NODES_MAX, is_reachable};
+use outbox::{PENDING_MAX, WriteOutbox};
 use rooms::{RoomRequestKind, Rooms};
 
 use super::event::{ClientEvent, Command, Effect, Input, Moment, Options};
-use super::extensions::{AnyEffect, AnyInput};
 
 /// The whole state of a client.
 #[derive(Debug)]
@@ -61,8 +56,6 @@ pub struct Machine {
     discovery: DiscoveryState,
     /// Whether the node hides the client's sessions from other users.
     brief: bool,
-    /// Whether the caller passes on the frames that came after version 0.2.0, as this project's own programs do.
-    has_extensions: bool,
     /// The program name and the host name, which the node shows in the user's list of devices.
     device: Option<String>,
     /// The password with which to open the next session.
@@ -93,14 +86,11 @@ pub struct Machine {
     /// When the oldest pending request last came closer to its answer, in milliseconds. Time limits count from then.
     advanced_ms: u64,
     server: ServerState,
-    /// Whether the caller limits the time for [`Effect::Dial`] itself, for each machine that it tries.
-    is_racing: bool,
-    next_blind_move_ms: u64,
     now: Moment,
     /// Spreads the retries of many clients over time.
     rng: Rng,
     /// The effects that the current call of `update` will return.
-    effects: Vec<AnyEffect>,
+    effects: Vec<Effect>,
 }
 
 /// The state of the connection. Times are milliseconds of the monotonic clock.
@@ -111,7 +101,7 @@ enum ClientPhase {
     /// The client waits for the result of [`Effect::Seek`].
     FindingNodes,
     /// The socket is opening.
-    Dialing { since_ms: u64 },
+    Dialing,
     /// The socket is open, and the client waits for the server's greeting.
     Greeting { since_ms: u64 },
     /// The client has sent `user_join` to this node, and waits for the response.
@@ -166,7 +156,6 @@ impl Machine {
             own_chat: Default::default(),
             unreplicated: Default::default(),
             brief: false,
-            has_extensions: false,
             device: None,
             password: None,
             ticket: None,
@@ -186,8 +175,6 @@ impl Machine {
             last_re: 0,
             advanced_ms: 0,
             server: ServerState::default(),
-            is_racing: false,
-            next_blind_move_ms: 0,
             now: Moment::default(),
             rng: Rng::new(seed),
             effects: Vec::new(),
@@ -197,17 +184,6 @@ impl Machine {
     /// Hides the client's sessions from other users.
     pub fn brief(mut self) -> Machine {
         self.brief = true;
-        self
-    }
-
-    /// Lets the client use the requests that came after version 0.2.0, whose answers need [`Machine::update_any`].
-    pub(super) fn with_extensions(mut self) -> Machine {
-        self.has_extensions = true;
-        self
-    }
-
-    pub(super) fn racing(mut self) -> Machine {
-        self.is_racing = true;
         self
     }
 
@@ -224,42 +200,23 @@ impl Machine {
 
     /// Handles one input and returns the effects in order.
     pub fn update(&mut self, now: Moment, input: Input) -> Vec<Effect> {
-        let effects = self.update_any(now, input.into()).into_iter();
-        let released = effects.filter_map(|effect| match effect {
-            AnyEffect::Released(effect) => Some(effect),
-            AnyEffect::Tell(_)
-            | AnyEffect::TellVerdict(..)
-            | AnyEffect::Scout(_)
-            | AnyEffect::Move => None,
-        });
-        released.collect()
-    }
-
-    /// Like [`Machine::update`], with the requests and frames that came after version 0.2.0.
-    pub(super) fn update_any(&mut self, now: Moment, input: AnyInput) -> Vec<AnyEffect> {
         self.update_clock(now);
         match input {
-            AnyInput::Released(input) => self.handle_input(input),
-            AnyInput::Ask { re, request } => self.send_user_request(re, request.into()),
-            AnyInput::AskLater {
-                re,
-                request,
-                priority,
-            } => self.ask_later(re, request, priority),
-            AnyInput::Show(room) => self.background.show(room),
-            AnyInput::Unsubscribe(room) => self.unsubscribe(room),
-            AnyInput::Appear => self.appear(),
-            AnyInput::FollowRename { from, to } => self.follow_rename(&from, &to),
-            AnyInput::OneTimeCode { code, setup } => {
-                self.one_time_code = Some(request::OneTimeCode { code, setup }.into());
-                if self.is_online() {
-                    self.send_one_time_code();
+            Input::Reached(server) => self.reached(&server),
+            Input::Scouted(best) => self.scouted(best),
+            Input::Secured(key) => self.node_key = Some(key),
+            Input::Lost(reason) => self.connection_lost(reason, 0),
+            Input::Frame(frame) => match *frame {
+                AnyFrame::Released(frame) => {
+                    self.note_activity();
+                    self.handle_frame(frame);
                 }
-            }
-            AnyInput::WaitForOwnChat(user) => self.wait_for_own_chat(user),
-            AnyInput::Frame(frame) => self.handle_extension_frame(frame),
-            AnyInput::Reached(server) => self.reached(&server),
-            AnyInput::Scouted(best) => self.scouted(best),
+                AnyFrame::Extension(frame) => self.handle_extension_frame(Box::new(frame)),
+            },
+            Input::Noise => self.handle_unknown_line(),
+            Input::Found(found) => self.handle_found_nodes(found),
+            Input::Command(command) => self.handle_command(command),
+            Input::Tick => {}
         }
         self.check_deadlines();
         self.look_if_due();
@@ -274,22 +231,6 @@ impl Machine {
         if std::mem::take(&mut self.brief) && has_session {
             self.hang_up();
             self.dial();
-        }
-    }
-
-    fn handle_input(&mut self, input: Input) {
-        match input {
-            Input::Dialed => self.dialed(),
-            Input::Secured(key) => self.node_key = Some(key),
-            Input::Lost(reason) => self.connection_lost(reason, 0),
-            Input::Frame(frame) => {
-                self.note_activity();
-                self.handle_frame(*frame);
-            }
-            Input::Noise => self.handle_unknown_line(),
-            Input::Found(found) => self.handle_found_nodes(found),
-            Input::Command(command) => self.handle_command(command),
-            Input::Tick => {}
         }
     }
 
@@ -345,18 +286,35 @@ impl Machine {
                     self.dial();
                 }
             }
+            Command::OneTimeCode { code, setup } => {
+                self.one_time_code = Some(request::OneTimeCode { code, setup }.into());
+                if self.is_online() {
+                    self.send_one_time_code();
+                }
+            }
+            Command::WaitForOwnChat(user) => self.wait_for_own_chat(user),
+            Command::Appear => self.appear(),
             Command::StayAfterRemoval => self.stays_after_removal = true,
             Command::Join { room, limit } => {
                 self.ignore_room_responses(&room);
                 self.rooms.join(room, limit);
             }
             Command::Leave { room } => self.leave_room(room, None),
+            Command::Unsubscribe(room) => self.unsubscribe(room),
+            Command::Show(room) => self.background.show(room),
+            Command::FollowRename { from, to } => self.follow_rename(&from, &to),
             Command::Write(frame) => self.enqueue_write(frame),
             Command::Ask {
                 re,
-                frame: ClientFrame::Leave { room },
-            } => self.leave_room(room, Some(re)),
-            Command::Ask { re, frame } => self.send_user_request(re, frame.into()),
+                request,
+                priority,
+            } => match (request, priority) {
+                (AnyRequest::Released(ClientFrame::Leave { room }), _) => {
+                    self.leave_room(room, Some(re))
+                }
+                (request, Some(priority)) => self.ask_later(re, request, priority),
+                (request, None) => self.send_user_request(re, request),
+            },
             Command::Retry if self.keeps_sign_in() => self.return_to_kept_sign_in(),
             Command::Retry => {
                 if matches!(self.phase, ClientPhase::Waiting { .. }) {
@@ -453,11 +411,11 @@ impl Machine {
         let mut line = frame.encode(answered.then_some(Re::Number(re)));
         if self.background.is_on && matches!(frame, AnyRequest::Released(ClientFrame::Join { .. }))
         {
-            // The public `ClientFrame::Join` cannot get another field, so it goes in before the closing brace.
+            // `ClientFrame::Join` has no such field, so it goes in before the closing brace.
             line.truncate(line.len() - "}\n".len());
             line.extend(b",\"short_read\":true}\n");
         }
-        self.effects.push(Effect::Write(line).into());
+        self.effects.push(Effect::Write(line));
         if answered {
             let since_ms = self.now.ms;
             self.pending_requests.insert(
@@ -487,7 +445,7 @@ impl Machine {
     }
 
     fn emit(&mut self, event: ClientEvent) {
-        self.effects.push(Effect::Tell(event).into());
+        self.effects.push(Effect::Tell(event));
     }
 
     fn is_online(&self) -> bool {

@@ -8,7 +8,7 @@ use chat_protocol::UserName;
 use chat_protocol::server::Session;
 
 use super::Machine;
-use crate::extensions::AnyEffect;
+use crate::event::ClientEvent;
 use crate::token_verdict::{TokenOwner, TokenVerdict};
 
 #[derive(Debug, Default)]
@@ -48,7 +48,7 @@ impl Machine {
         };
         if verdict == TokenVerdict::Revoked {
             self.own_chat.kept = None;
-            self.effects.push(AnyEffect::TellVerdict(uid, verdict));
+            self.emit(ClientEvent::Token(uid, verdict));
             return false;
         }
         if self
@@ -60,7 +60,7 @@ impl Machine {
             return false;
         }
         self.own_chat.kept = Some((self.options.name.clone(), token));
-        self.effects.push(AnyEffect::TellVerdict(uid, verdict));
+        self.emit(ClientEvent::Token(uid, verdict));
         self.connection_lost(verdict.text().to_owned(), 0);
         true
     }

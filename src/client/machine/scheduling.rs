@@ -8,8 +8,7 @@ use chat_protocol::requests::AnyRequest;
 use chat_protocol::{ClientFrame, RoomRef};
 
 use super::{Machine, RequestPurpose, request_room};
-use crate::event::ClientEvent;
-use crate::extensions::Priority;
+use crate::event::{ClientEvent, Priority};
 
 /// A background request leaves only while fewer requests than this are unanswered. The second one hides the round trip.
 const IN_FLIGHT_MAX: usize = 2;

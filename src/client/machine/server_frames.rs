@@ -2,7 +2,6 @@
 
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::error::ErrorCode;
-use chat_protocol::health::Fitness;
 use chat_protocol::requests::{ExtensionBody, ExtensionFrame, RoomCounts};
 use chat_protocol::server::{Done, ErrorFrame, Place, Sent, ServerFrame, Session, TopicChanged};
 use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName, request};
@@ -11,7 +10,6 @@ use super::outbox::RETRY_WRITE_MS;
 use super::rooms::{PartnerStatus, RETRY_JOIN_MS, RoomRequestKind};
 use super::{ClientPhase, Machine, RequestPurpose};
 use crate::event::{ClientEvent, room_of};
-use crate::extensions::AnyEffect;
 use crate::token_verdict::TokenVerdict;
 
 /// If a name is taken, the node suggests another one, but somebody may take that too before the client joins. After
@@ -34,21 +32,14 @@ impl Machine {
                 self.connection_lost(error.message, error.retry_after_ms.unwrap_or(0));
             }
             (ClientPhase::OpeningSession { .. } | ClientPhase::Online { .. }, frame) => {
-                let pong = match &frame {
-                    ServerFrame::Pong(pong) => Some(pong.clone()),
-                    _ => None,
-                };
                 self.handle_response(frame);
-                if let Some(pong) = pong {
-                    self.note_pong(&pong);
-                }
             }
             // Ignores any other frame as long as the client has not requested a session.
             (
                 ClientPhase::Greeting { .. }
                 | ClientPhase::Waiting { .. }
                 | ClientPhase::FindingNodes
-                | ClientPhase::Dialing { .. }
+                | ClientPhase::Dialing
                 | ClientPhase::NeedsName
                 | ClientPhase::Closed,
                 _,
@@ -56,7 +47,7 @@ impl Machine {
         }
     }
 
-    /// Reports a frame that came after version 0.2.0, unless it answers the state machine's own request.
+    /// Reports an extension, unless it answers the state machine's own request.
     pub(super) fn handle_extension_frame(&mut self, frame: Box<ExtensionFrame>) {
         if let (None, ExtensionBody::Fitness { state }) = (&frame.re, &frame.body) {
             self.note_activity();
@@ -75,26 +66,18 @@ impl Machine {
                     self.request_conversations(next.clone());
                 }
             }
-            _ => self.effects.push(AnyEffect::Tell(frame)),
+            _ => self.emit(ClientEvent::Extension(frame)),
         }
     }
 
     fn request_conversations(&mut self, after: Option<String>) {
-        let purpose = RequestPurpose::Conversations;
-        let counts = RoomCounts::None;
-        if self.has_extensions {
-            self.send_request(
-                purpose,
-                request::BrowseRooms {
-                    counts,
-                    after,
-                    bounded: Some(true),
-                    prefix: None,
-                },
-            );
-        } else {
-            self.send_request(purpose, ClientFrame::Rooms);
-        }
+        let request = request::BrowseRooms {
+            counts: RoomCounts::None,
+            after,
+            bounded: Some(true),
+            prefix: None,
+        };
+        self.send_request(RequestPurpose::Conversations, request);
     }
 
     /// Finds the request that a frame responds to, and handles the response. A frame that responds to no request
@@ -146,15 +129,6 @@ impl Machine {
             }
             (Some(RequestPurpose::Write(nonce)), ServerFrame::Topic(topic)) => {
                 self.handle_topic_set(nonce, topic)
-            }
-            (Some(RequestPurpose::Conversations), ServerFrame::Rooms(list)) => {
-                self.rooms
-                    .add_listed(list.rooms.iter().map(|info| info.room.as_str()), false);
-            }
-            (Some(RequestPurpose::Conversations), ServerFrame::Error(error))
-                if error.code == ErrorCode::UnknownType =>
-            {
-                self.send_request(RequestPurpose::Conversations, ClientFrame::Rooms);
             }
             (
                 Some(
@@ -246,14 +220,8 @@ impl Machine {
             ..session
         });
         self.emit(ClientEvent::Online { session, address });
-        // Even an older bridge has a node now.
-        if self.server.fitness == Fitness::NoNode && !self.server.reports_changes {
-            self.set_fitness(Fitness::Fit);
-        }
-        // The answer to a ping would wait behind a slow write. An older server's silence is the only sign of a hung disk.
-        if self.server.reports_changes || (self.has_extensions && !self.brief) {
-            self.send_request(RequestPurpose::Ignored, request::KeepAlive {});
-        }
+        // The answer to a ping would wait behind a slow write.
+        self.send_request(RequestPurpose::Ignored, request::KeepAlive {});
         let stats = ClientFrame::Stats {
             every: None,
             node: None,
@@ -464,10 +432,6 @@ impl Machine {
                 .pending_leaves
                 .postpone(room, self.now.ms + pause_ms);
         }
-        if matches!(&answer, ServerFrame::Error(error) if error.code == ErrorCode::UnknownType) {
-            // At a node without `unsubscribe`, only a new session frees the place.
-            return self.connection_lost("the session is in too many rooms".to_owned(), 0);
-        }
         // Only a session in the room can end the membership, and this room's join may have been queued or left out.
         if matches!(&answer, ServerFrame::Error(error) if error.code == ErrorCode::NotInRoom)
             && self.background.is_on
@@ -571,8 +535,7 @@ impl Machine {
 
     /// A server that admits that it cannot store is left only for a fitter one.
     fn is_reason_to_leave(&self, refusal: &ErrorFrame) -> bool {
-        let has_admitted = self.server.reports_changes && !self.server.fitness.stores();
-        refusal.code != ErrorCode::RateLimited && !has_admitted
+        refusal.code != ErrorCode::RateLimited && self.server.fitness.stores()
     }
 
     fn emit_frame(&mut self, frame: ServerFrame) {

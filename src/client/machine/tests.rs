@@ -1,10 +1,12 @@
 //! Tests the client's state machine: each test passes inputs and checks the effects.
 
-use chat_protocol::{ServerFrame, Ts, UserName};
+use chat_protocol::{Ts, UserName};
 use serde_json::{Value, json};
 
+use super::connection::{ANSWER_TIMEOUT_MS, OPEN_TIMEOUT_MS, WAKE_PROBE_TIMEOUT_MS};
+use super::node_addresses::RETRY_DELAY_MAX;
 use super::*;
-use crate::event::{Effect, Input, Moment};
+use crate::event::{Effect, Input, Moment, Reached};
 use crate::token_verdict::TokenVerdict;
 
 mod closed_rooms;
@@ -72,24 +74,19 @@ impl ClientHarness {
     }
 
     fn apply(&mut self, input: Input) {
-        for effect in self.machine.update_any(self.now, input.into()) {
-            if let AnyEffect::TellVerdict(_, verdict) = effect {
-                self.verdicts.push(verdict);
-            }
-            let AnyEffect::Released(effect) = effect else {
-                continue;
-            };
+        for effect in self.machine.update(self.now, input) {
             match effect {
                 Effect::Dial(address) => self.dialed.push(address),
                 Effect::Write(line) => self.written.push(serde_json::from_slice(&line).unwrap()),
+                Effect::Tell(ClientEvent::Token(_, verdict)) => self.verdicts.push(verdict),
                 Effect::Tell(event) => self.events.push(event),
-                Effect::HangUp | Effect::Seek => {}
+                Effect::HangUp | Effect::Seek | Effect::Scout(_) | Effect::Move => {}
             }
         }
     }
 
     fn receive(&mut self, frame: Value) {
-        let frame: ServerFrame = serde_json::from_value(frame).unwrap();
+        let frame = AnyFrame::decode(&frame.to_string()).unwrap();
         self.apply(Input::Frame(Box::new(frame)));
     }
 
@@ -100,7 +97,8 @@ impl ClientHarness {
     }
 
     fn greet(&mut self) {
-        self.apply(Input::Dialed);
+        let address = self.machine.nodes.current().to_owned();
+        self.apply(Input::Reached(Reached::fit(address)));
         self.receive(
             json!({"type": "connect", "protocol": 1, "server": "chat/0", "node": "n1", "time": 0,
             "limits": {"line": 65536, "text": 4000, "name": 32, "room": 48, "history": 200}}),
@@ -271,10 +269,10 @@ fn after_a_reconnect_the_client_loads_messages_missed_in_direct_conversations() 
     assert_eq!(page["room"], "@=bbbb");
     assert_eq!(page["since"], json!({"n1-a": 5, "n2-b": 3}));
     // The node's list of rooms contains a direct conversation that began while the client was offline.
-    let rooms = harness.take_written("rooms");
+    let rooms = harness.take_written("browse_rooms");
     let listed = json!({"room": "@eve", "topic": "", "total": 1, "private": true, "joined": false,
         "last": 5, "unread": 1});
-    harness.respond(&rooms, json!({"type": "rooms", "rooms": [listed]}));
+    harness.respond(&rooms, json!({"type": "rooms_page", "rooms": [listed]}));
     let page = harness.take_written("history");
     assert_eq!(
         (&page["room"], &page["since"]),
@@ -356,6 +354,10 @@ fn a_silent_node_is_left_within_ten_seconds_even_if_the_next_one_is_silent_too()
     let mut harness = ClientHarness::new(&["127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"]);
     harness.open_session();
     let began_ms = harness.now.ms;
+    while harness.dialed.last().unwrap() != "127.0.0.1:2" {
+        harness.advance_time(100);
+    }
+    harness.apply(Input::Reached(Reached::fit("127.0.0.1:2".to_owned())));
     while harness.dialed.last().unwrap() != "127.0.0.1:3" {
         harness.advance_time(100);
     }
@@ -580,16 +582,18 @@ fn a_node_that_takes_and_drops_connections_is_not_hammered() {
 #[test]
 fn unanswered_requests_are_reported_when_the_connection_is_lost() {
     let mut harness = ClientHarness::in_lobby();
-    let who = ClientFrame::Who {
-        room: RoomRef::parse("lobby").unwrap(),
+    let who = |re| {
+        let room = RoomRef::parse("lobby").unwrap();
+        Input::Command(Command::Ask {
+            re,
+            request: request::Who { room }.into(),
+            priority: None,
+        })
     };
-    harness.apply(Input::Command(Command::Ask {
-        re: 1,
-        frame: who.clone(),
-    }));
+    harness.apply(who(1));
     harness.take_written("who");
     harness.apply(Input::Lost("reset".to_owned()));
-    harness.apply(Input::Command(Command::Ask { re: 2, frame: who }));
+    harness.apply(who(2));
     for re in [1, 2] {
         assert!(harness.events.contains(&ClientEvent::Unanswered { re }));
     }

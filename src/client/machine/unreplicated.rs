@@ -32,9 +32,8 @@ struct Kept {
 }
 
 impl Machine {
-    /// A program that uses the library expects one acknowledgement for a message, so nothing is kept for it.
     pub(super) fn keep_if_unreplicated(&mut self, sent: &Sent, frame: Option<ClientFrame>) {
-        let is_in_doubt = self.has_extensions && (sent.copies < 2 || self.is_cut_off());
+        let is_in_doubt = sent.copies < 2 || self.is_cut_off();
         let messages = &mut self.unreplicated.messages;
         messages.extend(frame.filter(|_| is_in_doubt).map(|frame| Kept {
             id: sent.id.clone(),

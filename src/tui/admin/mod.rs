@@ -2,11 +2,10 @@
 
 pub(crate) mod input;
 pub(crate) mod layout;
-mod older_nodes;
 
 use chat_protocol::admin::{Action, ChangeReport, ClientZone, FormValues, ListName, Table};
 use chat_protocol::fact::Rank;
-use chat_protocol::{ErrorCode, request};
+use chat_protocol::request;
 
 use crate::dialogs::answers;
 use crate::model::outcome::Outcome;
@@ -67,21 +66,14 @@ pub(crate) fn change_if(state: &mut State, action: Action, is_confirmed: bool) -
         confirm: is_confirmed.then_some(true),
         zone: Some(zone(state)),
     };
-    let at_older_node = move |state: &mut State| older_nodes::change(state, action, is_confirmed);
-    if !state.requests.are_sent {
-        return at_older_node(state);
-    }
-    state
-        .ask_node(request)
-        .or_at(ErrorCode::UnknownType, at_older_node)
-        .then(|state, report| {
-            if report.question.is_none() || state.has_dialog() || !state.composer().is_empty() {
-                return show_in_room(state, report);
-            }
-            let mut panel = AdminPanel::new(None);
-            panel.push(Content::Report(report));
-            state.panel = Some(Panel::Admin(Box::new(panel)));
-        })
+    state.ask_node(request).then(|state, report| {
+        if report.question.is_none() || state.has_dialog() || !state.composer().is_empty() {
+            return show_in_room(state, report);
+        }
+        let mut panel = AdminPanel::new(None);
+        panel.push(Content::Report(report));
+        state.panel = Some(Panel::Admin(Box::new(panel)));
+    })
 }
 
 /// A member has only their apps and the shifts, and an external member only the shifts.

@@ -3,8 +3,8 @@
 
 use chat_protocol::accounts::AccountRequest;
 use chat_protocol::admin::Action;
+use chat_protocol::request;
 use chat_protocol::requests::{FactorAction, WayIn, devices_answer};
-use chat_protocol::{ErrorCode, request};
 
 use super::administration::ask;
 use super::support::reject;
@@ -18,19 +18,12 @@ use crate::text::sanitize::sanitize_text;
 
 pub(super) fn devices(state: &mut State) -> Outcome {
     state.account.credential_ids.clear();
-    if !state.requests.are_sent {
-        return ask(state, AccountRequest::Devices);
-    }
     state
         .ask_node(request::ListDevices { after: None })
-        .or_at(ErrorCode::UnknownType, |state| {
-            ask(state, AccountRequest::Devices)
-        })
         .then_all_pages(|state, all| {
             answers::account_answer(state, &devices_answer(all.devices, all.undo_until));
             state
                 .ask_node(request::WaysIn { after: None })
-                .or_at(ErrorCode::UnknownType, |_| Ok(Vec::new()))
                 .then_all_pages(|state, all| show_credentials(state, all.ways))
         })
 }

@@ -6,7 +6,7 @@ use chat_protocol::admin::{Action, AppKind};
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::{ExtensionBody, Page, PeopleList, team_request};
 use chat_protocol::typed_line::words_of;
-use chat_protocol::{ErrorCode, RoomRef, ServerFrame, UserName, request};
+use chat_protocol::{RoomRef, ServerFrame, UserName, request};
 
 use super::support::{is_verb, reject, split_word};
 use crate::admin;
@@ -55,9 +55,8 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
         .then(|state, frame| code_found(state, ticket, frame))
 }
 
-pub(crate) fn code_found(state: &mut State, ticket: TicketCode, frame: ServerFrame) -> Vec<Effect> {
+fn code_found(state: &mut State, ticket: TicketCode, frame: ServerFrame) -> Vec<Effect> {
     if matches!(&frame, ServerFrame::Account(AccountAnswer::Ticket(info)) if info.r#for == "owner")
-        && state.requests.are_sent
     {
         let outcome = password_prompt::use_owner_code(state, ticket);
         return state.flash_if_failed(outcome);
@@ -66,7 +65,7 @@ pub(crate) fn code_found(state: &mut State, ticket: TicketCode, frame: ServerFra
     answered(state, frame)
 }
 
-pub(crate) fn code_failed(state: &mut State, failure: Failure) {
+fn code_failed(state: &mut State, failure: Failure) {
     let member = state
         .me
         .as_ref()
@@ -104,7 +103,7 @@ pub(super) fn nick(state: &mut State, arguments: &str) -> Outcome {
         .then(answered)
 }
 
-pub(crate) fn nick_failed(state: &mut State, name: &UserName, failure: Failure) {
+fn nick_failed(state: &mut State, name: &UserName, failure: Failure) {
     let Some(error) = failure.error.filter(|error| error.member) else {
         return state.flash_news(failure.why);
     };
@@ -239,21 +238,11 @@ pub(super) fn people(state: &mut State) -> Outcome {
 }
 
 fn ask_for_people(state: &mut State, list: PeopleList) -> Outcome {
-    let in_pages = move |state: &mut State| {
-        state
-            .ask_node(list.page(None))
-            .then_all_pages(move |state, all| {
-                answers::account_answer(state, &list.answer(all.people, all.access))
-            })
-    };
-    let asking = state
-        .ask_node(list.request())
-        .or_at(ErrorCode::LineTooLong, in_pages);
-    asking.then(|state, frame| {
-        if let ServerFrame::Account(whole) = frame {
-            answers::account_answer(state, &whole);
-        }
-    })
+    state
+        .ask_node(list.page(None))
+        .then_all_pages(move |state, all| {
+            answers::account_answer(state, &list.answer(all.people, all.access))
+        })
 }
 
 /// Requests the audit log of administrative actions, such as rank changes and removals of users. In a private room,
@@ -269,27 +258,16 @@ pub(super) fn audit(state: &mut State, arguments: &str) -> Outcome {
         state.account.audit_room = shown_private_room(state);
     }
     let room = state.account.audit_room.clone();
-    let limit = None;
-    let released = AccountRequest::Audit {
-        before,
-        limit,
-        room: room.clone(),
-    };
     let request = request::AuditLog {
         room,
         before,
         limit: None,
     };
-    let at_older_node = |state: &mut State| ask(state, released);
-    let asking = state
-        .ask_node(request)
-        .or_at(ErrorCode::UnknownType, at_older_node.clone());
-    let asked = asking.then(|state, page| {
+    state.ask_node(request).then(|state, page| {
         state.account.audit_continues = page.next();
         let hint = page.more.then(|| "/audit older shows them".to_owned());
         answers::show_with(state, page, hint);
-    });
-    asked.or_else(|_| at_older_node(state))
+    })
 }
 
 pub(super) fn ban(state: &mut State, arguments: &str) -> Outcome {
@@ -380,7 +358,7 @@ pub(super) fn ask(state: &mut State, request: AccountRequest) -> Outcome {
     state.ask_node(request).then(answered)
 }
 
-pub(crate) fn answered(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
+fn answered(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
     if let ServerFrame::Room(created) = frame {
         return private_rooms::created(state, &created.room, Vec::new());
     }

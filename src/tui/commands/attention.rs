@@ -121,7 +121,6 @@ fn list_pages(state: &mut State, summary: String, lines: &[String]) -> Outcome {
 }
 
 pub(super) fn group(state: &mut State, arguments: &str) -> Outcome {
-    state.check_v0_4_requests()?;
     let (name, people) = split_word(arguments);
     let name = name.trim_start_matches('@').to_owned();
     let action = match people {

@@ -29,7 +29,9 @@ pub(super) fn forward(state: &mut State, arguments: &str) -> Outcome {
     let id = picked_or_newest(state)?;
     let message = state.room().and_then(|room| room.timeline.message(&id));
     let message = message.ok_or("there is no such message here")?.clone();
-    forwarding::check(state, &message)?;
+    if message.text.is_none() {
+        return Err("this message was deleted".to_owned());
+    }
     let place = if arguments.starts_with(['#', '&', '@']) {
         arguments.to_owned()
     } else {
@@ -58,7 +60,6 @@ pub(super) fn reply(state: &mut State, arguments: &str) -> Outcome {
 
 /// Handles `/also`, which sends a reply to the room too.
 pub(super) fn also(state: &mut State, text: &str) -> Outcome {
-    state.check_v0_4_requests()?;
     if text.is_empty() {
         return broadcast_own_reply(state);
     }
@@ -240,7 +241,8 @@ pub(super) fn discard(state: &mut State) -> Outcome {
 }
 
 pub(super) fn search(state: &mut State, arguments: &str) -> Outcome {
-    Ok(crate::dialogs::search::open(state, arguments))
+    crate::dialogs::search::open(state, arguments);
+    Ok(Vec::new())
 }
 
 /// Explains that an emoji is unknown, and suggests similar ones.

@@ -20,11 +20,7 @@ pub(super) fn whois(state: &mut State, arguments: &str) -> Outcome {
     let Some(name) = parse_name(arguments)? else {
         return reject("who? /whois NAME");
     };
-    if let Some(person) = state
-        .directory
-        .find(name.as_str())
-        .filter(|_| state.has_v0_4_requests())
-    {
+    if let Some(person) = state.directory.find(name.as_str()) {
         return card::open(state, person.uid.clone());
     }
     let room = state.room().map(|room| room.name.clone());
@@ -146,8 +142,8 @@ pub(super) fn ignore(state: &mut State, arguments: &str) -> Outcome {
         return reject("that is you");
     }
     let ignored = !state.ignored.contains(name.as_str());
-    let mut effects = notify::toggle_ignored(state, &name)?;
-    effects.extend(selection::leave(state));
+    let effects = notify::toggle_ignored(state, &name)?;
+    selection::leave(state);
     state.show_flash(if ignored {
         format!("messages of {name} are hidden; /ignore {name} shows them again")
     } else {

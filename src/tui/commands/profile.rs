@@ -82,9 +82,6 @@ fn save(
     });
     asking.then(move |state, changed| {
         match changed.people.first().filter(|_| status_until.is_some()) {
-            Some(me) if me.status_until.is_none() => state.flash_error(
-                "saved, but this node is too old to let it expire: /status - clears it",
-            ),
             Some(me) => state.show_flash(format!(
                 "your status: {}",
                 state.status_of(me).unwrap_or_default()

@@ -83,7 +83,8 @@ pub(super) fn unpin(state: &mut State) -> Outcome {
 pub(super) fn link(state: &mut State) -> Outcome {
     let id = picked_or_newest(state)?;
     links::copy(state, id)?;
-    Ok(selection::leave(state))
+    selection::leave(state);
+    Ok(Vec::new())
 }
 
 /// Follows the typed link, or else the newest one that somebody has written here.

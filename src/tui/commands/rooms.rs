@@ -1,6 +1,5 @@
 //! Slash commands for rooms, such as `/join` and `/topic`, and `/msg`, which opens a direct conversation.
 
-use chat_client::Command;
 use chat_protocol::fact::Rank;
 use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::text::parse_topic;
@@ -11,7 +10,6 @@ use super::support::{reject, split_word};
 use super::{administration, private_rooms, room_states};
 use crate::conversation;
 use crate::dialogs::switcher;
-use crate::model::event::Effect;
 use crate::model::event::OutboxChange;
 use crate::model::outcome::Outcome;
 use crate::model::room::{JoinPlan, Membership, room_title};
@@ -44,20 +42,16 @@ pub(super) fn leave(state: &mut State, arguments: &str) -> Outcome {
     }
     membership::check_closable(state, at)?;
     // A room that the node still counts among the user's would open again with the next connection.
-    if state.has_current_node() && !state.rooms[at].is_direct() {
+    if !state.rooms[at].is_direct() {
         state.check_online()?;
     }
-    let (room, mut effects) = membership::close(state, at, None);
-    effects.extend([state.save_outbox(), state.save_rooms()]);
+    let room = membership::close(state, at, None);
+    let effects = vec![state.save_outbox(), state.save_rooms()];
     if !room.is_direct()
         && let Some(reference) = room.to_room_ref()
     {
-        let asking = state.ask_node(request::Leave {
-            room: reference.clone(),
-        });
-        let sent = asking.for_room(&room.name, RoomRequest::Leaving);
-        effects
-            .extend(sent.unwrap_or_else(|_| vec![Effect::Net(Command::Leave { room: reference })]));
+        let asking = state.ask_node(request::Leave { room: reference });
+        asking.for_room(&room.name, RoomRequest::Leaving)?;
     }
     let unread = match room.mentions {
         _ if room.is_conversation() => String::new(),
@@ -107,17 +101,17 @@ pub(super) fn message(state: &mut State, arguments: &str) -> Outcome {
     let is_open = state
         .index_of(&format!("@{}", name.trim_start_matches('@')))
         .is_some();
-    let mut effects = if name.starts_with(['#', PRIVATE_PREFIX]) && name.len() > 1 {
+    if name.starts_with(['#', PRIVATE_PREFIX]) && name.len() > 1 {
         let at = find_open_room(state, name)?;
-        navigation::show_room(state, at)
+        navigation::show_room(state, at);
     } else {
         let name = name.trim_start_matches('@');
         if name.is_empty() {
             return reject("to whom? /msg NAME [TEXT]");
         }
         let name = UserName::parse(name).map_err(|refusal| refusal.message)?;
-        membership::open_conversation(state, &name)
-    };
+        membership::open_conversation(state, &name);
+    }
     let is_reused = |former: &String| same_name(former, name.trim_start_matches('@'));
     if !text.is_empty() && !is_open && state.reused_names.iter().any(is_reused) {
         // The name now belongs to a different person. The user may mean its previous owner, so do not send the text
@@ -127,9 +121,9 @@ pub(super) fn message(state: &mut State, arguments: &str) -> Outcome {
             "{name} is now a different person: Enter sends your text"
         ));
     } else if !text.is_empty() {
-        effects.extend(sending::send(state, text, None)?);
+        return sending::send(state, text, None);
     }
-    Ok(effects)
+    Ok(Vec::new())
 }
 
 /// Splits off the first word, and further names after a comma, as in `ivo, lena hello`.
@@ -167,9 +161,7 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
         // Only administrators invite to the chat, so anybody else has mistyped a name.
         return match words.first() {
             Some(word)
-                if state.rank < Rank::Administrator
-                    && state.has_current_node()
-                    && !is_room(word) =>
+                if state.rank < Rank::Administrator && state.is_online() && !is_room(word) =>
             {
                 reject(format!("nobody is named {word}"))
             }
@@ -206,11 +198,13 @@ pub(super) fn rooms(state: &mut State) -> Outcome {
         .room()
         .filter(|_| !state.directory.on_demand.lacks_rooms)
     else {
-        return Ok(switcher::open_at_rooms(state));
+        switcher::open_at_rooms(state);
+        return Ok(Vec::new());
     };
     let purpose = ListPurpose::Command(room.name.clone());
     state.check_online()?;
-    Ok(state.ask_rooms(purpose))
+    state.ask_rooms(purpose);
+    Ok(Vec::new())
 }
 
 pub(super) fn who(state: &mut State) -> Outcome {

@@ -105,8 +105,6 @@ pub(super) fn offline(state: &mut State, arguments: &str) -> Outcome {
         "over SSH, the offline copy lasts only until you disconnect"
     } else if offline.is_turned_off {
         "no offline copy is stored on this device; /offline on stores one"
-    } else if offline.sync.is_unsupported {
-        "this server is too old for an offline copy"
     } else if offline.copy.stamp.is_none() {
         "there is no offline copy yet: it loads shortly after connecting"
     } else if offline.may_persist {

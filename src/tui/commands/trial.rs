@@ -32,7 +32,10 @@ pub(super) fn run(state: &mut State, arguments: &str) -> Outcome {
     let lobby = state
         .index_of(FIRST_ROOM)
         .filter(|_| state.directory.team.trial.is_some());
-    Ok(lobby.map_or(Vec::new(), |at| navigation::show_room(state, at)))
+    if let Some(at) = lobby {
+        navigation::show_room(state, at);
+    }
+    Ok(Vec::new())
 }
 
 fn show_steps(state: &mut State) -> Outcome {
@@ -46,5 +49,6 @@ fn show_steps(state: &mut State) -> Outcome {
     };
     let room = state.room().map(|room| room.name.clone());
     state.add_note(&room.unwrap_or_default(), text);
-    Ok(reader::to_newest(state))
+    reader::to_newest(state);
+    Ok(Vec::new())
 }

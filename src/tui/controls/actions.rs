@@ -5,10 +5,10 @@ use super::{back, completion, message_actions, switcher_list};
 use crate::commands;
 use crate::dialogs::{message_list, search};
 use crate::files::{attaching, opening, reading};
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::composer::Purpose;
 use crate::input::keys::Action;
 use crate::model::event::Effect;
+use crate::model::outcome::Outcome;
 use crate::model::room::TuiRoom;
 use crate::model::state::State;
 use crate::monitor;
@@ -23,91 +23,28 @@ use crate::writing::{editor, sending};
 const DOUBLE_INTERRUPT_US: i64 = 2_000_000;
 
 /// Performs an action that a key or the room switcher requests.
-pub(crate) fn perform(state: &mut State, action: KeyAction) -> Vec<Effect> {
-    match action {
-        KeyAction::Released(action) => perform_released(state, action),
-        KeyAction::Feature(action) => perform_feature(state, action),
-    }
-}
-
-fn perform_feature(state: &mut State, action: FeatureAction) -> Vec<Effect> {
-    let outcome = match action {
-        FeatureAction::Unfold => {
-            folding::toggle(state);
-            Ok(Vec::new())
-        }
-        // Only a deletion that has asked for it takes this key.
-        FeatureAction::Confirm => Ok(Vec::new()),
-        FeatureAction::Back => back::go(state),
-        FeatureAction::Mentions => message_list::open_mentions(state),
-        FeatureAction::Pins => message_list::open_pins(state),
-        FeatureAction::MarkRead => commands::run(state, "read"),
-        FeatureAction::NewestThread if state.thread.is_some() => {
-            state.close_thread();
-            Ok(Vec::new())
-        }
-        FeatureAction::NewestThread | FeatureAction::Thread => commands::run(state, "thread"),
-        FeatureAction::Pin => message_actions::toggle_pin(state),
-        FeatureAction::CopyLink => commands::run(state, "link"),
-        FeatureAction::MarkUnread => commands::run(state, "unread"),
-        FeatureAction::Threads => commands::run(state, "threads"),
-        FeatureAction::Follow => message_actions::toggle_follow(state),
-        FeatureAction::AcknowledgeShown => alerts::acknowledge(state, None),
-        FeatureAction::Acknowledge => {
-            commands::run(state, "ack").map(|effects| [effects, selection::leave(state)].concat())
-        }
-        FeatureAction::SaveForLater => {
-            commands::run(state, "save").map(|_| selection::leave(state))
-        }
-        FeatureAction::Remind => message_actions::begin_command(state, "/remind "),
-        FeatureAction::Forward => message_actions::begin_command(state, "/forward "),
-        FeatureAction::Card => message_actions::show_author(state),
-        FeatureAction::FoldRooms => list::toggle_shown_section(state),
-        FeatureAction::OnlyUnread => list::toggle_only_unread(state),
-        FeatureAction::Attach => attaching::attach(state),
-        FeatureAction::Detach => attaching::detach(state),
-        FeatureAction::Save => reading::save(state).map(|_| selection::leave(state)),
-        FeatureAction::View => opening::view(state),
-        FeatureAction::Open => opening::open_chosen(state),
-        FeatureAction::Bare => opening::show_bare(state),
-        FeatureAction::Links => opening::list_room(state),
-        FeatureAction::Editor => Ok(editor::begin(state)),
-        FeatureAction::Suspend => {
-            state.shell.wants_suspend = true;
-            Ok(Vec::new())
-        }
-        FeatureAction::AltPrefix => {
-            state.adds_alt = true;
-            state.show_flash("the next key counts as pressed with Alt");
-            Ok(Vec::new())
-        }
-        FeatureAction::PaneFilter => {
-            state.monitor.is_typing_filter = true;
-            state.monitor.detail = None;
-            Ok(Vec::new())
-        }
-        FeatureAction::PaneHelp => Ok(perform(state, KeyAction::Released(Action::Help))),
-        FeatureAction::PaneLeave if state.monitor.is_whole_program => {
-            Ok(perform(state, KeyAction::Released(Action::Quit)))
-        }
-        FeatureAction::PaneLeave => Ok(monitor::toggle(state)),
-    };
+pub(crate) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
+    let outcome = try_to_perform(state, action);
     state.flash_if_failed(outcome)
 }
 
-fn perform_released(state: &mut State, action: Action) -> Vec<Effect> {
+fn try_to_perform(state: &mut State, action: Action) -> Outcome {
     match action {
-        Action::Send => return submit(state),
-        Action::Resend => return attaching::resend(state),
+        Action::Send => return Ok(submit(state)),
+        Action::Resend => return Ok(attaching::resend(state)),
         Action::EditLast => {
-            let effects = selection::leave(state);
+            selection::leave(state);
             sending::begin_edit(state);
-            return effects;
         }
+        Action::Edit(edit) => state.composer_mut().apply(edit),
         Action::Complete => completion::complete_next(state, false),
         Action::CompleteBack => completion::complete_next(state, true),
         Action::Up => line_up(state),
         Action::Down => line_down(state),
+        Action::Attach => return attaching::attach(state),
+        Action::Detach => return attaching::detach(state),
+        Action::Editor => return Ok(editor::begin(state)),
+
         Action::PageUp => {
             reader::scroll(state, -screen::page_rows(state));
             navigation::flash_if_cut_off(state);
@@ -115,30 +52,77 @@ fn perform_released(state: &mut State, action: Action) -> Vec<Effect> {
         Action::PageDown => reader::scroll(state, screen::page_rows(state)),
         Action::ScrollUp => reader::scroll(state, -1),
         Action::ScrollDown => reader::scroll(state, 1),
-        Action::Newest => return reader::to_newest(state),
-        Action::NewestOrEnd => return newest_or_end(state),
-        Action::FirstUnread => return jump::to_first_unread(state),
-        Action::Search => return search::open(state, ""),
+        Action::Newest => reader::to_newest(state),
+        Action::NewestOrEnd => newest_or_end(state),
+        Action::FirstUnread => jump::to_first_unread(state),
+        Action::Search => search::open(state, ""),
         Action::Select => selection::begin(state),
-        Action::PreviousRoom => return navigation::show_adjacent(state, -1),
-        Action::NextRoom => return navigation::show_adjacent(state, 1),
-        Action::ActiveRoom => return next_unread::show(state),
-        Action::LastRoom => return navigation::show_previous(state),
-        Action::Room(number) => return list::show_numbered(state, number),
-        Action::Monitor => return monitor::toggle(state),
-        Action::Switcher => return switcher_list::open(state),
-        // Other modules handle these actions, because their keys work only in the monitoring pane, in a list or while a
-        // message is selected.
-        Action::Pane(_) | Action::Choice(_) | Action::Deed(_) => {}
-        Action::Help => state.open_help(""),
-        Action::Redraw => return vec![Effect::Redraw],
+        Action::Mentions => return message_list::open_mentions(state),
+        Action::Pins => return message_list::open_pins(state),
+        Action::Links => return opening::list_room(state),
+        Action::Threads => return commands::run(state, "threads"),
+        Action::NewestThread if state.thread.is_some() => state.close_thread(),
+        Action::NewestThread | Action::Thread => return commands::run(state, "thread"),
+        Action::MarkRead => return commands::run(state, "read"),
+        Action::AcknowledgeShown => return alerts::acknowledge(state, None),
+
+        Action::Unfold => folding::toggle(state),
+        Action::Pin => return message_actions::toggle_pin(state),
+        Action::CopyLink => return commands::run(state, "link"),
+        Action::MarkUnread => return commands::run(state, "unread"),
+        Action::Follow => return message_actions::toggle_follow(state),
+        Action::Acknowledge => {
+            let effects = commands::run(state, "ack")?;
+            selection::leave(state);
+            return Ok(effects);
+        }
+        Action::SaveForLater => {
+            commands::run(state, "save")?;
+            selection::leave(state);
+        }
+        Action::Remind => return message_actions::begin_command(state, "/remind "),
+        Action::Forward => return message_actions::begin_command(state, "/forward "),
+        Action::Card => return message_actions::show_author(state),
+        Action::Save => {
+            reading::save(state)?;
+            selection::leave(state);
+        }
+        Action::View => return opening::view(state),
+        Action::Open => return opening::open_chosen(state),
+        Action::Bare => return opening::show_bare(state),
+
+        Action::PreviousRoom => navigation::show_adjacent(state, -1),
+        Action::NextRoom => navigation::show_adjacent(state, 1),
+        Action::ActiveRoom => return Ok(next_unread::show(state)),
+        Action::LastRoom => navigation::show_previous(state),
+        Action::Room(number) => list::show_numbered(state, number),
+        Action::Back => return back::go(state),
+        Action::FoldRooms => return list::toggle_shown_section(state),
+        Action::OnlyUnread => return list::toggle_only_unread(state),
+
+        Action::Switcher => switcher_list::open(state),
+        Action::Help | Action::PaneHelp => state.open_help(""),
+        Action::PaneLeave if state.monitor.is_whole_program => return Ok(vec![Effect::Quit]),
+        Action::Monitor | Action::PaneLeave => monitor::toggle(state),
+        Action::PaneFilter => {
+            state.monitor.is_typing_filter = true;
+            state.monitor.detail = None;
+        }
+        Action::AltPrefix => {
+            state.adds_alt = true;
+            state.show_flash("the next key counts as pressed with Alt");
+        }
+        Action::Suspend => state.shell.wants_suspend = true,
+        Action::Redraw => return Ok(vec![Effect::Redraw]),
         Action::Cancel if state.composer().purpose == Purpose::New => state.close_thread(),
         Action::Cancel => state.composer_mut().leave(),
-        Action::Interrupt => return interrupt(state),
-        Action::Quit => return vec![Effect::Quit],
-        Action::Edit(edit) => state.composer_mut().apply(edit),
+        Action::Interrupt => return Ok(interrupt(state)),
+        Action::Quit => return Ok(vec![Effect::Quit]),
+        // Other modules handle these actions, because their keys work only in the monitoring pane, in a list, while a
+        // message is selected, or after a question.
+        Action::Pane(_) | Action::Choice(_) | Action::Message(_) | Action::Confirm => {}
     }
-    Vec::new()
+    Ok(Vec::new())
 }
 
 /// Handles the Up key, which normally moves the cursor one line up. In an empty composer, it starts editing the user's
@@ -187,13 +171,12 @@ fn line_down(state: &mut State) {
     }
 }
 
-fn newest_or_end(state: &mut State) -> Vec<Effect> {
+fn newest_or_end(state: &mut State) {
     let elsewhere = |room: &TuiRoom| room.top_item().is_some() || room.found.is_some();
     if state.room().is_some_and(elsewhere) {
         return reader::to_newest(state);
     }
     state.composer_mut().line_end();
-    Vec::new()
 }
 
 /// Handles Ctrl+C. Does only the first of these that applies: cancel an edit, clear the text (undo restores it), cancel

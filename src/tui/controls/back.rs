@@ -17,16 +17,19 @@ pub(crate) fn go(state: &mut State) -> Outcome {
         .ok_or("there is no place to go back to")?;
     state.overlay = Overlay::None;
     state.monitor.open = false;
-    let mut effects = selection::leave(state);
-    effects.extend(match &visit.anchor {
+    selection::leave(state);
+    let effects = match &visit.anchor {
         Some(id) if state.rooms[at].timeline.position(id).is_none() => {
             links::go_to(state, &visit.room, id)
         }
-        Some(_) | None => navigation::show_room(state, at),
-    });
+        Some(_) | None => {
+            navigation::show_room(state, at);
+            Vec::new()
+        }
+    };
     match &visit.search {
         Some(query) if *query == state.search.query => state.overlay = Overlay::Search,
-        Some(query) => effects.extend(search::open(state, query)),
+        Some(query) => search::open(state, query),
         None => {}
     }
     state.personal.visits = visits;

@@ -348,8 +348,6 @@ fn candidate(word: &str, after: &str) -> Candidate {
     Candidate {
         text: format!("{word}{after}"),
         label: word,
-        #[allow(deprecated)]
-        tail: 0,
     }
 }
 

@@ -34,15 +34,15 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
             let room = state.room();
             let is_cut = room.is_some_and(|room| room.timeline.newer != HistoryEdge::End);
             if is_cut && state.is_online() {
-                let effects = reader::to_newest(state);
+                reader::to_newest(state);
                 reader::seek(state, Destination::NewestMessage);
-                return Ok(effects);
+                return Ok(Vec::new());
             }
             move_by(state, false, usize::MAX);
         }
         MessageAction::PageUp => move_page(state, true),
         MessageAction::PageDown => move_page(state, false),
-        MessageAction::Leave => return Ok(leave(state)),
+        MessageAction::Leave => leave(state),
         MessageAction::RepliedTo => return go_to_replied(state),
         MessageAction::Reply if state.shows_folded_room() => return reply_in_thread(state),
         MessageAction::Reply => return reply(state),
@@ -68,8 +68,8 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
         }
         MessageAction::Resend => {
             let nonce = failed_message(state)?;
-            let mut effects = outbox::resend(state, |own| own.nonce == nonce);
-            effects.extend(leave(state));
+            let effects = outbox::resend(state, |own| own.nonce == nonce);
+            leave(state);
             return Ok(effects);
         }
         MessageAction::Discard => {
@@ -90,8 +90,8 @@ fn go_to_replied(state: &mut State) -> Outcome {
         .as_deref()
         .and_then(message_links::first_in);
     if let (None, Some(id)) = (&answered, linked) {
-        let mut effects = links::open(state, id)?;
-        effects.extend(leave(state));
+        let effects = links::open(state, id)?;
+        leave(state);
         return Ok(effects);
     }
     let id = answered.ok_or("this message is not a reply")?;
@@ -104,7 +104,8 @@ fn go_to_replied(state: &mut State) -> Outcome {
         return Ok(Vec::new());
     }
     let name = room.name.clone();
-    Ok(jump::to(state, &name, &id))
+    jump::to(state, &name, &id);
+    Ok(Vec::new())
 }
 
 fn reply_in_thread(state: &mut State) -> Outcome {
@@ -118,11 +119,11 @@ fn reply_in_thread(state: &mut State) -> Outcome {
 
 fn reply(state: &mut State) -> Outcome {
     let id = stored_message(state)?.message.id.clone();
-    let effects = leave(state);
+    leave(state);
     if let Some(room) = state.room_mut() {
         room.composer.reply(id);
     }
-    Ok(effects)
+    Ok(Vec::new())
 }
 
 /// Returns the text of the selected message.
@@ -139,9 +140,8 @@ fn message_text(state: &State) -> Result<String, String> {
 fn copy(state: &mut State, text: &str) -> Vec<Effect> {
     let text = clean_to_edit(text);
     let bytes = text.floor_char_boundary(COPY_BYTES_MAX);
-    let mut effects = leave(state);
-    effects.push(Effect::Copy(text[..bytes].to_owned()));
-    effects
+    leave(state);
+    vec![Effect::Copy(text[..bytes].to_owned())]
 }
 
 /// Tells the user whether the text was copied.
@@ -162,7 +162,8 @@ pub fn copied(state: &mut State, chars: usize, arrives: bool) {
 /// Follows the thread of the selected message, or stops that.
 pub fn toggle_follow(state: &mut State) -> Outcome {
     following::toggle(state, stored_message(state)?.message.id.clone())?;
-    Ok(leave(state))
+    leave(state);
+    Ok(Vec::new())
 }
 
 /// Begins a line such as `/remind` as an answer to the selected message, which the command then takes.
@@ -177,7 +178,8 @@ pub fn begin_command(state: &mut State, start: &str) -> Outcome {
 
 pub fn show_author(state: &mut State) -> Outcome {
     card::open(state, stored_message(state)?.message.uid.clone())?;
-    Ok(leave(state))
+    leave(state);
+    Ok(Vec::new())
 }
 
 /// Pins the selected message, or unpins it.
@@ -185,12 +187,12 @@ pub fn toggle_pin(state: &mut State) -> Outcome {
     let message = &stored_message(state)?.message;
     let id = message.id.clone();
     let is_pinned = pins::is_pinned(message);
-    let mut effects = if is_pinned {
+    let effects = if is_pinned {
         state.ask_to_remove(Removal::Pin, id)?
     } else {
         pins::pin(state, id)?
     };
-    effects.extend(leave(state));
+    leave(state);
     Ok(effects)
 }
 
@@ -203,7 +205,7 @@ fn edit(state: &mut State) -> Outcome {
         if !state.composer().is_idle() || state.attached().is_some() {
             return Err("you have a draft here: send or clear it first".to_owned());
         }
-        let mut effects = leave(state);
+        leave(state);
         outbox::remove(state, &nonce);
         let text = attaching::take_back(state, &nonce).unwrap_or(text);
         if let Some(room) = state.room_mut() {
@@ -214,13 +216,13 @@ fn edit(state: &mut State) -> Outcome {
         }
         // The text has moved from the outbox into the composer, where it is a draft. Save the drafts first, so that a
         // crash before the outbox is saved does not lose the text.
-        effects.extend([Effect::KeepDrafts(OnDisk::Now), state.save_outbox()]);
-        return Ok(effects);
+        return Ok(vec![Effect::KeepDrafts(OnDisk::Now), state.save_outbox()]);
     }
     let id = own_message(state)?;
     // Load the text into the composer first, because ending the selection may unload this message from the timeline.
     sending::edit_in_composer(state, id);
-    Ok(leave(state))
+    leave(state);
+    Ok(Vec::new())
 }
 
 fn ask_for_confirmation(state: &mut State) {
@@ -232,13 +234,12 @@ fn ask_for_confirmation(state: &mut State) {
 /// Deletes the selected message, or drops it if it has failed. The user has already confirmed this.
 pub fn delete(state: &mut State) -> Outcome {
     if let Ok(nonce) = failed_message(state) {
-        let mut effects = leave(state);
-        effects.extend(outbox::discard(state, |own| own.nonce == nonce));
-        return Ok(effects);
+        leave(state);
+        return Ok(outbox::discard(state, |own| own.nonce == nonce));
     }
     let id = deletable_message(state)?;
-    let mut effects = sending::delete(state, id)?;
-    effects.extend(leave(state));
+    let effects = sending::delete(state, id)?;
+    leave(state);
     Ok(effects)
 }
 

@@ -3,7 +3,6 @@
 use crate::dialogs::password_prompt;
 use crate::dialogs::{card, factor_prompt, key_question, message_list, thread_list};
 use crate::files::{opening, reading};
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::{Action, ListAction};
 use crate::input::keys::{MessageAction, typed};
 use crate::model::event::Effect;
@@ -13,19 +12,21 @@ use crate::model::state::State;
 
 /// Returns whether the open panel has a use for this input. Other text closes the panel, and goes to the composer.
 pub(crate) fn takes(state: &State, input: PanelInput<'_>) -> bool {
-    use FeatureAction as F;
+    use Action as A;
     use MessageAction as M;
     let (character, action) = match input {
-        PanelInput::Key(key) if typed(key).is_some() => (typed(key), state.keys.on_message(key)),
+        PanelInput::Key(key) if typed(key).is_some() => {
+            (typed(key), state.keys.message_action(key))
+        }
         PanelInput::Paste(_) => (None, None),
         PanelInput::Key(_) | PanelInput::Wheel(_) | PanelInput::Click(_) => return true,
     };
-    let is_among = |released: &[M], features: &[F]| match action {
-        Some(KeyAction::Released(Action::Deed(action))) => {
-            matches!(action, M::Up | M::Down) || released.contains(&action)
+    let is_among = |moves: &[M], others: &[Action]| match action {
+        Some(Action::Message(action)) => {
+            matches!(action, M::Up | M::Down) || moves.contains(&action)
         }
-        Some(KeyAction::Feature(action)) => features.contains(&action),
-        Some(KeyAction::Released(_)) | None => false,
+        Some(action) => others.contains(&action),
+        None => false,
     };
     match &state.panel {
         Some(Panel::SecondFactor(_) | Panel::Links(_)) => true,
@@ -34,16 +35,16 @@ pub(crate) fn takes(state: &State, input: PanelInput<'_>) -> bool {
             character != Some('/') || !panel.screens.is_empty() || !panel.filter.is_empty()
         }
         Some(Panel::KeyQuestion(..)) => matches!(character, Some('y' | 'Y' | 'n' | 'N')),
-        Some(Panel::Image(_)) => is_among(&[M::Leave], &[F::Save, F::View]),
+        Some(Panel::Image(_)) => is_among(&[M::Leave], &[A::Save, A::View]),
         Some(Panel::Text(..)) => {
-            let released = [M::Leave, M::First, M::Last, M::PageUp, M::PageDown];
-            character == Some(' ') || is_among(&released, &[F::Save, F::View, F::Bare])
+            let moves = [M::Leave, M::First, M::Last, M::PageUp, M::PageDown];
+            character == Some(' ') || is_among(&moves, &[A::Save, A::View, A::Bare])
         }
-        Some(Panel::Threads(_)) => is_among(&[], &[F::Follow]),
+        Some(Panel::Threads(_)) => is_among(&[], &[A::Follow]),
         Some(Panel::Messages(list)) => match list.kind {
-            ListKind::Pins(_) if is_among(&[], &[F::Pin]) => true,
-            ListKind::Saved if is_among(&[], &[F::SaveForLater]) => true,
-            _ => is_among(&[], &[F::Save, F::View, F::Open, F::Bare]),
+            ListKind::Pins(_) if is_among(&[], &[A::Pin]) => true,
+            ListKind::Saved if is_among(&[], &[A::SaveForLater]) => true,
+            _ => is_among(&[], &[A::Save, A::View, A::Open, A::Bare]),
         },
         Some(Panel::Card(_)) | None => false,
     }

@@ -4,7 +4,6 @@
 use crossterm::event::KeyEvent;
 
 use crate::dialogs::message_list;
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::{Action, typed};
 use crate::model::event::Effect;
 use crate::model::state::State;
@@ -21,7 +20,7 @@ pub(crate) fn answer(state: &mut State, key: &KeyEvent) -> Option<Vec<Effect>> {
         return None;
     }
     state.intent.letters.0.clear();
-    if state.keys.on_message(key) != Some(KeyAction::Feature(FeatureAction::Confirm)) {
+    if state.keys.message_action(key) != Some(Action::Confirm) {
         return (state.keys.action(key) == Some(Action::Cancel)).then(Vec::new);
     }
     let outcome = match removal {

@@ -4,24 +4,18 @@ use crossterm::event::KeyEvent;
 
 use super::actions::{interrupt_twice, perform};
 use super::message_actions;
-use crate::input::bindings::FeatureAction;
-use crate::input::bindings::KeyAction::{Feature, Released};
 use crate::input::keys::{Action, MessageAction, typed};
 use crate::input::keys::{HelpSection, ListAction};
 use crate::model::event::Effect;
-pub use crate::model::selection::{MessageTarget, SelectedMessage, Selection};
 use crate::model::state::State;
-use crate::reading::selection::chosen_pointer;
-pub use crate::reading::selection::{begin, chosen, click, follow, keep_visible, leave, rows};
+use crate::reading::selection::{chosen_pointer, follow, leave};
 use crate::threads::pane;
 
-pub(crate) use crate::reading::selection::leave_marked;
-
-const LEAVE: Action = Action::Deed(MessageAction::Leave);
+const LEAVE: Action = Action::Message(MessageAction::Leave);
 
 /// Handles a key while a message is selected.
 pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
-    let action = state.keys.on_message(key);
+    let action = state.keys.message_action(key);
     if let Some(id) = chosen_pointer(state)
         .filter(|_| opens_thread(state, key))
         .cloned()
@@ -34,23 +28,23 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     };
     let sure = std::mem::take(&mut selection.deleting);
     let outcome = match action {
-        Some(Feature(FeatureAction::Confirm)) if sure => message_actions::delete(state),
+        Some(Action::Confirm) if sure => message_actions::delete(state),
         // While a deletion waits for confirmation, any other key only cancels it.
         _ if sure => Ok(Vec::new()),
-        Some(Released(Action::Deed(message_action))) => {
-            message_actions::perform(state, message_action)
+        Some(Action::Message(message_action)) => message_actions::perform(state, message_action),
+        Some(Action::Cancel | Action::Select) => {
+            leave(state);
+            Ok(Vec::new())
         }
-        Some(Released(Action::Cancel | Action::Select)) => Ok(leave(state)),
-        Some(Released(Action::Interrupt)) => {
-            let mut effects = leave(state);
-            effects.extend(interrupt_twice(state));
-            Ok(effects)
+        Some(Action::Interrupt) => {
+            leave(state);
+            Ok(interrupt_twice(state))
         }
-        Some(Released(Action::Newest | Action::NewestOrEnd)) => {
+        Some(Action::Newest | Action::NewestOrEnd) => {
             message_actions::perform(state, MessageAction::Last)
         }
         // An unfolded message may not fit the view, and has to stay selected.
-        Some(action @ Feature(FeatureAction::Unfold)) => Ok(perform(state, action)),
+        Some(action @ Action::Unfold) => Ok(perform(state, action)),
         Some(action) => {
             let effects = perform(state, action);
             follow(state);
@@ -74,8 +68,7 @@ fn opens_thread(state: &State, key: &KeyEvent) -> bool {
         .find_action(key, |topic| topic == HelpSection::Selecting)
     {
         _ if state.keys.choice(key) == Some(ListAction::Take) => true,
-        Some(Released(Action::Deed(Up | Down | PageUp | PageDown | First | Last | Leave)))
-        | None => false,
+        Some(Action::Message(Up | Down | PageUp | PageDown | First | Last | Leave)) | None => false,
         Some(_) => true,
     }
 }

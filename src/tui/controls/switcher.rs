@@ -11,15 +11,14 @@ use ratatui::layout::Position;
 use super::actions::perform;
 use super::submit::with_signs;
 use super::switcher_list::update_switcher;
-pub use super::switcher_list::{apply_rooms, in_sight, open, open_with};
+pub use super::switcher_list::{apply_rooms, in_sight};
 use crate::commands::GUARDED_COMMANDS;
-use crate::input::bindings::KeyAction;
 use crate::input::keys::Action;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::picker::PickerAction;
 use crate::model::state::{Overlay, State};
-pub use crate::model::switcher::{EntryTarget, Switcher, SwitcherEntry};
+use crate::model::switcher::{EntryTarget, Switcher};
 use crate::people::{full_names, groups, on_demand};
 use crate::reading::navigation;
 use crate::rooms::{membership, unknown_room};
@@ -132,27 +131,31 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
     }
     match target {
         EntryTarget::Open(name) => match state.index_of(name) {
-            Some(at) => Ok(navigation::show_room(state, at)),
+            Some(at) => {
+                navigation::show_room(state, at);
+                Ok(Vec::new())
+            }
             None => Err(format!("you are not in {name} any more")),
         },
         EntryTarget::Person(names) if names.contains(',') => groups::open(state, names, ""),
         EntryTarget::Person(name) => {
             let name = UserName::parse(name).map_err(|refusal| refusal.message)?;
-            Ok(membership::open_conversation(state, &name))
+            membership::open_conversation(state, &name);
+            Ok(Vec::new())
         }
-        EntryTarget::Former { room, name } => Ok(membership::show_conversation(state, |state| {
-            let at = conversation::open(state, room, None);
-            state.rooms[at].called = Some(name.clone());
-            at
-        })),
+        EntryTarget::Former { room, name } => {
+            membership::show_conversation(state, |state| {
+                let at = conversation::open(state, room, None);
+                state.rooms[at].called = Some(name.clone());
+                at
+            });
+            Ok(Vec::new())
+        }
         EntryTarget::Enter(name) => {
             let name = RoomRef::parse(name).map_err(|refusal| refusal.message)?;
             unknown_room::join(state, name)
         }
-        EntryTarget::Act(action) => Ok(perform(state, KeyAction::Released(*action))),
-        EntryTarget::Command(_) if let Some(action) = target.key_action() => {
-            Ok(perform(state, action))
-        }
+        EntryTarget::Act(action) => Ok(perform(state, *action)),
         EntryTarget::Command(name) => {
             let arguments = arguments(line, name).unwrap_or_default();
             let line = with_signs(state, &format!("/{name} {arguments}"));

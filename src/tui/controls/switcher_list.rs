@@ -4,10 +4,8 @@ use chat_protocol::server::RoomInfo;
 
 use crate::commands::{self, COMMANDS};
 use crate::dialogs::switcher::{ENTRIES_MAX, entry, find_places, rank_matches, show};
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::{Action, HelpSection};
 use crate::layout;
-use crate::model::event::Effect;
 use crate::model::state::{Overlay, State};
 use crate::model::switcher::{EntryTarget, Switcher, SwitcherEntry};
 use crate::text::fuzzy::FuzzyQuery;
@@ -36,16 +34,16 @@ pub fn in_sight(size: (u16, u16)) -> usize {
 }
 
 /// Opens the switcher and requests the list of rooms.
-pub fn open(state: &mut State) -> Vec<Effect> {
+pub fn open(state: &mut State) {
     open_with(state, "")
 }
 
 /// Opens the switcher with an initial input.
-pub fn open_with(state: &mut State, typed: &str) -> Vec<Effect> {
+pub fn open_with(state: &mut State, typed: &str) {
     let mut switcher = Box::<Switcher>::default();
     switcher.list.input.insert(typed);
     switcher.find(state);
-    show(state, switcher)
+    show(state, switcher);
 }
 
 /// Rebuilds the entries from the node's list of rooms. If the user has moved the selection away from the first row, the
@@ -105,31 +103,34 @@ fn find_entries(state: &State, line: &str, others: &[RoomInfo]) -> Vec<SwitcherE
 
 /// Returns the actions from the table of key bindings, except those that edit the text being typed.
 fn actions(state: &State) -> Vec<SwitcherEntry> {
-    let listed = state.keys.all_labelled().filter(|(binding, _)| {
-        let action = binding.action.released();
+    let listed = state.keys.labelled().filter(|(binding, _)| {
+        let action = binding.action;
         let wanted = match binding.topic {
             HelpSection::Reading | HelpSection::Rooms | HelpSection::Program => true,
-            HelpSection::Writing => {
-                matches!(action, Some(Action::EditLast | Action::Resend) | None)
-            }
+            HelpSection::Writing => matches!(
+                action,
+                Action::EditLast
+                    | Action::Resend
+                    | Action::Attach
+                    | Action::Detach
+                    | Action::Editor
+            ),
             HelpSection::Monitoring | HelpSection::Choosing | HelpSection::Selecting => false,
         };
-        let here = matches!(
+        let is_useless_here = matches!(
             action,
-            Some(
-                Action::Switcher
-                    | Action::Cancel
-                    | Action::Interrupt
-                    | Action::NewestOrEnd
-                    | Action::Room(_)
-            )
+            Action::Switcher
+                | Action::Cancel
+                | Action::Interrupt
+                | Action::NewestOrEnd
+                | Action::Room(_)
+                | Action::AltPrefix
         );
-        let is_prefix = binding.action == KeyAction::Feature(FeatureAction::AltPrefix);
-        wanted && !here && !is_prefix && !binding.help.is_empty()
+        wanted && !is_useless_here && !binding.help.is_empty()
     });
     let entries = listed.map(|(binding, keys)| SwitcherEntry {
         keys,
-        ..entry(EntryTarget::of_binding(binding), binding.help)
+        ..entry(EntryTarget::Act(binding.action), binding.help)
     });
     entries.collect()
 }

@@ -4,9 +4,7 @@
 use crossterm::event::KeyCode;
 
 use super::panel;
-use crate::input::bindings::KeyAction;
 use crate::input::keys::{Action, MessageAction, typed};
-use crate::model::event::Effect;
 use crate::model::panel::{Panel, PanelInput};
 use crate::model::state::{Overlay, State};
 use crate::reading::selection;
@@ -15,15 +13,15 @@ use crate::reading::selection;
 const LETTER_PAUSE_US: i64 = 1_500_000;
 
 /// Closes the help and the panels that have no use for this typed or pasted text. A slash also ends the selection.
-pub(crate) fn make_way(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
+pub(crate) fn make_way(state: &mut State, input: PanelInput<'_>) {
     let is_slash = match input {
         PanelInput::Key(key) if typed(key).is_some() => {
-            typed(key) == Some('/') && state.keys.on_message(key).is_none()
+            typed(key) == Some('/') && state.keys.message_action(key).is_none()
         }
         PanelInput::Paste(text) => text.trim_start().starts_with('/'),
         PanelInput::Key(_) | PanelInput::Wheel(_) | PanelInput::Click(_) => {
             state.intent.letters.0.clear();
-            return Vec::new();
+            return;
         }
     };
     state.intent.removal = None;
@@ -48,9 +46,7 @@ pub(crate) fn make_way(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> 
         }
     }
     if !state.has_dialog() && (had_dialog || is_slash) {
-        selection::leave_marked(state)
-    } else {
-        Vec::new()
+        selection::leave_marked(state);
     }
 }
 
@@ -72,10 +68,8 @@ fn note_letter(state: &mut State, input: PanelInput<'_>) {
     };
     let moves = |key| {
         matches!(
-            state.keys.on_message(&key),
-            Some(KeyAction::Released(Action::Deed(
-                MessageAction::Up | MessageAction::Down
-            )))
+            state.keys.message_action(&key),
+            Some(Action::Message(MessageAction::Up | MessageAction::Down))
         )
     };
     let (letters, at) = &mut state.intent.letters;

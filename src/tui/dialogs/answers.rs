@@ -45,7 +45,7 @@ pub fn offer_link(state: &mut State, lines: &[String], url: Option<&String>) {
     }
 }
 
-/// Shows the answer to a released request.
+/// Shows the answer to a request about accounts, or says that it is done.
 pub(crate) fn show_frame(state: &mut State, frame: ServerFrame) {
     match frame {
         ServerFrame::Account(answer) => account_answer(state, &answer),
@@ -65,9 +65,6 @@ pub fn account_answer(state: &mut State, answer: &AccountAnswer) {
             }
             show_replaced_password(state);
             return;
-        }
-        AccountAnswer::Audit { entries, more, .. } => {
-            state.account.audit_continues = entries.last().filter(|_| *more).map(|entry| entry.ts);
         }
         AccountAnswer::Devices { devices, .. } => state.devices.clone_from(devices),
         _ => {}
@@ -102,9 +99,6 @@ fn show_account_answer(state: &mut State, answer: &AccountAnswer) {
                 "you are signed in as {name}, and need no invitation; /code with it once more creates a second account"
             )];
         }
-    }
-    if let AccountAnswer::Audit { more: true, .. } = answer {
-        lines.push("/audit older shows them".to_owned());
     }
     if let AccountAnswer::Ticket(ticket) = answer {
         offer_link(state, &lines, ticket.url.as_ref());

@@ -106,8 +106,8 @@ pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
         return Vec::new();
     };
     let person = state.directory.people.get(&card.uid);
-    match person.and_then(|person| UserName::parse(&person.name).ok()) {
-        Some(name) => membership::open_conversation(state, &name),
-        None => Vec::new(),
+    if let Some(name) = person.and_then(|person| UserName::parse(&person.name).ok()) {
+        membership::open_conversation(state, &name);
     }
+    Vec::new()
 }

@@ -1,7 +1,6 @@
 //! Two-factor authentication: asks for a code at a sign-in, and sets up an authenticator app.
 
 use chat_client::Command;
-use chat_client::extensions::AnyCommand;
 use chat_protocol::password::Password;
 use chat_protocol::requests::{FactorAction, FactorSetup, Hidden};
 use chat_protocol::{ErrorCode, request};
@@ -199,7 +198,7 @@ fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
             let asking = state
                 .ask_node(request)
                 .on_failure(|state, failure| match failure.code {
-                    None | Some(ErrorCode::UnknownType) => state.flash_news(failure.why),
+                    None => state.flash_news(failure.why),
                     Some(_) => ask_to_turn_off(state, Some(&failure.why)),
                 });
             asking.then(answers::show)
@@ -208,12 +207,9 @@ fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
             state
                 .requests
                 .outgoing
-                .push(AnyCommand::OneTimeCode { code, setup: id });
+                .push(Command::OneTimeCode { code, setup: id });
             let command = repeat(state, attempt.clone(), send_password);
-            state
-                .requests
-                .outgoing
-                .extend(command.map(AnyCommand::Released));
+            state.requests.outgoing.extend(command);
             remember(state, attempt);
             state.account.factor.setup = setup;
             state.account.factor.has_sent_code = true;

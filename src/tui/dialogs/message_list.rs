@@ -6,7 +6,6 @@ use chat_protocol::{MessageId, Ts, request};
 use ratatui::layout::Position;
 
 use crate::files::{opening, reading};
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::{Action, ListAction, MessageAction};
 use crate::layout;
 use crate::model::event::Effect;
@@ -47,7 +46,6 @@ pub fn open_files(state: &mut State) -> Outcome {
 }
 
 pub fn open_saved(state: &mut State) -> Outcome {
-    state.check_v0_4_requests()?;
     open(state, ListKind::Saved)
 }
 
@@ -243,38 +241,36 @@ pub fn message_changed(state: &mut State, update: &MessageUpdate) {
 pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
     let page = isize::try_from(layout::visible_results(state.size)).unwrap_or(1);
     match input {
-        PanelInput::Key(key) => match (state.keys.choice(key), state.keys.on_message(key)) {
+        PanelInput::Key(key) => match (state.keys.choice(key), state.keys.message_action(key)) {
             (Some(ListAction::Take), _) => return accept(state),
-            (Some(ListAction::Up), _)
-            | (_, Some(KeyAction::Released(Action::Deed(MessageAction::Up)))) => move_by(state, -1),
-            (Some(ListAction::Down), _)
-            | (_, Some(KeyAction::Released(Action::Deed(MessageAction::Down)))) => {
+            (Some(ListAction::Up), _) | (_, Some(Action::Message(MessageAction::Up))) => {
+                move_by(state, -1)
+            }
+            (Some(ListAction::Down), _) | (_, Some(Action::Message(MessageAction::Down))) => {
                 move_by(state, 1)
             }
             (Some(ListAction::PageUp), _) => move_by(state, -page),
             (Some(ListAction::PageDown), _) => move_by(state, page),
-            (_, Some(KeyAction::Feature(FeatureAction::Bare))) => show_text(state),
-            (_, Some(KeyAction::Feature(FeatureAction::Pin))) => {
+            (_, Some(Action::Bare)) => show_text(state),
+            (_, Some(Action::Pin)) => {
                 return ask_to_remove(state, Removal::Pin);
             }
-            (_, Some(KeyAction::Feature(FeatureAction::SaveForLater))) => {
+            (_, Some(Action::SaveForLater)) => {
                 return ask_to_remove(state, Removal::Saved);
             }
-            (_, Some(KeyAction::Feature(FeatureAction::Save))) => {
+            (_, Some(Action::Save)) => {
                 let outcome = reading::save(state);
                 return state.flash_if_failed(outcome);
             }
-            (_, Some(KeyAction::Feature(FeatureAction::View))) => {
+            (_, Some(Action::View)) => {
                 let outcome = opening::view(state);
                 return state.flash_if_failed(outcome);
             }
-            (_, Some(KeyAction::Feature(FeatureAction::Open))) => {
+            (_, Some(Action::Open)) => {
                 let outcome = opening::open_chosen(state);
                 return state.flash_if_failed(outcome);
             }
-            (_, Some(KeyAction::Feature(FeatureAction::Mentions | FeatureAction::Pins))) => {
-                state.panel = None
-            }
+            (_, Some(Action::Mentions | Action::Pins)) => state.panel = None,
             _ => {}
         },
         PanelInput::Wheel(by) => move_by(state, by),

@@ -8,7 +8,7 @@ use crate::input::keys::{Action, typed};
 use crate::layout::{PickerParts, reaction_picker};
 use crate::model::event::Effect;
 use crate::model::picker::{Picker, PickerAction};
-pub use crate::model::reaction_picker::{ReactionOption, ReactionPicker};
+use crate::model::reaction_picker::{ReactionOption, ReactionPicker};
 use crate::model::selection::MessageTarget;
 use crate::model::state::{Overlay, State};
 use crate::reading::selection;
@@ -212,7 +212,6 @@ fn accept(state: &mut State) -> Vec<Effect> {
     state.overlay = Overlay::None;
     // React first, because ending the selection may unload this message from the timeline.
     let done = sending::react(state, id, emoji);
-    let mut effects = selection::leave(state);
-    effects.extend(state.flash_if_failed(done));
-    effects
+    selection::leave(state);
+    state.flash_if_failed(done)
 }

@@ -5,8 +5,7 @@ use std::collections::HashSet;
 
 use chat_protocol::dates::in_microseconds;
 use chat_protocol::error::ErrorCode;
-use chat_protocol::server::{ErrorFrame, Results};
-use chat_protocol::{Ts, request};
+use chat_protocol::{Ts, answer, request};
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
@@ -14,16 +13,14 @@ use crate::input::keys::Action;
 use crate::layout;
 use crate::model::event::Effect;
 use crate::model::picker::PickerAction;
-pub use crate::model::search::{Phase, Search};
+use crate::model::search::Phase;
 use crate::model::state::asking::Failure;
 use crate::model::state::{Overlay, State};
-use crate::reading::jump;
 use crate::rooms::links;
 use crate::rows::list_rows::{search_layout, visible_search_results};
-use crate::text::search_prefixes::as_prefixes;
 
 /// The number of results that the client requests at once.
-const PAGE_SIZE: usize = 30;
+const PAGE_SIZE: u32 = 30;
 
 /// Maximum number of results in the list. A user who has scrolled this far is more likely to refine the query than to
 /// read on.
@@ -33,14 +30,14 @@ const FOUND_MAX: usize = 1000;
 const PREFETCH_RESULTS: usize = 5;
 
 /// Opens the search and searches for `words`. If `words` is empty, shows the last query and its results again.
-pub fn open(state: &mut State, words: &str) -> Vec<Effect> {
+pub fn open(state: &mut State, words: &str) {
     state.overlay = Overlay::Search;
     if words.trim().is_empty() {
-        return Vec::new();
+        return;
     }
     state.search.list.input.reset();
     state.search.list.insert(words);
-    start_search(state)
+    start_search(state);
 }
 
 pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
@@ -70,7 +67,7 @@ fn perform(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
     match pressed {
         PickerAction::Accept => return accept(state),
         PickerAction::Close => state.overlay = Overlay::None,
-        PickerAction::Move(by) => return go(state, by),
+        PickerAction::Move(by) => go(state, by),
         PickerAction::Program(effect) => return vec![effect],
         PickerAction::Typed | PickerAction::Nothing => {}
     }
@@ -78,7 +75,7 @@ fn perform(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
 }
 
 /// Moves the selection, and requests older results before the user reaches the end of the list.
-pub fn go(state: &mut State, by: isize) -> Vec<Effect> {
+pub fn go(state: &mut State, by: isize) {
     let in_sight = visible_search_results(state);
     let search = &mut state.search;
     search.list.move_by(by, in_sight);
@@ -88,9 +85,9 @@ pub fn go(state: &mut State, by: isize) -> Vec<Effect> {
     match found.last() {
         Some(last) if wants && found.len() < FOUND_MAX => {
             let before = last.ts;
-            request_page(state, Some(before))
+            request_page(state, Some(before));
         }
-        Some(_) | None => Vec::new(),
+        Some(_) | None => {}
     }
 }
 
@@ -105,7 +102,8 @@ fn accept(state: &mut State) -> Vec<Effect> {
         return Vec::new();
     }
     if is_new || search.list.found.is_empty() {
-        return start_search(state);
+        start_search(state);
+        return Vec::new();
     }
     open_selected(state)
 }
@@ -118,111 +116,52 @@ fn open_selected(state: &mut State) -> Vec<Effect> {
     let id = message.id.clone();
     state.monitor.open = false;
     // The search closes after the jump, so that going back returns to its results.
-    let effects = if state.has_v0_4_requests() {
-        links::go_to(state, &room, &id)
-    } else {
-        jump::to(state, &room, &id)
-    };
+    let effects = links::go_to(state, &room, &id);
     state.overlay = Overlay::None;
     effects
 }
 
-fn start_search(state: &mut State) -> Vec<Effect> {
+fn start_search(state: &mut State) {
     let search = &mut state.search;
     search.query = search.list.input.text().trim().to_owned();
     search.list.set_items(Vec::new());
     search.notes.clear();
     search.more = false;
     search.partial = false;
-    search.by_prefix = false;
     search.phase = Phase::Idle;
     if search.query.is_empty() {
-        return Vec::new();
+        return;
     }
-    request_page(state, None)
+    request_page(state, None);
 }
 
-fn request_page(state: &mut State, before: Option<Ts>) -> Vec<Effect> {
+fn request_page(state: &mut State, before: Option<Ts>) {
     let online = state.is_online();
-    let can_find = state.has_v0_4_requests();
     let search = &mut state.search;
     search.request_id = search.request_id.wrapping_add(1);
     if !online {
         let why = "not connected: search again when the connection is back";
         search.phase = Phase::Failed(why.to_owned());
-        return Vec::new();
+        return;
     }
     search.phase = Phase::Asked;
     let serial = search.request_id;
     let query = in_microseconds(&search.query, &state.zone, state.now);
-    if can_find {
-        let request = request::Find {
-            query,
-            room: None,
-            before,
-            limit: Some(PAGE_SIZE as u32),
-            exclude: Some(true),
-        };
-        let asking = state
-            .ask_node(request)
-            .on_failure(move |state, failure| failed(state, serial, failure));
-        let _ = asking.then(move |state, mut found| {
-            if serial == state.search.request_id && before.is_none() {
-                let notes = found.notes.take();
-                state.search.notes = notes.unwrap_or_else(|| old_node_notes(&state.search.query));
-            }
-            apply_results(state, serial, found.into_released());
-        });
-        return Vec::new();
-    }
-
-    let prefixes = as_prefixes(&query).filter(|_| search.by_prefix);
-    let request = request::Search {
-        query: prefixes.unwrap_or(query),
+    let request = request::Find {
+        query,
         room: None,
         before,
         limit: Some(PAGE_SIZE),
+        exclude: Some(true),
     };
-    state
+    let asking = state
         .ask_node(request)
-        .on_failure(move |state, failure| failed(state, serial, failure))
-        .then(move |state, results| answered(state, serial, results))
-        .unwrap_or_default()
-}
-
-/// A node that excludes words always says so. One that says nothing has ignored the minus.
-fn old_node_notes(query: &str) -> Vec<String> {
-    let unquoted = query.split(['"', '“', '”', '„']).step_by(2);
-    let has_minus = unquoted
-        .flat_map(str::split_whitespace)
-        .filter_map(|word| word.strip_prefix('-'))
-        .any(|word| word.starts_with(char::is_alphanumeric));
-    let note = "This node is too old to leave words out, and has searched for them instead.";
-    Vec::from_iter(has_minus.then(|| note.to_owned()))
-}
-
-pub(crate) fn failed(state: &mut State, serial: u32, failure: Failure) {
-    match failure.error {
-        Some(error) => refused(state, serial, &error),
-        None => lost(state, serial),
-    }
-}
-
-/// Shows the node's results. If a search has found nothing, searches once more for the beginnings of words.
-pub(crate) fn answered(state: &mut State, serial: u32, results: Results) -> Vec<Effect> {
-    apply_results(state, serial, results);
-    let search = &mut state.search;
-    let has_failed = serial == search.request_id && search.list.found.is_empty();
-    let query = in_microseconds(&search.query, &state.zone, state.now);
-    if !has_failed || search.by_prefix || as_prefixes(&query).is_none() {
-        return Vec::new();
-    }
-    search.by_prefix = true;
-    request_page(state, None)
+        .on_failure(move |state, failure| failed(state, serial, &failure));
+    let _ = asking.then(move |state, found| apply_results(state, serial, found));
 }
 
 /// Adds the node's results to the list, unless they answer an earlier request.
-pub fn apply_results(state: &mut State, serial: u32, results: Results) {
+fn apply_results(state: &mut State, serial: u32, results: answer::Found) {
     let search = &mut state.search;
     if serial != search.request_id {
         return;
@@ -234,37 +173,30 @@ pub fn apply_results(state: &mut State, serial: u32, results: Results) {
         .map(|found| found.id.clone())
         .collect();
     let before = search.list.found.len();
+    if before == 0 {
+        search.notes = results.notes.unwrap_or_default();
+    }
     let fresh = results.messages.into_iter();
     let fresh = fresh.filter(|message| !known.contains(&message.id) && message.text.is_some());
     search.list.found.extend(fresh);
     // If a response adds no result, request no older ones, even if the node says that there are more. Otherwise the
     // client could repeat the same request without end.
     search.more = results.more && search.list.found.len() > before;
-    search.partial = results.indexed == Some(false);
+    search.partial = !results.indexed;
     search.phase = Phase::Done;
 }
 
-pub fn refused(state: &mut State, serial: u32, error: &ErrorFrame) {
-    if serial == state.search.request_id {
-        let why = match error.code {
-            ErrorCode::UnknownType => "this node cannot search yet",
-            ErrorCode::RateLimited => "too many searches at once: try again in a moment",
-            ErrorCode::Unavailable | ErrorCode::Internal => {
-                "searching does not work at the moment: try again later"
-            }
-            _ => {
-                let message = error.message.strip_prefix("field \"query\": ");
-                message.unwrap_or(&error.message)
-            }
-        };
-        state.search.phase = Phase::Failed(why.to_owned());
+fn failed(state: &mut State, serial: u32, failure: &Failure) {
+    if serial != state.search.request_id {
+        return;
     }
-}
-
-/// Tells the user that the connection was lost before the node answered the search.
-pub fn lost(state: &mut State, serial: u32) {
-    if serial == state.search.request_id {
-        let why = "no answer came: try again";
-        state.search.phase = Phase::Failed(why.to_owned());
-    }
+    let why = match failure.code {
+        None => "no answer came: try again",
+        Some(ErrorCode::RateLimited) => "too many searches at once: try again in a moment",
+        Some(ErrorCode::Unavailable | ErrorCode::Internal) => {
+            "searching does not work at the moment: try again later"
+        }
+        Some(_) => failure.why.trim_start_matches("field \"query\": "),
+    };
+    state.search.phase = Phase::Failed(why.to_owned());
 }

@@ -8,12 +8,11 @@ use chat_protocol::server::RoomInfo;
 use chat_protocol::{RoomName, Uid, UserName};
 
 use crate::model::directory::{group_title, presence_of};
-use crate::model::event::Effect;
 use crate::model::room::{TuiRoom, former_title, room_title};
 use crate::model::state::requests::ListPurpose;
 use crate::model::state::{Overlay, State, same_name};
 use crate::model::switcher::EntryTarget;
-pub use crate::model::switcher::{Switcher, SwitcherEntry};
+use crate::model::switcher::{Switcher, SwitcherEntry};
 use crate::people::directory;
 use crate::rooms::unknown_room;
 use crate::text::fuzzy::FuzzyQuery;
@@ -26,23 +25,20 @@ pub const ENTRIES_MAX: usize = 300;
 const UNSOUGHT_PEOPLE_MAX: usize = 50;
 
 /// Opens the switcher with the input `#`, which lists the rooms.
-pub fn open_at_rooms(state: &mut State) -> Vec<Effect> {
+pub fn open_at_rooms(state: &mut State) {
     let mut switcher = Box::<Switcher>::default();
     switcher.list.input.insert("#");
     let mut found = find_places(state, "#", &[]);
     found.truncate(ENTRIES_MAX);
     switcher.list.set_items(found);
-    show(state, switcher)
+    show(state, switcher);
 }
 
 /// Shows the switcher and requests the list of rooms.
-pub fn show(state: &mut State, switcher: Box<Switcher>) -> Vec<Effect> {
+pub fn show(state: &mut State, switcher: Box<Switcher>) {
     state.overlay = Overlay::Switcher(switcher);
     directory::refresh(state);
-    if state.is_online() {
-        return state.ask_rooms(ListPurpose::Switcher);
-    }
-    Vec::new()
+    state.ask_rooms(ListPurpose::Switcher);
 }
 
 /// Returns the rooms and people that match, the best first.

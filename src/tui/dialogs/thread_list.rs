@@ -3,7 +3,6 @@
 use chat_protocol::requests::ThreadState;
 use chat_protocol::{Ts, request};
 
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::{Action, ListAction, MessageAction};
 use crate::layout;
 use crate::model::event::Effect;
@@ -15,7 +14,6 @@ use crate::model::state::asking::Topic;
 use crate::threads::{following, pane};
 
 pub fn open(state: &mut State) -> Outcome {
-    state.check_v0_4_requests()?;
     request(state, None)?;
     let mut threads = ThreadList {
         is_loading: true,
@@ -129,23 +127,23 @@ fn failed(state: &mut State, before: Option<Ts>, why: String) {
 pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
     let page = isize::try_from(layout::visible_results(state.size)).unwrap_or(1);
     match input {
-        PanelInput::Key(key) => match (state.keys.choice(key), state.keys.on_message(key)) {
+        PanelInput::Key(key) => match (state.keys.choice(key), state.keys.message_action(key)) {
             (Some(ListAction::Take), _) => return accept(state),
-            (Some(ListAction::Up), _)
-            | (_, Some(KeyAction::Released(Action::Deed(MessageAction::Up)))) => move_by(state, -1),
-            (Some(ListAction::Down), _)
-            | (_, Some(KeyAction::Released(Action::Deed(MessageAction::Down)))) => {
+            (Some(ListAction::Up), _) | (_, Some(Action::Message(MessageAction::Up))) => {
+                move_by(state, -1)
+            }
+            (Some(ListAction::Down), _) | (_, Some(Action::Message(MessageAction::Down))) => {
                 move_by(state, 1)
             }
             (Some(ListAction::PageUp), _) => move_by(state, -page),
             (Some(ListAction::PageDown), _) => move_by(state, page),
-            (_, Some(KeyAction::Feature(FeatureAction::Follow))) => {
+            (_, Some(Action::Follow)) => {
                 if let Some(thread) = chosen(state) {
                     let outcome = following::follow_or_ask(state, thread);
                     return state.flash_if_failed(outcome);
                 }
             }
-            (_, Some(KeyAction::Feature(FeatureAction::Threads))) => state.panel = None,
+            (_, Some(Action::Threads)) => state.panel = None,
             _ => {}
         },
         PanelInput::Wheel(by) => move_by(state, by),

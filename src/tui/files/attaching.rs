@@ -4,7 +4,6 @@ use chat_protocol::files::{FileLink, MESSAGE_FILES_MAX};
 use chat_protocol::limits::TEXT_CHARS_MAX;
 use chat_protocol::{MessageId, Nonce};
 
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::composer::{self, Purpose};
 use crate::input::keys::Action;
 use crate::model::event::Effect;
@@ -19,7 +18,7 @@ use crate::writing::{outbox, sending};
 /// Handles `/file PATH`.
 pub(crate) fn attach_typed(state: &mut State, typed: &str) -> Outcome {
     if typed.is_empty() && !state.ssh.is_in_use {
-        let key = key_of(state, FeatureAction::Attach);
+        let key = key_of(state, Action::Attach);
         return Err(format!(
             "which file? /file PATH; {key} attaches a dragged file, or the clipboard's image"
         ));
@@ -58,7 +57,7 @@ pub(crate) fn offer_paste(state: &mut State, text: &str, is_inserted: bool) {
     let Some(source) = source_of(text).filter(|_| can_offer(state)) else {
         return;
     };
-    let key = key_of(state, FeatureAction::Attach);
+    let key = key_of(state, Action::Attach);
     match &source {
         Source::Paths(paths) => state.files.jobs.push_back(FileJob::Look(paths.clone())),
         _ if is_inserted => state.show_flash(format!("{key} attaches this long text as a file")),
@@ -75,7 +74,7 @@ pub(crate) fn offer_paste(state: &mut State, text: &str, is_inserted: bool) {
 fn check_links(state: &mut State, text: &str) {
     let links: Vec<FileLink> = FileLink::all_in(text).collect();
     let room = state.room().and_then(|room| room.to_room_ref());
-    if let Some(room) = room.filter(|_| state.requests.are_sent && !links.is_empty()) {
+    if let Some(room) = room.filter(|_| !links.is_empty()) {
         state.files.jobs.push_back(FileJob::CheckLinks(links, room));
     }
 }
@@ -90,7 +89,7 @@ pub(crate) fn links_checked(state: &mut State, closed: Option<FileLink>) {
 
 /// Says that a text does not fit into the composer.
 pub(crate) fn refuse_long_text(state: &mut State) {
-    let key = key_of(state, FeatureAction::Attach);
+    let key = key_of(state, Action::Attach);
     let way = if can_offer(state) {
         format!("; {key} attaches it as a file")
     } else {
@@ -103,7 +102,7 @@ pub(crate) fn refuse_long_text(state: &mut State) {
 }
 
 pub(crate) fn paths_found(state: &mut State, count: usize) {
-    let key = key_of(state, FeatureAction::Attach);
+    let key = key_of(state, Action::Attach);
     state.show_flash(match count {
         1 => format!("{key} attaches this file"),
         _ => format!("{key} attaches these {count} files"),
@@ -131,9 +130,7 @@ fn can_offer(state: &State) -> bool {
 }
 
 fn check_takes_files(state: &State) -> Result<(), &'static str> {
-    if !state.requests.are_sent {
-        Err("this program cannot send files")
-    } else if state.room().is_none() {
+    if state.room().is_none() {
         Err("no room is open: /join ROOM opens one")
     } else if matches!(state.composer().purpose, Purpose::Edit(_)) {
         Err("an edit cannot add files: send them in a new message")
@@ -218,7 +215,7 @@ pub(crate) fn send(state: &mut State, text: &str, reply_to: Option<MessageId>) -
 pub(super) fn describe_failure(state: &State, name: &str, why: &str) -> String {
     let again = state.keys.first(Action::Resend);
     let again = again.unwrap_or_else(|| "/resend".to_owned());
-    let remove = key_of(state, FeatureAction::Detach);
+    let remove = key_of(state, Action::Detach);
     format!("{name}: {why} ({again} tries again, {remove} removes it)")
 }
 
@@ -290,11 +287,10 @@ pub(crate) fn take_back(state: &mut State, nonce: &Nonce) -> Option<String> {
 pub(crate) fn complete_path(state: &mut State) -> bool {
     let composer = state.composer();
     let before = composer.before_cursor();
-    let is_command = composer.in_first_line() && state.requests.are_sent;
     let typed = before
         .strip_prefix("/file ")
         .or(before.strip_prefix("/picture "));
-    let Some(typed) = typed.filter(|_| is_command) else {
+    let Some(typed) = typed.filter(|_| composer.in_first_line()) else {
         return false;
     };
     let job = FileJob::Complete(typed.trim_start().to_owned());
@@ -302,7 +298,7 @@ pub(crate) fn complete_path(state: &mut State) -> bool {
     true
 }
 
-pub(crate) fn key_of(state: &State, action: FeatureAction) -> String {
-    let key = state.keys.first_key(KeyAction::Feature(action));
+pub(crate) fn key_of(state: &State, action: Action) -> String {
+    let key = state.keys.first(action);
     key.unwrap_or_else(|| "an unbound key".to_owned())
 }

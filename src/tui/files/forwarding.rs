@@ -9,21 +9,6 @@ use crate::model::files::uploads::Attachment;
 use crate::model::state::State;
 use crate::text::file_lines;
 
-/// Checks that the client can forward the message at all.
-pub(crate) fn check(state: &State, message: &Message) -> Result<(), &'static str> {
-    let can_copy = state.requests.are_sent;
-    match (
-        message.text.is_some(),
-        file_lines::files_of(message).is_empty(),
-    ) {
-        (false, _) => Err("this message was deleted"),
-        (true, false) if !can_copy => {
-            Err("files cannot be forwarded here; use the web app or chat-tui")
-        }
-        (true, _) => Ok(()),
-    }
-}
-
 /// Adds the message to the shown composer, behind what that has.
 pub(crate) fn put_into_composer(state: &mut State, message: &Message) {
     let (words, _) = file_lines::split(&message.id, message.text.as_deref().unwrap_or_default());

@@ -9,8 +9,6 @@ use chat_protocol::text::clean_to_edit;
 use crossterm::event::KeyCode;
 
 use super::reading;
-use crate::input::bindings::FeatureAction;
-use crate::input::bindings::KeyAction::{Feature, Released};
 use crate::input::keys::{Action, MessageAction};
 use crate::layout;
 use crate::model::event::Effect;
@@ -116,7 +114,8 @@ fn open(state: &mut State, what: Openable) -> Outcome {
     state
         .panel
         .take_if(|panel| matches!(panel, Panel::Links(_)));
-    Ok(selection::leave(state))
+    selection::leave(state);
+    Ok(Vec::new())
 }
 
 /// Reports what the desktop has done. An address that it has not taken is shown for the user's own terminal.
@@ -231,21 +230,18 @@ pub(crate) fn handle_in_text(state: &mut State, input: PanelInput<'_>) -> Vec<Ef
     let page = isize::try_from(height.saturating_sub(1).max(1)).unwrap_or(1);
     let by = match input {
         PanelInput::Key(key) if key.code == KeyCode::Char(' ') => page,
-        PanelInput::Key(key) => match state.keys.on_message(key) {
-            Some(Released(Action::Deed(MessageAction::Up))) => -1,
-            Some(Released(Action::Deed(MessageAction::Down))) => 1,
-            Some(Released(Action::Deed(MessageAction::PageUp))) => -page,
-            Some(Released(Action::Deed(MessageAction::PageDown))) => page,
-            Some(Released(Action::Deed(MessageAction::First))) => isize::MIN,
-            Some(Released(Action::Deed(MessageAction::Last))) => isize::MAX,
-            Some(
-                Released(Action::Deed(MessageAction::Leave))
-                | Feature(FeatureAction::View | FeatureAction::Bare),
-            ) => {
+        PanelInput::Key(key) => match state.keys.message_action(key) {
+            Some(Action::Message(MessageAction::Up)) => -1,
+            Some(Action::Message(MessageAction::Down)) => 1,
+            Some(Action::Message(MessageAction::PageUp)) => -page,
+            Some(Action::Message(MessageAction::PageDown)) => page,
+            Some(Action::Message(MessageAction::First)) => isize::MIN,
+            Some(Action::Message(MessageAction::Last)) => isize::MAX,
+            Some(Action::Message(MessageAction::Leave) | Action::View | Action::Bare) => {
                 state.panel = state.panel.take().and_then(Panel::below);
                 0
             }
-            Some(Feature(FeatureAction::Save)) => {
+            Some(Action::Save) => {
                 let outcome = reading::save(state);
                 return state.flash_if_failed(outcome);
             }

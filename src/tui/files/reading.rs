@@ -4,8 +4,6 @@ use chat_protocol::files::{FileKey, FileLink};
 use chat_protocol::server::MessageUpdate;
 use crossterm::event::KeyCode;
 
-use crate::input::bindings::FeatureAction;
-use crate::input::bindings::KeyAction::{Feature, Released};
 use crate::input::keys::{Action, MessageAction};
 use crate::model::event::Effect;
 use crate::model::files::previews::{
@@ -49,11 +47,10 @@ pub(super) fn chosen_files(state: &State) -> Result<Vec<FileLink>, &'static str>
             _,
         ) => Vec::new(),
     };
-    match (state.requests.are_sent, files.is_empty()) {
-        (false, _) => Err("this program cannot fetch files"),
-        (true, true) => Err("this message has no files"),
-        (true, false) => Ok(files),
+    if files.is_empty() {
+        return Err("this message has no files");
     }
+    Ok(files)
 }
 
 /// Saves the files of the chosen message in the download folder, one after the other.
@@ -130,8 +127,8 @@ pub(super) fn view_images(state: &mut State, images: Vec<FileLink>) -> Outcome {
 
 pub(crate) fn handle_in_viewer(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
     let (code, action) = match input {
-        PanelInput::Key(key) => (Some(key.code), state.keys.on_message(key)),
-        PanelInput::Click(_) => (None, Some(Feature(FeatureAction::View))),
+        PanelInput::Key(key) => (Some(key.code), state.keys.message_action(key)),
+        PanelInput::Click(_) => (None, Some(Action::View)),
         PanelInput::Paste(_) | PanelInput::Wheel(_) => return Vec::new(),
     };
     let Some(Panel::Image(viewer)) = &mut state.panel else {
@@ -139,18 +136,18 @@ pub(crate) fn handle_in_viewer(state: &mut State, input: PanelInput<'_>) -> Vec<
     };
     let last = viewer.images.len() - 1;
     match (code, action) {
-        (_, Some(Feature(FeatureAction::Save))) => {
+        (_, Some(Action::Save)) => {
             let outcome = save(state);
             return state.flash_if_failed(outcome);
         }
-        (Some(KeyCode::Left), _) | (_, Some(Released(Action::Deed(MessageAction::Up)))) => {
+        (Some(KeyCode::Left), _) | (_, Some(Action::Message(MessageAction::Up))) => {
             viewer.at = viewer.at.saturating_sub(1);
         }
-        (Some(KeyCode::Right), _) | (_, Some(Released(Action::Deed(MessageAction::Down)))) => {
+        (Some(KeyCode::Right), _) | (_, Some(Action::Message(MessageAction::Down))) => {
             viewer.at = last.min(viewer.at + 1);
         }
-        (_, Some(Feature(FeatureAction::View))) if viewer.at < last => viewer.at += 1,
-        (_, Some(Feature(FeatureAction::View) | Released(Action::Deed(MessageAction::Leave)))) => {
+        (_, Some(Action::View)) if viewer.at < last => viewer.at += 1,
+        (_, Some(Action::View | Action::Message(MessageAction::Leave))) => {
             state.panel = state.panel.take().and_then(Panel::below);
         }
         _ => {}

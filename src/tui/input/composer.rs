@@ -19,7 +19,6 @@ mod editing;
 mod rows;
 mod snapshot;
 
-pub use self::rows::Layout;
 pub use self::snapshot::ComposerSnapshot;
 
 /// Maximum number of Unicode scalar values in the composer. It is above the limit of a message, so that the user can

@@ -1,12 +1,10 @@
-//! Key bindings: the defaults in `keys.rs` and `bindings.rs`, changed by the user's settings.
+//! Key bindings: the defaults in `keys.rs`, changed by the user's settings.
 
 use std::fmt;
 
 use chat_common::nearest_word::nearest;
 use crossterm::event::{KeyCode, KeyEvent};
 
-use super::bindings::FeatureAction;
-use super::bindings::{ALL_BINDINGS, KeyAction, KeyBinding};
 pub use super::key::Key;
 use super::keys::{Action, BINDINGS, Binding, HelpSection, ListAction};
 
@@ -15,14 +13,14 @@ const LABELS_MAX: usize = 2;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Keymap {
-    /// The keys of each action, in the order of [`ALL_BINDINGS`], the table of all actions.
+    /// The keys of each action, in the order of [`BINDINGS`], the table of all actions.
     keys: Vec<Vec<Key>>,
 }
 
 /// A key binding from the user's settings. It replaces all keys of one action.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rebinding {
-    /// The index of the action in [`ALL_BINDINGS`], the table of all actions.
+    /// The index of the action in [`BINDINGS`], the table of all actions.
     binding_index: usize,
     keys: Vec<Key>,
 }
@@ -49,7 +47,7 @@ fn context_of(topic: HelpSection) -> KeyContext {
 
 impl Default for Keymap {
     fn default() -> Keymap {
-        let keys = ALL_BINDINGS.iter().map(|binding| binding.keys.to_vec());
+        let keys = BINDINGS.iter().map(|binding| binding.keys.to_vec());
         Keymap {
             keys: keys.collect(),
         }
@@ -65,10 +63,10 @@ impl Keymap {
     pub fn rebound(changes: &[Rebinding]) -> Result<Keymap, String> {
         let mut map = Keymap::default();
         for (nth, change) in changes.iter().enumerate() {
-            let name = ALL_BINDINGS[change.binding_index].name;
-            let here = context_of(ALL_BINDINGS[change.binding_index].topic);
+            let name = BINDINGS[change.binding_index].name;
+            let here = context_of(BINDINGS[change.binding_index].topic);
             for before in &changes[..nth] {
-                let other = &ALL_BINDINGS[before.binding_index];
+                let other = &BINDINGS[before.binding_index];
                 if before.binding_index == change.binding_index {
                     return Err(format!("\"{name}\" is bound twice"));
                 }
@@ -80,7 +78,7 @@ impl Keymap {
                     ));
                 }
             }
-            for (binding, keys) in ALL_BINDINGS.iter().zip(&mut map.keys) {
+            for (binding, keys) in BINDINGS.iter().zip(&mut map.keys) {
                 if context_of(binding.topic) == here {
                     keys.retain(|key| !change.keys.contains(key));
                 }
@@ -92,21 +90,11 @@ impl Keymap {
 
     /// Returns the action of a key in the chat, or None for a character to type or an unbound key.
     pub fn action(&self, event: &KeyEvent) -> Option<Action> {
-        self.in_chat(event)?.released()
-    }
-
-    /// Like `action`, with the actions of later features.
-    pub(crate) fn in_chat(&self, event: &KeyEvent) -> Option<KeyAction> {
         self.find_action(event, |topic| context_of(topic) == KeyContext::Chat)
     }
 
     /// Returns the action of a key in the monitoring pane, where the user types no text.
     pub fn pane_action(&self, event: &KeyEvent) -> Option<Action> {
-        self.in_monitor(event)?.released()
-    }
-
-    /// Like `pane_action`, with the actions of later features.
-    pub(crate) fn in_monitor(&self, event: &KeyEvent) -> Option<KeyAction> {
         let pane = self.find_action(event, |topic| topic == HelpSection::Monitoring);
         pane.or_else(|| self.find_action(event, |topic| topic == HelpSection::Program))
     }
@@ -114,18 +102,13 @@ impl Keymap {
     /// Returns the action of a key in a list, such as the results of a search.
     pub fn choice(&self, event: &KeyEvent) -> Option<ListAction> {
         match self.find_action(event, |topic| topic == HelpSection::Choosing) {
-            Some(KeyAction::Released(Action::Choice(choice))) => Some(choice),
+            Some(Action::Choice(choice)) => Some(choice),
             Some(_) | None => None,
         }
     }
 
     /// Returns the action of a key while a message is selected. No key types text during that time.
     pub fn message_action(&self, event: &KeyEvent) -> Option<Action> {
-        self.on_message(event)?.released()
-    }
-
-    /// Like `message_action`, with the actions of later features.
-    pub(crate) fn on_message(&self, event: &KeyEvent) -> Option<KeyAction> {
         let message_action = self.find_action(event, |topic| topic == HelpSection::Selecting);
         let moves = |topic| {
             matches!(
@@ -141,29 +124,22 @@ impl Keymap {
         &self,
         event: &KeyEvent,
         here: impl Fn(HelpSection) -> bool,
-    ) -> Option<KeyAction> {
+    ) -> Option<Action> {
         let pressed = Key::from_event(event);
-        let mut bindings = ALL_BINDINGS.iter().zip(&self.keys);
+        let mut bindings = BINDINGS.iter().zip(&self.keys);
         let bound = bindings.find(|(binding, keys)| here(binding.topic) && keys.contains(&pressed));
         bound.map(|(binding, _)| binding.action)
     }
 
     /// Returns each binding with the label of its keys, which is empty for an unbound action.
     pub fn labelled(&self) -> impl Iterator<Item = (&'static Binding, String)> {
-        BINDINGS
-            .iter()
-            .zip(self.all_labelled().map(|(_, label)| label))
-    }
-
-    /// Like `labelled`, with the bindings of later features.
-    pub(crate) fn all_labelled(&self) -> impl Iterator<Item = (&'static KeyBinding, String)> {
-        let bindings = ALL_BINDINGS.iter().zip(&self.keys);
+        let bindings = BINDINGS.iter().zip(&self.keys);
         bindings.map(|(binding, keys)| (binding, self.label_of(binding, keys)))
     }
 
     /// Returns each binding with all of its keys.
-    pub(crate) fn all_keys(&self) -> impl Iterator<Item = (&'static KeyBinding, &[Key])> {
-        ALL_BINDINGS.iter().zip(self.keys.iter().map(Vec::as_slice))
+    pub(crate) fn all_keys(&self) -> impl Iterator<Item = (&'static Binding, &[Key])> {
+        BINDINGS.iter().zip(self.keys.iter().map(Vec::as_slice))
     }
 
     /// Returns the label of an action's keys, as help shows them.
@@ -176,18 +152,13 @@ impl Keymap {
 
     /// Returns the label of an action's first key, for a hint.
     pub fn first(&self, action: Action) -> Option<String> {
-        self.first_key(KeyAction::Released(action))
-    }
-
-    /// Like `first`, with the actions of later features.
-    pub(crate) fn first_key(&self, action: KeyAction) -> Option<String> {
-        let mut bindings = ALL_BINDINGS.iter().zip(&self.keys);
+        let mut bindings = BINDINGS.iter().zip(&self.keys);
         let (_, keys) = bindings.find(|(binding, _)| binding.action == action)?;
         keys.first().map(Key::label)
     }
 
-    fn label_of(&self, binding: &KeyBinding, keys: &[Key]) -> String {
-        if binding.action == KeyAction::Released(Action::Room(1)) && self.numbers_are_as_usual() {
+    fn label_of(&self, binding: &Binding, keys: &[Key]) -> String {
+        if binding.action == Action::Room(1) && self.numbers_are_as_usual() {
             return "Alt+1…9".to_owned();
         }
         let labels: Vec<String> = keys.iter().take(LABELS_MAX).map(Key::label).collect();
@@ -195,9 +166,9 @@ impl Keymap {
     }
 
     fn numbers_are_as_usual(&self) -> bool {
-        let mut bindings = ALL_BINDINGS.iter().zip(&self.keys);
+        let mut bindings = BINDINGS.iter().zip(&self.keys);
         bindings.all(|(binding, keys)| {
-            !matches!(binding.action, KeyAction::Released(Action::Room(_))) || keys == binding.keys
+            !matches!(binding.action, Action::Room(_)) || keys == binding.keys
         })
     }
 }
@@ -208,8 +179,8 @@ impl Rebinding {
     /// # Errors
     /// If the action or a key does not exist, or if the key is needed for typing.
     pub fn new(name: &str, keys: &[&str]) -> Result<Rebinding, String> {
-        let Some(at) = ALL_BINDINGS.iter().position(|binding| binding.name == name) else {
-            let names: Vec<&str> = ALL_BINDINGS.iter().map(|binding| binding.name).collect();
+        let Some(at) = BINDINGS.iter().position(|binding| binding.name == name) else {
+            let names: Vec<&str> = BINDINGS.iter().map(|binding| binding.name).collect();
             let wanted = match nearest(name, names.iter().copied()) {
                 Some(near) => format!("there is \"{near}\""),
                 None => format!("actions are {}", names.join(", ")),
@@ -217,9 +188,9 @@ impl Rebinding {
             return Err(format!("there is no action \"{name}\"; {wanted}"));
         };
         let writes = matches!(
-            context_of(ALL_BINDINGS[at].topic),
+            context_of(BINDINGS[at].topic),
             KeyContext::Chat | KeyContext::List
-        ) || ALL_BINDINGS[at].action == KeyAction::Feature(FeatureAction::Confirm);
+        ) || BINDINGS[at].action == Action::Confirm;
         let mut parsed: Vec<Key> = Vec::new();
         for text in keys {
             let key = Key::parse(text)?;
@@ -258,7 +229,7 @@ impl fmt::Display for Rebinding {
         write!(
             f,
             "{}={}",
-            ALL_BINDINGS[self.binding_index].name,
+            BINDINGS[self.binding_index].name,
             keys.join(" ")
         )
     }
@@ -292,16 +263,16 @@ mod tests {
             KeyContext::Message,
         ] {
             let mut keys: Vec<Key> = Vec::new();
-            let bindings = ALL_BINDINGS.iter().filter(|b| context_of(b.topic) == here);
+            let bindings = BINDINGS.iter().filter(|b| context_of(b.topic) == here);
             for key in bindings.flat_map(|binding| binding.keys) {
                 assert!(!keys.contains(key), "{key} is bound twice");
                 keys.push(*key);
             }
         }
-        let mut names: Vec<&str> = ALL_BINDINGS.iter().map(|binding| binding.name).collect();
+        let mut names: Vec<&str> = BINDINGS.iter().map(|binding| binding.name).collect();
         names.sort_unstable();
         names.dedup();
-        assert_eq!(names.len(), ALL_BINDINGS.len());
+        assert_eq!(names.len(), BINDINGS.len());
     }
 
     #[test]
@@ -419,7 +390,7 @@ mod tests {
 
     #[test]
     fn every_default_key_can_be_written_in_the_settings() {
-        for binding in ALL_BINDINGS.iter() {
+        for binding in BINDINGS.iter() {
             let names: Vec<String> = binding.keys.iter().map(Key::to_string).collect();
             let names: Vec<&str> = names.iter().map(String::as_str).collect();
             let bound = Rebinding::new(binding.name, &names).unwrap();
@@ -438,9 +409,6 @@ mod tests {
     fn a_setting_takes_alt_q_from_suspending() {
         let map = Keymap::rebound(&[Rebinding::parse("quit=alt-q").unwrap()]).unwrap();
         assert_eq!(map.first(Action::Quit).unwrap(), "Alt+Q");
-        assert_eq!(
-            map.first_key(KeyAction::Feature(FeatureAction::Suspend)),
-            None
-        );
+        assert_eq!(map.first(Action::Suspend), None);
     }
 }

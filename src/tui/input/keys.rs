@@ -20,6 +20,10 @@ pub enum Action {
     Down,
     EditLast,
     Resend,
+    Attach,
+    Detach,
+    /// Opens the draft in the user's editor.
+    Editor,
     PageUp,
     PageDown,
     ScrollUp,
@@ -32,6 +36,17 @@ pub enum Action {
     Search,
     /// Selects a message, so that the following keys act on that message.
     Select,
+    Mentions,
+    Pins,
+    Links,
+    Threads,
+    NewestThread,
+    MarkRead,
+    AcknowledgeShown,
+    /// Returns to the place where the user was reading.
+    Back,
+    FoldRooms,
+    OnlyUnread,
     PreviousRoom,
     NextRoom,
     ActiveRoom,
@@ -45,10 +60,37 @@ pub enum Action {
     Monitor,
     /// An action in the monitor, the pane with the nodes' statistics.
     Pane(MonitorAction),
+    PaneFilter,
+    PaneHelp,
+    PaneLeave,
     /// An action in a list, such as the results of a search.
     Choice(ListAction),
     /// An action on the selected message.
-    Deed(MessageAction),
+    Message(MessageAction),
+    /// Unfolds the long blocks of the selected message, or folds them.
+    Unfold,
+    /// Confirms a deletion or a removal.
+    Confirm,
+    Thread,
+    Pin,
+    CopyLink,
+    MarkUnread,
+    Follow,
+    Acknowledge,
+    SaveForLater,
+    Remind,
+    /// Shows the card of the selected message's author.
+    Card,
+    /// Saves the files of the selected message.
+    Save,
+    View,
+    Forward,
+    Open,
+    /// Shows the text of the selected message alone.
+    Bare,
+    /// Makes the next key count as pressed with Alt.
+    AltPrefix,
+    Suspend,
     Redraw,
     /// Closes a dialog, or cancels a reply or an edit.
     Cancel,
@@ -58,12 +100,13 @@ pub enum Action {
 }
 
 impl Action {
-    /// Returns whether help lists the action in the section "Writing", among the keys that edit, complete or send a
-    /// text.
-    pub fn is_writing(self) -> bool {
-        let mut bindings = BINDINGS.iter();
-        let binding = bindings.find(|binding| binding.action == self);
-        binding.is_some_and(|binding| binding.topic == HelpSection::Writing)
+    /// Returns whether the action edits or completes the composer's text, or moves the cursor in it.
+    pub fn edits_text(self) -> bool {
+        use Action::{Complete, CompleteBack, Down, Edit, EditLast, Resend, Up};
+        matches!(
+            self,
+            Edit(_) | Complete | CompleteBack | Up | Down | EditLast | Resend
+        )
     }
 }
 
@@ -101,7 +144,6 @@ pub enum MonitorAction {
     Back,
     NextList,
     PreviousList,
-    /// `Sort` and `Reverse` do nothing. They exist so that settings which bind their names stay valid.
     Sort,
     Reverse,
     Pause,
@@ -222,6 +264,9 @@ pub const BINDINGS: &[Binding] = {
         bind(Writing, "redo", &[alt(K::Char('z'))], Edit(self::TextEdit::Redo), "redo"),
         bind(Writing, "edit-last", &[alt(K::Char('e'))], EditLast, "edit your last message"),
         bind(Writing, "resend", &[ctrl('r')], Resend, "send failed messages again"),
+        bind(Writing, "file-attach", &[ctrl('v')], Attach, "attach a dragged file, a long paste, or the clipboard's image"),
+        bind(Writing, "file-detach", &[ctrl('x')], Detach, "remove an attached file, or cancel a transfer"),
+        bind(Writing, "external-editor", &[plain(K::F(4))], Editor, "write the message in $EDITOR"),
         bind(Reading, "page-up", &[plain(K::PageUp)], PageUp, "scroll up a screen, through the whole history"),
         bind(Reading, "page-down", &[plain(K::PageDown)], PageDown, "scroll down a screen"),
         bind(Reading, "scroll-up", &[shift(K::Up)], ScrollUp, "scroll up a line (or the wheel)"),
@@ -231,6 +276,13 @@ pub const BINDINGS: &[Binding] = {
         bind(Reading, "first-unread", &[alt(K::Char('u'))], FirstUnread, "go to the first unread message"),
         bind(Reading, "search", &[plain(K::F(3)), alt(K::Char('s'))], Search, "search messages, or return to the results"),
         bind(Reading, "select", &[alt(K::Char('m')), ctrl_code(K::Up)], Select, "select a message: reply, react, thread, pin, …"),
+        bind(Reading, "show-mentions", &[alt(K::Char('i'))], Mentions, "mentions and replies in all rooms"),
+        bind(Reading, "show-pins", &[alt(K::Char('p'))], Pins, "pinned messages of this room"),
+        bind(Reading, "newest-thread", &[alt(K::Char('t'))], NewestThread, "open the newest thread; again: close it"),
+        bind(Reading, "mark-read", &[alt(K::Char('r'))], MarkRead, "mark this room as read"),
+        bind(Reading, "show-threads", &[alt(K::Char('l'))], Threads, "the threads that you follow"),
+        bind(Reading, "acknowledge-urgent", &[alt(K::Char('y'))], AcknowledgeShown, "acknowledge the page that is shown"),
+        bind(Reading, "show-links", &[ctrl('o')], Links, "open a link or file of this room"),
         bind(Rooms, "previous-room", &[alt(K::Up), ctrl('p')], PreviousRoom, "room above in the list"),
         bind(Rooms, "next-room", &[alt(K::Down), ctrl('n')], NextRoom, "room below in the list"),
         bind(Rooms, "active-room", &[alt(K::Char('a'))], ActiveRoom, "next unread room or thread"),
@@ -244,6 +296,9 @@ pub const BINDINGS: &[Binding] = {
         bind(Rooms, "room-7", &[alt(K::Char('7'))], Room(7), ""),
         bind(Rooms, "room-8", &[alt(K::Char('8'))], Room(8), ""),
         bind(Rooms, "room-9", &[alt(K::Char('9'))], Room(9), ""),
+        bind(Rooms, "previous-place", &[alt(K::Left)], Back, "return to where you were reading"),
+        bind(Rooms, "fold-rooms", &[alt(K::Char('o'))], FoldRooms, "fold this room's section of the list, or unfold it"),
+        bind(Rooms, "only-unread", &[alt(K::Char('n'))], OnlyUnread, "list only favourites and unread rooms; again: all"),
         bind(Program, "switcher", &[ctrl('k'), ctrl('g')], Switcher, "go to a room or person, or run a command"),
         bind(Program, "help", &[plain(K::F(1))], Help, "this help"),
         bind(Program, "monitor", &[plain(K::F(2))], Monitor, "open or close the monitor, on a node's machine"),
@@ -251,28 +306,46 @@ pub const BINDINGS: &[Binding] = {
         bind(Program, "redraw", &[ctrl('l')], Redraw, "redraw the screen"),
         bind(Program, "interrupt", &[ctrl('c')], Interrupt, "clear the line; twice on an empty one: quit"),
         bind(Program, "quit", &[ctrl('q')], Quit, "quit"),
+        bind(Program, "alt-prefix", &[ctrl('t')], AltPrefix, "in place of Alt: press it before the other key"),
+        bind(Program, "suspend", &[alt(K::Char('q'))], Suspend, "suspend to the shell; fg returns"),
         bind(Choosing, "choose-up", &[plain(K::Up), ctrl('p')], Choice(self::ListAction::Up), "previous entry"),
         bind(Choosing, "choose-down", &[plain(K::Down), ctrl('n')], Choice(self::ListAction::Down), "next entry"),
         bind(Choosing, "choose-page-up", &[plain(K::PageUp)], Choice(self::ListAction::PageUp), ""),
         bind(Choosing, "choose-page-down", &[plain(K::PageDown)], Choice(self::ListAction::PageDown), ""),
         bind(Choosing, "choose-take", &[plain(K::Enter)], Choice(self::ListAction::Take), "open it, or run it"),
         bind(Choosing, "choose-leave", &[plain(K::Esc)], Choice(self::ListAction::Leave), "close the list"),
-        bind(Selecting, "message-up", &[plain(K::Up), plain(K::Char('k')), ctrl_code(K::Up)], Deed(self::MessageAction::Up), "message above"),
-        bind(Selecting, "message-down", &[plain(K::Down), plain(K::Char('j')), ctrl_code(K::Down)], Deed(self::MessageAction::Down), "message below"),
-        bind(Selecting, "message-page-up", &[plain(K::PageUp)], Deed(self::MessageAction::PageUp), ""),
-        bind(Selecting, "message-page-down", &[plain(K::PageDown)], Deed(self::MessageAction::PageDown), ""),
-        bind(Selecting, "message-first", &[plain(K::Char('g')), plain(K::Home)], Deed(self::MessageAction::First), "oldest message loaded; again: load more"),
-        bind(Selecting, "message-last", &[plain(K::Char('G')), plain(K::End)], Deed(self::MessageAction::Last), "newest message"),
-        bind(Selecting, "message-answered", &[plain(K::Char('o'))], Deed(self::MessageAction::RepliedTo), "message that it replies to"),
-        bind(Selecting, "message-reply", &[plain(K::Char('r'))], Deed(self::MessageAction::Reply), "reply to it"),
-        bind(Selecting, "message-react", &[plain(K::Char('+')), plain(K::Char(':'))], Deed(self::MessageAction::React), "react to it, or remove your reaction"),
-        bind(Selecting, "message-copy", &[plain(K::Char('y'))], Deed(self::MessageAction::Copy), "copy its text to the clipboard (OSC 52)"),
-        bind(Selecting, "message-copy-links", &[plain(K::Char('l'))], Deed(self::MessageAction::CopyLinks), "copy the links in it"),
-        bind(Selecting, "message-edit", &[plain(K::Char('e'))], Deed(self::MessageAction::Edit), "edit it, if it is yours"),
-        bind(Selecting, "message-delete", &[plain(K::Char('d')), plain(K::Delete)], Deed(self::MessageAction::Delete), "delete it, if you may; asks first"),
-        bind(Selecting, "message-resend", &[plain(K::Char('R'))], Deed(self::MessageAction::Resend), "send it again, if it failed"),
-        bind(Selecting, "message-discard", &[plain(K::Char('x'))], Deed(self::MessageAction::Discard), "discard it, if it failed"),
-        bind(Selecting, "message-leave", &[plain(K::Esc), plain(K::Enter), plain(K::Char('q'))], Deed(self::MessageAction::Leave), "back to writing"),
+        bind(Selecting, "message-up", &[plain(K::Up), plain(K::Char('k')), ctrl_code(K::Up)], Message(self::MessageAction::Up), "message above"),
+        bind(Selecting, "message-down", &[plain(K::Down), plain(K::Char('j')), ctrl_code(K::Down)], Message(self::MessageAction::Down), "message below"),
+        bind(Selecting, "message-page-up", &[plain(K::PageUp)], Message(self::MessageAction::PageUp), ""),
+        bind(Selecting, "message-page-down", &[plain(K::PageDown)], Message(self::MessageAction::PageDown), ""),
+        bind(Selecting, "message-first", &[plain(K::Char('g')), plain(K::Home)], Message(self::MessageAction::First), "oldest message loaded; again: load more"),
+        bind(Selecting, "message-last", &[plain(K::Char('G')), plain(K::End)], Message(self::MessageAction::Last), "newest message"),
+        bind(Selecting, "message-answered", &[plain(K::Char('o'))], Message(self::MessageAction::RepliedTo), "message that it replies to"),
+        bind(Selecting, "message-reply", &[plain(K::Char('r'))], Message(self::MessageAction::Reply), "reply to it"),
+        bind(Selecting, "message-react", &[plain(K::Char('+')), plain(K::Char(':'))], Message(self::MessageAction::React), "react to it, or remove your reaction"),
+        bind(Selecting, "message-copy", &[plain(K::Char('y'))], Message(self::MessageAction::Copy), "copy its text to the clipboard (OSC 52)"),
+        bind(Selecting, "message-copy-links", &[plain(K::Char('l'))], Message(self::MessageAction::CopyLinks), "copy the links in it"),
+        bind(Selecting, "message-edit", &[plain(K::Char('e'))], Message(self::MessageAction::Edit), "edit it, if it is yours"),
+        bind(Selecting, "message-delete", &[plain(K::Char('d')), plain(K::Delete)], Message(self::MessageAction::Delete), "delete it, if you may; asks first"),
+        bind(Selecting, "message-resend", &[plain(K::Char('R'))], Message(self::MessageAction::Resend), "send it again, if it failed"),
+        bind(Selecting, "message-discard", &[plain(K::Char('x'))], Message(self::MessageAction::Discard), "discard it, if it failed"),
+        bind(Selecting, "message-leave", &[plain(K::Esc), plain(K::Enter), plain(K::Char('q'))], Message(self::MessageAction::Leave), "back to writing"),
+        bind(Selecting, "message-unfold", &[plain(K::Char('z'))], Unfold, "unfold its long blocks, or fold them"),
+        bind(Selecting, "message-confirm", &[ctrl('y')], Confirm, "confirm a deletion or removal"),
+        bind(Selecting, "message-thread", &[plain(K::Char('t'))], Thread, "open its thread"),
+        bind(Selecting, "message-pin", &[plain(K::Char('p'))], Pin, "pin it, or unpin it"),
+        bind(Selecting, "message-link", &[plain(K::Char('c'))], CopyLink, "copy a link to it"),
+        bind(Selecting, "message-unread", &[plain(K::Char('u'))], MarkUnread, "mark as unread from here on"),
+        bind(Selecting, "message-follow", &[plain(K::Char('f'))], Follow, "follow or unfollow its thread"),
+        bind(Selecting, "message-acknowledge", &[plain(K::Char('a'))], Acknowledge, "acknowledge it, if it is urgent"),
+        bind(Selecting, "message-later", &[plain(K::Char('b'))], SaveForLater, "save it for later, or unsave it"),
+        bind(Selecting, "message-remind", &[plain(K::Char('m'))], Remind, "set a reminder for it"),
+        bind(Selecting, "message-author", &[plain(K::Char('w'))], Card, "show its author's card"),
+        bind(Selecting, "message-save", &[plain(K::Char('s'))], Save, "save its files in the download folder"),
+        bind(Selecting, "message-view", &[plain(K::Char('v'))], View, "show its images in full size, or read its text file"),
+        bind(Selecting, "message-open", &[plain(K::Char('O'))], Open, "open its link or file"),
+        bind(Selecting, "message-bare", &[plain(K::Char('V'))], Bare, "show its text alone, to select it with the mouse"),
+        bind(Selecting, "message-forward", &[plain(K::Char('>'))], Forward, "forward it, with its files"),
         bind(Monitoring, "pane-next-list", &[plain(K::Tab)], Pane(self::MonitorAction::NextList), "next list: machines, rooms, links, events"),
         bind(Monitoring, "pane-previous-list", &[plain(K::BackTab)], Pane(self::MonitorAction::PreviousList), "previous list"),
         bind(Monitoring, "pane-up", &[plain(K::Up), plain(K::Char('k'))], Pane(self::MonitorAction::Up), "row above"),
@@ -286,6 +359,9 @@ pub const BINDINGS: &[Binding] = {
         bind(Monitoring, "pane-sort", &[plain(K::Char('s'))], Pane(self::MonitorAction::Sort), "sort by the next column"),
         bind(Monitoring, "pane-reverse", &[plain(K::Char('r'))], Pane(self::MonitorAction::Reverse), "reverse the order"),
         bind(Monitoring, "pane-pause", &[plain(K::Char(' '))], Pane(self::MonitorAction::Pause), "pause or resume"),
+        bind(Monitoring, "pane-filter", &[plain(K::Char('/'))], PaneFilter, "filter the lists"),
+        bind(Monitoring, "pane-help", &[plain(K::Char('?'))], PaneHelp, "this help"),
+        bind(Monitoring, "pane-leave", &[plain(K::Char('q'))], PaneLeave, "quit, or go back to the chat"),
     ]
 };
 

@@ -1,6 +1,5 @@
 //! Key bindings, and the fields and lists in which the user types and chooses.
 
-pub(super) mod bindings;
 pub mod composer;
 pub(super) mod input_history;
 pub(super) mod key;

@@ -12,7 +12,8 @@ const RECENT_EMOJI_MAX: usize = 12;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct DeviceSettings {
-    /// Whether the user wants replies in the room too. Version 0.4.0 saved `folds_replies` even without a choice.
+    /// Whether the user wants replies in the room too. Files of version 0.4.0 have `folds_replies` even without a
+    /// choice, so that field is not read.
     pub shows_replies: bool,
     /// The keywords of `/notify words`. For a member, they are a copy of those on the node.
     pub words: Vec<String>,
@@ -22,7 +23,7 @@ pub(crate) struct DeviceSettings {
     pub levels: BTreeMap<String, NotifyLevel>,
     /// The end of "do not disturb".
     pub paused_until: Option<Ts>,
-    /// Whether one of these two has changed at a node that could not keep them.
+    /// Whether one of these two has changed before the first session, and no node knows of that yet.
     pub has_unsent_levels: bool,
     /// The rooms and conversations at the top of the list: a copy of the node's.
     pub favourites: BTreeSet<String>,
@@ -39,7 +40,7 @@ pub(crate) struct DeviceSettings {
     pub lists_only_unread: bool,
     /// The shown room, while the user has marked it as unread.
     pub marked_unread: Option<String>,
-    /// Version 0.5.0 must not find these under its own name, because it would make all their messages urgent.
+    /// The wishes that wait for their messages to be stored. Files of version 0.5.0 have them under the alias.
     #[serde(alias = "unsent_urgency")]
     pub follow_ups: Vec<FollowUp>,
     /// The choices of `/theme` and `/plain` over SSH, where there is no `config.toml`.

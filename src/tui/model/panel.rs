@@ -1,5 +1,4 @@
-//! The panels of later features. [`Overlay`](super::state::Overlay) is public, and a new variant would break programs
-//! that match on it.
+//! The panels. An [`Overlay`](super::state::Overlay), such as the prompt for a password, can open above a panel.
 
 pub(crate) mod admin;
 

@@ -5,9 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use chat_protocol::names::{NameKey, PRIVATE_PREFIX};
 use chat_protocol::requests::NamedUser;
 use chat_protocol::server::{MemberInfo, Message, UserInfo};
-use chat_protocol::{
-    MessageId, Nonce, Origin, RoomRef, Seq, Text, Ts, Uid, UserName, VersionVector,
-};
+use chat_protocol::{MessageId, Origin, RoomRef, Seq, Ts, Uid, UserName, VersionVector};
 
 use super::directory::group_title;
 use super::draft::Draft;
@@ -35,8 +33,6 @@ pub struct TuiRoom {
     pub topic: String,
     /// The number of days after which the room's messages are deleted. `None` if they are kept for good.
     pub retention: Option<u32>,
-    /// Always false. It stays for programs that set it.
-    pub awaits_retention_notice: bool,
     pub membership: Membership,
     /// Whether the messages in the next response to a `join` replace all loaded messages. If false, the response has
     /// only the messages that the client has missed, and the client adds them to the loaded ones.
@@ -65,19 +61,11 @@ pub struct TuiRoom {
     pub(crate) count: UnreadCount,
     /// The number of unread messages that mention the signed-in user.
     pub mentions: u32,
-    #[deprecated = "always 0: `mentions` are among the `unread` messages"]
-    pub passed_mentions: u32,
     /// Whether the user has muted the room: then only mentions count as unread.
     pub muted: bool,
-    /// The count of a node of version 0.2.0 includes all messages up to this time.
-    pub counted_to: Ts,
     /// The first unread message at the time when the user opened the room. The timeline shows a line with the word
     /// "new" above it.
     pub first_unread: Option<ItemPosition>,
-    #[deprecated = "always 0: the node names the first unread message"]
-    pub unread_back: u32,
-    #[deprecated = "stays empty: the node names the first unread message"]
-    pub read_before: VersionVector,
     /// The message to which the user has jumped, for example from a search result. The timeline shows a marker beside
     /// it.
     pub found: Option<MessageId>,
@@ -114,8 +102,6 @@ pub struct TuiRoom {
     /// The text of a note that the next message makes obsolete.
     pub(crate) passing_note: Option<String>,
     pub(crate) details: RoomDetails,
-    #[deprecated = "stays empty: use `State.unsent`"]
-    pub pending: Vec<Pending>,
 }
 
 /// When the client sends `join` for a room in its list.
@@ -188,7 +174,6 @@ impl TuiRoom {
             called: None,
             topic: String::new(),
             retention: None,
-            awaits_retention_notice: false,
             membership: Membership::Joining,
             fresh: !name.starts_with('@'),
             caught_up: name.starts_with('@'),
@@ -205,16 +190,9 @@ impl TuiRoom {
                 is_stale: true,
                 ..UnreadCount::default()
             },
-            counted_to: Ts(0),
             mentions: 0,
-            #[allow(deprecated)]
-            passed_mentions: 0,
             muted: false,
             first_unread: None,
-            #[allow(deprecated)]
-            unread_back: 0,
-            #[allow(deprecated)]
-            read_before: VersionVector::new(),
             found: None,
             read: VersionVector::new(),
             read_lost: false,
@@ -233,8 +211,6 @@ impl TuiRoom {
             jump_after_join: None,
             passing_note: None,
             details: RoomDetails::default(),
-            #[allow(deprecated)]
-            pending: Vec::new(),
         }
     }
 
@@ -425,23 +401,4 @@ impl OnlinePeople {
         people.sort_by_cached_key(|user| (user.away, user.name.to_lowercase(), user.uid.clone()));
         people
     }
-}
-
-/// The type of the former field `TuiRoom.pending`.
-#[doc(hidden)]
-#[derive(Clone, Debug, PartialEq)]
-pub struct Pending {
-    pub uid: Option<Uid>,
-    pub nonce: Nonce,
-    pub text: Text,
-    pub reply_to: Option<MessageId>,
-    pub ts: Ts,
-    pub state: Delivery,
-}
-
-#[doc(hidden)]
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Delivery {
-    Waiting,
-    Failed(String),
 }

@@ -14,8 +14,6 @@ pub struct Search {
     pub more: bool,
     /// Whether results may be missing, because the node is still building its search index.
     pub partial: bool,
-    /// Whether the query has found nothing, so that the results are for the words that begin with its words.
-    pub(crate) by_prefix: bool,
     /// The node's sentences on how it has understood the query.
     pub(crate) notes: Vec<String>,
     /// The id of the latest request. Responses to earlier ones are ignored.

@@ -9,7 +9,7 @@ use chat_protocol::accounts::{DeviceInfo, TicketCode};
 use chat_protocol::fact::Rank;
 use chat_protocol::password::Password;
 use chat_protocol::server::UserInfo;
-use chat_protocol::{ClientFrame, MessageId, Ts, Uid, UserName};
+use chat_protocol::{MessageId, Ts, Uid, UserName, request};
 use jiff::tz::TimeZone;
 
 use super::device_settings::DeviceSettings;
@@ -31,7 +31,7 @@ use super::search::Search;
 use super::selection::Selection;
 use super::switcher::Switcher;
 use super::timeline::HistoryEdge;
-use super::unread::{CountSource, Counting, Mention};
+use super::unread::Counting;
 use crate::input::composer::Composer;
 use crate::input::input_history::InputHistory;
 use crate::input::keymap::Keymap;
@@ -44,7 +44,6 @@ mod attached;
 pub(crate) mod attention;
 mod drafts;
 pub(crate) mod flash;
-mod former_fields;
 pub(crate) mod intent;
 mod links;
 mod me;
@@ -59,7 +58,6 @@ mod shell;
 pub(crate) mod thread_panes;
 
 use self::flash::Flash;
-use self::former_fields::{Behind, Changing};
 pub use self::me::Me;
 pub use self::nonces::Nonces;
 pub use self::requests::RoomRequest;
@@ -205,10 +203,6 @@ pub struct State {
     pub(crate) ssh: account::Ssh,
     /// This user's messages and changes that no node has acknowledged, oldest first.
     pub unsent: Vec<OutboxEntry>,
-    #[deprecated = "stays empty: use `unsent`"]
-    pub changes: Vec<Changing>,
-    #[deprecated = "punctuation no longer replaces the space after a completion"]
-    pub behind: Behind,
     /// Saved drafts of rooms that the client has not opened yet. When it opens a room, the draft moves into the room's
     /// composer.
     pub drafts: Vec<Draft>,
@@ -219,8 +213,6 @@ pub struct State {
     pub keeps_anew: bool,
     /// When the client last sent a ping.
     pub pinged: Option<Ts>,
-    #[deprecated = "stays empty: use the `mentions` of the rooms"]
-    pub mentions: Vec<Mention>,
     pub(crate) counting: Counting,
     pub(crate) directory: Directory,
     pub(crate) device: DeviceSettings,
@@ -243,7 +235,7 @@ pub struct State {
     pub closed_conversations: HashMap<String, Ts>,
     /// Read markers of conversations that the user has closed while offline. The client sends them when it is connected
     /// again.
-    pub read_and_closed: Vec<ClientFrame>,
+    pub read_and_closed: Vec<request::Read>,
     /// When the client last sent a read marker. The client uses this time to avoid sending one for every new message.
     pub read_sent: Option<Ts>,
     pub nonces: Nonces,
@@ -254,7 +246,6 @@ pub struct State {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Destination {
     Message(MessageId),
-    FirstUnread,
     /// The newest message. The client also selects it.
     NewestMessage,
 }
@@ -340,8 +331,6 @@ pub struct Candidate {
     pub text: String,
     /// The text in the list of candidates.
     pub label: String,
-    #[deprecated = "always 0: punctuation no longer replaces the space after a completion"]
-    pub tail: usize,
 }
 
 impl State {
@@ -409,16 +398,10 @@ impl State {
             account: Default::default(),
             ssh: Default::default(),
             unsent: Vec::new(),
-            #[allow(deprecated)]
-            changes: Vec::new(),
-            #[allow(deprecated)]
-            behind: Behind,
             drafts: Vec::new(),
             lists_rooms: false,
             keeps_anew: false,
             pinged: None,
-            #[allow(deprecated)]
-            mentions: Vec::new(),
             counting: Counting::default(),
             directory: Directory::default(),
             device: DeviceSettings::default(),
@@ -511,11 +494,6 @@ impl State {
 
     pub fn is_online(&self) -> bool {
         matches!(self.link, ConnectionState::Online { .. })
-    }
-
-    /// Returns whether the node counts unread messages, and knows members, threads, pins and links.
-    pub(crate) fn has_current_node(&self) -> bool {
-        self.counting.source == CountSource::Node
     }
 
     /// Returns an error for the user if there is no connection.

@@ -2,7 +2,6 @@
 
 use chat_protocol::server::RoomInfo;
 
-use crate::input::bindings::{ALL_BINDINGS, KeyAction, KeyBinding};
 use crate::input::keys::Action;
 use crate::model::picker::Picker;
 
@@ -47,22 +46,4 @@ pub enum EntryTarget {
     Act(Action),
     /// A slash command, by its name.
     Command(&'static str),
-}
-
-impl EntryTarget {
-    /// Returns the target that performs a binding's action. This enum is public and cannot grow, so a `FeatureAction`
-    /// is a `Command` with the name of its binding.
-    pub(crate) fn of_binding(binding: &KeyBinding) -> EntryTarget {
-        match binding.action {
-            KeyAction::Released(action) => EntryTarget::Act(action),
-            KeyAction::Feature(_) => EntryTarget::Command(binding.name),
-        }
-    }
-
-    /// Returns the action of the binding that this target was made of, if any.
-    pub(crate) fn key_action(&self) -> Option<KeyAction> {
-        let mut bindings = ALL_BINDINGS.iter();
-        let binding = bindings.find(|binding| EntryTarget::of_binding(binding) == *self);
-        binding.map(|binding| binding.action)
-    }
 }

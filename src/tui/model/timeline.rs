@@ -57,18 +57,6 @@ pub struct Post {
     pub copies: u32,
     /// Whether the message's author is ignored, so that the timeline hides the message.
     pub ignored: bool,
-    #[deprecated = "always `Not`: use the room's `unread` and `mentions`"]
-    pub counted: Counted,
-}
-
-/// The type of the former field `Post.counted`.
-#[doc(hidden)]
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Counted {
-    #[default]
-    Not,
-    Unread,
-    Meant,
 }
 
 impl Item {
@@ -150,10 +138,12 @@ pub struct Timeline {
 }
 
 impl Timeline {
+    #[cfg(test)]
     pub fn len(&self) -> usize {
         self.items.len()
     }
 
+    #[cfg(test)]
     pub fn is_empty(&self) -> bool {
         self.items.is_empty()
     }

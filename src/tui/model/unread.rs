@@ -6,7 +6,6 @@ use std::sync::Arc;
 use chat_protocol::requests::FirstUnread;
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Origin, Seq, Ts, Uid, VersionVector};
-use serde::{Deserialize, Serialize};
 
 /// Maximum number of remembered notifications. The frames about one message follow each other closely.
 pub(crate) const RECENT_NOTIFICATIONS_MAX: usize = 256;
@@ -20,7 +19,7 @@ pub(crate) struct UnreadCount {
     pub in_threads: u32,
     /// Whether unread replies were left to their threads. An edit can turn one into a mention.
     pub has_folded: bool,
-    /// The oldest message of the node's count. Nodes of version 0.2.0 do not name it.
+    /// The oldest message of the node's count.
     pub first: Option<FirstUnread>,
     /// The events that the node's count includes.
     pub since: Option<Arc<VersionVector>>,
@@ -68,9 +67,8 @@ pub(crate) enum Opening {
 /// The requests for counts that are due, apart from those for open rooms.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Counting {
-    pub source: CountSource,
-    /// Whether the node understands `folded`. An older one counts every reply for its room.
-    pub separates_replies: bool,
+    /// Whether the node has answered or refused this session's first request. Less urgent requests wait for that.
+    pub has_answer: bool,
     pub are_all_stale: bool,
     /// Whether the client has reconnected, and not counted since.
     pub may_have_missed: bool,
@@ -94,17 +92,6 @@ pub(crate) struct Counting {
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RecentIds(VecDeque<MessageId>);
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum CountSource {
-    /// The node has not answered yet.
-    #[default]
-    Unknown,
-    /// The request `unread`. Such a node also knows members, threads, pins and links.
-    Node,
-    /// The list of rooms, because the node is of version 0.2.0.
-    RoomList,
-}
 
 impl RecentIds {
     pub fn push(&mut self, id: MessageId) {
@@ -143,13 +130,4 @@ impl UnreadCount {
             .chain(live)
             .min_by_key(|first| first.ts)
     }
-}
-
-/// The type of the former field `State.mentions`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Mention {
-    pub id: MessageId,
-    pub room: String,
-    #[serde(default)]
-    pub passed: bool,
 }

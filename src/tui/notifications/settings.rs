@@ -1,5 +1,5 @@
 //! The levels of rooms, "do not disturb" and the quiet hours. The node keeps them for all devices. The device keeps what
-//! the node cannot: all of them at a node of version 0.2.0, and a guest's quiet hours.
+//! the node cannot: a guest's quiet hours, and the changes before its first session.
 
 use chat_protocol::notify::{NotifyLevel, NotifySettings};
 use chat_protocol::time_units::MINUTE_US;
@@ -65,7 +65,7 @@ pub fn set_level(state: &mut State, level: NotifyLevel) -> Outcome {
     let room = room
         .to_room_ref()
         .ok_or("no room is open: /join ROOM opens one")?;
-    let is_sent = send(state, state.has_current_node(), level_change(room, level))?;
+    let is_sent = send(state, state.me.is_some(), level_change(room, level))?;
     state.device.has_unsent_levels |= !is_sent;
     if is_default {
         state.device.levels.remove(&name);
@@ -78,7 +78,7 @@ pub fn set_level(state: &mut State, level: NotifyLevel) -> Outcome {
 
 /// Turns "do not disturb" on for this many minutes; 0 turns it off.
 pub fn set_pause(state: &mut State, minutes: u32) -> Outcome {
-    let is_sent = send(state, state.has_current_node(), pause_change(minutes))?;
+    let is_sent = send(state, state.me.is_some(), pause_change(minutes))?;
     state.device.has_unsent_levels |= !is_sent;
     state.device.paused_until =
         (minutes > 0).then(|| Ts(state.now.0 + i64::from(minutes) * MINUTE_US));

@@ -55,10 +55,10 @@ pub fn set_only_urgent(state: &mut State, number: &str, on: bool) -> Outcome {
             .targets
             .iter()
             .find(|target| Some(&target.id) == settings.target.as_ref())?;
-        Some(match (target.only_urgent, on) {
-            (true, _) => format!("{} gets only pages", title(target)),
-            (false, false) => format!("{} gets all your notifications", title(target)),
-            (false, true) => "not changed: this setting needs a node of version 0.6.0".to_owned(),
+        Some(if target.only_urgent {
+            format!("{} gets only pages", title(target))
+        } else {
+            format!("{} gets all your notifications", title(target))
         })
     })
 }

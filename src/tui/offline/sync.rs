@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use chat_client::ClientEvent;
-use chat_client::extensions::Priority;
+use chat_client::Priority;
 use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::files::FileLink;
 use chat_protocol::health::Fitness;
@@ -22,7 +22,6 @@ use crate::model::room::{JoinPlan, Membership, TuiRoom};
 use crate::model::state::State;
 use crate::model::state::asking::{Failure, Topic};
 use crate::model::state::offline::{CopyChange, CopySync};
-use crate::model::unread::CountSource;
 use crate::reading::refresh;
 
 /// A request waits this many microseconds, so that several reasons share one request.
@@ -80,7 +79,7 @@ fn expelled(state: &mut State, room: &str, new_name: Option<&String>) {
     }
 }
 
-/// Like [`observe`], for a notice that came after version 0.2.0.
+/// Like [`observe`], for a notice among the extensions.
 pub(crate) fn observe_notice(state: &mut State, body: &ExtensionBody) {
     match body {
         ExtensionBody::Fitness { state: fitness } => {
@@ -125,12 +124,10 @@ pub(crate) fn follow_up(state: &mut State) {
         check(state);
     }
     let sync = &state.offline.sync;
-    let is_due = sync.due_at.is_some_and(|at| at <= now)
-        && !sync.is_unsupported
-        && !state.monitor.is_whole_program;
+    let is_due = sync.due_at.is_some_and(|at| at <= now) && !state.monitor.is_whole_program;
     if is_due
         && state.has_node()
-        && state.has_current_node()
+        && state.counting.has_answer
         && !state.is_asking(Topic::OfflineCopy)
     {
         ask(state);
@@ -143,10 +140,6 @@ fn check(state: &mut State) {
     }
     if !state.has_node() {
         return;
-    }
-    // A node of version 0.2.0 cannot say which texts were deleted.
-    if state.counting.source == CountSource::RoomList && state.offline.copy.stamp.is_some() {
-        forget(state);
     }
     let offline = &mut state.offline;
     let Some(stamp) = offline
@@ -339,11 +332,6 @@ fn ask(state: &mut State) {
 
 fn failed(state: &mut State, failure: &Failure) {
     state.offline.sync.overlapped = None;
-    // A copy that the node cannot check may hold deleted texts.
-    if failure.is_too_old() {
-        forget(state);
-    }
-    state.offline.sync.is_unsupported = failure.is_too_old();
     schedule(
         state,
         if failure.is_passing() {

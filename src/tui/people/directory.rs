@@ -50,7 +50,7 @@ pub fn refresh(state: &mut State) {
         .directory
         .loaded_at
         .is_some_and(|loaded| loaded.is_within(PRESENCE_LASTS_US, state.now));
-    if state.has_current_node()
+    if state.counting.has_answer
         && !state.directory.on_demand.lacks_people
         && !is_recent
         && !state.is_asking(Topic::Directory)

@@ -86,7 +86,8 @@ fn opened(
         if room.is_direct() {
             membership::show_conversation(state, |state| {
                 conversation::open(state, &found.room, other.as_ref())
-            })
+            });
+            Vec::new()
         } else {
             membership::enter(state, &room)
         }

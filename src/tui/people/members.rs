@@ -9,7 +9,6 @@ use crate::model::event::Effect;
 use crate::model::room::{JoinPlan, TuiRoom};
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
-use crate::model::unread::CountSource;
 use crate::rooms::membership;
 
 /// An entry of a room's list of people.
@@ -84,13 +83,7 @@ pub fn external_readers(state: &State) -> Vec<&str> {
 /// Requests the members of the shown room, and the memberships that the user has asked for. The client calls this after
 /// each event.
 pub fn request(state: &mut State) {
-    if state.counting.source == CountSource::RoomList {
-        state
-            .rooms
-            .iter_mut()
-            .for_each(|room| room.wants_membership = false);
-    }
-    if !state.is_online() || !state.has_current_node() {
+    if !state.is_online() || !state.counting.has_answer {
         return;
     }
     if let Some(room) = state
@@ -193,8 +186,8 @@ pub fn close_left(state: &mut State, at: usize) -> Vec<Effect> {
     if at == state.active && !room.fresh {
         state.flash_news(format!("you have left {} on another device", room.title()));
     }
-    let (left, mut effects) = membership::close(state, at, None);
-    effects.extend(
+    let left = membership::close(state, at, None);
+    let mut effects = Vec::from_iter(
         left.to_room_ref()
             .map(|room| Effect::Net(Command::Leave { room })),
     );

@@ -1,5 +1,5 @@
 //! Keywords and ignored people. A member's are kept by the node. A guest's are kept by the device, as are those of
-//! anybody on a connection that is not secure, or at a node of version 0.2.0.
+//! anybody on a connection that is not secure.
 
 use std::collections::HashSet;
 
@@ -21,7 +21,7 @@ use crate::model::timeline::HistoryEdge;
 use crate::reading::unread;
 
 pub fn are_kept_by_node(state: &State) -> bool {
-    state.has_current_node() && state.is_secure && state.me.as_ref().is_some_and(|me| me.member)
+    state.is_secure && state.me.as_ref().is_some_and(|me| me.member)
 }
 
 /// Sends a change of the settings. If it fails, the node's settings replace those that the client shows.
@@ -201,7 +201,6 @@ fn store_ignored(state: &mut State, ignored: IgnoredUsers) -> Vec<Effect> {
         return Vec::new();
     }
     // The client opens no conversations with ignored people, so the new counts may open one.
-    state.lists_rooms |= !state.has_current_node() && !state.ignored.is_subset(&ignored);
     state.counting.are_all_stale = true;
     let mut emptied = Vec::new();
     for room in &mut state.rooms {

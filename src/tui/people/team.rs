@@ -92,24 +92,15 @@ pub fn keep_full_name(state: &mut State) {
 /// Uses the code of the owner's link for the member who is signed in.
 pub fn become_owner(state: &mut State, code: TicketCode) -> Outcome {
     let ticket = Hidden(code.as_str().to_owned());
-    let asking = state
+    state
         .ask_node(request::BecomeOwner { ticket })
-        .on_failure(|state, failure| {
-            if !failure.is_too_old() {
-                return state.flash_news(failure.why);
-            }
-            state.ticket = Some(code);
-            state.flash_news(
-                "this older node needs a new account for the owner: type the same /code again",
-            );
-        });
-    asking.then(|state, _| {
-        state.rank = Rank::Owner;
-        state.show_flash(match state.directory.team.trial {
-            Some(_) => "you are the owner now: /trial shows the next steps, /nick renames you",
-            None => "you are the owner now",
-        });
-    })
+        .then(|state, _| {
+            state.rank = Rank::Owner;
+            state.show_flash(match state.directory.team.trial {
+                Some(_) => "you are the owner now: /trial shows the next steps, /nick renames you",
+                None => "you are the owner now",
+            });
+        })
 }
 
 fn show(state: &mut State, text: String) {

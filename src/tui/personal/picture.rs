@@ -11,7 +11,6 @@ use crate::people::directory;
 use crate::text::dragged_paths;
 
 pub fn choose(state: &mut State, typed: &str) -> Outcome {
-    state.check_v0_4_requests()?;
     state.check_online()?;
     let Ok([path]) = <[String; 1]>::try_from(dragged_paths::parse_typed(typed)) else {
         return Err("which image? /picture PATH, or /picture off".to_owned());

@@ -1,7 +1,7 @@
-//! Favourites, muted rooms, and the two settings about notifications. Muting also works without a connection and at an older
-//! node, because each change waits on this device until a node has taken it.
+//! Favourites, muted rooms, and the two settings about notifications. Muting also works without a connection,
+//! because each change waits on this device until a node has taken it.
 
-use chat_client::extensions::Priority;
+use chat_client::Priority;
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::UserPreferences;
 use chat_protocol::{ErrorCode, RoomRef, request};
@@ -11,21 +11,20 @@ use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
-use crate::model::state::attention::Support;
 
 /// After a failure, the next attempt to send a muted room waits for this many microseconds.
 const RETRY_US: i64 = 5_000_000;
 
-/// Asks for the preferences. The answer also tells whether the node has the requests of version 0.4.0.
+/// Asks for the preferences.
 pub fn request(state: &mut State) {
     let asking = state
         .ask_node(request::Preferences::default())
         .queued(Some(Priority::High));
-    let asking = asking.on_failure(|state, failure| match failure.code {
-        Some(ErrorCode::UnknownType) => state.attention.support = Support::No,
-        // Without the answer, the client would act as at an older node for the whole session.
-        Some(code) if code.is_passing() => state.attention.refused_at = Some(state.now),
-        Some(_) | None => {}
+    let asking = asking.on_failure(|state, failure| {
+        // Without another attempt, the client would lack the preferences for the whole session.
+        if failure.code.is_some_and(ErrorCode::is_passing) {
+            state.attention.refused_at = Some(state.now);
+        }
     });
     let _ = asking.then(apply);
 }
@@ -38,7 +37,7 @@ fn save(state: &mut State, change: request::Preferences, done: String) -> Outcom
 }
 
 pub fn apply(state: &mut State, preferences: UserPreferences) -> Vec<Effect> {
-    let was_known = std::mem::replace(&mut state.attention.support, Support::Yes) == Support::Yes;
+    let was_known = std::mem::replace(&mut state.personal.has_preferences, true);
     let before = std::mem::replace(&mut state.personal.preferences, preferences.clone());
     state.counting.are_all_stale |= was_known && before.bare_names != preferences.bare_names;
     let is_new_conversation =
@@ -117,15 +116,7 @@ pub fn set_alarms_when_quiet(state: &mut State, on: bool) -> Outcome {
         alarms_when_quiet: Some(on),
         ..Default::default()
     };
-    state.ask_node(change).then(move |state, stored| {
-        // A node of version 0.4.0 ignores this setting, and answers as if it had stored it.
-        state.show_flash(if stored.alarms_when_quiet.unwrap_or_default() == on {
-            alarms_text(on)
-        } else {
-            "not changed: this setting needs a node of version 0.5.0"
-        });
-        apply(state, stored)
-    })
+    save(state, change, alarms_text(on).to_owned())
 }
 
 /// Returns the lines of `/notify` about these settings.
@@ -146,7 +137,7 @@ pub fn lines(state: &State) -> Vec<String> {
     lines
         .into_iter()
         .chain(alarms)
-        .filter(|_| state.has_v0_4_requests())
+        .filter(|_| state.personal.has_preferences)
         .collect()
 }
 
@@ -201,7 +192,7 @@ pub fn send_muting(state: &mut State) {
         .device
         .unsent_muting
         .first_key_value()
-        .filter(|_| state.has_v0_4_requests())
+        .filter(|_| state.personal.has_preferences)
     else {
         return;
     };
@@ -244,7 +235,7 @@ fn muting_answered(state: &mut State, room: &str, on: bool) {
 
 /// Handles a request that has failed. `code` is absent if the answer was lost.
 fn muting_failed(state: &mut State, room: &str, on: bool, code: Option<ErrorCode>, why: &str) {
-    if code.is_none_or(|code| code.is_passing() || code == ErrorCode::UnknownType) {
+    if code.is_none_or(ErrorCode::is_passing) {
         state.personal.muting_failed_at = Some(state.now);
     } else {
         muting_answered(state, room, on);

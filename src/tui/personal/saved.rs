@@ -46,7 +46,6 @@ pub fn remind(state: &mut State, id: MessageId, at: Ts) -> Outcome {
 
 /// Sends a text as a note to oneself, and sets a reminder for that note.
 pub fn remind_of_text(state: &mut State, text: &str, at: Ts) -> Outcome {
-    state.check_v0_4_requests()?;
     let me = state.reader().ok_or("you are not connected")?;
     if !me.member {
         return Err("reminders need an account: /password sets a password".to_owned());

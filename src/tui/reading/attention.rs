@@ -8,8 +8,7 @@ use chat_protocol::{Ts, counted};
 
 use super::visibility;
 use crate::model::event::{DesktopNotification, Effect};
-pub use crate::model::held_back::HeldBack;
-pub use crate::model::quiet::Quiet;
+use crate::model::held_back::HeldBack;
 use crate::model::state::State;
 use crate::model::unread::RECENT_NOTIFICATIONS_MAX;
 use crate::text::file_lines;
@@ -27,7 +26,7 @@ const BODY_CELLS_MAX: usize = 200;
 pub(crate) fn is_wanted(state: &State, at: usize, message: &Message, is_live: bool) -> bool {
     match state.level_of(&state.rooms[at]) {
         NotifyLevel::All => true,
-        NotifyLevel::Mentions => state.is_notified_by(message, is_live),
+        NotifyLevel::Mentions => state.is_named_in(message, is_live),
         NotifyLevel::None => false,
     }
 }

@@ -5,28 +5,26 @@ use chat_protocol::server::{History, Message};
 
 use super::replies;
 use super::{paging, reader, visibility};
-use crate::model::event::Effect;
 use crate::model::room::{ScrollPosition, TuiRoom};
 use crate::model::state::{Destination, State};
-use crate::model::timeline::{HistoryEdge, ItemPosition, WINDOW_ITEMS_MAX};
-use crate::model::unread::{CountSource, Opening};
+use crate::model::timeline::{HistoryEdge, ItemPosition};
+use crate::model::unread::Opening;
 
 /// Goes to the first unread message when the user begins to look at a room, as soon as its count and messages have
 /// arrived. The client calls this after each event.
-pub fn open_room(state: &mut State) -> Vec<Effect> {
+pub fn open_room(state: &mut State) {
     let at = state.active;
     let is_looking = visibility::is_looking(state, at);
     let is_beside_thread = visibility::is_beside_thread(state, at);
     let is_online = state.is_online();
     let is_seeking = state.destination.is_some();
-    let awaits_count = is_online && state.counting.source != CountSource::RoomList;
     let Some(room) = state.rooms.get_mut(at) else {
-        return Vec::new();
+        return;
     };
     // Beside a thread, the user follows new messages. Those that were unread before wait until the thread is closed.
     if is_beside_thread && room.unread == 0 && room.count.is_known {
         room.count.opening = Opening::Done;
-        return Vec::new();
+        return;
     }
     if !is_looking {
         room.count.opening = Opening::Due;
@@ -35,19 +33,15 @@ pub fn open_room(state: &mut State) -> Vec<Effect> {
             reader::forget_found(room);
         }
         // The window may be visible without having the focus.
-        if let Some(place) = room
-            .count
-            .oldest()
-            .and_then(|first| room.timeline.position(&first.id))
-        {
-            room.first_unread = Some(place.clone());
+        if let Some(place) = locate(room) {
+            room.first_unread = Some(place);
         }
-        return Vec::new();
+        return;
     }
     let is_ready = room.is_entered() && room.caught_up && !room.is_loading();
     // Until the page of a jump arrives, the view is at the newest message, which would read the whole room.
     let awaits_jump = room.unread > 0 && matches!(state.destination, Some(Destination::Message(_)));
-    let waits = awaits_jump || (awaits_count && !room.count.is_known) || (is_online && !is_ready);
+    let waits = awaits_jump || (is_online && !(is_ready && room.count.is_known));
     let is_at_mark =
         room.found.is_some() && (room.count.has_jumped || room.unread_not_loaded() == 0);
     let has_moved = room.position != ScrollPosition::Newest || is_at_mark;
@@ -55,33 +49,16 @@ pub fn open_room(state: &mut State) -> Vec<Effect> {
     let is_loading = room.timeline.older == HistoryEdge::Requested;
     match room.count.opening {
         Opening::Loading(_) if stays => room.count.opening = Opening::Done,
-        Opening::Due if !waits => match locate(state, &state.rooms[at]) {
+        Opening::Due if !waits => match locate(&state.rooms[at]) {
             None if is_loading && !stays && state.rooms[at].unread > 0 => {}
-            Some(place) if !stays && may_begin_earlier(state, &place) => {
-                let request = (!is_loading).then(|| paging::request_page(state, at, true));
-                return request.flatten().into_iter().collect();
-            }
-            place => return open_at(state, place, stays),
+            place => open_at(state, place, stays),
         },
         Opening::Due | Opening::Loading(_) | Opening::Done => draw_line(state),
     }
-    Vec::new()
-}
-
-/// Returns whether older pages may have unread messages, because only the read marker has led to `place`.
-fn may_begin_earlier(state: &State, place: &ItemPosition) -> bool {
-    let room = &state.rooms[state.active];
-    let timeline = &room.timeline;
-    state.is_online()
-        && room.count.oldest().is_none()
-        && !room.read.is_empty()
-        && timeline.older != HistoryEdge::End
-        && timeline.len() < WINDOW_ITEMS_MAX / 2
-        && timeline.oldest_position().as_ref() == Some(place)
 }
 
 /// Scrolls to `place` unless the view `stays`. Without a place, requests the page with the first unread message.
-fn open_at(state: &mut State, place: Option<ItemPosition>, stays: bool) -> Vec<Effect> {
+fn open_at(state: &mut State, place: Option<ItemPosition>, stays: bool) {
     let at = state.active;
     let is_online = state.is_online();
     let room = &mut state.rooms[at];
@@ -94,16 +71,13 @@ fn open_at(state: &mut State, place: Option<ItemPosition>, stays: bool) -> Vec<E
             if !stays {
                 reader::scroll_to(state, &place);
             }
-            Vec::new()
         }
         (None, Some(first)) if !stays && room.timeline.older != HistoryEdge::End => {
-            let request = paging::request_around(state, at, &first.id);
-            if request.is_some() {
+            if paging::request_around(state, at, &first.id) {
                 state.rooms[at].count.opening = Opening::Loading(first.id);
             }
-            request.into_iter().collect()
         }
-        (None, _) => Vec::new(),
+        (None, _) => {}
     }
 }
 
@@ -111,7 +85,7 @@ fn open_at(state: &mut State, place: Option<ItemPosition>, stays: bool) -> Vec<E
 fn draw_line(state: &mut State) {
     let room = &state.rooms[state.active];
     if room.first_unread.is_none() && room.unread > 0 && room.count.opening == Opening::Done {
-        let place = locate(state, room);
+        let place = locate(room);
         state.rooms[state.active].first_unread = place;
     }
 }
@@ -146,28 +120,8 @@ pub fn take_page(
 }
 
 /// Returns the position of the first unread message, if it is loaded.
-fn locate(state: &State, room: &TuiRoom) -> Option<ItemPosition> {
-    if let Some(first) = room.count.oldest() {
-        return room.timeline.position(&first.id).cloned();
-    }
-    // A node of version 0.2.0 has only a read marker and a number.
-    let has_news = room.unread > 0 || !room.count.is_known;
-    if state.counting.source != CountSource::RoomList || !has_news {
-        return None;
-    }
-    let is_unread = |message: &&Message| {
-        let is_read = room.has_read(message);
-        !is_read && can_be_unread(state, message)
-    };
-    let most = if room.read.is_empty() {
-        room.unread as usize
-    } else {
-        usize::MAX
-    };
-    let unread = room.timeline.messages_newest_first().filter(is_unread);
-    room.timeline
-        .position(&unread.take(most).last()?.id)
-        .cloned()
+fn locate(room: &TuiRoom) -> Option<ItemPosition> {
+    room.timeline.position(&room.count.oldest()?.id).cloned()
 }
 
 /// Returns how many unread messages of a room come after the position `last`.

@@ -9,19 +9,18 @@ use super::replies;
 use super::selection;
 use super::{first_unread, navigation, on_screen, paging};
 use crate::conversation;
-use crate::model::event::Effect;
 use crate::model::room::room_title;
 use crate::model::selection::MessageTarget;
 use crate::model::state::{Destination, State};
 
 /// Shows the message with this id.
-pub fn to(state: &mut State, room: &str, id: &MessageId) -> Vec<Effect> {
+pub fn to(state: &mut State, room: &str, id: &MessageId) {
     navigation::remember_place(state);
-    resume(state, room, id)
+    resume(state, room, id);
 }
 
 /// Like [`to`], for a jump that has waited for its room, and so is no further step for going back.
-pub fn resume(state: &mut State, room: &str, id: &MessageId) -> Vec<Effect> {
+pub fn resume(state: &mut State, room: &str, id: &MessageId) {
     let direct = room.starts_with('@');
     let found = if direct {
         Some(conversation::open(state, room, None))
@@ -30,59 +29,49 @@ pub fn resume(state: &mut State, room: &str, id: &MessageId) -> Vec<Effect> {
     };
     let Some(at) = found else {
         state.show_flash(format!("you are not in {} any more", room_title(room)));
-        return Vec::new();
+        return;
     };
-    let mut effects = navigation::show_room(state, at);
-    if show_if_loaded(state, at, id) {
-        return effects;
+    navigation::show_room(state, at);
+    if !show_if_loaded(state, at, id) {
+        request_page(state, at, id);
     }
-    match request_page(state, at, id) {
-        Some(asks) => effects.push(asks),
-        None => state.show_flash("cannot load this message without a connection"),
-    }
-    effects
 }
 
 /// Requests the page of history that ends with this message, and waits for it.
-fn request_page(state: &mut State, at: usize, id: &MessageId) -> Option<Effect> {
-    let request = paging::request_around(state, at, id)?;
-    reader::seek(state, Destination::Message(id.clone()));
-    Some(request)
+fn request_page(state: &mut State, at: usize, id: &MessageId) {
+    if paging::request_around(state, at, id) {
+        reader::seek(state, Destination::Message(id.clone()));
+    } else {
+        state.show_flash("cannot load this message without a connection");
+    }
 }
 
 /// Applies the page of history that ends with the message. The page may lack live messages and updates that have
 /// arrived since the request, so the timeline replays them on top of the page. `mark` tells the timeline when the
 /// request was sent.
-pub fn apply_page(
-    state: &mut State,
-    at: usize,
-    id: &MessageId,
-    mark: u64,
-    page: History,
-) -> Vec<Effect> {
+pub fn apply_page(state: &mut State, at: usize, id: &MessageId, mark: u64, page: History) {
     let Some(page) = first_unread::take_page(state, at, id, mark, page) else {
-        return Vec::new();
+        return;
     };
     // Ignore the page if the user has gone to another room or message since the request.
     if !reader::is_seeking(state, at, &Destination::Message(id.clone())) {
-        return Vec::new();
+        return;
     }
     reader::stop_seeking(state);
     let room = &mut state.rooms[at];
     if room.timeline.position(id).is_none() {
         if !page.messages.iter().any(|message| message.id == *id) {
-            state.flash_news("this node is too old to go to a message");
-            return Vec::new();
+            state.flash_news("the node has not sent this message");
+            return;
         }
         let name = room.name.clone();
         if !room.timeline.replace_window(page.messages, page.more, mark) {
-            return request_page(state, at, id).into_iter().collect();
+            return request_page(state, at, id);
         }
 
         state.drop_page_requests(&name);
     }
     show_if_loaded(state, at, id);
-    Vec::new()
 }
 
 /// Scrolls to the message in the shown room, which has the index `at`. Returns false if the message is not loaded.
@@ -107,11 +96,11 @@ fn show_if_loaded(state: &mut State, at: usize, id: &MessageId) -> bool {
 }
 
 /// Scrolls to the first unread message, or to the one that was so when the user opened the room.
-pub fn to_first_unread(state: &mut State) -> Vec<Effect> {
+pub fn to_first_unread(state: &mut State) {
     navigation::remember_place(state);
     state.close_thread();
     let Some(room) = state.room() else {
-        return Vec::new();
+        return;
     };
     match (room.first_unread.clone(), room.count.oldest()) {
         (Some(place), _)
@@ -122,9 +111,8 @@ pub fn to_first_unread(state: &mut State) -> Vec<Effect> {
         {
             reader::scroll_to(state, &place)
         }
-        (_, Some(first)) => return resume(state, &room.name.clone(), &first.id),
+        (_, Some(first)) => resume(state, &room.name.clone(), &first.id),
         (Some(place), None) => reader::scroll_to(state, &place),
         (None, None) => state.show_flash("nothing is unread here"),
     }
-    Vec::new()
 }

@@ -2,7 +2,6 @@
 
 use super::reader;
 use super::selection;
-use crate::model::event::Effect;
 use crate::model::state::personal::Visit;
 use crate::model::state::{Overlay, State};
 use crate::model::timeline::HistoryEdge;
@@ -11,18 +10,17 @@ use crate::model::unread::Opening;
 /// The user can go back this many steps.
 const VISITS_MAX: usize = 50;
 
-pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
+pub fn show_room(state: &mut State, at: usize) {
     if at >= state.rooms.len() {
-        return Vec::new();
+        return;
     }
     let is_other = at != state.active;
     if is_other {
         remember_place(state);
     }
     state.close_thread();
-    let mut effects = Vec::new();
     if is_other {
-        effects.extend(selection::leave(state));
+        selection::leave(state);
     }
     if is_other && let Some(left) = state.room_mut() {
         left.first_unread = None;
@@ -55,7 +53,6 @@ pub fn show_room(state: &mut State, at: usize) -> Vec<Effect> {
     if let Some(room) = state.room_mut() {
         room.timeline.reset_skipped();
     }
-    effects
 }
 
 /// Lets the shown room open at its first unread message, wherever it was scrolled to. Returns false if that would need a
@@ -103,31 +100,30 @@ pub fn remember_place(state: &mut State) {
 }
 
 /// Shows the room at the given offset from the shown one in the room list, wrapping around.
-pub fn show_adjacent(state: &mut State, by: isize) -> Vec<Effect> {
+pub fn show_adjacent(state: &mut State, by: isize) {
     let order = state.listed_rooms();
     let Some(place) = order.iter().position(|at| *at == state.active) else {
-        return Vec::new();
+        return;
     };
     show_room(
         state,
         order[(place + order.len()).saturating_add_signed(by) % order.len()],
-    )
+    );
 }
 
 /// Shows the room that was shown before this one.
-pub fn show_previous(state: &mut State) -> Vec<Effect> {
+pub fn show_previous(state: &mut State) {
     let before = state.shown_before.as_deref();
     match before.and_then(|name| state.index_of(name)) {
         Some(at) => show_room(state, at),
         None => {
             state.show_flash("no other room was shown yet");
-            Vec::new()
         }
     }
 }
 
 /// Shows the next room with unread messages. Prefers direct conversations and rooms with mentions.
-pub fn show_next_unread(state: &mut State) -> Vec<Effect> {
+pub fn show_next_unread(state: &mut State) {
     match state
         .room()
         .filter(|_| !state.has_node())
@@ -155,7 +151,6 @@ pub fn show_next_unread(state: &mut State) -> Vec<Effect> {
             } else {
                 "nothing is unread"
             });
-            Vec::new()
         }
     }
 }

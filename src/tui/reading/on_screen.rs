@@ -23,7 +23,7 @@ pub fn follow_up(state: &mut State) {
 
 /// Tells the node up to which message the screen shows the room or the thread, if that is further than before.
 pub fn report(state: &mut State) {
-    if !state.has_v0_4_requests() || !state.has_node() || !visibility::is_watching(state) {
+    if !state.has_node() || !visibility::is_watching(state) {
         return;
     }
     if state.thread.is_some() {
@@ -35,9 +35,6 @@ pub fn report(state: &mut State) {
 
 /// Reads the message alone to which the user has jumped in the room at index `at`.
 pub fn jumped(state: &mut State, at: usize, id: &MessageId) {
-    if !state.has_v0_4_requests() {
-        return;
-    }
     let room = &mut state.rooms[at];
     room.count.has_jumped = true;
     state.personal.screen_checked_at = None;

@@ -4,7 +4,6 @@ use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::request;
 use chat_protocol::{HistoryRange, MessageId};
 
-use crate::model::event::Effect;
 use crate::model::room::ScrollPosition;
 use crate::model::state::{RoomRequest, State};
 use crate::model::timeline::HistoryEdge;
@@ -26,31 +25,30 @@ fn drop_window(state: &mut State) {
 }
 
 /// Requests the next page of history if the user is near the oldest or the newest loaded message.
-pub fn prefetch(state: &mut State) -> Vec<Effect> {
+pub fn prefetch(state: &mut State) {
     if !state.has_node() {
-        return Vec::new();
+        return;
     }
     drop_window(state);
     let Some(sheet) = timeline_view(state) else {
-        return Vec::new();
+        return;
     };
     let older = sheet.wants_older();
     let newer = sheet.wants_newer();
-    if !(older || newer) {
-        return Vec::new();
+    if older || newer {
+        request_page(state, older);
     }
-    let asks = request_page(state, state.active, older);
-    asks.into_iter().collect()
 }
 
-/// Requests the page before or after the loaded messages of a room, or the newest page if no messages are loaded.
-pub fn request_page(state: &mut State, at: usize, older: bool) -> Option<Effect> {
-    state.check_online().ok()?;
-    let room = state.rooms.get_mut(at)?;
-    let reference = room.to_room_ref()?;
-    if !room.is_entered() {
-        return None;
-    }
+/// Requests the page before or after the loaded messages of the shown room, or the newest page if no messages are loaded.
+fn request_page(state: &mut State, older: bool) {
+    let room = state.rooms.get_mut(state.active);
+    let Some(room) = room.filter(|room| room.is_entered()) else {
+        return;
+    };
+    let Some(reference) = room.to_room_ref() else {
+        return;
+    };
     let oldest = room.timeline.oldest_ts();
     let newest = room.timeline.newest_ts();
     let (about, range) = match (older, oldest, newest) {
@@ -69,13 +67,15 @@ pub fn request_page(state: &mut State, at: usize, older: bool) -> Option<Effect>
         range,
         limit: Some(HISTORY_MAX.min(AHEAD_ITEMS * 3)),
     };
-    state.ask_node(request).for_room(name, about).ok()?.pop()
+    let _ = state.ask_node(request).for_room(name, about);
 }
 
-/// Requests the page of history that ends with this message.
-pub fn request_around(state: &mut State, at: usize, id: &MessageId) -> Option<Effect> {
+/// Requests the page of history that ends with this message. Returns false without a connection.
+pub fn request_around(state: &mut State, at: usize, id: &MessageId) -> bool {
     let room = &state.rooms[at];
-    let reference = room.to_room_ref().filter(|_| state.is_online())?;
+    let Some(reference) = room.to_room_ref() else {
+        return false;
+    };
     let about = RoomRequest::Around {
         id: id.clone(),
         mark: room.timeline.live_cursor(),
@@ -86,5 +86,5 @@ pub fn request_around(state: &mut State, at: usize, id: &MessageId) -> Option<Ef
         range: HistoryRange::UpTo(id.clone()),
         limit: Some(HISTORY_MAX.min(AHEAD_ITEMS * 3)),
     };
-    state.ask_node(request).for_room(name, about).ok()?.pop()
+    state.ask_node(request).for_room(name, about).is_ok()
 }

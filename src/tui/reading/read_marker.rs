@@ -1,17 +1,15 @@
 //! The read marker: how far the user has read a room. The client moves the marker when the user sees new messages, and
 //! sends it to the node.
 
-use chat_client::extensions::Priority;
+use chat_client::Priority;
 use chat_protocol::VersionVector;
+use chat_protocol::request;
 use chat_protocol::retired::RetiredEntry;
 use chat_protocol::server::Message;
-use chat_protocol::{ClientFrame, request};
 
 use super::visibility::is_reading;
 use super::{on_screen, unread};
-use crate::model::event::Effect;
 use crate::model::room::TuiRoom;
-use crate::model::state::attention::Support;
 use crate::model::state::{RoomRequest, State};
 
 /// The shortest interval, in microseconds, between two read markers that the client sends while new messages arrive in
@@ -20,27 +18,25 @@ const MARKER_INTERVAL_US: i64 = 1_000_000;
 
 /// Marks the shown room as read if its newest message is visible. Tells the node how far the user has read,
 /// but at most once per `MARKER_INTERVAL_US`.
-pub fn mark_read(state: &mut State) -> Vec<Effect> {
+pub fn mark_read(state: &mut State) {
     let at = state.active;
 
     if !is_reading(state, at) {
-        return Vec::new();
+        return;
     }
     clear_count(&mut state.rooms[at]);
     let sent = state.read_sent;
     if sent.is_some_and(|sent| sent.is_within(MARKER_INTERVAL_US, state.now)) {
-        return Vec::new();
+        return;
     }
-    move_marker(state).into_iter().collect()
+    move_marker(state);
 }
 
 /// Marks the shown room as read before something hides it, so that even a short look at the room counts.
-pub fn mark_before_hiding(state: &mut State) -> Option<Effect> {
+pub fn mark_before_hiding(state: &mut State) {
     on_screen::report(state);
     if is_reading(state, state.active) {
-        move_marker(state)
-    } else {
-        None
+        move_marker(state);
     }
 }
 
@@ -58,43 +54,48 @@ fn clear_count(room: &mut TuiRoom) {
 }
 
 /// Marks every received message of the shown room as read.
-fn move_marker(state: &mut State) -> Option<Effect> {
+fn move_marker(state: &mut State) {
     let online = state.is_online();
     let at = state.active;
-    let room = state.rooms.get_mut(at)?;
+    let Some(room) = state.rooms.get_mut(at) else {
+        return;
+    };
     if room.holes || (room.read.includes(&room.held) && !room.read_lost) {
-        return None;
+        return;
     }
     room.read.merge(&room.held);
     room.read_lost = true;
     if !online || !room.caught_up {
-        return None;
+        return;
     }
     state.read_sent = Some(state.now);
-    send_marker(state, at)
+    send_marker(state, at);
 }
 
 /// Resends the read markers of direct conversations after a reconnect. If the client has switched nodes (`another` is
 /// true), resends all of them. Otherwise resends only those that the node had not confirmed.
-pub fn resend_markers(state: &mut State, another: bool) -> Vec<Effect> {
+pub fn resend_markers(state: &mut State, another: bool) {
     let untold = |room: &TuiRoom| room.read_lost || (another && !room.read.is_empty());
     let rooms = state.rooms.iter().enumerate();
     let untold = rooms.filter(|(_, room)| room.is_direct() && untold(room));
     let untold: Vec<usize> = untold.map(|(at, _)| at).collect();
-    let told = untold.into_iter().map(|at| send_marker(state, at));
-    let mut told: Vec<Effect> = told.flatten().collect();
-    let closed = std::mem::take(&mut state.read_and_closed).into_iter();
-    told.extend(closed.map(|frame| state.send_frame(frame)));
-    told
+    for at in untold {
+        send_marker(state, at);
+    }
+    for marker in std::mem::take(&mut state.read_and_closed) {
+        state.tell_node(marker);
+    }
 }
 
-pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
+pub fn send_marker(state: &mut State, at: usize) {
     let is_online = state.is_online();
-    let room = state.rooms.get_mut(at)?;
-    let request = marker_request(room)?;
+    let room = &mut state.rooms[at];
+    let Some(request) = marker_request(room) else {
+        return;
+    };
     if !is_online {
         room.read_lost = true;
-        return None;
+        return;
     }
     room.read_lost = false;
     room.count.was_read_since_asked = true;
@@ -102,18 +103,16 @@ pub fn send_marker(state: &mut State, at: usize) -> Option<Effect> {
     // `read_up_to` costs the node more than `read`.
     if state.reads_folded(&state.rooms[at]) {
         send_folded(state, at);
-        return None;
+        return;
     }
     if !state.folds_replies_in(&state.rooms[at]) {
         state.read_threads_in(&name);
     }
     let priority = priority_in(state, at);
-    state
+    let _ = state
         .ask_node(request)
         .queued(priority)
-        .for_room(name, RoomRequest::Read)
-        .ok()?
-        .pop()
+        .for_room(name, RoomRequest::Read);
 }
 
 /// The marker of the shown room does not wait, because the user may quit next. Others go before the counts.
@@ -151,12 +150,9 @@ fn send_folded(state: &mut State, at: usize) {
             .ask_node(request)
             .queued(priority)
             .on_failure(move |state, failure| {
-                if failure.is_too_old() {
-                    state.attention.support = Support::No;
-                }
                 if let Some(room) = state.find(&name) {
                     room.timeline.may_have_unread_replies = true;
-                    room.read_lost |= failure.is_passing() || failure.is_too_old();
+                    room.read_lost |= failure.is_passing();
                 }
             });
         let _ = asking.then(|_, _| ());
@@ -165,22 +161,19 @@ fn send_folded(state: &mut State, at: usize) {
 
 /// Before a conversation closes, tells the node how far the user has read it. Otherwise the node would still count its
 /// messages as unread, and the client would open the conversation again.
-pub fn before_closing(state: &mut State, at: usize) -> Option<Effect> {
-    let shown = (at == state.active)
-        .then(|| mark_before_hiding(state))
-        .flatten();
+pub fn before_closing(state: &mut State, at: usize) {
+    if at == state.active {
+        mark_before_hiding(state);
+    }
     let room = &state.rooms[at];
     if !room.is_direct() || !room.read_lost {
-        return shown;
+        return;
     }
     if state.is_online() {
-        return send_marker(state, at);
+        send_marker(state, at);
+    } else {
+        state.read_and_closed.extend(marker_request(room));
     }
-    let request::Read { room, since } = marker_request(room)?;
-    state
-        .read_and_closed
-        .push(ClientFrame::Read { room, since });
-    None
 }
 
 fn marker_request(room: &TuiRoom) -> Option<request::Read> {

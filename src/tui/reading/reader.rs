@@ -8,7 +8,6 @@
 use chat_protocol::MessageId;
 
 use super::paging::prefetch;
-use crate::model::event::Effect;
 use crate::model::room::{ScrollPosition, TuiRoom};
 use crate::model::selection::MessageTarget;
 use crate::model::state::{Destination, State};
@@ -19,15 +18,15 @@ use crate::rows::scrolling::position_at;
 use crate::rows::timeline_view::TimelineView;
 
 /// Scrolls to the newest message, and requests it if it is not loaded.
-pub fn to_newest(state: &mut State) -> Vec<Effect> {
+pub fn to_newest(state: &mut State) {
     stop_seeking(state);
     let Some(room) = state.room_mut() else {
-        return Vec::new();
+        return;
     };
     room.to_newest();
     room.count.opening = Opening::Done;
     room.timeline.reset_skipped();
-    prefetch(state)
+    prefetch(state);
 }
 
 /// Scrolls through the room's messages by this many rows; negative is up.
@@ -44,11 +43,11 @@ pub fn scroll(state: &mut State, rows: isize) {
 }
 
 /// Like [`scroll`], for the room whose thread stands beside it.
-pub(crate) fn scroll_beside_thread(state: &mut State, rows: isize) -> Vec<Effect> {
+pub(crate) fn scroll_beside_thread(state: &mut State, rows: isize) {
     let Some((view, _)) =
         room_beside_thread(state).and_then(|area| view_beside_thread(state, area))
     else {
-        return Vec::new();
+        return;
     };
     let position = match rows {
         ..0 => view.scrolled_up(rows.unsigned_abs()),
@@ -61,9 +60,8 @@ pub(crate) fn scroll_beside_thread(state: &mut State, rows: isize) -> Vec<Effect
     }
     // Pages are requested for the shown room.
     let thread = state.thread.take();
-    let effects = prefetch(state);
+    prefetch(state);
     state.thread = thread;
-    effects
 }
 
 /// If the newest message is visible, makes the view follow new messages again.

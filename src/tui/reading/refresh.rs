@@ -10,7 +10,6 @@ use chat_protocol::request;
 use chat_protocol::server::{History, MessageUpdate};
 use chat_protocol::{HistoryRange, Origin, Ts};
 
-use crate::model::event::Effect;
 use crate::model::room::{Membership, Refresh, TuiRoom};
 use crate::model::state::{RoomRequest, State};
 use crate::model::timeline::HistoryEdge;
@@ -45,24 +44,24 @@ fn mark_stale(state: &mut State) {
 
 /// Requests the next page of the refresh, which refetches the shown room's loaded messages. The pages go from the
 /// newest messages to the oldest.
-pub fn request_page(state: &mut State) -> Vec<Effect> {
+pub fn request_page(state: &mut State) {
     let online = state.is_online();
     let Some(room) = state.room_mut() else {
-        return Vec::new();
+        return;
     };
     let (Refresh::Due(before), Some(reference)) = (&room.again, room.to_room_ref()) else {
-        return Vec::new();
+        return;
     };
     let is_in = room.is_direct() || room.membership == Membership::Joined;
     if !online || !is_in || !room.caught_up {
-        return Vec::new();
+        return;
     }
     let end = Ts(room.timeline.newest_ts().map_or(0, |newest| newest.0 + 1));
     let before = before.map_or(end, |before| before.min(end));
     let limit = messages_before(room, before).min(HISTORY_MAX);
     if limit == 0 {
         room.again = Refresh::NotNeeded;
-        return Vec::new();
+        return;
     }
     room.again = Refresh::Asked {
         before,
@@ -74,10 +73,9 @@ pub fn request_page(state: &mut State) -> Vec<Effect> {
         range: HistoryRange::Before(before),
         limit: Some(limit),
     };
-    state
+    let _ = state
         .ask_in_background(request)
-        .for_room(name, RoomRequest::Refresh)
-        .unwrap_or_default()
+        .for_room(name, RoomRequest::Refresh);
 }
 
 /// Records that a message has changed while a refresh request is in flight, because the response may hold a stale copy

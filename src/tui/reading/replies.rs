@@ -191,12 +191,9 @@ fn pointer(
             .messages_newest_first()
             .any(|message| message.reply_to.is_none() && first.ts < message.ts && message.ts < last)
     };
-    // An older node counts all replies for the room, and a count has to lead to something visible.
-    let is_counted = !state.counting.separates_replies && !new.is_empty();
     let is_needed = !mentions.is_empty()
         || first.is_none_or(|first| {
-            !is_unread(&first.message)
-                && (is_counted || (unread.is_some() && is_apart(&first.message)))
+            !is_unread(&first.message) && unread.is_some() && is_apart(&first.message)
         });
     is_needed.then(|| ThreadPointer {
         root: root.clone(),

@@ -7,7 +7,6 @@ use chat_protocol::{MessageId, Ts};
 
 use super::reader;
 use super::replies;
-use crate::model::event::Effect;
 use crate::model::room::ScrollPosition;
 use crate::model::selection::{MessageTarget, SelectedMessage, Selection};
 use crate::model::state::State;
@@ -46,33 +45,27 @@ pub(crate) fn marked(state: &State) -> Option<MessageId> {
 
 /// Marks and unfolds the clicked message; a click outside all messages removes the mark. Keys go to the composer
 /// afterwards, because people also click just to focus the window.
-pub fn click(state: &mut State, row: usize) -> Vec<Effect> {
+pub fn click(state: &mut State, row: usize) {
     let clicked = rows(state).into_iter().nth(row).flatten();
     let clicked = clicked.filter(|target| is_selectable(state, target));
-    leave_marking(state, clicked)
+    leave_marking(state, clicked);
 }
 
 /// Like [`leave`], but the message stays marked, so that commands and the next selection still take it.
-pub(crate) fn leave_marked(state: &mut State) -> Vec<Effect> {
-    match state
-        .selection
-        .as_ref()
-        .map(|selection| selection.target.clone())
-    {
-        Some(target) => leave_marking(state, Some(target)),
-        None => Vec::new(),
+pub(crate) fn leave_marked(state: &mut State) {
+    if let Some(selection) = &state.selection {
+        leave_marking(state, Some(selection.target.clone()));
     }
 }
 
-fn leave_marking(state: &mut State, target: Option<MessageTarget>) -> Vec<Effect> {
-    let effects = leave(state);
+fn leave_marking(state: &mut State, target: Option<MessageTarget>) {
+    leave(state);
     match (state.room_mut(), target) {
         (Some(room), Some(MessageTarget::Post(id))) => reader::mark(room, id),
         // After a jump, the mark also keeps the skipped messages unread.
         (Some(room), _) if !room.count.has_jumped => reader::forget_found(room),
         _ => {}
     }
-    effects
 }
 
 /// Returns the message of each row in the message area, or `None` for a row without one.
@@ -82,16 +75,15 @@ pub fn rows(state: &State) -> Vec<Option<MessageTarget>> {
 
 /// Ends the selection, so that key presses go to the composer again. If the view followed new messages before the
 /// selection, and the user has not scrolled since, the view follows new messages again.
-pub fn leave(state: &mut State) -> Vec<Effect> {
+pub fn leave(state: &mut State) {
     let Some(selection) = state.selection.take() else {
-        return Vec::new();
+        return;
     };
     let position = state.room().map(|room| &room.position);
     if selection.held_position.as_ref() == position {
         return reader::to_newest(state);
     }
     reader::snap_to_newest(state);
-    Vec::new()
 }
 
 /// Keeps the selected message visible and the view in place. The client calls this after each event. `frequent` is true

@@ -2,7 +2,7 @@
 
 use chat_markup::Mentions;
 use chat_protocol::requests::FirstUnread;
-use chat_protocol::server::{Message, MessageUpdate, ReadMoved, RoomInfo};
+use chat_protocol::server::{Message, MessageUpdate, ReadMoved};
 use chat_protocol::{MessageId, Ts};
 
 use crate::model::room::TuiRoom;
@@ -14,10 +14,10 @@ const LIVE_MAX: usize = 2000;
 
 /// Counts a new message, unless the node's count includes it.
 pub fn add(room: &mut TuiRoom, message: &Message, is_mention: bool) {
-    let is_counted = match &room.count.since {
-        Some(since) => since.covers(&message.origin, message.seq) || since.has_retired(message.ts),
-        None => message.ts <= room.counted_to && !message.late,
-    };
+    let since = room.count.since.as_ref();
+    let is_counted = since.is_some_and(|since| {
+        since.covers(&message.origin, message.seq) || since.has_retired(message.ts)
+    });
     let count = &mut room.count;
     if is_counted || count.live.iter().any(|live| live.id == message.id) {
         return;
@@ -57,24 +57,6 @@ pub fn set(
     // The node counts the replies in followed threads as mentions, and these may not be loaded.
     room.timeline.may_have_unread_replies |= mentions > 0;
     remove_live(room, includes);
-}
-
-/// Applies the count of a node of version 0.2.0. It knows no mentions, so those that the client has seen stay.
-pub fn apply_listed(state: &mut State, at: usize, info: &RoomInfo) {
-    let is_outdated = state.has_pending_read(&state.rooms[at].name);
-    let room = &mut state.rooms[at];
-    room.counted_to = room.counted_to.max(info.last);
-    if is_outdated || room.read_lost {
-        return;
-    }
-    let includes = |live: &LiveUnread| live.ts <= info.last;
-    let live = room.count.live.iter();
-    let mentions = live
-        .filter(|live| live.is_mention && includes(live))
-        .count() as u32;
-    let mentions = info.unread.min(room.count.mentions + mentions);
-    room.count.since = None;
-    set(room, (info.unread, mentions), None, includes);
 }
 
 /// Makes a live reply in a followed thread count as a mention. Returns false if the room does not count it live.
@@ -143,13 +125,10 @@ pub fn expired(room: &mut TuiRoom, before: Ts) {
 /// Applies a read marker that the user has moved in another session.
 pub fn read_in_other_session(state: &mut State, read: &ReadMoved) {
     state.threads_may_have_fallen(Some(&read.room));
-    let has_current_node = state.has_current_node();
     let Some(room) = state.find(&read.room) else {
         return;
     };
     room.read.merge(&read.since);
     room.count.is_stale |= room.unread > 0;
     remove_live(room, |live| read.since.covers(&live.origin, live.seq));
-    let has_count = room.count.unread > 0;
-    state.lists_rooms |= has_count && !has_current_node;
 }

@@ -54,20 +54,24 @@ pub fn go_to(state: &mut State, room: &str, id: &MessageId) -> Vec<Effect> {
             }
             effects
         }
-        Ok(_) | Err(_) => jump::to(state, room, id),
+        Ok(_) | Err(_) => {
+            jump::to(state, room, id);
+            Vec::new()
+        }
     }
 }
 
 /// Follows a link that has waited for the node or for its room. The client calls this after each event.
-pub fn follow_waiting(state: &mut State) -> Vec<Effect> {
+pub fn follow_waiting(state: &mut State) {
     if state.is_online()
         && let Some(id) = state.links.at_start.take()
     {
         let _ = open(state, id);
     }
     let room = state.room_mut().filter(|room| room.is_entered());
-    match room.and_then(|room| Some((room.jump_after_join.take()?, room.name.clone()))) {
-        Some((id, room)) => jump::resume(state, &room, &id),
-        None => Vec::new(),
+    if let Some((id, room)) =
+        room.and_then(|room| Some((room.jump_after_join.take()?, room.name.clone())))
+    {
+        jump::resume(state, &room, &id);
     }
 }

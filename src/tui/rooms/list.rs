@@ -5,7 +5,6 @@ use std::ops::Range;
 use super::membership;
 use crate::layout;
 use crate::model::device_settings::RoomSection;
-use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::model::state::room_list::ROOM_NUMBERS;
@@ -92,10 +91,10 @@ pub(crate) fn toggle_only_unread(state: &mut State) -> Outcome {
 }
 
 /// Shows the room with this number. A conversation that is not open opens again.
-pub(crate) fn show_numbered(state: &mut State, number: u8) -> Vec<Effect> {
+pub(crate) fn show_numbered(state: &mut State, number: u8) {
     state.number_rooms();
     let Some(name) = state.device.room_numbers.get(&number).cloned() else {
-        return Vec::new();
+        return;
     };
     match state.index_of(&name) {
         Some(at) => navigation::show_room(state, at),
@@ -104,7 +103,6 @@ pub(crate) fn show_numbered(state: &mut State, number: u8) -> Vec<Effect> {
         }
         None => {
             state.show_flash(format!("{} is not open", state.title_of(&name)));
-            Vec::new()
         }
     }
 }

@@ -63,14 +63,13 @@ pub fn enter(state: &mut State, room: &RoomRef) -> Vec<Effect> {
     let name = room.to_string();
     let known = state.index_of(&name);
     let at = state.open(&name);
-    let mut effects = navigation::show_room(state, at);
+    navigation::show_room(state, at);
     let refused = state.rooms[at].membership == Membership::Refused;
     if known.is_none() || refused {
         state.rooms[at].wants_membership = true;
-        effects.push(join(&mut state.rooms[at], room));
-        effects.push(state.save_rooms());
+        return vec![join(&mut state.rooms[at], room), state.save_rooms()];
     }
-    effects
+    Vec::new()
 }
 
 /// Requests to join the rooms that the node has refused, because the user has signed in as somebody else.
@@ -131,7 +130,7 @@ pub fn check_closable(state: &State, at: usize) -> Result<(), String> {
 }
 
 /// Shows the conversation with this user.
-pub fn open_conversation(state: &mut State, name: &UserName) -> Vec<Effect> {
+pub fn open_conversation(state: &mut State, name: &UserName) {
     let listed = state
         .directory
         .find(name.as_str())
@@ -145,7 +144,7 @@ pub fn open_conversation(state: &mut State, name: &UserName) -> Vec<Effect> {
     let open = state.rooms.len();
     // If the client knows the other user, use the name as spelled there, so that `bob` and `Bob` lead
     // to the same conversation.
-    let effects = show_conversation(state, |state| match user {
+    show_conversation(state, |state| match user {
         Some(user) => conversation::open_with(state, &user),
         None => {
             let label = format!("@{name}");
@@ -158,13 +157,12 @@ pub fn open_conversation(state: &mut State, name: &UserName) -> Vec<Effect> {
         begun.is_begun = true;
         state.lists_rooms = true;
     }
-    effects
 }
 
 /// Removes the room from the list. If it was the shown room, shows the room named in `back` instead, or else a
 /// neighbour in the list.
-pub fn close(state: &mut State, at: usize, back: Option<&str>) -> (TuiRoom, Vec<Effect>) {
-    let mut effects: Vec<Effect> = read_marker::before_closing(state, at).into_iter().collect();
+pub fn close(state: &mut State, at: usize, back: Option<&str>) -> TuiRoom {
+    read_marker::before_closing(state, at);
     if at == state.active {
         state.close_thread();
     }
@@ -193,11 +191,11 @@ pub fn close(state: &mut State, at: usize, back: Option<&str>) -> (TuiRoom, Vec<
             let back = back.and_then(|back| state.index_of(back));
             state.active = back.unwrap_or_else(|| next_active(&state.rooms, at));
             state.selection = None;
-            effects.extend(navigation::show_room(state, state.active));
+            navigation::show_room(state, state.active);
         }
         std::cmp::Ordering::Greater => {}
     }
-    (room, effects)
+    room
 }
 
 /// Returns the room to show after closing the room at index `gone`: the next room, or else the previous one. Chooses a
@@ -214,17 +212,14 @@ fn next_active(rooms: &[TuiRoom], gone: usize) -> usize {
 
 /// Calls `opened` to find or create a conversation, and shows that conversation. For a new conversation, remembers the
 /// previously shown room, to which the client returns if the node reports that the other user does not exist.
-pub fn show_conversation(
-    state: &mut State,
-    opened: impl FnOnce(&mut State) -> usize,
-) -> Vec<Effect> {
+pub fn show_conversation(state: &mut State, opened: impl FnOnce(&mut State) -> usize) {
     let count = state.rooms.len();
     let from = state.room().map(|room| room.name.clone());
     let at = opened(state);
     if state.rooms.len() > count {
         state.rooms[at].way_back = from;
     }
-    navigation::show_room(state, at)
+    navigation::show_room(state, at);
 }
 
 /// Opens the direct conversations that have saved drafts, so that the user finds the drafts again.

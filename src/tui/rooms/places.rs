@@ -4,7 +4,7 @@
 
 use std::cmp::Reverse;
 
-use chat_client::extensions::AnyCommand;
+use chat_client::Command;
 use chat_protocol::ErrorCode;
 use chat_protocol::limits::SESSION_ROOMS_MAX;
 use chat_protocol::server::ErrorFrame;
@@ -26,9 +26,7 @@ pub fn join_due(state: &mut State) -> Vec<Effect> {
     if state.is_online() {
         effects.extend(join_waiting(state));
     }
-    if state.requests.are_sent {
-        free_places(state);
-    }
+    free_places(state);
     effects
 }
 
@@ -92,7 +90,7 @@ fn free_places(state: &mut State) {
         let Some((at, quietest)) = idle.max_by_key(|(_, room)| rank(room)) else {
             return;
         };
-        let command = quietest.to_room_ref().map(AnyCommand::Unsubscribe);
+        let command = quietest.to_room_ref().map(Command::Unsubscribe);
         state.requests.outgoing.extend(command);
         give_up(state, at);
     }

@@ -70,7 +70,7 @@ pub fn joined_elsewhere(state: &mut State, room: &str) -> Vec<Effect> {
     match RoomRef::parse(room) {
         _ if is_joined => Vec::new(),
         // The answer to `unread` opens the room, and says whether it is a conversation.
-        Ok(RoomRef::Private(_)) if state.has_current_node() => {
+        Ok(RoomRef::Private(_)) => {
             state.counting.stale_rooms.insert(room.to_owned());
             Vec::new()
         }
@@ -149,9 +149,9 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
     for text in replies.into_iter().filter(|text| !text.trim().is_empty()) {
         state.sent_lines.push(text);
     }
-    let (left, mut effects) = membership::close(state, at, None);
+    let left = membership::close(state, at, None);
     // Without `Command::Leave`, the network client would join the room again on the next connection.
-    effects.extend(
+    let mut effects = Vec::from_iter(
         left.to_room_ref()
             .map(|room| Effect::Net(Command::Leave { room })),
     );
@@ -183,7 +183,7 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
                     state.rooms[at].composer = left.composer;
                 }
                 if was_shown {
-                    effects.extend(navigation::show_room(state, at));
+                    navigation::show_room(state, at);
                 }
             }
             state.flash_news(format!("{title} is private now: {now}"));

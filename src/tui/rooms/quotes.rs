@@ -16,7 +16,7 @@ const FRESH_US: i64 = 60_000_000;
 
 /// Requests one missing message. The client calls this after each event.
 pub fn request(state: &mut State) {
-    if !state.has_node() || !state.has_v0_4_requests() || state.is_asking(Topic::LinkedMessage) {
+    if !state.has_node() || !state.counting.has_answer || state.is_asking(Topic::LinkedMessage) {
         return;
     }
     let Some(id) = missing_on_screen(state) else {

@@ -1,7 +1,6 @@
 //! Follows rooms to new names, and takes archived rooms out of the list.
 
 use chat_client::Command;
-use chat_client::extensions::AnyCommand;
 use chat_common::private_file::OnDisk;
 use chat_protocol::RoomRef;
 use chat_protocol::requests::RoomState;
@@ -27,7 +26,7 @@ pub fn apply(state: &mut State, told: &RoomState) -> Vec<Effect> {
         match (plan, RoomRef::parse(former), RoomRef::parse(&told.room)) {
             // The network task may have events under the former name on their way. Its `expelled` comes after them.
             (Some(JoinPlan::Done), Ok(from), Ok(to)) => {
-                let command = AnyCommand::FollowRename { from, to };
+                let command = Command::FollowRename { from, to };
                 state.requests.outgoing.push(command);
             }
             _ => effects.extend(renamed(state, former, &told.room)),
@@ -73,9 +72,8 @@ pub fn renamed(state: &mut State, from: &str, to: &str) -> Vec<Effect> {
         return Vec::new();
     };
     let was_shown = at == state.active;
-    let mut effects = Vec::new();
     let at = match state.index_of(to) {
-        Some(other) => join_entries(state, at, other, &mut effects),
+        Some(other) => join_entries(state, at, other),
         None => {
             conversation::rename(state, at, to);
             let room = &mut state.rooms[at];
@@ -97,12 +95,11 @@ pub fn renamed(state: &mut State, from: &str, to: &str) -> Vec<Effect> {
         state.flash_news(text);
     }
     let drafts = Effect::KeepDrafts(OnDisk::Later);
-    effects.extend([drafts, state.save_outbox(), state.save_rooms()]);
-    effects
+    vec![drafts, state.save_outbox(), state.save_rooms()]
 }
 
 /// Drops the entry `former` of a room that is also open under its present name. Returns the index of the one that stays.
-fn join_entries(state: &mut State, former: usize, kept: usize, effects: &mut Vec<Effect>) -> usize {
+fn join_entries(state: &mut State, former: usize, kept: usize) -> usize {
     let was_shown = former == state.active;
     let name = state.rooms[kept].name.clone();
     let dropped = state.rooms[former].name.clone();
@@ -119,7 +116,7 @@ fn join_entries(state: &mut State, former: usize, kept: usize, effects: &mut Vec
     if was_shown {
         state.active = at;
         state.selection = None;
-        effects.extend(navigation::show_room(state, at));
+        navigation::show_room(state, at);
     } else if state.active > former {
         state.active -= 1;
     }
@@ -136,8 +133,7 @@ pub fn close_archived(state: &mut State) -> Vec<Effect> {
             && room.is_entered()
             && membership::check_closable(state, at).is_ok()
         {
-            let (closed, closing) = membership::close(state, at, None);
-            effects.extend(closing);
+            let closed = membership::close(state, at, None);
             let leave = |room| Effect::Net(Command::Leave { room });
             effects.extend(closed.to_room_ref().map(leave));
         }

@@ -17,9 +17,7 @@ pub(crate) fn join(state: &mut State, room: RoomRef) -> Outcome {
         && name != FIRST_ROOM
         && !state.knows_room(&name)
         && !state.is_external();
-    // Another program that drives this client cannot ask the node, and joins as it always has.
-    if !may_create || !state.requests.are_sent || state.to_confirm.take().as_ref() == Some(&command)
-    {
+    if !may_create || state.to_confirm.take().as_ref() == Some(&command) {
         return Ok(membership::enter(state, &room));
     }
     let departure = Departure::begin(state, &command);

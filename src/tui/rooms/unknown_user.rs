@@ -41,7 +41,7 @@ pub fn close_conversation(state: &mut State, room: &str) -> Option<Vec<Effect>> 
     if (text.is_some() && !is_shown) || (is_shown && !line.is_some_and(Composer::is_idle)) {
         return None;
     }
-    let (_, mut effects) = membership::close(state, at, way_back.as_deref());
+    membership::close(state, at, way_back.as_deref());
     let why = match unknown_room::did_you_mean(state, &format!("@{name}")).as_str() {
         "" => format!("there is no user {name}: /who lists who is in a room"),
         meant => format!("there is no user {name}.{meant}"),
@@ -55,6 +55,5 @@ pub fn close_conversation(state: &mut State, room: &str) -> Option<Vec<Effect>> 
     } else {
         state.flash_news(why);
     }
-    effects.extend([Effect::KeepDrafts(OnDisk::Now), state.save_outbox()]);
-    Some(effects)
+    Some(vec![Effect::KeepDrafts(OnDisk::Now), state.save_outbox()])
 }

@@ -27,7 +27,7 @@ pub(super) fn stored(
     let mut rows = name_rows(state, link.name.as_str(), &details(link), cells, tail);
     let previews = &state.files.previews;
     let shape = previews.in_timeline(link, cells, state.size);
-    let Some(shape) = shape.filter(|_| state.requests.are_sent) else {
+    let Some(shape) = shape else {
         return rows;
     };
     let height = match shape {

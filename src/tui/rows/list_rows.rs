@@ -3,7 +3,7 @@
 use ratatui::text::{Line, Span};
 
 use super::text_renderer::TextRenderer;
-use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::input::keys::Action;
 use crate::layout::{self, PickerParts};
 use crate::model::message_list::{ListKind, MessageList};
 use crate::model::offline_copy::files::NOT_COPIED;
@@ -64,9 +64,7 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
         }
     }
     if rows.len() >= usize::from(area.height) {
-        let key = state
-            .keys
-            .first_key(KeyAction::Feature(FeatureAction::Bare));
+        let key = state.keys.first(Action::Bare);
         let hint = key.map_or("…".to_owned(), |key| {
             format!("… {key} shows the whole text")
         });

@@ -16,7 +16,7 @@ pub(super) fn rows(state: &State, message: &Message, cells: usize) -> Vec<Line<'
     if message.reactions.is_empty() {
         return Vec::new();
     }
-    // The row below says more than the sign for older clients.
+    // The row below says more than the sign, which is for clients such as IRC.
     let is_urgent = state.urgent_message(&message.id).is_some();
     let reactions = message
         .reactions

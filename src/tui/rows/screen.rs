@@ -4,9 +4,7 @@ use ratatui::layout::Rect;
 
 use super::timeline_view::TimelineView;
 use crate::input::composer::Purpose;
-use crate::layout::{
-    PROMPT_CELLS, Regions, composer_width_beside, regions_with_files, thread_column,
-};
+use crate::layout::{self, PROMPT_CELLS, Regions, thread_column};
 use crate::model::state::{State, flash};
 use crate::text::sanitize::width;
 
@@ -27,10 +25,10 @@ pub fn screen_regions(state: &State) -> Regions {
     let thread = thread_column(state.size, titles).filter(|_| state.thread.is_some());
     let rows = composer.row_count(match thread {
         Some(x) => usize::from(state.size.0 - x - PROMPT_CELLS),
-        None => composer_width_beside(state.size, titles),
+        None => layout::composer_width(state.size, titles),
     });
     let aside = composer.purpose != Purpose::New || state.command_target().is_some();
-    let mut regions = regions_with_files(
+    let mut regions = layout::regions(
         state.size,
         titles,
         rows,

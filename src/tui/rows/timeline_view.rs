@@ -10,7 +10,6 @@ use ratatui::text::{Line, Span};
 use super::quote_rows;
 use super::text_renderer::TextRenderer;
 use super::{file_rows, footer_rows, reaction_rows};
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::Action;
 use crate::model::event::OutboxEntry;
 use crate::model::room::TuiRoom;
@@ -397,7 +396,7 @@ impl<'a> TimelineView<'a> {
     /// wraps differently when it begins.
     fn unfold_hint(&self) -> String {
         let keys = &self.state.keys;
-        let unfold = keys.first_key(KeyAction::Feature(FeatureAction::Unfold));
+        let unfold = keys.first(Action::Unfold);
         match keys.first(Action::Select).zip(unfold) {
             Some((select, unfold)) => format!("click, or {select} {unfold}"),
             None => "click".to_owned(),

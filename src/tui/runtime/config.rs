@@ -35,11 +35,6 @@ pub struct KeptFiles {
 }
 
 impl KeptFiles {
-    /// Returns the path of the file in which version 0.2.0 saved unseen mentions. The node counts them now.
-    pub fn mentions(&self) -> PathBuf {
-        self.beside_drafts("mentions")
-    }
-
     /// Returns the path of the file that stores the user's previous guest account, for switching back to it.
     pub fn former_user(&self) -> PathBuf {
         self.beside_drafts("former")

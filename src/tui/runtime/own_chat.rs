@@ -1,14 +1,11 @@
 //! Keeps the saved sign-in and the offline copy from a server that answers in place of the user's chat.
 
-use chat_client::extensions::AnyCommand;
 use chat_client::token_verdict::{TokenOwner, TokenVerdict};
-use chat_client::{ClientEvent, HandleExt};
-use chat_protocol::Uid;
+use chat_client::{ClientEvent, Command};
 
 use super::confinement::session_of;
 use super::{KeyEvent, Runtime};
 use crate::model::offline_copy::OfflineCopy;
-use crate::update;
 
 impl Runtime {
     /// Call this after loading the offline copy, and before the network client starts.
@@ -33,7 +30,7 @@ impl Runtime {
         }
         self.state.offline.expected_user = user.as_ref().map(|user| user.uid.clone());
         // The command queue of a client that has not started has room.
-        let _ = self.client.command_any(AnyCommand::WaitForOwnChat(user));
+        let _ = self.client.command(Command::WaitForOwnChat(user));
     }
 
     /// Call this when the user of `--monitor` first goes to the chat, where they can write.
@@ -44,16 +41,15 @@ impl Runtime {
         });
         let user = self.monitor_user.take().or(present);
         self.commands
-            .extend([AnyCommand::WaitForOwnChat(user), AnyCommand::Appear]);
+            .extend([Command::WaitForOwnChat(user), Command::Appear]);
     }
 
-    pub(super) fn handle_verdict(&mut self, uid: &Uid, verdict: TokenVerdict) {
-        if verdict != TokenVerdict::Revoked {
+    /// Keeps the user's name for a sign-in at a server that does not know their token.
+    pub(super) fn note_rejected_name(&mut self, event: &ClientEvent) {
+        if matches!(event, ClientEvent::Token(_, verdict) if *verdict != TokenVerdict::Revoked) {
             let name = &self.config.name;
             self.state.refused_name.get_or_insert_with(|| name.clone());
         }
-        let effects = update::update_with_verdict(&mut self.state, uid, verdict);
-        self.run_effects(effects);
     }
 
     /// Saves the token of a new session, and says whom the SSH key stands for.

@@ -91,8 +91,8 @@ impl Runtime {
     /// # Errors
     /// Returns what could not be saved, and why, so that the caller can report it after the screen has closed.
     pub(super) fn save_all(&mut self) -> Result<(), String> {
-        let marker = read_marker::mark_before_hiding(&mut self.state);
-        self.run_effects(marker.into_iter().collect());
+        read_marker::mark_before_hiding(&mut self.state);
+        self.run_effects(Vec::new());
         self.save_unsent(&self.state.unsent.clone());
         self.save_drafts(OnDisk::Now);
         self.save_settings();

@@ -1,6 +1,5 @@
 //! Starts the client with the options of this project's own programs, and saves its state at the end.
 
-use chat_client::HandleExt;
 use chat_client::keyring::Keyring;
 use chat_protocol::MessageId;
 use chat_protocol::accounts::TicketCode;
@@ -61,7 +60,7 @@ pub async fn run_with(config: Config, options: StartOptions) -> Result<Ending, T
         .and_then(AccountFiles::last_sign_out);
     runtime.account_files = options.account_files;
     runtime.state.shell.chat_command = options.chat_command;
-    crate::text::theme::set_256_colours(terminal::has_256_colours());
+    runtime.state.theme.has_256_colours = terminal::has_256_colours();
     if !runtime.confinement.is_ssh() {
         let path = runtime.config.kept.offline_copy();
         let has_token = runtime.config.token.is_some();

@@ -4,7 +4,6 @@
 //! first. Joins and writes are the work of the connection's task, which the test plays: see [`TestClient::joined`] and
 //! [`TestClient::acknowledge`].
 
-use chat_client::extensions::AnyCommand;
 use chat_client::{ClientEvent, Command};
 use chat_fake_node::{frame, kind};
 use chat_protocol::Re;
@@ -14,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::{TestClient, with};
 use crate::model::event::{Effect, TuiEvent};
-use crate::update::{update, update_with_extension};
+use crate::update::update;
 
 /// More frames after one event mean that the client and the node would go on for ever.
 const FRAMES_MAX: usize = 1_000;
@@ -149,18 +148,17 @@ impl TestClient {
     }
 
     fn deliver(&mut self, frame: AnyFrame) -> Vec<Effect> {
-        match frame {
-            AnyFrame::Released(frame) => update(
-                &mut self.state,
-                TuiEvent::Net(ClientEvent::Frame(Box::new(frame))),
-            ),
-            AnyFrame::Extension(frame) => update_with_extension(&mut self.state, frame),
-        }
+        let event = match frame {
+            AnyFrame::Released(frame) => ClientEvent::Frame(Box::new(frame)),
+            AnyFrame::Extension(frame) => ClientEvent::Extension(Box::new(frame)),
+        };
+        update(&mut self.state, TuiEvent::Net(event))
     }
 
     /// Records the effects of an event, and passes requests and frames until both sides are silent.
-    pub(super) fn exchange(&mut self, mut effects: Vec<Effect>) {
+    pub fn exchange(&mut self, mut effects: Vec<Effect>) {
         for _ in 0..FRAMES_MAX {
+            effects.extend(self.state.requests.outgoing.drain(..).map(Effect::Net));
             if !self.is_detached {
                 self.send_requests(&effects);
             }
@@ -176,17 +174,10 @@ impl TestClient {
         );
     }
 
-    /// Sends the requests in the same order as the runtime.
     fn send_requests(&mut self, effects: &[Effect]) {
         for effect in effects {
-            if let Effect::Net(Command::Ask { re, frame }) = effect {
-                self.send(*re, &frame.clone().into());
-            }
-        }
-        for command in std::mem::take(&mut self.state.requests.outgoing) {
-            match command {
-                AnyCommand::Ask { re, request } => self.send(re, &request.into()),
-                other => self.state.requests.outgoing.push(other),
+            if let Effect::Net(Command::Ask { re, request, .. }) = effect {
+                self.send(*re, request);
             }
         }
     }

@@ -3,8 +3,7 @@
 use std::collections::VecDeque;
 
 use chat_client::Options;
-use chat_client::event::{Effect as NetEffect, Input, Moment};
-use chat_client::extensions::{AnyEffect, AnyInput, new_machine, update_machine};
+use chat_client::event::{Effect as NetEffect, Input, Moment, Reached};
 use chat_client::machine::Machine;
 use chat_fake_node::{FakeNode, MORNING, frame, kind};
 use chat_protocol::limits::SESSION_ROOMS_MAX;
@@ -22,7 +21,6 @@ pub struct Wired {
     pub in_flight: VecDeque<Value>,
     /// The log that the node names in its counts.
     pub origin: Option<Origin>,
-    pub has_unsubscribe: bool,
     pub bells: usize,
     machine: Machine,
     now_ms: u64,
@@ -47,15 +45,14 @@ impl Wired {
             alice,
             in_flight: VecDeque::new(),
             origin: Some(super::origin()),
-            has_unsubscribe: true,
             bells: 0,
-            machine: new_machine(options, 7),
+            machine: Machine::new(options, 7),
             now_ms: 0,
         }
     }
 
     pub fn disconnect(&mut self) {
-        self.feed(Input::Lost("reset".to_owned()).into());
+        self.feed(Input::Lost("reset".to_owned()));
     }
 
     /// Waits for the next attempt to connect, and opens its session.
@@ -70,7 +67,7 @@ impl Wired {
     /// Advances the network client's clock.
     pub fn pass(&mut self, ms: u64) {
         self.now_ms += ms;
-        self.feed(Input::Tick.into());
+        self.feed(Input::Tick);
         self.flush();
         assert!(self.machine.wake_at_ms() > self.now_ms, "a busy loop");
     }
@@ -87,11 +84,10 @@ impl Wired {
         let room = request["room"].as_str().unwrap_or_default();
         let answer = match kind(&request) {
             "keep_alive" | "seen" => Some(json!({"type": "done"})),
-            "unsubscribe" if self.has_unsubscribe => {
+            "unsubscribe" => {
                 self.node.room(room).present.remove("alice");
                 Some(json!({"type": "ok"}))
             }
-            "unsubscribe" => Some(json!({"type": "error", "code": "unknown_type", "message": ""})),
             _ => None,
         };
         match answer {
@@ -111,16 +107,16 @@ impl Wired {
     /// Passes on the commands of the interface and the frames of the node.
     pub fn flush(&mut self) {
         loop {
-            let mut released = Vec::new();
+            let mut commands = Vec::new();
             for effect in self.alice.take_effects() {
                 match effect {
-                    Effect::Net(command) => released.push(command),
+                    Effect::Net(command) => commands.push(command),
                     Effect::Bell => self.bells += 1,
                     _ => {}
                 }
             }
-            for command in self.alice.state.take_commands(released) {
-                self.feed(command.into());
+            for command in self.alice.state.take_commands(commands) {
+                self.feed(Input::Command(command));
             }
             let Some(mut next) = self.node.outgoing.pop_front() else {
                 return;
@@ -130,30 +126,29 @@ impl Wired {
             {
                 origin.clone_from(&self.origin);
             }
-            self.feed(next.into());
+            self.feed(Input::Frame(Box::new(next)));
         }
     }
 
-    fn feed(&mut self, input: AnyInput) {
+    fn feed(&mut self, input: Input) {
         let now = Moment {
             ms: self.now_ms,
             wall: Ts(MORNING.0 + self.now_ms.cast_signed() * 1000),
         };
-        for effect in update_machine(&mut self.machine, now, input) {
+        for effect in self.machine.update(now, input) {
             match effect {
-                AnyEffect::Released(NetEffect::Dial(_)) => {
+                NetEffect::Dial(address) => {
                     self.node.connect();
-                    self.feed(Input::Dialed.into());
+                    self.feed(Input::Reached(Reached::fit(address)));
                 }
-                AnyEffect::Released(NetEffect::Write(line)) => self
+                NetEffect::Write(line) => self
                     .in_flight
                     .push_back(serde_json::from_slice(&line).unwrap()),
-                AnyEffect::Released(NetEffect::HangUp) => {
+                NetEffect::HangUp => {
                     self.in_flight.clear();
                     self.node.disconnect();
                 }
-                AnyEffect::Released(NetEffect::Tell(event)) => self.alice.client_event(event),
-                AnyEffect::Tell(told) => self.alice.receive_any(AnyFrame::Extension(*told)),
+                NetEffect::Tell(event) => self.alice.client_event(event),
                 _ => {}
             }
         }

@@ -1,11 +1,8 @@
 //! Tests the commands with which people manage their devices and apps, and with which administrators keep order.
 
-use chat_client::Command;
-
-use chat_protocol::{ClientFrame, decode};
+use chat_protocol::decode;
 use serde_json::{Value, json};
 
-use crate::model::event::Effect;
 use crate::test_support::{MORNING, TestClient};
 
 /// Types a command, and checks that the client sends this request and no other.
@@ -13,57 +10,9 @@ fn assert_asks(client: &mut TestClient, line: &str, request: Value) {
     client.take_effects();
     client.hold(&[request["type"].as_str().unwrap()]);
     client.submit(line);
-    let effects = client.take_effects().into_iter();
-    let asked = effects.filter_map(|effect| match effect {
-        Effect::Net(Command::Ask { frame, .. }) => Some(frame),
-        _ => None,
-    });
-    let asked: Vec<ClientFrame> = asked.collect();
+    let asked = Vec::from_iter(client.take_asked().into_iter().map(|(_, frame)| frame));
     let expected = decode::decode(&request.to_string()).unwrap().frame;
     assert_eq!(asked, [expected], "{line}");
-}
-
-#[test]
-fn at_an_old_node_commands_about_a_person_name_them_by_their_id() {
-    let mut alice = TestClient::at_old_node(80, 20, Vec::new());
-    for (line, mut request) in [
-        ("/ban bob spam", json!({"type": "remove", "why": "spam"})),
-        ("/unban bob", json!({"type": "remove", "on": false})),
-        (
-            "/rename bob rob free",
-            json!({"type": "nick", "name": "rob"}),
-        ),
-        ("/reset bob", json!({"type": "ticket", "for": "password"})),
-        (
-            "/rank bob administrator",
-            json!({"type": "rank", "rank": "administrator"}),
-        ),
-    ] {
-        request["user"] = json!("=uidbob");
-        assert_asks(&mut alice, line, request);
-    }
-}
-
-#[test]
-fn at_an_old_node_commands_make_apps_and_invitations_close_the_chat_and_show_its_lists() {
-    let mut alice = TestClient::at_old_node(80, 20, Vec::new());
-    for (line, request) in [
-        (
-            "/app cron #ops",
-            json!({"type": "app", "name": "cron", "rooms": ["ops"]}),
-        ),
-        (
-            "/invite #ops",
-            json!({"type": "ticket", "for": "invite", "rooms": ["ops"]}),
-        ),
-        (
-            "/access closed bob",
-            json!({"type": "access", "access": "closed", "keep": ["=uidbob"]}),
-        ),
-        ("/people", json!({"type": "people"})),
-    ] {
-        assert_asks(&mut alice, line, request);
-    }
 }
 
 #[test]

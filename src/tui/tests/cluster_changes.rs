@@ -1,8 +1,9 @@
 //! Tests that the monitoring pane reports correctly even if clocks, networks and processes misbehave.
 
+use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::stats::{NodeInfo, Stats};
 
-use crate::model::monitor::alarms::alarms;
+use super::monitoring::receive_alarms;
 use crate::model::monitor::cluster::MonitoredNode;
 use crate::test_support::TestClient;
 use crate::tests::monitoring::{admin_story, event_texts, figures, info, receive_stats, stats};
@@ -86,68 +87,17 @@ fn a_returned_node_counts_as_caught_up_when_it_lacks_few_events() {
 }
 
 #[test]
-fn a_lost_link_alarm_is_hidden_only_for_the_node_shown_as_down() {
-    let mut alice = admin_story(120, 24);
-    let mut now = stats(
-        vec![info("n1", true), down("n2", 5), info("n20", true)],
-        vec![figures("n1", 100, &[]), figures("n20", 100, &["n1"])],
-    );
-    now.figures[0].alarms = vec![
-        "there is no link to n2 (127.0.0.1:9998)".to_owned(),
-        "there is no link to n20 (127.0.0.2:9998)".to_owned(),
-    ];
-    receive_stats(&mut alice, now);
-    let shown: Vec<String> = alarms(alice.state.monitor.cluster())
-        .into_iter()
-        .map(|alarm| format!("{}: {}", alarm.node, alarm.words))
-        .collect();
-    assert_eq!(
-        shown,
-        [
-            "n2: down for 5 s",
-            "n1: there is no link to n20 (127.0.0.2:9998)",
-        ]
-    );
-}
-
-#[test]
-fn two_nodes_that_never_linked_are_reported_through_a_third() {
-    let mut alice = admin_story(120, 24);
-    let names = ["n1", "n2", "n3"];
-    let mut told = |uptime_s| {
-        let own = figures("n1", uptime_s, &["n2", "n3"]);
-        let others = ["n2", "n3"].map(|name| figures(name, uptime_s, &["n1"]));
-        let all = std::iter::once(own).chain(others).collect();
-        receive_stats(
-            &mut alice,
-            stats(names.map(|name| info(name, true)).into(), all),
-        );
-        let mut shown = alarms(alice.state.monitor.cluster());
-        shown.retain(|alarm| alarm.words.contains("never"));
-        shown
-            .into_iter()
-            .map(|alarm| (alarm.node, alarm.words))
-            .collect::<Vec<_>>()
-    };
-    assert_eq!(told(5), [], "they may still be finding each other");
-    let shown = told(20);
-    assert_eq!(shown.len(), 2);
-    for ((node, words), other) in shown.iter().zip(["n3", "n2"]) {
-        assert!(
-            words.starts_with(&format!("there was never a connection to {other}")),
-            "{node}: {words}"
-        );
-    }
-}
-
-#[test]
 fn alarms_about_several_nodes_begin_and_end_separately() {
     let mut alice = admin_story(120, 24);
     receive_stats(&mut alice, one_node(100));
     let mut behind = |second, all: &[&str]| {
-        let mut now = one_node(second);
-        now.figures[0].alarms = all.iter().map(|&alarm| alarm.to_owned()).collect();
-        receive_stats(&mut alice, now);
+        receive_stats(&mut alice, one_node(second));
+        let alarm = |text: &&str| {
+            Alarm::new(AlarmKind::Clock, *text)
+                .about(text.split(' ').nth(3).unwrap())
+                .at("n1")
+        };
+        receive_alarms(&mut alice, all.iter().map(alarm).collect());
     };
     let second_behind = "the clock of n2 is 3.1 s behind this node's";
     let third_behind = "the clock of n3 is 3.1 s behind this node's";

@@ -1,6 +1,6 @@
 //! Tests the input line: completion, input history and drafts. Also tests the list of rooms beside the messages.
 
-use chat_protocol::server::{RoomInfo, RoomList, ServerFrame};
+use chat_protocol::server::{RoomInfo, ServerFrame};
 use chat_protocol::{ClientFrame, Ts};
 use crossterm::event::KeyCode;
 
@@ -168,10 +168,7 @@ fn tab_completes_the_names_of_rooms_users_and_commands() {
         own: false,
         user: None,
     };
-    alice.receive_frame(ServerFrame::Rooms(RoomList {
-        re: None,
-        rooms: vec![room("gardening"), room("@bob"), room("ops")],
-    }));
+    alice.receive_room_list(&[room("gardening"), room("@bob"), room("ops")]);
     for (typed, completed) in [
         ("see #gar", "see #gardening "),
         ("#o", "#ops "),

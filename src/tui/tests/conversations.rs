@@ -2,15 +2,12 @@
 //! takes the partner's name.
 
 use chat_client::{ClientEvent, Command};
-use chat_protocol::server::{
-    ErrorFrame, History, Message, Renamed, RoomInfo, RoomList, ServerFrame, Typing,
-};
+use chat_protocol::server::{ErrorFrame, History, Message, Renamed, RoomInfo, ServerFrame, Typing};
 use chat_protocol::{
     ClientFrame, ErrorCode, MessageId, Nonce, Re, RoomRef, Ts, Uid, VersionVector,
 };
 use crossterm::event::KeyCode;
 
-use super::unread::at_both_nodes;
 use crate::model::event::Effect;
 use crate::model::timeline::HistoryEdge;
 use crate::test_support::{TestClient, message, origin, uid};
@@ -58,7 +55,7 @@ fn missed_frame(label: &str, messages: Vec<Message>) -> ServerFrame {
 }
 
 /// Returns the node's list of rooms, each with its unread count.
-fn room_list(re: Option<Re>, rooms: &[(&str, u32)]) -> ServerFrame {
+fn room_list(rooms: &[(&str, u32)]) -> Vec<RoomInfo> {
     let info = |(room, unread): &(&str, u32)| RoomInfo {
         room: (*room).to_owned(),
         topic: String::new(),
@@ -71,10 +68,7 @@ fn room_list(re: Option<Re>, rooms: &[(&str, u32)]) -> ServerFrame {
         own: false,
         user: None,
     };
-    ServerFrame::Rooms(RoomList {
-        re,
-        rooms: rooms.iter().map(info).collect(),
-    })
+    rooms.iter().map(info).collect()
 }
 
 fn names(alice: &TestClient) -> Vec<&str> {
@@ -205,31 +199,30 @@ fn missed_direct_messages_are_counted_once_whichever_answer_arrives_first() {
             .collect::<Vec<_>>()
     };
     for list_first in [true, false] {
-        for (mut alice, counting) in at_both_nodes() {
-            alice.offline();
-            alice.node.fill("@dave", &news(), &VersionVector::new());
-            alice.hold(&[counting]);
-            alice.online("n1");
-            if list_first {
-                alice.release(counting);
-            }
-            alice.receive_frame(missed_frame("@dave", news()));
-            alice.release(counting);
-            assert_eq!(names(&alice), ["lobby", "@dave"]);
-            assert_eq!(alice.state.rooms[1].unread, 3, "list first: {list_first}");
-            // A new message adds one to the unread count, but a repeated page of missed messages adds nothing.
-            alice.receive_message(direct_message("@dave", 4, "dave", &dave));
-            alice.receive_frame(missed_frame("@dave", news()));
-            assert_eq!(alice.state.rooms[1].unread, 4);
-            alice.alt(KeyCode::Char('2'));
-            alice.alt(KeyCode::Char('1'));
-            alice.receive_message(direct_message("@dave", 5, "dave", &dave));
-            alice.receive_frame(missed_frame(
-                "@dave",
-                vec![direct_message("@dave", 6, "dave", &dave)],
-            ));
-            assert_eq!(alice.state.rooms[1].unread, 2);
+        let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+        alice.offline();
+        alice.node.fill("@dave", &news(), &VersionVector::new());
+        alice.hold(&["unread"]);
+        alice.online("n1");
+        if list_first {
+            alice.release("unread");
         }
+        alice.receive_frame(missed_frame("@dave", news()));
+        alice.release("unread");
+        assert_eq!(names(&alice), ["lobby", "@dave"]);
+        assert_eq!(alice.state.rooms[1].unread, 3, "list first: {list_first}");
+        // A new message adds one to the unread count, but a repeated page of missed messages adds nothing.
+        alice.receive_message(direct_message("@dave", 4, "dave", &dave));
+        alice.receive_frame(missed_frame("@dave", news()));
+        assert_eq!(alice.state.rooms[1].unread, 4);
+        alice.alt(KeyCode::Char('2'));
+        alice.alt(KeyCode::Char('1'));
+        alice.receive_message(direct_message("@dave", 5, "dave", &dave));
+        alice.receive_frame(missed_frame(
+            "@dave",
+            vec![direct_message("@dave", 6, "dave", &dave)],
+        ));
+        assert_eq!(alice.state.rooms[1].unread, 2);
     }
 }
 
@@ -237,16 +230,15 @@ fn missed_direct_messages_are_counted_once_whichever_answer_arrives_first() {
 fn messages_that_arrive_after_the_node_has_counted_count_as_unread() {
     let dave = uid("dave");
     let news = |n| direct_message("@dave", n, "dave", &uid("dave"));
-    for (mut alice, _) in at_both_nodes() {
-        alice.offline();
-        alice
-            .node
-            .fill("@dave", &[news(1), news(2)], &VersionVector::new());
-        alice.online("n1");
-        alice.receive_frame(missed_frame("@dave", vec![news(1), news(2), news(3)]));
-        alice.receive_message(direct_message("@dave", 3, "dave", &dave));
-        assert_eq!(alice.state.rooms[1].unread, 3);
-    }
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.offline();
+    alice
+        .node
+        .fill("@dave", &[news(1), news(2)], &VersionVector::new());
+    alice.online("n1");
+    alice.receive_frame(missed_frame("@dave", vec![news(1), news(2), news(3)]));
+    alice.receive_message(direct_message("@dave", 3, "dave", &dave));
+    assert_eq!(alice.state.rooms[1].unread, 3);
 }
 
 #[test]
@@ -329,8 +321,8 @@ fn a_new_user_with_a_reused_name_gets_a_separate_conversation() {
 }
 
 #[test]
-fn at_an_old_node_the_client_requests_the_room_list_when_a_name_has_changed_owners() {
-    let mut alice = TestClient::at_old_node(80, 24, Vec::new()).holding(&["history", "rooms"]);
+fn the_client_requests_the_room_list_when_a_name_has_changed_owners() {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["history", "browse_rooms"]);
     alice.receive_message(direct_message("@dave", 1, "dave", &uid("dave")));
     alice.submit("/msg dave");
     let re = alice.request_id(is_history);
@@ -340,19 +332,10 @@ fn at_an_old_node_the_client_requests_the_room_list_when_a_name_has_changed_owne
         vec![direct_message("@=uiddave", 1, "dave", &uid("dave"))],
     ));
     assert_eq!(names(&alice), ["lobby", "@=uiddave"]);
-    let re = alice.request_id(|frame| matches!(frame, ClientFrame::Rooms));
-    assert!(re.is_some());
-    alice.receive_frame(room_list(re, &[("@=uiddave", 0), ("@dave", 1)]));
-    assert_eq!(names(&alice), ["lobby", "@=uiddave", "@dave"]);
-    assert_eq!(alice.state.rooms[2].unread, 1);
-    // The new owner of the name sent this message, so it goes into the new conversation. It does not increase the
-    // unread count, because the count from the node's room list already includes it.
-    alice.receive_frame(missed_frame(
-        "@dave",
-        vec![direct_message("@dave", 1, "dave", &other_bob())],
-    ));
-    let room = &alice.state.rooms[2];
-    assert_eq!((room.unread, room.with.clone()), (1, Some(other_bob())));
+    alice.answer(
+        "browse_rooms",
+        serde_json::json!({"type": "rooms_page", "rooms": []}),
+    );
 }
 
 #[test]
@@ -526,11 +509,9 @@ fn a_conversation_with_an_unsent_reaction_cannot_be_closed() {
 #[test]
 fn a_text_to_a_name_that_belongs_to_somebody_else_now_waits_for_another_enter() {
     let mut alice = in_lobby();
-    let mut list = room_list(None, &[("@=anotherbob", 0)]);
-    if let ServerFrame::Rooms(list) = &mut list {
-        list.rooms[0].user = Some("dave".to_owned());
-    }
-    alice.receive_frame(list);
+    let mut list = room_list(&[("@=anotherbob", 0)]);
+    list[0].user = Some("dave".to_owned());
+    alice.receive_room_list(&list);
     alice.submit("/msg dave the key is under the mat");
     assert_eq!(sent_to(&mut alice), Vec::<String>::new());
     assert!(alice.screen().contains("dave is now a different person"));

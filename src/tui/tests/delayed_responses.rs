@@ -6,12 +6,11 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use chat_client::Options;
+use chat_client::event::Reached;
 use chat_client::event::{Effect as ClientEffect, Input, Moment};
-use chat_client::extensions::{AnyCommand, AnyEvent};
-use chat_client::extensions::{AnyEffect, AnyInput, new_machine, update_machine};
 use chat_client::machine::Machine;
+use chat_client::{ClientEvent, Command};
 use chat_fake_node::{FakeNode, RETRY_AFTER_MS, frame, kind};
-use chat_protocol::requests::AnyFrame;
 use chat_protocol::{MessageId, UserName};
 use crossterm::event::KeyCode;
 use proptest::prelude::*;
@@ -103,9 +102,9 @@ struct Simulation {
     node: FakeNode,
     now: Moment,
     is_dialed: bool,
-    commands: VecDeque<AnyCommand>,
+    commands: VecDeque<Command>,
     requests: VecDeque<Value>,
-    events: VecDeque<AnyEvent>,
+    events: VecDeque<ClientEvent>,
 
     typed: u32,
     expected: Expected,
@@ -131,7 +130,7 @@ impl Simulation {
         };
         let mut world = Simulation {
             alice: TestClient::new(80, 24),
-            client: new_machine(options, 7),
+            client: Machine::new(options, 7),
             node: FakeNode::default(),
             now: Moment {
                 ms: 1_000,
@@ -162,7 +161,7 @@ impl Simulation {
     }
 
     fn queue_commands(&mut self) {
-        let released = self
+        let commands = self
             .alice
             .take_effects()
             .into_iter()
@@ -171,7 +170,7 @@ impl Simulation {
                 _ => None,
             });
         self.commands
-            .extend(self.alice.state.take_commands(released.collect()));
+            .extend(self.alice.state.take_commands(commands.collect()));
     }
 
     fn feed_node(&mut self, request: Value) {
@@ -191,14 +190,8 @@ impl Simulation {
         self.node.outgoing.push_back(frame(&answer));
     }
 
-    fn feed_client(&mut self, input: impl Into<AnyInput>) {
-        for effect in update_machine(&mut self.client, self.now, input.into()) {
-            let AnyEffect::Released(effect) = effect else {
-                if let AnyEffect::Tell(told) = effect {
-                    self.events.push_back(AnyEvent::Frame(told));
-                }
-                continue;
-            };
+    fn feed_client(&mut self, input: Input) {
+        for effect in self.client.update(self.now, input) {
             match effect {
                 ClientEffect::Dial(_) => self.is_dialed = true,
                 ClientEffect::Write(line) => {
@@ -209,8 +202,8 @@ impl Simulation {
                     self.requests.clear();
                     self.node.disconnect();
                 }
-                ClientEffect::Tell(event) => self.events.push_back(AnyEvent::Released(event)),
-                ClientEffect::Seek => {}
+                ClientEffect::Tell(event) => self.events.push_back(event),
+                ClientEffect::Seek | ClientEffect::Scout(_) | ClientEffect::Move => {}
             }
         }
     }
@@ -219,7 +212,7 @@ impl Simulation {
         match way {
             Queue::Commands => {
                 if let Some(command) = self.commands.pop_front() {
-                    self.feed_client(command);
+                    self.feed_client(Input::Command(command));
                 }
             }
             Queue::Requests => {
@@ -228,25 +221,19 @@ impl Simulation {
                 }
             }
             Queue::Responses if std::mem::take(&mut self.is_dialed) => {
-                self.feed_client(Input::Dialed);
+                self.feed_client(Input::Reached(Reached::fit("127.0.0.1:1".to_owned())));
                 self.node.connect();
             }
             Queue::Responses => {
                 if let Some(frame) = self.node.outgoing.pop_front() {
-                    self.feed_client(frame);
+                    self.feed_client(Input::Frame(Box::new(frame)));
                 }
             }
             Queue::Events => {
                 if let Some(event) = self.events.pop_front() {
                     let before = self.rooms();
                     let what = format!("{event:?}");
-                    match event {
-                        AnyEvent::Released(it) => self.alice.client_event(it),
-                        AnyEvent::Token(..) | AnyEvent::Distrusted => {
-                            unreachable!("nobody is signed out")
-                        }
-                        AnyEvent::Frame(it) => self.alice.receive_any(AnyFrame::Extension(*it)),
-                    }
+                    self.alice.client_event(event);
                     assert_eq!(
                         self.rooms(),
                         before,

@@ -4,14 +4,12 @@
 
 use std::collections::VecDeque;
 
-use chat_client::Command;
 use chat_fake_node::page;
 use chat_protocol::server::{History, Message, ServerFrame};
 use chat_protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Origin, Re};
 use crossterm::event::KeyCode;
 use proptest::prelude::*;
 
-use crate::model::event::Effect;
 use crate::model::timeline::HistoryEdge;
 use crate::reading::jump;
 use crate::test_support::sample_size::sample_size;
@@ -143,15 +141,9 @@ impl Simulation {
 
     /// Records the client's requests for history.
     fn collect_requests(&mut self) {
-        let effects = self.alice.take_effects();
-        self.record_requests(effects);
-    }
-
-    fn record_requests(&mut self, effects: Vec<Effect>) {
-        for effect in effects {
-            if let Effect::Net(Command::Ask { re, frame }) = effect
-                && let ClientFrame::History { range, limit, .. } = frame
-            {
+        self.alice.exchange(Vec::new());
+        for (re, frame) in self.alice.take_asked() {
+            if let ClientFrame::History { range, limit, .. } = frame {
                 let limit = limit.unwrap_or(50);
                 let log = self.log.len();
                 self.requests.push_back(HistoryRequest {
@@ -172,15 +164,11 @@ impl Simulation {
             Step::Answer => self.answer(),
             Step::PageUp(times) => (0..*times).for_each(|_| self.alice.press(KeyCode::PageUp)),
             Step::PageDown(times) => (0..*times).for_each(|_| self.alice.press(KeyCode::PageDown)),
-            Step::ToNewest => {
-                let effects = crate::reading::reader::to_newest(&mut self.alice.state);
-                self.record_requests(effects);
-            }
+            Step::ToNewest => crate::reading::reader::to_newest(&mut self.alice.state),
             Step::Jump(part) => {
                 let at = (self.log.len() as f64 * part) as usize;
                 let id = self.log[at].id.clone();
-                let effects = jump::to(&mut self.alice.state, "lobby", &id);
-                self.record_requests(effects);
+                jump::to(&mut self.alice.state, "lobby", &id);
             }
             Step::Ignore => self.alice.submit("/ignore bob"),
         }

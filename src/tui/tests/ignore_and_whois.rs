@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use chat_client::{ClientEvent, Command};
+use chat_client::ClientEvent;
 use chat_protocol::server::{
-    History, Message, Results, Room, RoomInfo, RoomList, ServerFrame, Typing, UserJoined, UserLeft,
+    History, Message, Results, Room, RoomInfo, ServerFrame, Typing, UserJoined, UserLeft,
 };
 use chat_protocol::{ClientFrame, HistoryRange, Re, UserName};
 use crossterm::event::KeyCode;
@@ -17,16 +17,6 @@ use crate::test_support::{TestClient, message, origin, uid, user};
 fn save_ignored(names: &[&str]) -> Effect {
     let names = names.iter().map(|name| UserName::parse(name).unwrap());
     Effect::KeepIgnored(names.collect())
-}
-
-fn search_request(effect: &Effect) -> Option<i64> {
-    match effect {
-        Effect::Net(Command::Ask {
-            re,
-            frame: ClientFrame::History { range, .. },
-        }) if *range == HistoryRange::Newest => Some(*re),
-        _ => None,
-    }
 }
 
 fn history(re: i64, messages: Vec<Message>) -> ServerFrame {
@@ -92,10 +82,10 @@ fn messages_of_an_ignored_user_are_hidden_until_the_user_is_unignored() {
     assert_eq!(alice.state.rooms[0].unread, 1);
 
     alice.submit("/ignore bob");
-    let effects = alice.take_effects();
-    assert!(effects.contains(&save_ignored(&[])));
+    assert!(alice.clone().take_effects().contains(&save_ignored(&[])));
     // The client dropped Bob's messages while he was ignored, so it now loads them again.
-    let re = effects.iter().find_map(search_request);
+    let mut asked = alice.history_requests().into_iter();
+    let re = asked.find_map(|(re, range)| (range == HistoryRange::Newest).then_some(re));
     let said = ["buy my boots", "alice, boots!"];
     let messages = said
         .iter()
@@ -172,48 +162,6 @@ fn an_ignored_conversation_is_silent_until_its_user_is_unignored() {
         alice.submit("/ignore bob");
         assert_eq!(alice.state.title, title);
     }
-}
-
-#[test]
-fn at_an_old_node_an_ignored_conversation_is_silent_until_its_user_is_unignored() {
-    let mut alice = TestClient::at_old_node(110, 24, Vec::new()).holding(&["rooms"]);
-    let unread = |room: &str, user: Option<&str>| RoomInfo {
-        room: room.to_owned(),
-        topic: String::new(),
-        total: 1,
-        private: true,
-        joined: true,
-        last: message(9, "bob", "").ts,
-        unread: 5,
-        visited: false,
-        own: false,
-        user: user.map(str::to_owned),
-    };
-    let list = |alice: &mut TestClient, rooms: Vec<RoomInfo>| {
-        alice.receive_frame(ServerFrame::Rooms(RoomList { re: None, rooms }));
-    };
-    list(&mut alice, vec![unread("@bob", None)]);
-    assert_eq!(alice.state.title, "(!5) #lobby · chat");
-    alice.submit("/ignore bob");
-    assert_eq!(alice.state.title, "#lobby · chat");
-    // Another guest now has the name bob. So the node lists alice's conversation with the first bob under his user id.
-    let former = unread("@=uidbob", Some("bob"));
-    list(&mut alice, vec![unread("@bob", None), former.clone()]);
-    assert_eq!(alice.state.title, "#lobby · chat");
-    alice.take_effects();
-    alice.submit("/ignore bob");
-    assert!(
-        alice
-            .request_id(|frame| *frame == ClientFrame::Rooms)
-            .is_some()
-    );
-    list(&mut alice, vec![former]);
-    assert_eq!(alice.state.title, "(!5) #lobby · chat");
-    assert!(
-        alice.screen().contains("@bob (former)"),
-        "{}",
-        alice.screen()
-    );
 }
 
 #[test]
@@ -310,8 +258,10 @@ fn the_client_loads_an_older_page_if_a_whole_page_is_ignored() {
 }
 
 #[test]
-fn at_an_old_node_whois_tells_where_a_person_is_and_when_they_last_wrote() {
-    let mut alice = TestClient::at_old_node(140, 24, Vec::new()).holding(&["search"]);
+fn without_the_directory_whois_tells_where_a_person_is_and_when_they_last_wrote() {
+    let mut alice = TestClient::new(140, 24)
+        .holding(&["directory", "search"])
+        .started(Vec::new());
     let asks = |alice: &mut TestClient, name: &str| {
         alice.submit(&format!("/whois {name}"));
         let query = format!("from:{name}");

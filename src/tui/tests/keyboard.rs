@@ -3,9 +3,9 @@
 use crossterm::event::KeyCode;
 
 use crate::commands::COMMANDS;
-use crate::input::bindings::ALL_BINDINGS;
 use crate::input::composer::CHARS_MAX;
 use crate::input::key::Key;
+use crate::input::keys::BINDINGS;
 use crate::model::files::{FileEvent, FileJob};
 use crate::test_support::{TestClient, message};
 use crate::view::help;
@@ -90,7 +90,7 @@ fn help_has_every_usage_key_and_name_in_full() {
         let usages = COMMANDS
             .iter()
             .map(|it| format!("/{} {} {}", it.names[0], it.arguments, it.help));
-        let keys = ALL_BINDINGS.iter().map(|it| {
+        let keys = BINDINGS.iter().map(|it| {
             let keys = Vec::from_iter(it.keys.iter().map(Key::label)).join(",");
             let gap = if it.help.is_empty() { "" } else { "·" };
             format!("{keys}{}{gap}{}", it.help, it.name)

@@ -96,31 +96,25 @@ fn two_thousand_direct_conversations_cost_no_requests_and_leave_the_copy_to_the_
 }
 
 #[test]
-fn opening_a_room_in_a_full_session_frees_the_quietest_place_also_at_an_older_node() {
-    for has_unsubscribe in [true, false] {
-        let mut wire = started(205, 1, "&talk");
-        wire.has_unsubscribe = has_unsubscribe;
-        for (opened, freed) in [("&talk0", "room7"), ("room7", "&talk0"), ("room0", "room8")] {
-            assert!(!wire.node.has_joined(opened) && is_copied(&wire, freed));
-            wire.alice.join(opened);
-            assert_eq!(
-                wire.settle()[..2],
-                [format!("join {opened}"), format!("unsubscribe {freed}")]
-            );
-            if !wire.alice.state.is_online() {
-                wire.connect();
-            }
-            wire.alice.wait(3);
-            wire.settle();
-            wire.alice.sees("line ");
-            assert!(
-                wire.node.has_joined(opened)
-                    && !wire.node.has_joined(freed)
-                    && !is_copied(&wire, freed)
-            );
-        }
-        assert_eq!(wire.alice.state.rooms.len(), 207);
+fn opening_a_room_in_a_full_session_frees_the_quietest_place() {
+    let mut wire = started(205, 1, "&talk");
+    for (opened, freed) in [("&talk0", "room7"), ("room7", "&talk0"), ("room0", "room8")] {
+        assert!(!wire.node.has_joined(opened) && is_copied(&wire, freed));
+        wire.alice.join(opened);
+        assert_eq!(
+            wire.settle()[..2],
+            [format!("join {opened}"), format!("unsubscribe {freed}")]
+        );
+        wire.alice.wait(3);
+        wire.settle();
+        wire.alice.sees("line ");
+        assert!(
+            wire.node.has_joined(opened)
+                && !wire.node.has_joined(freed)
+                && !is_copied(&wire, freed)
+        );
     }
+    assert_eq!(wire.alice.state.rooms.len(), 207);
 }
 
 #[test]

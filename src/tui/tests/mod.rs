@@ -17,7 +17,6 @@ mod monitoring_files;
 mod monitoring_layout;
 mod navigation;
 mod notifications;
-mod old_node;
 mod opening;
 mod passwords;
 mod persistence;

@@ -1,7 +1,8 @@
 //! Tests the monitoring pane: its screens, and how it reports nodes that go down and come up.
 
-use chat_client::{ClientEvent, Command};
+use chat_client::ClientEvent;
 use chat_protocol::fact::Rank;
+use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::server::{ErrorFrame, Role, ServerFrame, Session};
 use chat_protocol::stats::{
     BridgeFigures, NodeFigures, NodeInfo, PeerFigures, Quantiles, RoomFigures, Stats,
@@ -10,7 +11,7 @@ use chat_protocol::{ClientFrame, ErrorCode, Re, Ts};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
 
-use crate::model::event::{Effect, TuiEvent};
+use crate::model::event::TuiEvent;
 use crate::model::monitor::report::text_report;
 use crate::model::monitor::{List, json};
 use crate::test_support::{TestClient, uid};
@@ -71,7 +72,7 @@ pub fn figures(name: &str, uptime_s: u64, peers: &[&str]) -> NodeFigures {
         lag_events: 0,
         clock_offset_us: -15 * number as i64,
         heard: true,
-        server: "chat/0.1.0".to_owned(),
+        server: "chat/0.7.0".to_owned(),
         started: Ts(1),
         queued: 0,
     };
@@ -98,7 +99,7 @@ pub fn figures(name: &str, uptime_s: u64, peers: &[&str]) -> NodeFigures {
         store_bytes: 80_000_000_u64.wrapping_add(uptime_s.wrapping_mul(4_096)),
         events: 15_400,
         peers: peers.iter().map(peer).collect(),
-        server: "chat/0.1.0".to_owned(),
+        server: "chat/0.7.0".to_owned(),
         messages: 15_000,
         deliveries: 300_000,
         top_rooms: vec![
@@ -114,7 +115,7 @@ pub fn stats(nodes: Vec<NodeInfo>, figures: Vec<NodeFigures>) -> Stats {
     Stats {
         re: None,
         node: "n1".to_owned(),
-        server: "chat/0.1.0".to_owned(),
+        server: "chat/0.7.0".to_owned(),
         uptime_s: figures.first().map_or(0, |figures| figures.uptime_s),
         nodes,
         without_tls: Vec::new(),
@@ -150,6 +151,16 @@ pub fn receive_stats(alice: &mut TestClient, stats: Stats) {
     alice.receive_frame(ServerFrame::Stats(Box::new(stats)));
 }
 
+/// Gives the monitor the node's verdict: these alarms, and those about the nodes that are down.
+pub fn receive_alarms(alice: &mut TestClient, alarms: Vec<Alarm>) {
+    let cluster = &mut alice.state.monitor.live;
+    cluster.judged = None;
+    let mut health = cluster.health().into_owned();
+    health.alarms.extend(alarms);
+    health.alarms.sort_by_key(|alarm| (alarm.level, alarm.kind));
+    cluster.set_health(alice.state.now, health);
+}
+
 /// Simulates a minute with two healthy nodes. For the next five seconds, node n2 is down and node n1 has alarms.
 pub fn node_failure(columns: u16, rows: u16) -> TestClient {
     let mut alice = admin_story(columns, rows);
@@ -159,10 +170,14 @@ pub fn node_failure(columns: u16, rows: u16) -> TestClient {
     for second in 0..5 {
         let mut stats = one_node_down(160 + second, second);
         let own = &mut stats.figures[0];
-        own.alarms
-            .push("the store cannot write: is the disk full?".to_owned());
+        let full = "the store cannot write: is the disk full?";
+        own.alarms.push(full.to_owned());
         own.throttled = 12;
         receive_stats(&mut alice, stats);
+        receive_alarms(
+            &mut alice,
+            vec![Alarm::new(AlarmKind::CannotStore, full).at("n1")],
+        );
     }
     alice
 }
@@ -177,13 +192,10 @@ pub fn event_texts(alice: &TestClient) -> Vec<String> {
 
 fn stats_requests(alice: &mut TestClient) -> Vec<Option<u64>> {
     let asked = alice
-        .take_effects()
+        .take_asked()
         .into_iter()
-        .filter_map(|effect| match effect {
-            Effect::Net(Command::Ask {
-                frame: ClientFrame::Stats { every, .. },
-                ..
-            }) => Some(every),
+        .filter_map(|asked| match asked {
+            (_, ClientFrame::Stats { every, .. }) => Some(every),
             _ => None,
         });
     asked.collect()
@@ -224,37 +236,18 @@ fn the_enter_key_opens_the_details_of_a_node_or_a_room() {
 }
 
 #[test]
-fn the_monitoring_pane_warns_two_weeks_before_a_bridges_certificate_expires() {
+fn the_details_of_a_node_show_that_its_bridges_certificate_has_expired() {
     let mut alice = admin_story(120, 60);
-    let alarms = |alice: &mut TestClient, days: i64| {
-        let mut stats = two_nodes(100);
-        alice.wait(1);
-        stats.figures[0].bridges = vec![BridgeFigures {
-            name: "web-7".to_owned(),
-            address: "10.0.0.7".to_owned(),
-            certificate_expires: Some(Ts(alice.state.now.0 + days * 86_400_000_000)),
-        }];
-        alice.receive_frame(ServerFrame::Stats(Box::new(stats)));
-        let alarms = crate::model::monitor::alarms::alarms(alice.state.monitor.cluster());
-        let lines = alarms
-            .into_iter()
-            .map(|alarm| format!("{} {}", alarm.level.label(), alarm.words));
-        lines.collect::<Vec<_>>()
-    };
-    assert_eq!(alarms(&mut alice, 15), [""; 0]);
-    let certificate = "the https certificate of the bridge web-7 at 10.0.0.7";
-    assert_eq!(
-        alarms(&mut alice, 13),
-        [format!("WARNING {certificate} expires in 13 d")]
-    );
-    let expired = format!("ALARM {certificate} expired 3 d ago: browsers cannot open the web app");
-    assert_eq!(alarms(&mut alice, -3), [expired]);
+    let mut stats = two_nodes(100);
+    stats.figures[0].bridges = vec![BridgeFigures {
+        name: "web-7".to_owned(),
+        address: "10.0.0.7".to_owned(),
+        certificate_expires: Some(Ts(alice.state.now.0 - 1)),
+    }];
+    receive_stats(&mut alice, stats);
     alice.press(KeyCode::Enter);
-    let shown = alice.screen();
-    assert!(
-        shown.contains("web-7") && shown.contains("certificate has expired"),
-        "{shown}"
-    );
+    alice.sees("web-7");
+    alice.sees("certificate has expired");
 }
 
 #[test]
@@ -343,15 +336,19 @@ fn the_pane_reports_events_found_by_comparing_successive_statistics() {
     three.nodes.push(info("n3", true));
     three.figures.push(figures("n3", 1, &["n1"]));
     receive_stats(&mut alice, three);
-    let mut full = two_nodes(102);
-    full.figures[0].alarms = vec!["4001 requests wait for the store".to_owned()];
-    receive_stats(&mut alice, full.clone());
-    full.figures[0].alarms = vec!["4523 requests wait for the store".to_owned()];
-    receive_stats(&mut alice, full);
+    for waiting in [4001, 4523] {
+        receive_stats(&mut alice, two_nodes(102));
+        let alarm = Alarm::new(
+            AlarmKind::LongQueue,
+            format!("{waiting} requests wait for the store"),
+        );
+        receive_alarms(&mut alice, vec![alarm.at("n1")]);
+    }
     let mut again = two_nodes(104);
     again.figures[1].uptime_s = 1;
-    again.figures[1].server = "chat/0.2.0".to_owned();
+    again.figures[1].server = "chat/0.8.0".to_owned();
     receive_stats(&mut alice, again);
+    receive_alarms(&mut alice, Vec::new());
     assert_eq!(
         event_texts(&alice),
         [
@@ -359,7 +356,7 @@ fn the_pane_reports_events_found_by_comparing_successive_statistics() {
             "n3 was shut down normally",
             "n1 alarm: 4001 requests wait for the store",
             "n2 was started again",
-            "n2 runs chat/0.2.0 now, before chat/0.1.0",
+            "n2 runs chat/0.8.0 now, before chat/0.7.0",
             "n1 over: 4523 requests wait for the store",
         ]
     );
@@ -475,16 +472,15 @@ fn every_size_of_the_pane_can_be_drawn() {
 /// Returns the ids of the requests for statistics since the last call.
 fn stats_request_ids(alice: &mut TestClient) -> Vec<i64> {
     let asked = alice
-        .take_effects()
+        .take_asked()
         .into_iter()
-        .filter_map(|effect| match effect {
-            Effect::Net(Command::Ask {
+        .filter_map(|asked| match asked {
+            (
                 re,
-                frame:
-                    ClientFrame::Stats {
-                        every: Some(1_000), ..
-                    },
-            }) => Some(re),
+                ClientFrame::Stats {
+                    every: Some(1_000), ..
+                },
+            ) => Some(re),
             _ => None,
         });
     asked.collect()

@@ -36,12 +36,3 @@ fn the_details_of_a_node_show_its_files_its_free_space_and_its_notifications() {
         assert!(screen.contains(row), "{screen}");
     }
 }
-
-#[test]
-fn an_older_node_causes_no_complaint() {
-    let screen = details_with(json!({"type": "error", "code": "unknown_type", "message": "what?"}));
-    assert!(
-        !screen.contains("too old") && !screen.contains("files"),
-        "{screen}"
-    );
-}

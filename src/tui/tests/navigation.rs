@@ -1,7 +1,7 @@
 //! Tests how the user switches between rooms, and what the screen shows when the connection moves to another node.
 
 use chat_client::{ClientEvent, Command};
-use chat_protocol::server::{Renamed, RoomInfo, RoomList, ServerFrame};
+use chat_protocol::server::{Renamed, ServerFrame};
 use chat_protocol::{ClientFrame, Re, RoomRef, Ts};
 use crossterm::event::KeyCode;
 
@@ -156,44 +156,16 @@ fn the_rooms_command_lists_the_rooms() {
 }
 
 #[test]
-fn at_an_old_node_the_rooms_command_lists_rooms_and_opens_unread_conversations() {
-    let mut alice = TestClient::at_old_node(80, 24, Vec::new()).holding(&["rooms"]);
+fn the_rooms_command_lists_rooms_and_opens_unread_conversations() {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["list_rooms"]);
     alice.submit("/rooms");
-    let re = alice
-        .take_effects()
-        .into_iter()
-        .find_map(|effect| match effect {
-            Effect::Net(Command::Ask {
-                re,
-                frame: ClientFrame::Rooms,
-            }) => Some(re),
-            _ => None,
-        });
-    let info = |room: &str, unread| RoomInfo {
-        room: room.to_owned(),
-        topic: "tea".to_owned(),
-        total: 2,
-        private: false,
-        joined: false,
-        last: Ts(0),
-        unread,
-        visited: false,
-        own: false,
-        user: None,
-    };
-    alice.receive_frame(ServerFrame::Rooms(RoomList {
-        re: re.map(Re::Number),
-        rooms: vec![info("garden", 0), info("@carol", 4)],
-    }));
-    let screen = alice.screen();
-    assert!(screen.contains("#garden  2 here"), "{screen}");
-    assert!(
-        alice
-            .state
-            .rooms
-            .iter()
-            .any(|room| room.name == "@carol" && room.unread == 4)
+    let info = |room: &str, unread| serde_json::json!({"room": room, "topic": "tea", "total": 2, "private": false, "joined": false, "last": 0, "unread": unread});
+    alice.answer(
+        "list_rooms",
+        serde_json::json!({"type": "rooms_page", "rooms": [info("garden", 0), info("@carol", 4)]}),
     );
+    alice.sees("#garden  2 here");
+    assert!(alice.state.find("@carol").is_some());
 }
 
 #[test]
@@ -227,13 +199,10 @@ fn whoami_shows_the_measured_round_trip_time() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["ping"]);
     alice.wait(6);
     let re = alice
-        .take_effects()
+        .take_asked()
         .into_iter()
-        .find_map(|effect| match effect {
-            Effect::Net(Command::Ask {
-                re,
-                frame: ClientFrame::Ping,
-            }) => Some(re),
+        .find_map(|asked| match asked {
+            (re, ClientFrame::Ping) => Some(re),
             _ => None,
         });
     let then = Ts(alice.state.now.0 + 1_500);

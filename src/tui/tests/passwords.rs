@@ -36,13 +36,12 @@ fn password(text: &str) -> Password {
 /// Returns the `password` request that the client has sent.
 fn sent_password(client: &mut TestClient) -> Option<(i64, ClientFrame)> {
     client
-        .take_effects()
+        .take_asked()
         .into_iter()
-        .find_map(|effect| match effect {
-            Effect::Net(Command::Ask {
-                re,
-                frame: frame @ ClientFrame::Account(AccountRequest::Password { .. }),
-            }) => Some((re, frame)),
+        .find_map(|asked| match asked {
+            (re, frame @ ClientFrame::Account(AccountRequest::Password { .. })) => {
+                Some((re, frame))
+            }
             _ => None,
         })
 }
@@ -303,12 +302,9 @@ fn the_panel_with_a_link_does_not_take_what_the_user_types() {
 
 /// Returns the requests about accounts that the client has sent.
 fn sent_account_requests(client: &mut TestClient) -> Vec<AccountRequest> {
-    let effects = client.take_effects().into_iter();
-    let requests = effects.filter_map(|effect| match effect {
-        Effect::Net(Command::Ask {
-            frame: ClientFrame::Account(request),
-            ..
-        }) => Some(request),
+    let effects = client.take_asked().into_iter();
+    let requests = effects.filter_map(|asked| match asked {
+        (_, ClientFrame::Account(request)) => Some(request),
         _ => None,
     });
     requests.collect()
@@ -397,12 +393,7 @@ fn the_user_learns_once_that_a_lost_password_was_replaced_and_can_undo_it() {
     );
     alice.submit("/password undo");
     let undo = ClientFrame::Account(AccountRequest::UndoPassword { undo: true });
-    let sent = alice.take_effects();
-    let mut sent = sent.iter().filter_map(|effect| match effect {
-        Effect::Net(Command::Ask { frame, .. }) => Some(frame),
-        _ => None,
-    });
-    assert!(sent.any(|frame| *frame == undo));
+    assert!(alice.request_id(|frame| *frame == undo).is_some());
 }
 
 #[test]

@@ -115,12 +115,11 @@ fn people_are_added_to_a_private_room_only_once_it_was_created() {
     let re = alice.request_id(creates);
     assert!(re.is_some());
     let added = |alice: &mut TestClient| {
-        let effects = alice.take_effects().into_iter();
-        let added = effects.filter_map(|effect| match effect {
-            Effect::Net(Command::Ask {
-                frame: ClientFrame::Account(AccountRequest::Member { room, user, .. }),
-                ..
-            }) => Some(format!("{user} {room}")),
+        let effects = alice.take_asked().into_iter();
+        let added = effects.filter_map(|asked| match asked {
+            (_, ClientFrame::Account(AccountRequest::Member { room, user, .. })) => {
+                Some(format!("{user} {room}"))
+            }
             _ => None,
         });
         added.collect::<Vec<String>>()
@@ -257,19 +256,6 @@ fn a_private_room_shows_who_becomes_a_member_and_who_is_none_any_more() {
         assert!(screen.contains(change), "{change}: {screen}");
     }
     assert!(!screen.contains("came online"), "{screen}");
-}
-
-#[test]
-fn at_an_old_node_the_author_learns_that_somebody_whom_a_message_mentions_cannot_read_it() {
-    let mut alice = in_private_room(TestClient::at_old_node(100, 24, Vec::new()));
-    let hint = "is not in this room and cannot read this";
-    for text in ["@bob, look", "carol is ill", "`@carol`", "@nobody"] {
-        alice.submit(text);
-        assert!(!alice.screen().contains(hint), "{text}");
-    }
-    alice.submit("@carol, look");
-    let screen = alice.screen();
-    assert!(screen.contains(&format!("carol {hint}")), "{screen}");
 }
 
 #[test]

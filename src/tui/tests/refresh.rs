@@ -1,12 +1,10 @@
 //! Tests how the client reloads its messages after connecting to another node, because that node may have different
 //! edits and reactions. The reload must not change anything else on the screen.
 
-use chat_client::Command;
 use chat_protocol::server::{History, Message, MessageUpdate, ServerFrame};
 use chat_protocol::{ClientFrame, HistoryRange, Re, Ts};
 use crossterm::event::KeyCode;
 
-use crate::model::event::Effect;
 use crate::test_support::{TestClient, message, origin};
 
 fn numbered(range: std::ops::Range<u64>) -> Vec<Message> {
@@ -36,18 +34,17 @@ fn change_node(alice: &mut TestClient) {
 /// Returns the requests for history, each with its request id, its `before` timestamp and its `limit`.
 fn history_requests(alice: &mut TestClient) -> Vec<(i64, Ts, usize)> {
     let asked = alice
-        .take_effects()
+        .take_asked()
         .into_iter()
-        .filter_map(|effect| match effect {
-            Effect::Net(Command::Ask {
+        .filter_map(|asked| match asked {
+            (
                 re,
-                frame:
-                    ClientFrame::History {
-                        range: HistoryRange::Before(before),
-                        limit,
-                        ..
-                    },
-            }) => Some((re, before, limit.unwrap())),
+                ClientFrame::History {
+                    range: HistoryRange::Before(before),
+                    limit,
+                    ..
+                },
+            ) => Some((re, before, limit.unwrap())),
             _ => None,
         });
     asked.collect()

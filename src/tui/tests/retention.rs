@@ -1,12 +1,10 @@
 //! Tests how the client shows how long a room keeps its messages, and the commands `/retain`, `/erase` and `/hook`.
 
-use chat_client::Command;
-
 use chat_protocol::{ServerFrame, VersionVector};
 use crossterm::event::KeyCode;
 use serde_json::{Value, json};
 
-use crate::model::event::{Effect, TuiEvent};
+use crate::model::event::TuiEvent;
 use crate::test_support::{MORNING, TestClient, message};
 
 /// 10:00 on the day of the tests, in microseconds.
@@ -42,11 +40,8 @@ fn enter(alice: &mut TestClient, room: &str, topic: &str) {
 fn request(alice: &mut TestClient, line: &str) -> Option<(i64, Value)> {
     alice.take_effects();
     alice.submit(line);
-    let mut effects = alice.take_effects().into_iter();
-    effects.find_map(|effect| match effect {
-        Effect::Net(Command::Ask { re, frame }) => Some((re, serde_json::to_value(frame).unwrap())),
-        _ => None,
-    })
+    let (re, frame) = alice.take_asked().into_iter().next()?;
+    Some((re, serde_json::to_value(frame).unwrap()))
 }
 
 fn top_row(alice: &TestClient) -> String {
@@ -150,19 +145,6 @@ fn tab_completes_the_command_and_its_words() {
 }
 
 #[test]
-fn at_an_old_node_hook_shows_an_address_that_posts_to_the_shown_room() {
-    let mut alice = TestClient::at_old_node(140, 24, Vec::new()).holding(&["app"]);
-    let (re, sent) = request(&mut alice, "/hook grafana").unwrap();
-    assert_eq!(sent["name"], "grafana");
-    assert_eq!(sent["rooms"], json!(["lobby"]));
-    let url = "https://chat.example.org/hook/app_k7qf";
-    let answer =
-        json!({"type": "app", "re": re, "name": "grafana", "token": "app_k7qf", "url": url});
-    receive(&mut alice, &answer);
-    assert!(alice.screen().contains(url), "{}", alice.screen());
-}
-
-#[test]
 fn hook_creates_a_webhook_for_the_shown_room() {
     let mut alice = in_lobby().holding(&["admin_change"]);
     alice.submit("/hook grafana");
@@ -197,36 +179,5 @@ fn expired_messages_leave_the_screen_and_the_unread_count() {
     assert!(
         screen.contains("fresh news") && !screen.contains("old news"),
         "{screen}"
-    );
-}
-
-#[test]
-fn an_older_node_says_what_would_go_and_erases_only_when_confirmed() {
-    let mut alice = in_lobby().holding(&["admin_change", "erase"]);
-    alice.submit("/erase carol");
-    alice.refuse("admin_change", "unknown_type", "no");
-    let asked = alice.request("erase").unwrap();
-    assert_eq!(
-        (&asked["user"], &asked["confirm"]),
-        (&json!("=uidcarol"), &json!(false))
-    );
-    let answer = json!({
-        "type": "erased", "re": asked["re"], "user": "carol", "uid": "carolcarol", "former": [],
-        "messages": 12, "reactions": 1, "devices": 2, "done": false, "nodes": [],
-    });
-    alice.hear(answer);
-    insta::assert_snapshot!(alice.last_rows(4), @"
-    ───────────────────────────────────── Sunday, 22 November 2026 ─────────────────────────────────────
-    · │ this would remove carol and erase 12 messages, 1 reaction and 2 devices, for
-    │ good
-    │ if nothing has changed yet, repeat the command with confirm at its end
-    ");
-
-    alice.submit("/erase =carolcarol confirm");
-    alice.refuse("admin_change", "unknown_type", "no");
-    let asked = alice.request("erase").unwrap();
-    assert_eq!(
-        (&asked["user"], &asked["confirm"]),
-        (&json!("=carolcarol"), &json!(true))
     );
 }

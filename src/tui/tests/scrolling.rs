@@ -1,12 +1,11 @@
 //! Tests scrolling, read markers, and messages that arrive twice.
 
-use chat_client::Command;
 use chat_fake_node::page;
 use chat_protocol::server::{History, Message, ServerFrame};
 use chat_protocol::{ClientFrame, HistoryRange, Re};
 use crossterm::event::{KeyCode, MouseEventKind};
 
-use crate::model::event::{Effect, TuiEvent};
+use crate::model::event::TuiEvent;
 use crate::model::room::ScrollPosition;
 use crate::model::timeline::WINDOW_ITEMS_MAX;
 use crate::test_support::{TestClient, message, origin};
@@ -197,17 +196,9 @@ fn messages_received_again_after_a_reconnect_are_shown_once() {
 fn the_read_marker_moves_only_while_the_newest_message_is_visible() {
     let mut alice = TestClient::in_lobby(80, 24, numbered(0..60));
     let markers = |alice: &mut TestClient| {
-        let effects = alice.take_effects();
-        let read = |effect: &&Effect| {
-            matches!(
-                effect,
-                Effect::Net(Command::Ask {
-                    frame: ClientFrame::Read { .. },
-                    ..
-                })
-            )
-        };
-        effects.iter().filter(read).count()
+        let asked = alice.take_asked();
+        let read = |(_, frame): &&(i64, ClientFrame)| matches!(frame, ClientFrame::Read { .. });
+        asked.iter().filter(read).count()
     };
     alice.receive_message(message(60, "bob", "seen"));
     alice.wait(2);
@@ -292,7 +283,7 @@ fn a_read_marker_lost_with_the_connection_is_sent_again() {
 fn the_end_key_removes_the_mark_from_a_found_message() {
     let mut alice = TestClient::in_lobby(80, 24, numbered(0..3));
     let id = message(1, "bob", "").id;
-    let _ = crate::reading::jump::to(&mut alice.state, "lobby", &id);
+    crate::reading::jump::to(&mut alice.state, "lobby", &id);
     assert!(alice.screen().contains('▸'), "{}", alice.screen());
     alice.press(KeyCode::End);
     assert!(!alice.screen().contains('▸'), "{}", alice.screen());

@@ -278,15 +278,12 @@ fn search_errors_are_shown_in_plain_words() {
 }
 
 #[test]
-fn a_room_opens_at_a_distant_read_marker_also_at_an_old_node() {
-    for is_old in [false, true] {
-        let mut alice = TestClient::new(80, 24);
-        alice.node.lacks_extensions = is_old;
-        alice.return_to_lobby(&lines(0..1000), 600);
-        let reading = alice.message_rows();
-        assert!(reading[0].contains("── new ──"), "{reading:#?}");
-        assert!(reading[1].ends_with("line 600."), "{reading:#?}");
-    }
+fn a_room_opens_at_a_distant_read_marker() {
+    let mut alice = TestClient::new(80, 24);
+    alice.return_to_lobby(&lines(0..1000), 600);
+    let reading = alice.message_rows();
+    assert!(reading[0].contains("── new ──"), "{reading:#?}");
+    assert!(reading[1].ends_with("line 600."), "{reading:#?}");
 }
 
 #[test]
@@ -315,22 +312,4 @@ fn search_dates_are_read_in_the_users_time_zone() {
         assert_eq!(alice.state.search.query, typed);
         alice.press(KeyCode::Esc);
     }
-}
-
-#[test]
-fn at_an_old_node_a_search_that_finds_nothing_is_repeated_once_for_the_beginnings_of_words() {
-    let results =
-        |messages: &[Message]| json!({"type": "results", "messages": messages, "more": false});
-    let screens = [vec![message(1, "bob", "the runbook")], Vec::new()].map(|found| {
-        let mut alice = TestClient::at_old_node(80, 12, Vec::new()).holding(&["search"]);
-        alice.submit("/search runb in:ops");
-        alice.answer("search", results(&[]));
-        assert_eq!(
-            alice.answer("search", results(&found))["query"],
-            "runb* in:ops"
-        );
-        assert_eq!(alice.request("search"), None);
-        alice.screen()
-    });
-    assert_snapshot!(screens.concat());
 }

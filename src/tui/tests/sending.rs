@@ -1,6 +1,6 @@
 //! Tests how the user writes, sends and edits messages.
 
-use chat_client::{ClientEvent, Command};
+use chat_client::ClientEvent;
 use chat_protocol::server::{ErrorFrame, Message, ServerFrame, Typing};
 use chat_protocol::{ClientFrame, ErrorCode};
 use crossterm::event::KeyCode;
@@ -178,17 +178,9 @@ fn saved_unsent(alice: &mut TestClient) -> Vec<OutboxEntry> {
 fn typing_notices_are_sent_every_three_seconds_but_not_for_commands() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     let typings = |alice: &mut TestClient| {
-        let effects = alice.take_effects();
-        let typing = |effect: &&Effect| {
-            matches!(
-                effect,
-                Effect::Net(Command::Ask {
-                    frame: ClientFrame::Typing { .. },
-                    ..
-                })
-            )
-        };
-        effects.iter().filter(typing).count()
+        let asked = alice.take_asked();
+        let typing = |(_, frame): &&(i64, ClientFrame)| matches!(frame, ClientFrame::Typing { .. });
+        asked.iter().filter(typing).count()
     };
     alice.type_text("hello");
     assert_eq!(typings(&mut alice), 1);

@@ -178,3 +178,17 @@ fn a_server_that_is_not_fit_is_shown_until_it_recovers_or_is_left() {
         assert!(status_line(&alice).contains('●'));
     }
 }
+
+#[test]
+fn the_whole_sentence_about_a_server_that_is_too_old_is_shown_and_the_message_waits() {
+    let mut alice = TestClient::new(80, 24);
+    alice.submit("hello");
+    let too_old = chat_protocol::version::check_server("chat/0.6.9").unwrap_err();
+    for reason in [too_old, "connection refused".to_owned()] {
+        let retry_in = std::time::Duration::from_secs(1);
+        alice.client_event(chat_client::ClientEvent::Offline { reason, retry_in });
+    }
+    alice.sees("too old");
+    alice.sees("or later");
+    assert_eq!(alice.pending_messages(0)[0].failed, None);
+}

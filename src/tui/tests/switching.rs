@@ -8,13 +8,10 @@ use insta::assert_snapshot;
 use ratatui::style::Modifier;
 use serde_json::json;
 
-use crate::commands::COMMANDS;
-use crate::input::bindings::ALL_BINDINGS;
 use crate::input::keymap::{Keymap, Rebinding};
 use crate::layout;
 use crate::model::event::{Effect, TuiEvent};
 use crate::model::state::Overlay;
-use crate::model::switcher::EntryTarget;
 use crate::test_support::{TestClient, message, user};
 use crate::tests::monitoring::{admin_story, receive_stats, stats};
 
@@ -387,16 +384,4 @@ fn a_command_may_be_called_by_any_of_its_names() {
         panic!("the switcher is open");
     };
     assert!(alice.screen().contains("/reply"), "{}", alice.screen());
-}
-
-#[test]
-fn the_switcher_tells_each_key_from_the_other_keys_and_from_the_commands() {
-    for binding in ALL_BINDINGS.iter() {
-        let target = EntryTarget::of_binding(binding);
-        assert_eq!(target.key_action(), Some(binding.action));
-    }
-    for name in COMMANDS.iter().flat_map(|command| command.names) {
-        let action = EntryTarget::Command(name).key_action();
-        assert_eq!(action, None, "a key has the name of /{name}");
-    }
 }

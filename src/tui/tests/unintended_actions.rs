@@ -233,19 +233,16 @@ fn a_conversation_read_and_closed_offline_is_marked_as_read_later() {
     assert_eq!(alice.state.rooms.len(), 1);
     alice.take_effects();
     alice.online("n1");
-    let told = alice.take_effects().into_iter().any(|effect| match effect {
-        Effect::Net(Command::Ask { frame, .. }) => {
-            matches!(
-                frame,
-                ClientFrame::Read {
-                    room: RoomRef::DirectUid(_),
-                    ..
-                }
-            )
-        }
-        _ => false,
-    });
-    assert!(told);
+    let is_marker = |frame: &ClientFrame| {
+        matches!(
+            frame,
+            ClientFrame::Read {
+                room: RoomRef::DirectUid(_),
+                ..
+            }
+        )
+    };
+    assert!(alice.request_id(is_marker).is_some());
 }
 
 #[test]

@@ -2,14 +2,11 @@
 
 mod not_loaded;
 
-use chat_client::Command;
-use chat_protocol::server::{
-    Gap, History, Message, MessageUpdate, ReadMoved, RoomInfo, RoomList, ServerFrame,
-};
+use chat_protocol::server::{Gap, History, Message, MessageUpdate, ReadMoved, ServerFrame};
 use chat_protocol::{ClientFrame, MessageId, Origin, Ts, VersionVector};
 use crossterm::event::KeyCode;
 
-use crate::model::event::{Effect, TuiEvent};
+use crate::model::event::TuiEvent;
 use crate::test_support::{TestClient, message, origin, uid};
 
 /// Starts with the room `ops` on the screen, and the lobby in the background.
@@ -158,29 +155,18 @@ fn showing_a_room_briefly_marks_it_as_read() {
     alice.take_effects();
     alice.alt(KeyCode::Char('2'));
     let marker = alice
-        .take_effects()
+        .take_asked()
         .into_iter()
-        .find_map(|effect| match effect {
-            Effect::Net(Command::Ask {
-                frame: ClientFrame::Read { since, .. },
-                ..
-            }) => Some(since),
+        .find_map(|asked| match asked {
+            (_, ClientFrame::Read { since, .. }) => Some(since),
             _ => None,
         });
     assert_eq!(marker.unwrap().get(&origin()), 3);
     alice.alt(KeyCode::Char('1'));
     alice.take_effects();
     alice.alt(KeyCode::Char('2'));
-    let again = |effect: &Effect| {
-        matches!(
-            effect,
-            Effect::Net(Command::Ask {
-                frame: ClientFrame::Read { .. },
-                ..
-            })
-        )
-    };
-    assert!(!alice.take_effects().iter().any(again), "once is enough");
+    let again = |(_, frame): &(i64, ClientFrame)| matches!(frame, ClientFrame::Read { .. });
+    assert!(!alice.take_asked().iter().any(again), "once is enough");
 }
 
 /// Returns a message from dave in his conversation with alice.
@@ -188,15 +174,6 @@ fn from_dave(n: u64) -> Message {
     let mut said = message(n, "dave", "psst");
     said.room = "@dave".to_owned();
     said
-}
-
-/// Returns two clients in the lobby, each with the request that counts unread messages at its node: today's node, and
-/// one of version 0.2.0.
-pub(super) fn at_both_nodes() -> [(TestClient, &'static str); 2] {
-    [
-        (TestClient::in_lobby(80, 24, Vec::new()), "unread"),
-        (TestClient::at_old_node(80, 24, Vec::new()), "rooms"),
-    ]
 }
 
 fn receive_missed(alice: &mut TestClient, messages: Vec<Message>) {
@@ -226,69 +203,63 @@ fn reconnect(alice: &mut TestClient, messages: &[Message], read: u64) {
 
 #[test]
 fn after_a_reconnect_the_node_gives_a_conversations_unread_count() {
-    for (mut alice, counting) in at_both_nodes() {
-        reconnect(&mut alice, &[1, 2].map(from_dave), 0);
-        assert_eq!(alice.state.rooms[1].unread, 2);
-        // While the client is disconnected, dave writes two more messages. The user has not read the first two yet.
-        alice.hold(&[counting]);
-        reconnect(&mut alice, &[3, 4].map(from_dave), 0);
-        receive_missed(&mut alice, vec![from_dave(3), from_dave(4)]);
-        alice.release(counting);
-        assert_eq!(alice.state.rooms[1].unread, 4);
-        // The user reads these messages on another device. Then dave writes one more, which the count does not include.
-        alice.hold(&[counting]);
-        reconnect(&mut alice, &[], 4);
-        let before = alice.node.clone();
-        alice.receive_message(from_dave(5));
-        alice.node = before;
-        alice.release(counting);
-        assert_eq!(alice.state.rooms[1].unread, 1);
-    }
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    reconnect(&mut alice, &[1, 2].map(from_dave), 0);
+    assert_eq!(alice.state.rooms[1].unread, 2);
+    // While the client is disconnected, dave writes two more messages. The user has not read the first two yet.
+    alice.hold(&["unread"]);
+    reconnect(&mut alice, &[3, 4].map(from_dave), 0);
+    receive_missed(&mut alice, vec![from_dave(3), from_dave(4)]);
+    alice.release("unread");
+    assert_eq!(alice.state.rooms[1].unread, 4);
+    // The user reads these messages on another device. Then dave writes one more, which the count does not include.
+    alice.hold(&["unread"]);
+    reconnect(&mut alice, &[], 4);
+    let before = alice.node.clone();
+    alice.receive_message(from_dave(5));
+    alice.node = before;
+    alice.release("unread");
+    assert_eq!(alice.state.rooms[1].unread, 1);
 }
 
 #[test]
 fn a_lost_read_marker_is_resent_before_the_unread_counts_are_requested() {
-    for (mut alice, counting) in at_both_nodes() {
-        alice.hold(&["read"]);
-        alice.receive_message(from_dave(1));
-        alice.alt(KeyCode::Char('2'));
-        alice.alt(KeyCode::Char('1'));
-        alice.offline();
-        alice.lose("read");
-        alice.take_requests();
-        alice.online("n1");
-        let asked = alice.take_requests();
-        let marker = asked
-            .iter()
-            .position(|it| it["type"] == "read" && it["since"]["n1-a"] == 2);
-        let counts = asked.iter().position(|it| it["type"] == counting);
-        assert!(marker.is_some() && marker < counts, "{asked:?}");
-    }
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.hold(&["read"]);
+    alice.receive_message(from_dave(1));
+    alice.alt(KeyCode::Char('2'));
+    alice.alt(KeyCode::Char('1'));
+    alice.offline();
+    alice.lose("read");
+    alice.take_requests();
+    alice.online("n1");
+    let asked = alice.take_requests();
+    let marker = asked
+        .iter()
+        .position(|it| it["type"] == "read" && it["since"]["n1-a"] == 2);
+    let counts = asked.iter().position(|it| it["type"] == "unread");
+    assert!(marker.is_some() && marker < counts, "{asked:?}");
 }
 
 #[test]
 fn a_reaction_to_an_old_message_does_not_make_it_unread() {
-    for (mut alice, _) in at_both_nodes() {
-        reconnect(&mut alice, &[from_dave(9)], 0);
-        reconnect(&mut alice, &[], 9);
-        // The node sends this old message again because of its new reaction. The client cannot tell from the timestamp that
-        // the message is old, because it has no other loaded messages to compare with.
-        let mut liked = from_dave(2);
-        liked.reactions = [("👍".to_owned(), vec!["dave".to_owned()])].into();
-        receive_missed(&mut alice, vec![liked]);
-        assert_eq!(alice.state.rooms[1].unread, 0);
-    }
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    reconnect(&mut alice, &[from_dave(9)], 0);
+    reconnect(&mut alice, &[], 9);
+    // The node sends this old message again because of its new reaction. The client cannot tell from the timestamp that
+    // the message is old, because it has no other loaded messages to compare with.
+    let mut liked = from_dave(2);
+    liked.reactions = [("👍".to_owned(), vec!["dave".to_owned()])].into();
+    receive_missed(&mut alice, vec![liked]);
+    assert_eq!(alice.state.rooms[1].unread, 0);
 }
 
 /// Returns the read markers that the client sent since the last call: pairs of a room and the `seq` of the last message
 /// read there.
 fn sent_read_markers(alice: &mut TestClient) -> Vec<(String, u64)> {
-    let effects = alice.take_effects().into_iter();
-    let markers = effects.filter_map(|effect| match effect {
-        Effect::Net(Command::Ask {
-            frame: ClientFrame::Read { room, since },
-            ..
-        }) => Some((room.to_string(), since.get(&origin()))),
+    let effects = alice.take_asked().into_iter();
+    let markers = effects.filter_map(|asked| match asked {
+        (_, ClientFrame::Read { room, since }) => Some((room.to_string(), since.get(&origin()))),
         _ => None,
     });
     markers.collect()
@@ -329,40 +300,27 @@ fn a_read_marker_set_offline_is_sent_after_rejoining_the_room() {
 }
 
 #[test]
-fn at_an_old_node_an_outdated_room_list_does_not_undo_a_read_marker() {
-    let mut alice = TestClient::at_old_node(80, 24, Vec::new()).holding(&["rooms", "read"]);
-    alice.receive_message(from_dave(1));
-    alice.ctrl('k');
-    alice.press(KeyCode::Esc);
-    alice.alt(KeyCode::Char('2'));
-    alice.alt(KeyCode::Char('1'));
-    alice.release("rooms");
-    assert_eq!(alice.state.rooms[1].unread, 0);
-}
-
-#[test]
 fn the_new_messages_line_is_placed_by_a_conversations_unread_count() {
     let mut all: Vec<Message> = (1..=6).map(from_dave).collect();
     all[3] = message(4, "alice", "yes?");
     all[3].room = "@dave".to_owned();
     for shown_at_once in [false, true] {
-        for (mut alice, counting) in at_both_nodes() {
-            alice.hold(&[counting, "history"]);
-            reconnect(&mut alice, &all, 4);
-            if shown_at_once {
-                alice.submit("/msg dave");
-            }
-            alice.release(counting);
-            if !shown_at_once {
-                alice.alt(KeyCode::Char('a'));
-            }
-            alice.release("history");
-            let screen = alice.screen();
-            let new = screen.find("─ new").expect("the line");
-            let (before, after) = screen.split_at(new);
-            let counts = [before, after].map(|part| part.matches("psst").count());
-            assert_eq!(counts, [3, 2], "{screen}");
+        let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+        alice.hold(&["unread", "history"]);
+        reconnect(&mut alice, &all, 4);
+        if shown_at_once {
+            alice.submit("/msg dave");
         }
+        alice.release("unread");
+        if !shown_at_once {
+            alice.alt(KeyCode::Char('a'));
+        }
+        alice.release("history");
+        let screen = alice.screen();
+        let new = screen.find("─ new").expect("the line");
+        let (before, after) = screen.split_at(new);
+        let counts = [before, after].map(|part| part.matches("psst").count());
+        assert_eq!(counts, [3, 2], "{screen}");
     }
 }
 
@@ -425,36 +383,6 @@ fn a_new_device_opens_the_rooms_of_which_the_user_is_a_member() {
 }
 
 #[test]
-fn at_an_old_node_a_new_device_opens_the_rooms_that_the_user_reads_on_another() {
-    let room = |name: &str, visited: bool| RoomInfo {
-        room: name.to_owned(),
-        topic: String::new(),
-        total: 1,
-        private: name.starts_with('&'),
-        joined: false,
-        last: Ts(1),
-        unread: 0,
-        visited,
-        own: false,
-        user: None,
-    };
-    for is_new_device in [true, false] {
-        let mut alice = TestClient::at_old_node(80, 24, Vec::new()).holding(&["rooms"]);
-        alice.online("n1");
-        let re = alice.request_id(|frame| *frame == ClientFrame::Rooms);
-        alice.state.is_new_device = is_new_device;
-        let rooms = vec![room("ops", true), room("tea", false), room("&leads", false)];
-        alice.receive_frame(ServerFrame::Rooms(RoomList { re, rooms }));
-        let mut open = |name: &str| alice.state.find(name).is_some();
-        assert_eq!(
-            (open("ops"), open("&leads")),
-            (is_new_device, is_new_device)
-        );
-        assert!(!open("tea"));
-    }
-}
-
-#[test]
 fn a_mention_that_came_while_the_machine_slept_is_not_lost() {
     let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "bob", "good night")]);
     let hour_later = Ts(alice.state.now.0 + 3_600_000_000);
@@ -476,4 +404,22 @@ fn a_mention_that_came_while_the_machine_slept_is_not_lost() {
     // Only the messages on the screen become read.
     alice.release("read_up_to");
     assert_eq!(lobby(&alice), (19, 0, true));
+}
+
+#[test]
+fn if_the_node_refuses_to_count_the_client_counts_new_messages_and_asks_for_the_rest() {
+    for (code, is_told) in [("forbidden", false), ("bad_frame", true)] {
+        let mut alice = TestClient::new(80, 24).holding(&["unread"]);
+        alice.online("n1");
+        alice.enter_lobby(vec![message(1, "bob", "hello")], false);
+        alice.refuse("unread", code, "no");
+        assert_eq!(alice.screen().contains("does not count"), is_told);
+        assert!(alice.request("urgent_messages").is_some());
+        alice.wait(5);
+        assert_eq!(alice.request("unread"), None);
+
+        alice.handle_event(TuiEvent::Focus(false));
+        alice.receive_message(message(2, "bob", "anybody?"));
+        assert_eq!(alice.state.rooms[0].unread, 1);
+    }
 }

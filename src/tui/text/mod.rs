@@ -9,7 +9,6 @@ pub(crate) mod markup;
 pub(crate) mod message_links;
 pub mod sanitize;
 pub(super) mod search_highlight;
-pub(crate) mod search_prefixes;
 pub mod theme;
 pub(crate) mod unread_label;
 pub(crate) mod viewable;

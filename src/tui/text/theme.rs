@@ -1,7 +1,6 @@
 //! Colour themes: the terminal's sixteen colours, or none at all. Only names use further colours.
 
 use std::fmt;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use chat_protocol::Uid;
 use ratatui::buffer::Buffer;
@@ -11,13 +10,6 @@ use super::markup::TokenKind;
 
 /// The colours for names among 256: mid-tones that are readable on black and on white, and unlike any accent.
 const MUTED_NAMES: [u8; 7] = [30, 32, 64, 67, 98, 130, 131];
-
-static HAS_256_COLOURS: AtomicBool = AtomicBool::new(false);
-
-/// Says whether the terminal has 256 colours. [`Theme`] is public, and cannot get a field for that.
-pub(crate) fn set_256_colours(on: bool) {
-    HAS_256_COLOURS.store(on, Ordering::Relaxed);
-}
 
 /// The background for which the client chooses its colours.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -38,6 +30,7 @@ pub enum Ground {
 pub struct Theme {
     pub ground: Ground,
     pub colour: bool,
+    pub has_256_colours: bool,
 }
 
 /// The colours for one background.
@@ -148,7 +141,11 @@ impl fmt::Display for Ground {
 
 impl Theme {
     pub fn new(ground: Ground, colour: bool) -> Theme {
-        Theme { ground, colour }
+        Theme {
+            ground,
+            colour,
+            has_256_colours: false,
+        }
     }
 
     fn paint(self, colour: Color) -> Style {
@@ -273,7 +270,7 @@ impl Theme {
     pub fn name(self, uid: &Uid) -> Style {
         let names = self.palette().names;
         let hash = name_hash(uid);
-        self.paint(if HAS_256_COLOURS.load(Ordering::Relaxed) {
+        self.paint(if self.has_256_colours {
             Color::Indexed(MUTED_NAMES[hash % MUTED_NAMES.len()])
         } else {
             names[hash % names.len()]

@@ -51,7 +51,7 @@ pub fn follow_or_ask(state: &mut State, thread: ThreadState) -> Outcome {
 /// Asks for the threads with unread replies, if they may have changed. The client calls this after each event.
 pub fn request(state: &mut State) {
     let is_due =
-        state.attention.are_threads_stale && state.has_v0_4_requests() && state.is_online();
+        state.attention.are_threads_stale && state.counting.has_answer && state.is_online();
     if is_due && !state.is_asking(Topic::UnreadThreads) {
         request_unread(state);
     }
@@ -66,10 +66,6 @@ pub fn request_unread(state: &mut State) {
     let asking = state.ask_in_background(request).about(Topic::UnreadThreads);
     let _ = asking
         .on_failure(|state, failure| {
-            state
-                .attention
-                .unread_threads
-                .retain(|_| !failure.is_too_old());
             // The rooms' counts lack these replies, so the request has to be repeated.
             if failure.code.is_some() && failure.is_passing() {
                 state.attention.refused_at = Some(state.now);

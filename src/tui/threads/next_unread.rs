@@ -36,21 +36,20 @@ pub fn show(state: &mut State) -> Vec<Effect> {
     let mut threads = state.attention.unread_threads.iter();
     let thread = threads.find(|thread| Some(&thread.id) != open && !is_passed(thread));
     match thread.filter(|_| !has_mention && state.has_node()).cloned() {
-        Some(thread) => pane::open_in(state, &thread.room, thread.id),
+        Some(thread) => return pane::open_in(state, &thread.room, thread.id),
         None if open.is_some()
             && !has_mention
             && state.rooms[state.active].attention_count() > 0 =>
         {
-            let effects = navigation::show_room(state, state.active);
+            navigation::show_room(state, state.active);
             navigation::reopen_at_unread(state);
-            effects
         }
         None if !has_room && !state.has_node() && state.unread_replies() > 0 => {
             state.show_flash("unread threads open when the connection is back");
-            Vec::new()
         }
         None => navigation::show_next_unread(state),
     }
+    Vec::new()
 }
 
 /// Returns false if the shown room has nothing more to show.

@@ -48,7 +48,7 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
         .timeline
         .reset(HistoryEdge::Requested, HistoryEdge::End);
 
-    let effects = selection::leave(state);
+    selection::leave(state);
     state.thread = Some(Box::new(ThreadPane {
         root,
         room: shown,
@@ -61,7 +61,7 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
     restore_draft(state);
     refresh_copied(state);
     load_if_due(state);
-    Ok(effects)
+    Ok(Vec::new())
 }
 
 /// Like [`open`], at this position.
@@ -84,7 +84,8 @@ pub fn open_in(state: &mut State, room: &str, id: MessageId) -> Vec<Effect> {
     let effects = match RoomRef::parse(room) {
         Ok(reference) if reference.is_direct() => {
             let at = conversation::open(state, room, None);
-            navigation::show_room(state, at)
+            navigation::show_room(state, at);
+            Vec::new()
         }
         Ok(reference) => membership::enter(state, &reference),
         Err(_) => return Vec::new(),

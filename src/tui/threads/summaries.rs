@@ -15,7 +15,7 @@ const ASKED_MAX: usize = 100;
 
 /// Notes messages whose threads may have changed. For a room that is not shown, the client asks later.
 pub fn mark_due(state: &mut State, at: usize, ids: impl IntoIterator<Item = MessageId>) {
-    let is_shown = at == state.active && state.has_current_node();
+    let is_shown = at == state.active && state.counting.has_answer;
     let threads = &mut state.rooms[at].details.threads;
     threads.due.extend(ids);
     if !threads.due.is_empty() && (!is_shown || threads.due.len() > WINDOW_ITEMS_MAX) {
@@ -62,7 +62,7 @@ pub fn broadcast(state: &mut State, room: &str, id: MessageId) {
 
 /// Requests the summaries that are due in the shown room. The client calls this after each event.
 pub fn request(state: &mut State) {
-    let can_ask = state.has_node() && state.has_current_node() && !state.is_asking(Topic::Threads);
+    let can_ask = state.has_node() && state.counting.has_answer && !state.is_asking(Topic::Threads);
     let room = state.rooms.get_mut(state.active);
     let Some(room) = room.filter(|room| can_ask && room.is_entered()) else {
         return;

@@ -5,7 +5,7 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use chat_client::extensions::Priority;
+use chat_client::Priority;
 use chat_protocol::requests::{Membership, RoomUnread};
 use chat_protocol::server::Message;
 use chat_protocol::{ErrorCode, MessageId, RoomRef, VersionVector, request};
@@ -15,8 +15,7 @@ use crate::model::event::Effect;
 use crate::model::room::JoinPlan;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
-use crate::model::state::attention::Support;
-use crate::model::unread::{CountSource, Opening};
+use crate::model::unread::Opening;
 use crate::people::{directory, groups, members, notify};
 use crate::reading::{attention, refresh, unread, visibility};
 use crate::rooms::membership;
@@ -38,26 +37,15 @@ pub fn session_started(state: &mut State) {
         room.details.mark_stale();
     }
 
-    let is_reconnect = state.counting.source == CountSource::Node;
+    let is_reconnect = std::mem::take(&mut state.counting.has_answer);
     state.counting.may_have_missed |= is_reconnect;
     state.attention.may_have_missed_replies |= is_reconnect;
-    state.counting.source = CountSource::Unknown;
     state.counting.are_all_stale = true;
     state.counting.failed_at = None;
     state
         .requests
         .pending
         .retain(|_, pending| pending.topic != Some(Topic::Unread));
-    if !state.requests.are_sent {
-        use_room_list(state);
-    }
-}
-
-fn use_room_list(state: &mut State) {
-    refresh::origin_named(state, None);
-    state.counting.source = CountSource::RoomList;
-    state.lists_rooms = true;
-    state.attention.support = Support::No;
 }
 
 /// Notes that the counts of a room have changed, or those of all rooms.
@@ -82,7 +70,7 @@ pub fn fallen(state: &mut State, name: String) {
 /// before or after this.
 pub fn count_reply_as_mention(state: &mut State, name: String, id: MessageId) {
     let is_current = state.is_in_room(&name) && !state.is_asking(Topic::Unread);
-    let is_folded = state.counting.separates_replies && !state.device.shows_replies;
+    let is_folded = !state.device.shows_replies;
     // Only the node can correct a count of its own that may include the reply.
     let is_settled = state.find(&name).is_some_and(|room| {
         unread::make_mention(room, &id)
@@ -111,11 +99,7 @@ pub fn request(state: &mut State) {
         .failed_at
         .is_some_and(|failed| failed.is_within(RETRY_US, state.now));
     let is_asking = state.is_asking(Topic::Unread);
-    if !state.is_online()
-        || state.counting.source == CountSource::RoomList
-        || has_just_failed
-        || is_asking
-    {
+    if !state.is_online() || has_just_failed || is_asking {
         return;
     }
     let due: Vec<usize> = (0..state.rooms.len())
@@ -204,24 +188,20 @@ fn apply(
     entries: Vec<Entry>,
     since: &Arc<VersionVector>,
 ) -> Vec<Effect> {
-    if !state.has_current_node() {
-        state.counting.source = CountSource::Node;
+    if !state.counting.has_answer {
         // In a large chat, a reconnect needs the list only to learn which name a partner has lost.
         let on_demand = &state.directory.on_demand;
         let has_lost_name = entries.iter().any(|(it, _)| {
             it.room.starts_with("@=") && !on_demand.nameless_conversations.contains(&it.room)
         });
         state.lists_rooms |= has_lost_name || !on_demand.lacks_rooms;
-        directory::request(state);
-        crate::people::team::request(state);
-        state.attention.is_due = true;
+        request_the_rest(state);
     }
     let saved = state.save_rooms();
     let mut effects = Vec::new();
     let mut listed = HashSet::new();
     let follows_reconnect = asked.is_none() && std::mem::take(&mut state.counting.may_have_missed);
     for (mut entry, since) in entries {
-        state.counting.separates_replies = entry.in_threads.is_some();
         // The node may have counted before the client moved to the room's present name.
         let present = state.directory.renamed_rooms.get(&entry.room);
         if let Some(present) = present.filter(|_| state.index_of(&entry.room).is_none()) {
@@ -253,7 +233,7 @@ fn apply(
         }
         let room = &state.rooms[at];
         if room.join_plan == JoinPlan::WhenShown && room.mentions == 0 && at != state.active {
-            effects.extend(membership::close(state, at, None).1);
+            membership::close(state, at, None);
         }
     }
     if let Some(room) = asked.and_then(|name| state.find(name)) {
@@ -266,6 +246,14 @@ fn apply(
         .pending_notifications
         .retain(|message| counting.stale_rooms.contains(&message.room));
     effects
+}
+
+/// Sends the session's other first requests, which have waited for the counts.
+fn request_the_rest(state: &mut State) {
+    state.counting.has_answer = true;
+    directory::request(state);
+    crate::people::team::request(state);
+    state.attention.is_due = true;
 }
 
 fn has_pending_notification(state: &State, at: usize) -> bool {
@@ -368,7 +356,6 @@ fn store(state: &mut State, at: usize, entry: Option<RoomUnread>, since: &Arc<Ve
 /// Handles a request that has failed. `code` is absent if the answer was lost.
 fn failed(state: &mut State, room: Option<String>, code: Option<ErrorCode>, why: &str) {
     match (code, room) {
-        (Some(ErrorCode::UnknownType), _) => use_room_list(state),
         (code, room) if code.is_none_or(ErrorCode::is_passing) => {
             state.counting.failed_at = Some(state.now);
             changed(state, room);
@@ -378,11 +365,21 @@ fn failed(state: &mut State, room: Option<String>, code: Option<ErrorCode>, why:
                 room.count.is_known = true;
             }
         }
-        // The user has not signed in, and the room says so.
-        (Some(ErrorCode::Forbidden), None) => use_room_list(state),
-        (_, None) => {
-            state.flash_news(format!("the node does not count unread messages: {why}"));
-            use_room_list(state);
+        (code, None) => {
+            // The rooms open without their counts, and the client counts only the messages that arrive.
+            for room in &mut state.rooms {
+                room.count.is_known = true;
+            }
+            if state.counting.has_answer {
+                return;
+            }
+            // A user who has not signed in learns that from the room.
+            if code != Some(ErrorCode::Forbidden) {
+                state.flash_news(format!("the node does not count unread messages: {why}"));
+            }
+            refresh::origin_named(state, None);
+            state.lists_rooms = true;
+            request_the_rest(state);
         }
     }
 }

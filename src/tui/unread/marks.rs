@@ -3,11 +3,10 @@
 use chat_protocol::requests::TypedRequest;
 use chat_protocol::{MessageId, request};
 
-use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::room::JoinPlan;
 use crate::model::state::State;
-use crate::reading::{read_marker, reader, selection, unread};
+use crate::reading::{reader, selection, unread};
 use crate::rooms::membership;
 
 /// Makes a message of the shown room and all later ones unread.
@@ -28,33 +27,29 @@ pub fn mark_unread(state: &mut State, id: MessageId) -> Outcome {
     room.count.read_up_to = None;
     room.first_unread = room.timeline.position(&id).cloned();
     state.show_flash("marked as unread, until you come back to this room");
-    Ok(selection::leave(state))
+    selection::leave(state);
+    Ok(Vec::new())
 }
 
 /// Marks the room at this index as read, or all rooms.
 pub fn mark_read(state: &mut State, only: Option<usize>) -> Outcome {
-    state.check_online()?;
     let room = only.and_then(|at| state.rooms[at].to_room_ref());
-    if state.has_current_node() {
-        mark(state, request::MarkRead { room })?;
-    }
+    mark(state, request::MarkRead { room })?;
     let title = only.map_or("everything".to_owned(), |at| state.rooms[at].title());
-    let mut effects = Vec::new();
     if only.is_none_or(|at| at == state.active) && state.thread.is_none() {
-        effects.extend(reader::to_newest(state));
+        reader::to_newest(state);
     }
     for at in (0..state.rooms.len())
         .rev()
         .filter(|at| only.is_none_or(|only| only == *at))
     {
-        effects.extend(clear(state, at));
+        clear(state, at);
     }
     state.show_flash(format!("{title} is marked as read"));
-    Ok(effects)
+    Ok(Vec::new())
 }
 
-fn clear(state: &mut State, at: usize) -> Vec<Effect> {
-    let needs_marker = !state.has_current_node() && state.rooms[at].unread > 0;
+fn clear(state: &mut State, at: usize) {
     let room = &mut state.rooms[at];
     if room.unread > 0 {
         room.to_newest();
@@ -62,13 +57,8 @@ fn clear(state: &mut State, at: usize) -> Vec<Effect> {
     room.first_unread = None;
     unread::clear(room);
     if room.join_plan == JoinPlan::WhenShown {
-        return membership::close(state, at, None).1;
+        membership::close(state, at, None);
     }
-    if !needs_marker {
-        return Vec::new();
-    }
-    room.read.merge(&room.held);
-    read_marker::send_marker(state, at).into_iter().collect()
 }
 
 /// Notes for the next start whether the user has marked the shown room as unread. The client calls this after each event.

@@ -1,6 +1,6 @@
 //! Asks each session for followed threads, groups and urgent messages, and leads their notices to their handlers.
 
-use chat_client::extensions::Priority;
+use chat_client::Priority;
 use chat_protocol::request;
 use chat_protocol::requests::{ExtensionBody as Body, UncalledWord};
 
@@ -26,16 +26,15 @@ pub(super) fn request(state: &mut State) {
         .is_some();
     if std::mem::take(&mut state.attention.is_due) || is_retry {
         preferences::request(state);
-        // An older node would never end what a newer one has begun.
         let _ = state
             .ask_in_background(request::Groups {})
-            .on_failure(|state, failure| state.attention.groups.retain(|_| !failure.is_too_old()))
+            .quietly()
             .then(|state, all| state.attention.groups = all.groups);
         following::request_unread(state);
         let _ = state
             .ask_node(request::UrgentMessages {})
             .queued(Some(Priority::High))
-            .on_failure(|state, failure| state.attention.urgent.retain(|_| !failure.is_too_old()))
+            .quietly()
             .then(|state, all| alerts::replace(state, all.messages));
     }
     following::request(state);

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use chat_client::ClientEvent;
+use chat_client::says_too_old;
 use chat_protocol::Re;
 use chat_protocol::accounts::{Access, AccountAnswer};
 use chat_protocol::error::ErrorCode;
@@ -11,11 +12,10 @@ use chat_protocol::requests::AnyFrame;
 use chat_protocol::server::{ErrorFrame, Role, ServerFrame, Session};
 use chat_protocol::{FIRST_ROOM, RoomRef, Ts, UserName, VersionVector};
 
-use super::{extensions, incoming, retention, user_activity};
+use super::{incoming, node_frames, retention, user_activity};
 use crate::dialogs::{answers, former_user, password_prompt};
 use crate::model::event::Effect;
 use crate::model::room::Membership;
-use crate::model::state::requests::{ListPurpose, RoomList};
 use crate::model::state::{ConnectionState, Me, Overlay, State};
 use crate::model::timeline::HistoryEdge;
 use crate::offline::{other_server, sync};
@@ -54,6 +54,10 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
             }
             let wait_us = i64::try_from(retry_in.as_micros()).unwrap_or(i64::MAX);
             let retry_at = Ts(state.now.0.saturating_add(wait_us));
+            // The bottom line has no room for the sentence, and would soon show the failure at the next address.
+            if says_too_old(&reason) {
+                state.flash_news(reason.clone());
+            }
             let reason = match &state.link {
                 // If the client has never been connected, the user may have mistyped the address, so the message shows
                 // the address.
@@ -66,6 +70,8 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         }
         ClientEvent::Closed { reason } => disconnected(state, ConnectionState::Closed { reason }),
         ClientEvent::Frame(frame) => return handle_frame(state, *frame),
+        ClientEvent::Extension(frame) => return node_frames::handle_frame(state, *frame),
+        ClientEvent::Token(uid, verdict) => return other_server::judged(state, &uid, verdict),
         ClientEvent::CaughtUp { room } => {
             if let Some(room) = state.find(&room.to_string()) {
                 room.caught_up = true;
@@ -85,9 +91,10 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         ClientEvent::JoinRefused { room, error } => return join_refused(state, &room, error),
         ClientEvent::Unanswered { re } => {
             if let Some(pending) = state.take_pending(Some(&Re::Number(re))) {
-                return extensions::answer(state, pending, None);
+                return node_frames::answer(state, pending, None);
             }
         }
+        _ => {}
     }
     Vec::new()
 }
@@ -155,7 +162,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
         effects.extend(look_up_code_at_start(state));
     }
     // Send the read markers before the request for the unread counts, which the node computes from them.
-    effects.extend(read_marker::resend_markers(state, another));
+    read_marker::resend_markers(state, another);
     counts::session_started(state);
     crate::people::team::keep_full_name(state);
     if is_other_user {
@@ -169,7 +176,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
         .first()
         .and_then(|room| state.index_of(&room.to_string()))
     {
-        effects.extend(navigation::show_room(state, at));
+        navigation::show_room(state, at);
     }
     if away {
         effects.extend(commands::settings::set_away(state, true).unwrap_or_default());
@@ -194,9 +201,9 @@ fn announce_session(state: &mut State, session: &Session, is_first: bool) {
 }
 
 /// Handles the move of the session to another node by a web bridge, while the connection to the bridge stays open.
-fn moved(state: &mut State, to: String) -> Vec<Effect> {
+fn moved(state: &mut State, to: String) {
     let ConnectionState::Online { node, .. } = &mut state.link else {
-        return Vec::new();
+        return;
     };
     let before = std::mem::replace(node, to.clone());
     let is_another = before != to;
@@ -206,7 +213,7 @@ fn moved(state: &mut State, to: String) -> Vec<Effect> {
     state.last_node = Some(to);
     refresh::session_resumed(state, is_another);
     counts::session_started(state);
-    read_marker::resend_markers(state, is_another)
+    read_marker::resend_markers(state, is_another);
 }
 
 /// Clears the read markers and the loaded direct messages, because the new session belongs to another user.
@@ -306,9 +313,8 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Eff
             state.flash_news(format!("you are not in #{room}"));
         }
         state.opens_own_rooms = true;
-        let (_, mut effects) = membership::close(state, at, None);
-        effects.push(state.save_rooms());
-        return effects;
+        membership::close(state, at, None);
+        return vec![state.save_rooms()];
     }
     let refused = &mut state.rooms[at];
     refused.membership = Membership::Refused;
@@ -325,8 +331,8 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Eff
     }
     let was_chosen = at == state.active && state.rooms[at].wants_membership;
     let back = state.shown_before.clone();
-    let (_, mut effects) = membership::close(state, at, back.as_deref());
-    effects.push(state.save_rooms());
+    membership::close(state, at, back.as_deref());
+    let effects = vec![state.save_rooms()];
     if was_chosen {
         let meant = unknown_room::did_you_mean(state, &room.to_string());
         Departure::begin(state, &format!("/join {room}")).fail(
@@ -364,7 +370,7 @@ fn account_answer(state: &mut State, answer: &AccountAnswer) -> Vec<Effect> {
 
 fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
     if let Some(pending) = state.take_pending(frame.re()) {
-        return extensions::answer(state, pending, Some(AnyFrame::Released(frame)));
+        return node_frames::answer(state, pending, Some(AnyFrame::Released(frame)));
     }
     match frame {
         ServerFrame::Room(room) => return incoming::room_entered(state, *room),
@@ -387,15 +393,7 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
                 room.count.is_stale = true;
             }
         }
-        ServerFrame::Rooms(list) => {
-            let list = RoomList {
-                purpose: ListPurpose::Switcher,
-                rooms: list.rooms,
-                is_paged: false,
-            };
-            return extensions::room_list(state, list);
-        }
-        ServerFrame::Stats(stats) => return monitor::update_stats(state, *stats),
+        ServerFrame::Stats(stats) => monitor::update_stats(state, *stats),
         ServerFrame::Error(error) if error.re.is_none() => state.flash_news(error.message),
         // A subscription can still fail after its first answer.
         ServerFrame::Error(error) if error.re == state.monitor.subscription.map(Re::Number) => {
@@ -406,13 +404,14 @@ fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
             state.is_secure = connect.secure;
             state.shell.is_chat_open = connect.access == Access::Open;
         }
-        ServerFrame::Session(session) if session.re.is_none() => return moved(state, session.node),
+        ServerFrame::Session(session) if session.re.is_none() => moved(state, session.node),
 
         ServerFrame::Account(answer) => return account_answer(state, &answer),
         // Nothing waits for these any more.
         ServerFrame::Error(_)
         | ServerFrame::Ok(_)
         | ServerFrame::Results(_)
+        | ServerFrame::Rooms(_)
         | ServerFrame::Pong(_)
         | ServerFrame::Session(_)
         | ServerFrame::Sent(_)

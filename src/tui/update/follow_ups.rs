@@ -7,7 +7,6 @@ use chat_protocol::{ErrorCode, MessageId, Nonce, Ts, request};
 use crate::model::device_settings::{FollowUp, FollowUpKind};
 use crate::model::state::State;
 use crate::model::state::asking::{Handled, Keepable, Topic};
-use crate::model::state::attention::Support;
 use crate::model::unsent;
 use crate::personal::saved;
 use crate::text::sanitize::{sanitize_text, truncate};
@@ -43,10 +42,7 @@ pub(super) fn request(state: &mut State) {
         .attention
         .follow_up_failed_at
         .is_some_and(|at| at.is_within(RETRY_US, state.now));
-    if has_just_failed
-        || state.is_asking(Topic::FollowUp)
-        || state.attention.support == Support::Unknown
-    {
+    if has_just_failed || state.is_asking(Topic::FollowUp) {
         return;
     }
     let id = MessageId::new(&me.uid, &wish.nonce);

@@ -67,9 +67,9 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
         effects = add_missed(state, at, frame.messages, &frame.updates);
     }
     if untold {
-        effects.extend(read_marker::send_marker(state, at));
+        read_marker::send_marker(state, at);
     }
-    effects.extend(room_members::request(state, &frame.room));
+    room_members::request(state, &frame.room);
     effects
 }
 
@@ -239,7 +239,7 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
 /// Returns whether a message of the room at index `at` counts as a mention of the user.
 fn is_for_me(state: &State, at: usize, message: &Message, is_live: bool) -> bool {
     state.rooms[at].is_conversation()
-        || state.is_notified_by(message, is_live)
+        || state.is_named_in(message, is_live)
         || state.counting.notifying_replies.contains(&message.id)
 }
 
@@ -288,7 +288,8 @@ pub(super) fn history_page(
                 at,
                 page.messages.iter().map(|message| message.id.clone()),
             );
-            responses::history_page(state, at, about, page)
+            responses::history_page(state, at, about, page);
+            Vec::new()
         }
         (None, _) => Vec::new(),
     }

@@ -4,11 +4,11 @@
 
 mod attention_sync;
 pub(super) mod client_events;
-mod extensions;
 mod files;
 mod follow_ups;
 pub(super) mod incoming;
 pub(super) mod mouse;
+mod node_frames;
 
 pub(super) mod responses;
 pub(super) mod retention;
@@ -16,15 +16,13 @@ mod room_answers;
 
 pub(super) mod user_activity;
 
-use chat_client::token_verdict::TokenVerdict;
 use chat_client::{ClientEvent, Command};
 use chat_common::private_file::OnDisk;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::limits::NAME_CHARS_MAX;
 use chat_protocol::request;
-use chat_protocol::requests::ExtensionFrame;
 use chat_protocol::server::ServerFrame;
-use chat_protocol::{Ts, Uid, UserName};
+use chat_protocol::{Ts, UserName};
 use crossterm::event::KeyCode;
 use crossterm::event::{KeyEvent, KeyEventKind, KeyModifiers};
 
@@ -34,11 +32,9 @@ use super::input::keys::{Action, ListAction, typed};
 use super::model::event::{Effect, TuiEvent};
 use crate::commands;
 use crate::controls::typing;
-use crate::controls::{back, message_actions, panel, removing, selection, switcher};
+use crate::controls::{back, message_actions, panel, removing, switcher};
 use crate::dialogs::{password_prompt, reaction_picker, search};
 use crate::files::{attaching, opening, uploading};
-use crate::input::bindings::FeatureAction;
-use crate::input::bindings::KeyAction::{self, Feature, Released};
 use crate::model::files::FileEvent;
 use crate::model::focus::FocusReports;
 use crate::model::panel::PanelInput;
@@ -47,7 +43,9 @@ use crate::notifications::seen;
 use crate::offline::{other_server, pinned_files, showing, sync};
 use crate::people::{members, on_demand};
 use crate::reading::replies;
-use crate::reading::{attention, first_unread, on_screen, paging, read_marker, reader, refresh};
+use crate::reading::{
+    attention, first_unread, on_screen, paging, read_marker, reader, refresh, selection,
+};
 use crate::rooms::quotes;
 use crate::rooms::{links, places};
 use crate::threads::{pane, summaries};
@@ -86,9 +84,7 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
     let covered_selection = state.has_dialog() && state.selection.is_some();
     let mut effects = match event {
         TuiEvent::Key(key) if key.kind == KeyEventKind::Release => Vec::new(),
-        TuiEvent::Key(key) if is_alt_prefix(state, &key) => {
-            perform(state, Feature(FeatureAction::AltPrefix))
-        }
+        TuiEvent::Key(key) if is_alt_prefix(state, &key) => perform(state, Action::AltPrefix),
         // On a slow line, Esc and a slash arrive together, and look like Alt+/.
         TuiEvent::Key(key)
             if (key.code, key.modifiers) == (KeyCode::Char('/'), KeyModifiers::ALT)
@@ -106,9 +102,8 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
         }
         TuiEvent::Paste(text) => {
             state.touched.get_or_insert(state.now);
-            let mut effects = typing::make_way(state, PanelInput::Paste(&text));
-            effects.extend(paste(state, &text));
-            effects
+            typing::make_way(state, PanelInput::Paste(&text));
+            paste(state, &text)
         }
         TuiEvent::Mouse(mouse) => {
             state.intent.removal = None;
@@ -119,13 +114,13 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
             Vec::new()
         }
         TuiEvent::Focus(on) => {
-            let marker = read_marker::mark_before_hiding(state);
+            read_marker::mark_before_hiding(state);
             state.focused = on;
             if !on && state.focus_reports == FocusReports::Unproven {
                 state.focus_reports = FocusReports::Proven;
             }
             state.focused_at = on.then_some(state.now);
-            marker.into_iter().collect()
+            Vec::new()
         }
         TuiEvent::Net(event) => client_events::handle(state, event),
         TuiEvent::Copied { chars, arrives } => {
@@ -139,7 +134,7 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
         TuiEvent::Tick(now) => tick(state, now),
     };
     if covered_selection && !state.has_dialog() {
-        effects.extend(selection::leave_marked(state));
+        selection::leave_marked(state);
     }
     follow_up(state, is_frequent, &mut effects);
     effects
@@ -152,9 +147,9 @@ fn handle_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     if let Some(effects) = removing::answer(state, key) {
         return effects;
     }
-    let mut effects = typing::make_way(state, PanelInput::Key(key));
-    effects.extend(before_key(state, key));
-    effects.extend(press(state, key));
+    typing::make_way(state, PanelInput::Key(key));
+    before_key(state, key);
+    let effects = press(state, key);
     // People close a panel with any letter, such as `q`. A slash replaces that letter, as it does a failed command.
     if may_only_close && typed(key).is_some_and(|c| c != '/') {
         state.refused = Some(state.composer().text());
@@ -165,29 +160,10 @@ fn handle_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
 /// A list, or a selected message, may have another use for the key.
 fn is_alt_prefix(state: &State, key: &KeyEvent) -> bool {
     let action = match state.selection {
-        Some(_) => state.keys.on_message(key),
-        None => state.keys.in_chat(key),
+        Some(_) => state.keys.message_action(key),
+        None => state.keys.action(key),
     };
-    action == Some(Feature(FeatureAction::AltPrefix))
-        && !(state.has_dialog() && state.keys.choice(key).is_some())
-}
-
-/// Like [`update`], for a frame that came after version 0.2.0.
-pub(crate) fn update_with_extension(state: &mut State, frame: ExtensionFrame) -> Vec<Effect> {
-    let mut effects = extensions::handle_frame(state, frame);
-    follow_up(state, false, &mut effects);
-    effects
-}
-
-/// Like [`update`], for what a server has made of this user's token.
-pub(crate) fn update_with_verdict(
-    state: &mut State,
-    uid: &Uid,
-    verdict: TokenVerdict,
-) -> Vec<Effect> {
-    let mut effects = other_server::judged(state, uid, verdict);
-    follow_up(state, false, &mut effects);
-    effects
+    action == Some(Action::AltPrefix) && !(state.has_dialog() && state.keys.choice(key).is_some())
 }
 
 /// Like [`update`], for the result of the runtime's work on a file.
@@ -206,19 +182,19 @@ fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     pinned_files::follow_up(state);
     showing::follow_up(state);
     replies::fold(state);
-    effects.extend(links::follow_waiting(state));
+    links::follow_waiting(state);
     effects.extend(back::follow_up(state));
     effects.extend(pane::follow_up(state));
     effects.extend(uploading::follow_up(state));
     opening::follow_up(state);
     selection::keep_visible(state, is_frequent);
-    effects.extend(paging::prefetch(state));
-    effects.extend(first_unread::open_room(state));
+    paging::prefetch(state);
+    first_unread::open_room(state);
     replies::fold(state);
-    effects.extend(refresh::request_page(state));
+    refresh::request_page(state);
     commands::hold_target(state);
     on_screen::follow_up(state);
-    effects.extend(read_marker::mark_read(state));
+    read_marker::mark_read(state);
     marks::remember(state);
     members::request(state);
     on_demand::request(state);
@@ -226,7 +202,7 @@ fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     summaries::request(state);
     pins::request(state);
     quotes::request(state);
-    effects.extend(monitor::update_subscription(state));
+    monitor::update_subscription(state);
     effects.extend(conversation::follow_up(state));
     state.number_rooms();
     attention_sync::request(state);
@@ -247,7 +223,7 @@ fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
     state.has_slept |= now.0 - state.now.0 > ASLEEP_US;
     state.now = now;
     flash::tick(state);
-    extensions::show_sign_on_reminder(state);
+    node_frames::show_sign_on_reminder(state);
     for room in &mut state.rooms {
         room.typing.retain(|_, (_, until)| now < *until);
     }
@@ -265,8 +241,7 @@ fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
     if state.is_online() && ping_due {
         state.pinged = Some(now);
         let asking = state.ask_node(request::Ping {}).quietly();
-        let sent = asking.then(move |state, _| responses::pong(state, now));
-        effects.extend(sent.unwrap_or_default());
+        let _ = asking.then(move |state, _| responses::pong(state, now));
     }
     effects
 }
@@ -275,27 +250,27 @@ fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
 /// key may hide the room. Also cancels any pending jump to a message, so that the view does not move later. For an
 /// editing key: cancels only a jump to [`Destination::NewestMessage`]. That jump would select a message, and the
 /// following keys would act on the message instead of typing text.
-fn before_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
-    let writes = is_writing(state, state.keys.in_chat(key));
+fn before_key(state: &mut State, key: &KeyEvent) {
+    let writes = is_writing(state, state.keys.action(key));
     if !writes || state.destination == Some(Destination::NewestMessage) {
         reader::stop_seeking(state);
     }
-    let marker = (!writes).then(|| read_marker::mark_before_hiding(state));
-    marker.flatten().into_iter().collect()
+    if !writes {
+        read_marker::mark_before_hiding(state);
+    }
 }
 
 fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
-    let bound = state.keys.in_chat(key);
-    let action = bound.and_then(KeyAction::released);
+    let action = state.keys.action(key);
     let completed = state.completion.is_some();
     if !matches!(action, Some(Action::Complete | Action::CompleteBack)) {
         state.completion = None;
     }
-    if bound != Some(Feature(FeatureAction::Attach)) {
+    if action != Some(Action::Attach) {
         state.files.pasted = None;
     }
     let refused = std::mem::take(&mut state.refused);
-    flash::key_pressed(state, is_writing(state, bound));
+    flash::key_pressed(state, is_writing(state, action));
     if action != Some(Action::Interrupt) {
         state.interrupted = None;
     }
@@ -312,17 +287,15 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
             password_prompt::press(state, action, typed(key), is_taken)
         }
         Overlay::Switcher(_) => switcher::press(state, key),
-        Overlay::Search
-            if bound == Some(Feature(FeatureAction::Back)) && state.keys.choice(key).is_none() =>
-        {
-            perform(state, Feature(FeatureAction::Back))
+        Overlay::Search if action == Some(Action::Back) && state.keys.choice(key).is_none() => {
+            perform(state, Action::Back)
         }
         Overlay::Search => search::press(state, key),
         Overlay::Reactions(_) => reaction_picker::press(state, key),
         Overlay::None if state.panel.is_some() => panel::handle(state, PanelInput::Key(key)),
         Overlay::None if state.monitor.open => press_in_monitor(state, key),
-        Overlay::None if state.selection.is_some() => selection::press(state, key),
-        Overlay::None => match (bound, typed(key)) {
+        Overlay::None if state.selection.is_some() => crate::controls::selection::press(state, key),
+        Overlay::None => match (action, typed(key)) {
             (Some(action), _) => perform(state, action),
             (None, Some('/'))
                 if refused
@@ -342,9 +315,13 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
                     .is_some_and(|line| line.chars().count() <= 2 && !line.ends_with(' ')) =>
             {
                 state.refused = refused.map(|letter| letter + " ");
-                insert_text(state, " ")
+                insert_text(state, " ");
+                Vec::new()
             }
-            (None, Some(c)) => insert_text(state, c.encode_utf8(&mut [0; 4])),
+            (None, Some(c)) => {
+                insert_text(state, c.encode_utf8(&mut [0; 4]));
+                Vec::new()
+            }
             (None, None) => Vec::new(),
         },
     }
@@ -354,13 +331,13 @@ fn press_in_monitor(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     if state.monitor.is_typing_filter && monitor::edit_filter(state, key, typed(key)) {
         return Vec::new();
     }
-    match state.keys.in_monitor(key) {
-        Some(Released(Action::Pane(action))) => {
+    match state.keys.pane_action(key) {
+        Some(Action::Pane(action)) => {
             monitor::perform(state, action);
             Vec::new()
         }
-        Some(Released(Action::Cancel)) | None => Vec::new(),
-        Some(Released(Action::Interrupt)) => interrupt_twice(state),
+        Some(Action::Cancel) | None => Vec::new(),
+        Some(Action::Interrupt) => interrupt_twice(state),
         Some(action) => perform(state, action),
     }
 }
@@ -398,9 +375,8 @@ fn press_in_name(state: &mut State, key: &KeyEvent, action: Option<Action>) -> V
 }
 
 /// Returns whether the key edits the composer's text or moves the cursor in it.
-fn is_writing(state: &State, action: Option<KeyAction>) -> bool {
-    let edits = |action: Action| action != Action::Send && action.is_writing();
-    let writes = action.is_none_or(|action| action.released().is_some_and(edits));
+fn is_writing(state: &State, action: Option<Action>) -> bool {
+    let writes = action.is_none_or(Action::edits_text);
     writes && !state.has_dialog() && state.selection.is_none() && !state.monitor.open
 }
 
@@ -486,14 +462,14 @@ fn propose_name(state: &mut State, typed: &str) {
     state.directory.typed_full_name = full_name.map(|full_name| (proposal, full_name));
 }
 
-fn insert_text(state: &mut State, text: &str) -> Vec<Effect> {
+fn insert_text(state: &mut State, text: &str) {
     if !state.composer().has_room_for(text) {
         attaching::refuse_long_text(state);
-        return Vec::new();
+        return;
     }
     state.composer_mut().insert(text);
     state.sent_lines.stop_browsing();
-    sending::send_typing(state)
+    sending::send_typing(state);
 }
 
 fn paste(state: &mut State, text: &str) -> Vec<Effect> {
@@ -545,11 +521,11 @@ fn paste(state: &mut State, text: &str) -> Vec<Effect> {
         Overlay::None if state.panel.is_some() => panel::handle(state, PanelInput::Paste(text)),
         Overlay::None if state.monitor.open => Vec::new(),
         Overlay::None => {
-            let mut effects = selection::leave(state);
+            selection::leave(state);
             let fits = state.composer().has_room_for(text);
-            effects.extend(insert_text(state, text));
+            insert_text(state, text);
             attaching::offer_paste(state, text, fits);
-            effects
+            Vec::new()
         }
     }
 }

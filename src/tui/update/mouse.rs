@@ -58,7 +58,7 @@ pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect>
             | Overlay::Password(_),
             _,
         ) => {}
-        (Overlay::Search, up) => return search::go(state, if up { -1 } else { 1 }),
+        (Overlay::Search, up) => search::go(state, if up { -1 } else { 1 }),
         (Overlay::Switcher(switcher), _) => {
             let in_sight = switcher::in_sight(state.size);
             switcher.list.move_by(if up { -1 } else { 1 }, in_sight);
@@ -71,7 +71,8 @@ pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect>
             monitor::move_by(state, if up { -1 } else { 1 })
         }
         (Overlay::None, _) if is_beside_thread => {
-            return reader::scroll_beside_thread(state, if up { -WHEEL_ROWS } else { WHEEL_ROWS });
+            reader::scroll_beside_thread(state, if up { -WHEEL_ROWS } else { WHEEL_ROWS });
+            return Vec::new();
         }
         (Overlay::None, true) => reader::scroll(state, -WHEEL_ROWS),
         (Overlay::None, false) => reader::scroll(state, WHEEL_ROWS),
@@ -85,10 +86,10 @@ fn handle_click(state: &mut State, mouse: &MouseEvent) -> Vec<Effect> {
     let at = Cell::new(mouse.column, mouse.row);
     flash::key_pressed(state, false);
     reader::stop_seeking(state);
-    let mut effects: Vec<Effect> = read_marker::mark_before_hiding(state).into_iter().collect();
-    effects.extend(click_target(state, mouse, at));
+    read_marker::mark_before_hiding(state);
+    let effects = click_target(state, mouse, at);
     // Wherever the user has clicked, typing writes text afterwards.
-    effects.extend(selection::leave_marked(state));
+    selection::leave_marked(state);
     effects
 }
 
@@ -117,7 +118,7 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
         rows.drain(list::scrolled_out(state, &rows, parts.rooms.height));
         // The first row of the room list has the team's name.
         match row.checked_sub(1).and_then(|row| rows.get(row)) {
-            Some(ListRow::Room { at, .. }) => return navigation::show_room(state, *at),
+            Some(ListRow::Room { at, .. }) => navigation::show_room(state, *at),
             Some(ListRow::Heading(section)) => list::toggle_section(state, *section),
             None => {}
         }
@@ -132,7 +133,8 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
         return state.flash_if_failed(outcome);
     }
     if let Some(room) = view::room_tab_at(state, parts.status, at) {
-        return navigation::show_room(state, room);
+        navigation::show_room(state, room);
+        return Vec::new();
     }
     if parts.topic.contains(at)
         && state
@@ -159,20 +161,22 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
             return state.flash_if_failed(outcome);
         }
         let Some(root) = thread_at(state.room(), &selection::rows(state), row) else {
-            return selection::click(state, row);
+            selection::click(state, row);
+            return Vec::new();
         };
         let outcome = pane::open(state, root);
         return state.flash_if_failed(outcome);
     }
     if parts.composer.contains(at) {
-        return selection::leave(state);
+        selection::leave(state);
+        return Vec::new();
     }
     if parts.notice.contains(at)
         && state
             .room()
             .is_some_and(|room| room.new_below > 0 || room.unread > 0)
     {
-        return reader::to_newest(state);
+        reader::to_newest(state);
     }
     Vec::new()
 }

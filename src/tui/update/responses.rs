@@ -6,34 +6,23 @@ use chat_protocol::server::{History, MemberInfo, RoomInfo};
 
 use crate::controls::switcher;
 use crate::conversation;
-use crate::model::event::Effect;
 use crate::model::room::former_title;
 use crate::model::state::requests::ListPurpose;
 use crate::model::state::{ConnectionState, Destination, RoomRequest, State};
-use crate::model::unread::CountSource;
 use crate::people::members;
 use crate::reading::replies;
-use crate::reading::{jump, reader, refresh, selection, unread};
-use crate::rooms::private_rooms;
+use crate::reading::{jump, reader, refresh, selection};
 use crate::text::sanitize::sanitize_text;
 
 /// Maximum number of room names to remember for completion with Tab.
 const KNOWN_ROOMS_MAX: usize = 500;
-
-/// Maximum number of rooms that the client opens when the user first signs in on a device.
-const RESTORED_ROOMS: usize = 20;
 
 /// Maximum number of direct conversations that the client opens when the user first signs in on a device. It opens the
 /// most recently active ones.
 const RECENT_CONVERSATIONS: usize = 10;
 
 /// Applies a page of history that the client has requested.
-pub fn history_page(
-    state: &mut State,
-    at: usize,
-    about: RoomRequest,
-    page: History,
-) -> Vec<Effect> {
+pub fn history_page(state: &mut State, at: usize, about: RoomRequest, page: History) {
     if let RoomRequest::Around { id, mark } = &about {
         return jump::apply_page(state, at, id, *mark, page);
     }
@@ -58,18 +47,17 @@ pub fn history_page(
         }
         RoomRequest::Refresh => {
             refresh::apply_page(room, page);
-            return Vec::new();
+            return;
         }
         RoomRequest::Around { .. }
         | RoomRequest::AddMember
         | RoomRequest::Who
         | RoomRequest::Members
         | RoomRequest::Whois(_)
-        | RoomRequest::Rooms
         | RoomRequest::Read
         | RoomRequest::Leaving
         | RoomRequest::Removing
-        | RoomRequest::Retention { .. } => return Vec::new(),
+        | RoomRequest::Retention { .. } => return,
     }
     let top_item = room.top_item().cloned();
     room.timeline.trim(top_item.as_ref());
@@ -79,33 +67,18 @@ pub fn history_page(
         reader::stop_seeking(state);
         selection::begin(state);
     }
-    Vec::new()
 }
 
-/// Handles the node's list of rooms. Shows the list if a command or the switcher requested it. A node of version 0.2.0
-/// has no other way to say which rooms are the user's, and what is unread.
-pub fn room_list(state: &mut State, purpose: &ListPurpose, list: &[RoomInfo]) -> Vec<Effect> {
+/// Handles the node's list of rooms. Shows the list if a command or the switcher requested it.
+pub fn room_list(state: &mut State, purpose: &ListPurpose, list: &[RoomInfo]) {
     let public = list.iter().filter(|info| {
         !info.room.starts_with('@') && !state.directory.groups.contains_key(&info.room)
     });
     let names = public.take(KNOWN_ROOMS_MAX).map(|info| info.room.clone());
     state.known_rooms = names.collect();
-    // At the user's first sign-in on this device, the client opens the rooms that the user has read on other devices.
+    // At the user's first sign-in on this device, the client opens the most recent conversations.
     let is_new_device =
         *purpose == ListPurpose::Refresh && std::mem::take(&mut state.is_new_device);
-    let has_counts = state.counting.source == CountSource::RoomList;
-    let mut effects = Vec::new();
-    if has_counts && *purpose == ListPurpose::Refresh {
-        effects = open_own_rooms(state, list, is_new_device);
-    }
-    for info in list
-        .iter()
-        .filter(|info| has_counts && !info.room.starts_with('@'))
-    {
-        if let Some(at) = state.index_of(&info.room) {
-            unread::apply_listed(state, at, info);
-        }
-    }
     let reused = list.iter().filter_map(|info| info.user.clone());
     state.reused_names = reused.collect();
     let mut direct: Vec<&RoomInfo> = list
@@ -131,13 +104,10 @@ pub fn room_list(state: &mut State, purpose: &ListPurpose, list: &[RoomInfo]) ->
         if state.rooms[at].called.is_none() {
             state.rooms[at].called.clone_from(&info.user);
         }
-        if has_counts {
-            unread::apply_listed(state, at, info);
-        }
     }
     if *purpose == ListPurpose::Switcher {
         switcher::apply_rooms(state, list);
-        return effects;
+        return;
     }
     if let ListPurpose::Command(room) = purpose {
         let lines = list.iter().filter(|info| !is_ignored(state, info));
@@ -149,26 +119,6 @@ pub fn room_list(state: &mut State, purpose: &ListPurpose, list: &[RoomInfo]) ->
         };
         state.add_note(room, text);
     }
-    effects
-}
-
-/// Opens the rooms that the user has joined on any device, and on a new device also those that the user has read.
-fn open_own_rooms(state: &mut State, list: &[RoomInfo], is_new_device: bool) -> Vec<Effect> {
-    let opens_own_rooms = std::mem::take(&mut state.opens_own_rooms);
-    let is_missing = |info: &&RoomInfo| {
-        let was_read = info.room.starts_with('&') || info.visited;
-        let is_own = (opens_own_rooms && info.own) || (is_new_device && was_read);
-        is_own && !info.room.starts_with('@') && state.index_of(&info.room).is_none()
-    };
-    let missing: Vec<&RoomInfo> = list
-        .iter()
-        .filter(is_missing)
-        .take(RESTORED_ROOMS)
-        .collect();
-    let effects = missing
-        .into_iter()
-        .flat_map(|info| private_rooms::joined_elsewhere(state, &info.room));
-    effects.collect()
 }
 
 /// Returns whether `info` describes a conversation with an ignored user.

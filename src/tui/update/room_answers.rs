@@ -5,11 +5,10 @@ use chat_protocol::requests::AnyFrame;
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ErrorCode, RoomRef, ServerFrame};
 
-use super::{incoming, responses, retention, user_activity};
+use super::{incoming, retention, user_activity};
 use crate::commands::people;
 use crate::model::event::Effect;
 use crate::model::state::asking::CONNECTION_LOST;
-use crate::model::state::requests::ListPurpose;
 use crate::model::state::{RoomRequest, State};
 use crate::model::timeline::HistoryEdge;
 use crate::model::unread::Opening;
@@ -43,13 +42,6 @@ pub(super) fn handle(
         (ServerFrame::Account(answer), RoomRequest::Retention { .. }) => {
             retention::handle_frame(state, &answer, Some(room))
         }
-        (ServerFrame::Rooms(list), _) => {
-            return responses::room_list(
-                state,
-                &ListPurpose::Command(room.to_owned()),
-                &list.rooms,
-            );
-        }
         (ServerFrame::Ok(_), RoomRequest::Removing) => return room_removed(state, room),
         _ => {}
     }
@@ -71,7 +63,6 @@ fn lost(state: &mut State, room: &str, about: &RoomRequest) {
         (
             RoomRequest::Who
             | RoomRequest::Whois(_)
-            | RoomRequest::Rooms
             | RoomRequest::AddMember
             | RoomRequest::Removing
             | RoomRequest::Retention { .. },
@@ -96,8 +87,8 @@ fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {
         ));
         return vec![membership::join(&mut state.rooms[at], &name)];
     }
-    let (_, mut effects) = membership::close(state, at, None);
-    effects.extend([state.save_outbox(), state.save_rooms()]);
+    membership::close(state, at, None);
+    let mut effects = vec![state.save_outbox(), state.save_rooms()];
     // Without `Command::Leave`, the network client would rejoin the room on the next connection, which would recreate
     // it.
     effects.push(Effect::Net(Command::Leave { room: name }));
@@ -157,10 +148,7 @@ fn room_request_failed(
             reader::stop_seeking_message(state, id);
             state.flash_news(error.message);
         }
-        (
-            RoomRequest::Who | RoomRequest::Whois(_) | RoomRequest::Rooms | RoomRequest::Removing,
-            _,
-        ) => {
+        (RoomRequest::Who | RoomRequest::Whois(_) | RoomRequest::Removing, _) => {
             state.flash_news(error.message);
         }
     }

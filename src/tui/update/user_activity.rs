@@ -12,19 +12,16 @@ use crate::model::directory::presence_of;
 use crate::model::event::Effect;
 use crate::model::room::TYPING_ENDS_US;
 use crate::model::state::State;
-use crate::model::unread::CountSource;
 use crate::people::{directory, notify};
 use crate::rooms::room_members;
 use crate::text::sanitize::sanitize_text;
 
-/// Returns whether the timeline should show a notice when the user `uid` comes or goes. It does so only for guests, or for
-/// everybody if the node does not say who is a member.
+/// Returns whether the timeline should show a notice when the user `uid` comes or goes. It does so only for guests.
 fn announces_presence(state: &State, uid: &Uid, name: &str) -> bool {
     let directory = &state.directory;
     let is_guest =
         directory.loaded_at.is_some() && directory.is_guest(uid) && !directory.apps.contains(uid);
-    let is_told = is_guest || state.counting.source == CountSource::RoomList;
-    is_told && !state.hides_joins && !state.is_me(uid) && !state.ignored.hides(uid, name)
+    is_guest && !state.hides_joins && !state.is_me(uid) && !state.ignored.hides(uid, name)
 }
 
 pub(super) fn user_join(state: &mut State, joined: UserJoined) {

@@ -89,7 +89,6 @@ pub fn acknowledge_all(state: &mut State, ids: Vec<MessageId>) -> Outcome {
 
 /// `others` is the number of further pages that the same command acknowledges.
 fn acknowledge_among(state: &mut State, id: Option<MessageId>, others: usize) -> Outcome {
-    state.check_v0_4_requests()?;
     let waiting = match &id {
         Some(id) => state
             .urgent_message(id)
@@ -161,7 +160,6 @@ fn acknowledge_later(state: &mut State, room: String, id: MessageId, named: &str
 
 /// Ends this urgent message, or else the user's newest that waits. The node lets administrators end those of others.
 pub fn resolve(state: &mut State, id: Option<MessageId>) -> Outcome {
-    state.check_v0_4_requests()?;
     let newest = state.own_waiting_pages().last();
     let id = id.or(newest.map(|urgent| urgent.id.clone()));
     let id = id.ok_or("you have no open page")?;

@@ -7,7 +7,6 @@ use crate::model::state::State;
 use crate::writing::{outbox, sending};
 
 pub fn send(state: &mut State, text: &str) -> Outcome {
-    state.check_v0_4_requests()?;
     // Only one message can be the urgent one, so the text must not be split.
     sending::parse(text)?;
     let is_conversation = state.room().is_some_and(|room| room.is_conversation());

@@ -8,7 +8,6 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Clear, Widget};
 
 use super::drawing::{draw_lines, draw_panel, key_hint};
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::{Action, ListAction};
 use crate::layout;
 use crate::model::panel::ThreadList;
@@ -26,7 +25,7 @@ const ORIGIN_CELLS_MIN: usize = 10;
 pub fn draw_urgent(state: &State, area: Rect, buffer: &mut Buffer) {
     let mut waiting = state.awaiting_me();
     let Some(urgent) = waiting.next() else { return };
-    let key = key_of(state, FeatureAction::AcknowledgeShown).unwrap_or_else(|| "/ack".to_owned());
+    let key = key_of(state, Action::AcknowledgeShown).unwrap_or_else(|| "/ack".to_owned());
     let hint = match waiting.count() {
         0 => format!(" {key} acknowledges "),
         more => format!(" {key} · {more} more: /ack all "),
@@ -51,7 +50,7 @@ pub fn draw_urgent(state: &State, area: Rect, buffer: &mut Buffer) {
 
 /// Returns the number of unread replies in followed threads, for the right end of the heading.
 pub fn thread_count(state: &State) -> String {
-    let key = key_of(state, FeatureAction::Threads).unwrap_or_else(|| "/threads".to_owned());
+    let key = key_of(state, Action::Threads).unwrap_or_else(|| "/threads".to_owned());
     match state.unread_replies() {
         0 => String::new(),
         count => format!(" !{count} in threads ({key}) "),
@@ -84,8 +83,8 @@ pub fn draw_threads(state: &State, threads: &ThreadList, buffer: &mut Buffer) {
     let opens = key_hint(state, Action::Choice(ListAction::Take), "opens");
     let is_followed = threads.list.chosen().is_none_or(|thread| thread.following);
     let does = if is_followed { "unfollows" } else { "follows" };
-    let follows = key_of(state, FeatureAction::Follow)
-        .map_or(String::new(), |key| format!(" · {key} {does}"));
+    let follows =
+        key_of(state, Action::Follow).map_or(String::new(), |key| format!(" · {key} {does}"));
     let closes = key_hint(state, Action::Choice(ListAction::Leave), "closes");
     draw_panel(
         &format!(" threads{opens}{follows}{closes} "),
@@ -190,6 +189,6 @@ fn thread_rows(
     ]
 }
 
-fn key_of(state: &State, action: FeatureAction) -> Option<String> {
-    state.keys.first_key(KeyAction::Feature(action))
+fn key_of(state: &State, action: Action) -> Option<String> {
+    state.keys.first(action)
 }

@@ -7,7 +7,6 @@ use ratatui::widgets::{Clear, Widget};
 
 use super::drawing::{draw_lines, key_hint};
 use crate::files::attaching::key_of;
-use crate::input::bindings::FeatureAction;
 use crate::input::keys::{Action, ListAction};
 use crate::model::files::previews::{Preview, Shape, Viewer};
 use crate::model::state::{Overlay, State};
@@ -45,7 +44,7 @@ pub(super) fn draw_attached(state: &State, area: Rect, buffer: &mut Buffer) {
         }
         let cells = usize::from(area.width);
         if at + 1 == count && cells >= HINT_FROM_CELLS {
-            hint += &format!(" {} removes", key_of(state, FeatureAction::Detach));
+            hint += &format!(" {} removes", key_of(state, Action::Detach));
         }
         let cells = cells.saturating_sub(width(&hint));
         let name_cells = cells.saturating_sub(width(&details)).max(cells / 2);
@@ -86,7 +85,7 @@ pub(super) fn draw_viewer(state: &State, viewer: &Viewer, buffer: &mut Buffer) {
     let saves = if state.ssh.is_in_use {
         String::new()
     } else {
-        format!(" · {} saves", key_of(state, FeatureAction::Save))
+        format!(" · {} saves", key_of(state, Action::Save))
     };
     let closes = key_hint(state, Action::Choice(ListAction::Leave), "closes");
     let details = file_rows::details(link);

@@ -9,7 +9,6 @@ use ratatui::widgets::Widget;
 use super::drawing::{draw_lines, key_hint};
 use super::rooms::room_unread_label;
 use super::{attention, people, status};
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::Action;
 use crate::model::room::TuiRoom;
 use crate::model::room::total_attention;
@@ -131,9 +130,7 @@ fn details(state: &State, room: &TuiRoom, cells: usize) -> String {
 /// Returns the number of pins, and that of the people if the screen has no list of them.
 fn counts(state: &State, room: &TuiRoom, is_wide: bool) -> String {
     let pins = room.details.pins.len();
-    let key = state
-        .keys
-        .first_key(KeyAction::Feature(FeatureAction::Pins));
+    let key = state.keys.first(Action::Pins);
     let key = key
         .filter(|_| is_wide)
         .map_or(String::new(), |key| format!(" ({key})"));

@@ -8,7 +8,6 @@ use ratatui::widgets::{Clear, Widget};
 
 use super::drawing::{draw_lines, draw_panel, key_hint};
 use crate::files::attaching::key_of;
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::{Action, ListAction};
 use crate::layout;
 use crate::model::message_list::{ListKind, MessageList};
@@ -39,16 +38,15 @@ pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
     };
     let pin_key = state
         .keys
-        .first_key(KeyAction::Feature(FeatureAction::Pin))
+        .first(Action::Pin)
         .filter(|_| matches!(shown.kind, ListKind::Pins(_)));
     let unpins = pin_key.map_or(String::new(), |key| format!(" · {key} unpins"));
     let takes = match shown.kind {
         ListKind::Files(_) => {
-            let [save, view] =
-                [FeatureAction::Save, FeatureAction::View].map(|action| key_of(state, action));
+            let [save, view] = [Action::Save, Action::View].map(|action| key_of(state, action));
             format!(" · {save} saves · {view} shows")
         }
-        ListKind::Saved => format!(" · {} unsaves", key_of(state, FeatureAction::SaveForLater)),
+        ListKind::Saved => format!(" · {} unsaves", key_of(state, Action::SaveForLater)),
         ListKind::Mentions | ListKind::Pins(_) | ListKind::Lost => String::new(),
     };
     let goes = key_hint(
@@ -137,7 +135,7 @@ fn summary(state: &State, shown: &MessageList) -> String {
             let select = state
                 .keys
                 .first(Action::Select)
-                .zip(state.keys.first_key(KeyAction::Feature(FeatureAction::Pin)));
+                .zip(state.keys.first(Action::Pin));
             let how = select.map_or(
                 "/pin pins the newest message".to_owned(),
                 |(select, pin)| format!("{select} selects a message, {pin} pins it"),

@@ -7,7 +7,6 @@ use ratatui::widgets::{Block, Borders, Widget};
 
 use super::drawing::draw_lines;
 use crate::files::attaching::key_of;
-use crate::input::bindings::FeatureAction;
 use crate::input::keys::Action;
 use crate::model::room::{Membership, ScrollPosition, TuiRoom};
 use crate::model::selection::MessageTarget;
@@ -162,12 +161,8 @@ pub fn draw_notice(state: &State, area: Rect, buffer: &mut Buffer) {
                 .rooms
                 .get(state.active)
                 .map_or(Vec::new(), |room| room.typing_names(state.now));
-            let saving = super::files::saving(state).map(|saving| {
-                format!(
-                    "{saving} · {} cancels",
-                    key_of(state, FeatureAction::Detach)
-                )
-            });
+            let saving = super::files::saving(state)
+                .map(|saving| format!("{saving} · {} cancels", key_of(state, Action::Detach)));
             let standing = standing_notice(state).filter(|_| names.is_empty());
             let text = saving.or(standing).unwrap_or_else(|| typing_text(&names));
             let writers = truncate(&text, left);

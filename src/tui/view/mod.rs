@@ -36,10 +36,7 @@ use super::model::state::{Overlay, State};
 use crate::rows::screen;
 
 pub(crate) use attention::thread_count_area;
-pub use rooms::first_in_sight as first_room_in_sight;
 pub(crate) use status::room_tab_at;
-
-pub use super::text::unread_label::unread_label;
 
 pub fn draw(state: &State, frame: &mut Frame<'_>) {
     state.links.on_screen.begin_screen();

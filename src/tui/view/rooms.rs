@@ -124,16 +124,6 @@ fn section_heading(state: &State, section: RoomSection, cells: usize) -> Line<'s
     ])
 }
 
-/// Returns the place of the topmost room in a list of this height. The list scrolls so that the active room is visible.
-pub fn first_in_sight(state: &State, height: u16) -> usize {
-    let rows = list::rows(state, height);
-    let above = &rows[..list::first_in_sight(state, &rows, height)];
-    above
-        .iter()
-        .filter(|row| matches!(row, ListRow::Room { .. }))
-        .count()
-}
-
 /// Formats the number of a room's unread messages. `!2 5` means five unread messages, of which two are mentions or
 /// direct messages; a plain `5` means five ordinary ones. If `short` is true, `!2 5` becomes `!2`.
 pub fn room_unread_label(room: &TuiRoom, short: bool) -> String {

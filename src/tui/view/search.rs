@@ -75,11 +75,7 @@ fn result_count(state: &State) -> String {
         (Phase::Idle | Phase::Failed(_), _) | (_, 0) => String::new(),
         (Phase::Done, count) => {
             let more = if search.more { " and more" } else { "" };
-            if search.by_prefix {
-                format!(" no exact match; {count}{more} found with *{partial} ")
-            } else {
-                format!(" {count}{more} found{partial} ")
-            }
+            format!(" {count}{more} found{partial} ")
         }
     }
 }
@@ -113,10 +109,6 @@ fn result_lines(state: &State, area: Rect) -> Vec<Line<'static>> {
         Phase::Failed(why) => sentence(why, theme.warning()),
         Phase::Done if search.partial => sentence(
             "nothing was found yet: the search index is still being built",
-            theme.quiet(),
-        ),
-        Phase::Done if search.by_prefix => sentence(
-            "nothing was found, not even as the beginning of a word",
             theme.quiet(),
         ),
         Phase::Done => sentence("nothing was found", theme.quiet()),

@@ -4,7 +4,6 @@ use chat_protocol::Ts;
 use ratatui::text::{Line, Span};
 
 use crate::files::opening::openables;
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::ListAction;
 use crate::input::keys::{Action, MessageAction};
 use crate::model::event::OutboxEntry;
@@ -113,12 +112,9 @@ pub fn keys(state: &State, cells: usize) -> Line<'static> {
     let Some(selection) = &state.selection else {
         return Line::default();
     };
-    let key = |message_action| state.keys.first(Action::Deed(message_action));
+    let key = |message_action| state.keys.first(Action::Message(message_action));
     if selection.deleting {
-        let key = state
-            .keys
-            .first_key(KeyAction::Feature(FeatureAction::Confirm))
-            .unwrap_or_default();
+        let key = state.keys.first(Action::Confirm).unwrap_or_default();
         let mut words = format!("{key} deletes it for good · any other key keeps it");
         if let Some(SelectedMessage::Post(post)) = chosen(state)
             && let Some(text) = with_names(&post.message)
@@ -152,7 +148,7 @@ pub fn more_keys(state: &State, cells: usize) -> Line<'static> {
     }
     let back = state
         .keys
-        .first(Action::Deed(MessageAction::Leave))
+        .first(Action::Message(MessageAction::Leave))
         .unwrap_or_default();
     let first_cells =
         usize::from(screen_regions(state).composer.width).saturating_sub(width(&back));
@@ -168,49 +164,44 @@ fn hints(state: &State) -> Vec<Hint> {
         let key = state.keys.first(Action::Choice(ListAction::Take));
         return Vec::from_iter(key.map(|key| (key, "open thread")));
     }
-    let key = |message_action| state.keys.first(Action::Deed(message_action));
-    let released = available_actions(state)
+    let key = |message_action| state.keys.first(Action::Message(message_action));
+    let available = available_actions(state)
         .into_iter()
         .filter_map(|(action, words)| Some((key(action)?, words)));
-    let mut hints: Vec<Hint> = file_hints(state).chain(released).collect();
+    let mut hints: Vec<Hint> = file_hints(state).chain(available).collect();
     if let Some(SelectedMessage::Post(post)) = chosen(state)
         && !post.message.deleted
     {
         let features = [
-            (FeatureAction::Thread, "thread"),
+            (Action::Thread, "thread"),
             (
-                FeatureAction::Pin,
+                Action::Pin,
                 if pins::is_pinned(&post.message) {
                     "unpin"
                 } else {
                     "pin"
                 },
             ),
-            (FeatureAction::MarkUnread, "mark unread"),
-            (FeatureAction::CopyLink, "copy link"),
-        ];
-        let newer = [
-            (FeatureAction::Follow, "follow"),
-            (FeatureAction::SaveForLater, "later"),
-            (FeatureAction::Remind, "remind"),
-            (FeatureAction::Card, "who"),
+            (Action::MarkUnread, "mark unread"),
+            (Action::CopyLink, "copy link"),
+            (Action::Follow, "follow"),
+            (Action::SaveForLater, "later"),
+            (Action::Remind, "remind"),
+            (Action::Card, "who"),
         ];
         if state
             .awaiting_me()
             .any(|urgent| urgent.id == post.message.id)
         {
-            let key = state
-                .keys
-                .first_key(KeyAction::Feature(FeatureAction::Acknowledge));
+            let key = state.keys.first(Action::Acknowledge);
             hints.splice(..0, key.map(|key| (key, "acknowledge")));
         }
         let features = features
             .into_iter()
-            .chain(newer.into_iter().filter(|_| state.has_v0_4_requests()))
             .skip(usize::from(state.thread.is_some()));
-        hints.extend(features.filter_map(|(action, words)| {
-            Some((state.keys.first_key(KeyAction::Feature(action))?, words))
-        }));
+        hints.extend(
+            features.filter_map(|(action, words)| Some((state.keys.first(action)?, words))),
+        );
     }
     if let (Some(up), Some(down)) = (key(MessageAction::Up), key(MessageAction::Down)) {
         hints.push((format!("{up}/{down}"), "move"));
@@ -231,13 +222,14 @@ fn file_hints(state: &State) -> impl Iterator<Item = Hint> {
         Some(SelectedMessage::Pending(_)) | None => (Vec::new(), false),
     };
     let actions = [
-        opens.then_some((FeatureAction::Open, "open")),
-        (!files.is_empty() && !state.ssh.is_in_use).then_some((FeatureAction::Save, "save")),
-        (!files.is_empty()).then_some((FeatureAction::View, "view")),
+        opens.then_some((Action::Open, "open")),
+        (!files.is_empty() && !state.ssh.is_in_use).then_some((Action::Save, "save")),
+        (!files.is_empty()).then_some((Action::View, "view")),
     ];
-    actions.into_iter().flatten().filter_map(|(action, words)| {
-        Some((state.keys.first_key(KeyAction::Feature(action))?, words))
-    })
+    actions
+        .into_iter()
+        .flatten()
+        .filter_map(|(action, words)| Some((state.keys.first(action)?, words)))
 }
 
 /// Returns the hints that fit into `cells`, the others, and the cells that are left.

@@ -9,12 +9,11 @@ use crate::model::state::State;
 use crate::reading::selection;
 
 pub(crate) fn begin(state: &mut State) -> Vec<Effect> {
-    let mut effects = selection::leave(state);
+    selection::leave(state);
     state.files.edited = Some(place(state));
     let job = FileJob::Edit(state.composer().text());
     state.files.jobs.push_back(job);
-    effects.push(Effect::KeepDrafts(OnDisk::Later));
-    effects
+    vec![Effect::KeepDrafts(OnDisk::Later)]
 }
 
 /// Returns why the composer cannot take the editor's text, if so. The runtime then keeps the file.

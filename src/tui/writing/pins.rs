@@ -17,22 +17,22 @@ pub fn is_pinned(message: &Message) -> bool {
 
 /// Pins a message of the shown room.
 pub fn pin(state: &mut State, id: MessageId) -> Outcome {
-    react(state, id, true)
-}
-
-/// Takes everybody's pin off a message of the shown room, or only the user's if the node cannot do more.
-pub fn unpin(state: &mut State, id: MessageId) -> Outcome {
-    match state.room().and_then(TuiRoom::to_room_ref) {
-        Some(room) if state.has_current_node() => {
-            state.ask_node(request::Unpin { room, id }).then(|_, _| ())
-        }
-        Some(_) | None => react(state, id, false),
-    }
-}
-
-fn react(state: &mut State, id: MessageId, on: bool) -> Outcome {
     let emoji = PIN.to_owned();
-    changes::submit(state, OutboxChange::React { id, emoji, on })
+    changes::submit(
+        state,
+        OutboxChange::React {
+            id,
+            emoji,
+            on: true,
+        },
+    )
+}
+
+/// Takes everybody's pin off a message of the shown room.
+pub fn unpin(state: &mut State, id: MessageId) -> Outcome {
+    let room = state.room().and_then(TuiRoom::to_room_ref);
+    let room = room.ok_or("no room is open: /join ROOM opens one")?;
+    state.ask_node(request::Unpin { room, id }).then(|_, _| ())
 }
 
 /// Requests the pins of the shown room, unless they are known. The client calls this after each event.
@@ -45,7 +45,7 @@ pub fn request(state: &mut State) {
     let is_asking = state.is_asking(Topic::Pins);
     if let Some(reference) = room
         .to_room_ref()
-        .filter(|_| state.has_current_node() && !is_asking)
+        .filter(|_| state.counting.has_answer && !is_asking)
     {
         let name = room.name.clone();
         let room = reference;

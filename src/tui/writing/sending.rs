@@ -3,9 +3,10 @@
 use chat_markup::slack_markup::with_emoji;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::outgoing_text::messages;
+use chat_protocol::request;
 use chat_protocol::server::{ErrorFrame, Message, Sent};
 use chat_protocol::typed_line::TypedLine;
-use chat_protocol::{ClientFrame, MessageId, Nonce, Text};
+use chat_protocol::{MessageId, Nonce, Text};
 
 use super::changes;
 use super::outbox;
@@ -19,7 +20,7 @@ use crate::model::state::State;
 use crate::model::timeline::HistoryEdge;
 use crate::model::unsent;
 use crate::reading::reader;
-use crate::rooms::{room_members, unknown_user};
+use crate::rooms::unknown_user;
 use crate::text::file_lines;
 use crate::threads;
 
@@ -56,11 +57,6 @@ pub(crate) fn send_parts(
     reply_to: Option<MessageId>,
     mut last_nonce: Option<Nonce>,
 ) -> Outcome {
-    let whole = parts
-        .iter()
-        .map(Text::as_str)
-        .collect::<Vec<_>>()
-        .join("\n");
     let in_thread = state.thread.as_deref().map(|pane| pane.root.clone());
     // All parts of a long reply belong into its thread.
     let in_thread = in_thread.or_else(|| reply_to.clone().filter(|_| state.shows_folded_room()));
@@ -72,7 +68,8 @@ pub(crate) fn send_parts(
         room.count.is_marked = false;
     }
     room.typing_sent = None;
-    let mut effects = reader::to_newest(state);
+    reader::to_newest(state);
+    let mut effects = Vec::new();
     let mut reply_to = reply_to;
     let count = parts.len();
     for (at, text) in parts.into_iter().enumerate() {
@@ -82,12 +79,6 @@ pub(crate) fn send_parts(
             Some(nonce) => outbox::submit_as(state, nonce, content)?,
             None => outbox::submit(state, content)?,
         });
-    }
-    // A node that knows groups tells the author by itself.
-    if !state.has_v0_4_requests()
-        && let Some(hint) = room_members::describe_missing_readers(state, &whole)
-    {
-        state.flash_news(hint);
     }
     Ok(effects)
 }
@@ -282,11 +273,11 @@ pub fn failed(state: &mut State, nonce: &Nonce, error: ErrorFrame) -> Vec<Effect
 
 /// After a change in the composer, tells the others in the room that the user is typing, but at most once per
 /// `TYPING_INTERVAL_US`.
-pub fn send_typing(state: &mut State) -> Vec<Effect> {
+pub fn send_typing(state: &mut State) {
     let now = state.now;
     let online = state.is_online();
     let Some(room) = state.room_mut() else {
-        return Vec::new();
+        return;
     };
     let text = room.composer.before_cursor();
     let writes = room.composer.purpose == Purpose::New;
@@ -297,15 +288,14 @@ pub fn send_typing(state: &mut State) -> Vec<Effect> {
     // Send no typing notice until the node has confirmed that the user has joined the room.
     let is_in = room.is_direct() || room.membership == Membership::Joined;
     if !online || !is_in || !writes || command || !due || room.composer.is_empty() {
-        return Vec::new();
+        return;
     }
     let Some(reference) = room.to_room_ref() else {
-        return Vec::new();
+        return;
     };
     room.typing_sent = Some(now);
-    let frame = ClientFrame::Typing {
+    state.tell_node(request::Typing {
         room: reference,
         on: true,
-    };
-    vec![state.send_frame(frame)]
+    });
 }

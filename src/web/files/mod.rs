@@ -15,7 +15,7 @@ use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderName, HeaderValue, Method, Response, header};
-use chat_client::files::{ByteStream, FileConnection, FilesError};
+use chat_client::files::{ByteStream, FileConnection};
 use chat_common::lock::lock;
 use chat_common::starttls::cluster_fingerprint;
 use chat_gateway::switchboard::LinkState;
@@ -178,13 +178,12 @@ fn node_addresses(app: &App) -> Vec<String> {
 async fn connect_to(app: &App, addresses: Vec<String>) -> Result<FileConnection, HttpError> {
     let keys = app.file_keys.as_ref();
     let keys = keys.ok_or_else(|| unavailable(&"the bridge has no key for them"))?;
-    let mut reason = FilesError::TooOld;
+    let mut reason = "the bridge knows no node".to_owned();
     for address in addresses {
         let key = Some(keys.bridge.clone());
         match FileConnection::to_node(&address, Some(&keys.nodes), key).await {
             Ok(connection) => return Ok(connection),
-            Err(FilesError::TooOld) => {}
-            Err(error) => reason = error,
+            Err(error) => reason = error.to_string(),
         }
     }
     Err(unavailable(&reason))

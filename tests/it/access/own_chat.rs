@@ -132,13 +132,13 @@ fn a_copied_token_does_not_go_to_a_local_port_that_proves_no_key() {
         .next();
     let mut greeting: Value = serde_json::from_str(&line.unwrap().unwrap()).unwrap();
     greeting["tls"] = Value::Null;
-    greeting["server"] = json!("chat 0.1.0");
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap().to_string();
     let other = std::thread::spawn(move || {
         let (mut socket, _) = listener.accept().unwrap();
-        writeln!(socket, "{greeting}").unwrap();
-        BufReader::new(socket).lines().next().unwrap().unwrap()
+        let fitness = json!({"type": "fitness", "state": "fit"});
+        writeln!(socket, "{greeting}\n{fitness}").unwrap();
+        BufReader::new(socket).lines().nth(1).unwrap().unwrap()
     });
     send(&copy, &address, &[]);
     let request = other.join().unwrap();

@@ -118,16 +118,17 @@ fn payload_responses(asked: &Value) -> Vec<Value> {
         "history" => {
             vec![json!({"type": "history", "room": room, "messages": messages, "more": false})]
         }
-        "search" => {
+        "find" => {
             let hit = message(room, "hit", PAYLOAD, &format!("hit-{STEP} {PAYLOAD}"));
             vec![
-                json!({"type": "results", "messages": [hit, messages[0], messages[1]], "more": false}),
+                json!({"type": "found", "messages": [hit, messages[0], messages[1]], "more": false, "indexed": true}),
             ]
         }
         "who" => vec![
             json!({"type": "user_list_update", "room": room, "total": 1, "users": [user(PAYLOAD)]}),
         ],
-        "rooms" => vec![rooms()],
+        "list_rooms" | "browse_rooms" => vec![rooms()],
+        "unread" => vec![json!({"type": "unread", "rooms": [], "since": {}})],
         "ping" => vec![json!({"type": "pong", "time": 0})],
         "stats" => vec![stats()],
         "send" | "edit" | "delete" | "react" | "topic" => vec![error()],
@@ -145,7 +146,7 @@ fn rooms() -> Value {
         json!({"room": name, "topic": PAYLOAD, "total": 1, "private": false, "joined": false,
             "last": 0, "unread": 7, "user": PAYLOAD})
     };
-    json!({"type": "rooms", "rooms": [room(PAYLOAD), room(&format!("@{PAYLOAD}")), room(&format!("step-{STEP}"))]})
+    json!({"type": "rooms_page", "rooms": [room(PAYLOAD), room(&format!("@{PAYLOAD}")), room(&format!("step-{STEP}"))]})
 }
 
 /// Returns one event of every kind that a room can send.
@@ -254,7 +255,7 @@ fn control_sequences_in_a_room_do_not_reach_the_terminal() {
 /// as the only unread room. So Alt+A (next unread room) always opens that conversation.
 fn responses_without_rooms(asked: &Value) -> Vec<Value> {
     match asked["type"].as_str() {
-        Some("rooms") => vec![json!({"type": "rooms", "rooms": []})],
+        Some("list_rooms" | "browse_rooms") => vec![json!({"type": "rooms_page", "rooms": []})],
         _ => payload_responses(asked),
     }
 }

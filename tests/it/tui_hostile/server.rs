@@ -129,7 +129,7 @@ fn serve(stream: TcpStream, shared: &Mutex<Shared>) {
     let mut out = stream.try_clone().unwrap();
     {
         let mut shared = shared.lock().unwrap();
-        let hello = json!({"type": "connect", "protocol": 1, "server": "chat/0", "node": shared.node, "time": 0,
+        let hello = json!({"type": "connect", "protocol": 1, "server": "chat/0.7.0", "node": shared.node, "time": 0,
             "limits": {"line": 65536, "text": 4000, "name": 32, "room": 48, "history": 200}});
         let line = shared.encode(&hello);
         let _ = out.write_all(&line);
@@ -138,6 +138,10 @@ fn serve(stream: TcpStream, shared: &Mutex<Shared>) {
         let Ok(asked) = serde_json::from_str::<Value>(&line) else {
             continue;
         };
+        if asked["type"] == "fitness" {
+            let _ = writeln!(out, r#"{{"type":"fitness","state":"fit"}}"#);
+            continue;
+        }
         let mut shared = shared.lock().unwrap();
         // The client connects to every address when it starts, but logs in on only one. Later frames go to that
         // connection.

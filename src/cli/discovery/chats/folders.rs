@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use chat_client::keyring::Server;
 use chat_common::{private_file, text_file};
-use chat_tui::runtime::{AccountFiles, OFFLINE_FOLDER};
+use chat_tui::{AccountFiles, OFFLINE_FOLDER};
 
 use super::lock_folder;
 use super::{KnownChat, KnownChats, add_new, has};
@@ -72,7 +72,7 @@ pub(crate) fn prune_offline_copies(signed_out: Option<&str>) {
         .flatten()
         .flatten();
     for folder in others.map(|entry| entry.path()).chain([state]) {
-        chat_tui::runtime::prune_offline_copies(&folder, |uid| users.contains(&uid.to_string()));
+        chat_tui::prune_offline_copies(&folder, |uid| users.contains(&uid.to_string()));
     }
 }
 

@@ -3,7 +3,7 @@
 
 use chat_common::nearest_word::nearest;
 use chat_protocol::UserName;
-use chat_tui::runtime::KeepChat;
+use chat_tui::KeepChat;
 
 use super::{ChatName, KnownChat, KnownChats};
 use crate::cli::discovery::identity::SavedIdentity;

@@ -1,5 +1,6 @@
 //! Tests that the client stays in a room that gets a new name.
 
+use chat_protocol::ServerFrame;
 use chat_protocol::accounts::AccountAnswer;
 
 use super::*;

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::{ClientHarness, error, history, message, sent};
 use crate::event::{ClientEvent, Command, Input};
-use crate::machine::RETRY_DELAY_MAX;
+use crate::machine::node_addresses::RETRY_DELAY_MAX;
 use crate::machine::rooms::RETRY_JOIN_MS;
 
 fn direct_message(label: &str, uid: &str, origin: &str, seq: u64, ts: i64) -> Value {
@@ -125,11 +125,11 @@ fn missed_direct_messages_are_loaded_even_if_a_live_one_arrives_first() {
     let mut harness = ClientHarness::in_lobby();
     harness.apply(Input::Lost("reset".to_owned()));
     harness.open_session();
-    let list = harness.take_written("rooms");
+    let list = harness.take_written("browse_rooms");
     harness.receive(direct_message("@bob", "bbbb", "n1-a", 9, 900));
     harness.respond(
         &list,
-        json!({"type": "rooms", "rooms": [{"room": "@bob", "topic": "",
+        json!({"type": "rooms_page", "rooms": [{"room": "@bob", "topic": "",
         "total": 1, "private": true, "joined": true, "last": 900, "unread": 2}]}),
     );
     let page = harness.take_written("history");

@@ -1,13 +1,10 @@
 //! Tests what the client asks when it comes back, and when.
 
-use chat_protocol::requests::AnyFrame;
-
 use super::*;
 
-/// Returns a script of this project that was in `dev` and `ops`, and has a new session.
+/// Returns a script that was in `dev` and `ops`, and has a new session.
 fn returned() -> ClientHarness {
     let mut harness = ClientHarness::new(&["127.0.0.1:1", "127.0.0.1:2"]);
-    harness.machine.has_extensions = true;
     harness.open_session();
     for name in ["dev", "ops"] {
         harness.join(name);
@@ -36,37 +33,13 @@ fn a_returning_script_joins_all_rooms_at_once_and_reads_a_list_without_counts() 
     assert_eq!(list["counts"], "none");
 
     let bob = json!({"room": "@bob", "topic": "", "total": 1, "private": true, "joined": true, "last": 9, "unread": 0});
-    let page = json!({"type": "rooms_page", "re": list["re"], "rooms": [bob], "next": "@bob"});
-    let page = AnyFrame::decode(&page.to_string()).unwrap();
-    let effects = harness.machine.update_any(harness.now, page.into());
-    let [
-        AnyEffect::Released(Effect::Write(list)),
-        AnyEffect::Released(Effect::Write(history)),
-    ] = &effects[..]
-    else {
-        panic!("{effects:?}");
-    };
-    let field = |line, name: &str| serde_json::from_slice::<Value>(line).unwrap()[name].clone();
-    assert_eq!(
-        [field(list, "after"), field(history, "room")],
-        ["@bob", "@bob"]
+    harness.clear();
+    harness.respond(
+        &list,
+        json!({"type": "rooms_page", "rooms": [bob], "next": "@bob"}),
     );
-}
-
-#[test]
-fn an_older_node_is_asked_for_the_released_list_and_is_pinged() {
-    let mut harness = returned();
-    harness.events.clear();
-    for kind in ["keep_alive", "browse_rooms"] {
-        let request = harness.take_written(kind);
-        harness.respond(
-            &request,
-            json!({"type": "error", "code": "unknown_type", "message": "no"}),
-        );
-    }
-    harness.advance_time(SILENCE_MS);
-    assert!(harness.has_written("rooms") && harness.has_written("ping"));
-    assert_eq!(harness.events, []);
+    assert_eq!(harness.take_written("browse_rooms")["after"], "@bob");
+    assert_eq!(harness.take_written("history")["room"], "@bob");
 }
 
 #[test]
@@ -99,7 +72,6 @@ fn clients_spread_their_return_after_all_nodes_were_down() {
 fn a_client_dials_the_name_of_a_silent_bridge_again_at_once() {
     for seed in 0..50 {
         let mut harness = ClientHarness::new(&["https://chat.example.org"]);
-        harness.machine.has_extensions = true;
         harness.machine.rng = Rng::new(seed);
         harness.open_session();
         harness.clear();

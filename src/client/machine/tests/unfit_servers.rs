@@ -1,45 +1,43 @@
 //! Tests the client with servers that answer, but are slow, cut off or unable to store.
 
 use chat_protocol::health::Fitness;
-use chat_protocol::requests::AnyFrame;
 
 use super::*;
-use crate::extensions::{Reached, Scouting};
+use crate::event::Scouting;
 use crate::machine::fitness::{CONFIRM_AFTER_MS, LOOK_PAUSE_MAX_MS};
 
 fn server(address: &str, fitness: Fitness) -> Reached {
     Reached {
         address: address.to_owned(),
         fitness,
-        reports_changes: true,
         machines: 2,
     }
 }
 
 impl ClientHarness {
-    fn at_reporting_server() -> ClientHarness {
+    fn with_all_answered() -> ClientHarness {
         let mut harness = ClientHarness::in_lobby();
-        harness.machine.server.reports_changes = true;
         harness.machine.pending_requests.clear();
         harness
     }
 
     /// Returns what the client does about its server's fitness.
-    fn step(&mut self, input: AnyInput) -> Vec<&'static str> {
-        let effects = self.machine.update_any(self.now, input).into_iter();
+    fn step(&mut self, input: Input) -> Vec<&'static str> {
+        let effects = self.machine.update(self.now, input).into_iter();
         let name = |effect| match effect {
-            AnyEffect::Scout(Scouting::Look) => Some("look"),
-            AnyEffect::Scout(Scouting::Confirm) => Some("confirm"),
-            AnyEffect::Move => Some("move"),
-            AnyEffect::Tell(_) => Some("tell"),
-            AnyEffect::Released(Effect::HangUp) => Some("hang up"),
-            AnyEffect::Released(_) | AnyEffect::TellVerdict(..) => None,
+            Effect::Scout(Scouting::Look) => Some("look"),
+            Effect::Scout(Scouting::Confirm) => Some("confirm"),
+            Effect::Move => Some("move"),
+            Effect::Tell(ClientEvent::Extension(_)) => Some("tell"),
+            Effect::HangUp => Some("hang up"),
+            _ => None,
         };
         effects.filter_map(name).collect()
     }
 
     fn hears(&mut self, frame: Value) -> Vec<&'static str> {
-        self.step(AnyFrame::decode(&frame.to_string()).unwrap().into())
+        let frame = AnyFrame::decode(&frame.to_string()).unwrap();
+        self.step(Input::Frame(Box::new(frame)))
     }
 
     fn is_told(&mut self, state: &str) -> Vec<&'static str> {
@@ -47,7 +45,7 @@ impl ClientHarness {
     }
 
     fn finds(&mut self, fitness: Fitness) -> Vec<&'static str> {
-        self.step(AnyInput::Scouted(Some(server("127.0.0.1:2", fitness))))
+        self.step(Input::Scouted(Some(server("127.0.0.1:2", fitness))))
     }
 
     fn pong_after(&mut self, ms: u64) -> Vec<&'static str> {
@@ -58,7 +56,7 @@ impl ClientHarness {
 
 #[test]
 fn the_client_moves_after_two_looks_and_takes_new_messages_along() {
-    let mut harness = ClientHarness::at_reporting_server();
+    let mut harness = ClientHarness::with_all_answered();
     assert_eq!(harness.is_told("isolated"), ["tell", "look"]);
     assert!(harness.finds(Fitness::Minority).is_empty());
     harness.send("hello", "one");
@@ -70,7 +68,7 @@ fn the_client_moves_after_two_looks_and_takes_new_messages_along() {
 
 #[test]
 fn the_client_stays_connected_while_all_servers_are_equally_slow() {
-    let mut harness = ClientHarness::at_reporting_server();
+    let mut harness = ClientHarness::with_all_answered();
     harness.send("hello", "one");
     assert_eq!(harness.is_told("stalled"), ["look"]);
     // The other server notices its stall a moment later.
@@ -88,7 +86,7 @@ fn the_client_stays_connected_while_all_servers_are_equally_slow() {
 
 #[test]
 fn a_server_that_recovers_during_the_search_keeps_its_client() {
-    let mut harness = ClientHarness::at_reporting_server();
+    let mut harness = ClientHarness::with_all_answered();
     harness.is_told("stalled");
     harness.finds(Fitness::Fit);
     assert_eq!(harness.pong_after(CONFIRM_AFTER_MS), ["confirm"]);
@@ -98,27 +96,11 @@ fn a_server_that_recovers_during_the_search_keeps_its_client() {
 }
 
 #[test]
-fn an_older_node_says_in_its_pongs_whether_it_stores() {
-    let mut harness = ClientHarness::in_lobby();
-    harness.machine.is_racing = true;
-    assert_eq!(
-        harness.hears(json!({"type": "pong", "re": -9, "time": 0, "stores": false})),
-        ["look"]
-    );
-    assert_eq!(harness.finds(Fitness::CannotStore), ["tell"]);
-    assert!(harness.pong_after(1).is_empty());
-    assert_eq!(
-        harness.hears(json!({"type": "pong", "re": -10, "time": 0})),
-        ["tell"]
-    );
-}
-
-#[test]
 fn each_machine_of_a_name_gets_its_turn_before_the_client_pauses() {
     let mut harness = ClientHarness::new(&["https://chat.test"]);
     for dials_at_once in [true, false] {
         harness.clear();
-        harness.step(AnyInput::Reached(server("https://chat.test", Fitness::Fit)));
+        harness.step(Input::Reached(server("https://chat.test", Fitness::Fit)));
         harness.apply(Input::Lost("reset".to_owned()));
         assert_eq!(!harness.dialed.is_empty(), dials_at_once);
     }
@@ -157,8 +139,7 @@ fn the_client_changes_nodes_after_repeated_failures_to_store_a_message() {
 
 #[test]
 fn what_only_a_cut_off_node_has_is_sent_again_at_the_next_node() {
-    let mut harness = ClientHarness::at_reporting_server();
-    harness.machine.has_extensions = true;
+    let mut harness = ClientHarness::with_all_answered();
     for nonce in ["long-before", "stranded"] {
         harness.pong_after(crate::machine::unreplicated::DOUBT_MS);
         harness.send("hello", nonce);
@@ -171,19 +152,4 @@ fn what_only_a_cut_off_node_has_is_sent_again_at_the_next_node() {
     moved["node"] = json!("n2");
     harness.receive(moved);
     assert_eq!(harness.take_written("send")["nonce"], "stranded");
-}
-
-#[test]
-fn the_public_machine_leaves_a_node_with_a_full_disk_only_once() {
-    let mut harness = ClientHarness::in_lobby();
-    harness.advance_time(crate::machine::SILENCE_MS);
-    let ping = harness.take_written("ping");
-    harness.respond(&ping, json!({"type": "pong", "time": 0, "stores": false}));
-    assert_eq!(harness.dialed, ["127.0.0.1:2"]);
-    // The second node has a full disk too. The client stays, because changing nodes again would not help.
-    harness.open_session();
-    harness.advance_time(crate::machine::SILENCE_MS);
-    let ping = harness.take_written("ping");
-    harness.respond(&ping, json!({"type": "pong", "time": 0, "stores": false}));
-    assert!(harness.is_online());
 }

@@ -1,5 +1,5 @@
-//! The data of files: uploads, downloads and previews. The public `Effect` and `TuiEvent` cannot grow, so the runtime
-//! takes [`FileJob`]s from here, and answers with [`FileEvent`]s.
+//! The data of files: uploads, downloads and previews. The runtime takes
+//! [`FileJob`]s from here, and answers with [`FileEvent`]s.
 
 pub(crate) mod previews;
 pub(crate) mod text_view;

@@ -2,8 +2,7 @@
 
 use chat_protocol::health::{self, AlarmKind, AlarmLevel};
 pub use chat_protocol::health::{
-    CERTIFICATE_WARNING_S, COMMIT_P99_WARNING_US, CPU_WARNING, DELIVERY_P99_WARNING_US,
-    LAG_WARNING, STORE_QUEUE_WARNING,
+    COMMIT_P99_WARNING_US, CPU_WARNING, DELIVERY_P99_WARNING_US, LAG_WARNING, STORE_QUEUE_WARNING,
 };
 
 use super::cluster::{Cluster, NodeState};

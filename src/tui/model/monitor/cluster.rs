@@ -32,10 +32,6 @@ const HISTORY_GAP_US: i64 = 90_000_000;
 /// the monitor does not treat a node that is missing from the statistics as gone.
 const NEWLY_STARTED_S: u64 = 10;
 
-/// Nodes up to version 0.3.0 forget a node that has been down for this many microseconds. With those, so does the
-/// monitor.
-const FORGOTTEN_AFTER_US: i64 = 3_600_000_000;
-
 /// The state of all nodes, as far as the client knows it from the statistics that one of them sends every second.
 #[derive(Clone, Debug, Default)]
 pub struct Cluster {
@@ -52,7 +48,7 @@ pub struct Cluster {
     pub rooms: BTreeMap<String, MonitoredRoom>,
     /// The figures about files and notifications. The client asks for them only while it shows the details of a node.
     pub(crate) extra: Vec<ExtraFigures>,
-    /// The last answer to `health`; `None` if the node is too old, or none can be reached.
+    /// The last answer to `health`; `None` before the first one, and while no node can be reached.
     pub(crate) judged: Option<Health>,
     /// The alarms that have an event for their beginning, and none for their end.
     recorded_alarms: Vec<Alarm>,
@@ -203,14 +199,11 @@ impl Cluster {
         listed: &BTreeMap<String, NodeInfo>,
     ) {
         let mut left = Vec::new();
-        let is_judged = self.judged.is_some();
         for (name, node) in &mut self.nodes {
             if listed.contains_key(name) {
                 continue;
             }
             match node.state {
-                NodeState::Down
-                    if !is_judged && now.0.saturating_sub(node.since.0) < FORGOTTEN_AFTER_US => {}
                 NodeState::Down => left.push((name.clone(), ClusterEventKind::Forgotten)),
                 NodeState::Up if newly_started => {
                     node.state = NodeState::Silent;
@@ -272,24 +265,10 @@ impl Cluster {
             .values()
             .filter(|node| node.state == NodeState::Down)
     }
-}
 
-/// Methods of [`Cluster`] that are not in the public API.
-pub trait ClusterExt {
     /// Records that the client could not connect to `address`. The client pauses for `retry_in` once it has tried all
     /// nodes. No node is left then to report the others, so none counts as up. Returns whether that is the case.
-    fn attempt_failed(&mut self, now: Ts, address: String, retry_in: Duration) -> bool;
-
-    /// Takes the answer to `health`; `None` if the node is too old.
-    fn set_health(&mut self, now: Ts, health: Option<Health>);
-}
-
-impl ClusterExt for Cluster {
-    fn set_health(&mut self, now: Ts, health: Option<Health>) {
-        self.take_health(now, health);
-    }
-
-    fn attempt_failed(&mut self, now: Ts, address: String, retry_in: Duration) -> bool {
+    pub fn attempt_failed(&mut self, now: Ts, address: String, retry_in: Duration) -> bool {
         self.unreachable.push(address);
         if retry_in.is_zero() {
             return false;

@@ -186,10 +186,6 @@ impl Sort {
     }
 }
 
-pub fn node_rows(cluster: &Cluster, by: Sort) -> Vec<&MonitoredNode> {
-    sorted(nodes(cluster), NODES, by)
-}
-
 pub fn room_rows(cluster: &Cluster, by: Sort) -> Vec<RoomRow> {
     sorted(rooms(cluster), ROOMS, by)
 }

@@ -4,7 +4,6 @@
 use std::collections::VecDeque;
 
 use chat_protocol::Ts;
-use chat_protocol::health::{AlarmKind, released};
 use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 
 use super::cluster::{Cluster, MonitoredNode, NodeState};
@@ -38,14 +37,6 @@ pub enum ClusterEventKind {
     },
     /// The node was down, and has now exchanged the missed messages and changes with the other nodes.
     CaughtUp,
-    #[deprecated = "the monitor reports `CaughtUp`"]
-    Healed {
-        merged: u64,
-    },
-    #[deprecated = "the monitor reports only `CaughtUp`"]
-    CatchingUp {
-        merged: u64,
-    },
     /// The node was shut down normally.
     Left,
     /// The node was down for so long that the other nodes no longer list it.
@@ -83,10 +74,6 @@ impl ClusterEventKind {
                 Severity::Wrong
             }
             ClusterEventKind::Over(_) => Severity::Good,
-            #[allow(deprecated)]
-            ClusterEventKind::Healed { .. } => Severity::Good,
-            #[allow(deprecated)]
-            ClusterEventKind::CatchingUp { .. } => Severity::Neutral,
             ClusterEventKind::Left
             | ClusterEventKind::Restarted
             | ClusterEventKind::Version { .. }
@@ -104,10 +91,6 @@ impl ClusterEventKind {
                 format!("back after {}", format::duration(*after_s))
             }
             ClusterEventKind::CaughtUp => "has caught up".to_owned(),
-            #[allow(deprecated)]
-            ClusterEventKind::Healed { .. } => "has caught up".to_owned(),
-            #[allow(deprecated)]
-            ClusterEventKind::CatchingUp { .. } => "still catches up".to_owned(),
             ClusterEventKind::Left => "was shut down normally".to_owned(),
             ClusterEventKind::Forgotten => {
                 "is still down, and the nodes no longer list it".to_owned()
@@ -178,10 +161,6 @@ pub(super) fn detect_changes(
         }
     }
     all
-}
-
-pub fn is_missing_link_alarm(alarm: &str, name: &str) -> bool {
-    released::alarm(alarm).key() == (AlarmKind::NoLink, name.to_owned())
 }
 
 /// Records a `CaughtUp` event for each node that has returned, once no node lags behind another by more than

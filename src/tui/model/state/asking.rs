@@ -1,11 +1,9 @@
 //! [`State::ask_node`], by which a handler sends a request together with the functions that take its answer or its failure.
 
 use std::collections::HashMap;
-use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
-use chat_client::Command;
-use chat_client::extensions::{AnyCommand, Priority};
+use chat_client::{Command, Priority};
 use chat_protocol::requests::{Answer, AnyFrame, AnyRequest, Page, Paged, TypedRequest};
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ErrorCode, Re, RoomRef, ServerFrame};
@@ -16,21 +14,21 @@ use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 
 pub(crate) const CONNECTION_LOST: &str = "the connection was lost before the answer came";
-pub(crate) const NODE_TOO_OLD: &str =
-    "this node is too old for that: ask the operator to upgrade it";
+
+/// During an upgrade, a node may lack a request of this version.
+const NODE_TOO_OLD: &str = "this node is too old for that: ask the operator to upgrade it";
 
 /// The requests on their way to the node and back.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Requests {
-    /// Whether somebody sends `outgoing`. Another program that calls `update` sends only the effects.
-    pub are_sent: bool,
-    /// The commands that the public `Effect` cannot hold. The runtime sends them after the effects of the same event.
-    pub outgoing: Vec<AnyCommand>,
+    /// The commands for the network client, such as all requests. The runtime sends them after the effects of the same
+    /// event.
+    pub outgoing: Vec<Command>,
     /// By request id. The network client answers each request, or reports it as unanswered.
     pub pending: HashMap<i64, Pending>,
     /// A list of rooms that has just come. It concerns many features, so `update` applies it.
     pub room_list: Option<RoomList>,
-    /// The argument of the last `AnyCommand::Show`.
+    /// The argument of the last `Command::Show`.
     shown: Option<Option<RoomRef>>,
 }
 
@@ -80,8 +78,6 @@ pub(crate) struct Asking<'a, R> {
 #[derive(Clone)]
 pub(crate) struct Pending {
     pub topic: Option<Topic>,
-    /// `None` if the user waits for the answer.
-    pub background: Option<Priority>,
     pub handler: Handler,
 }
 
@@ -93,12 +89,12 @@ pub(crate) enum Handler {
     Room(String, RoomRequest),
 }
 
-type Stored<T> = Arc<dyn Fn(&mut State, T) -> Vec<Effect> + Send + Sync + RefUnwindSafe>;
+type Stored<T> = Arc<dyn Fn(&mut State, T) -> Vec<Effect> + Send + Sync>;
 
-/// The traits that the public `State` has, and so all that it keeps.
-pub(crate) trait Keepable: Clone + Send + Sync + RefUnwindSafe + 'static {}
+/// The traits that a function needs for the state to keep it.
+pub(crate) trait Keepable: Clone + Send + Sync + 'static {}
 
-impl<T: Clone + Send + Sync + RefUnwindSafe + 'static> Keepable for T {}
+impl<T: Clone + Send + Sync + 'static> Keepable for T {}
 
 /// The result of a function that takes an answer: nothing, effects, or the outcome of a further request.
 pub(crate) trait Handled {
@@ -122,38 +118,34 @@ impl State {
         self.ask_node(request).queued(Some(Priority::Normal))
     }
 
-    /// Returns the commands for the network client after an event whose effects had the commands `released`.
-    pub(crate) fn take_commands(&mut self, released: Vec<Command>) -> Vec<AnyCommand> {
+    /// Sends a request whose answer does not matter, such as `typing`.
+    pub(crate) fn tell_node(&mut self, request: impl Into<AnyRequest>) {
+        self.push_request(request.into(), None);
+    }
+
+    /// Returns the request's id.
+    fn push_request(&mut self, request: AnyRequest, priority: Option<Priority>) -> i64 {
+        let re = self.next_request_id;
+        self.next_request_id += 1;
+        self.requests.outgoing.push(Command::Ask {
+            re,
+            request,
+            priority,
+        });
+        re
+    }
+
+    /// Returns all commands for the network client after an event. `of_effects` are those among its effects.
+    pub(crate) fn take_commands(&mut self, of_effects: Vec<Command>) -> Vec<Command> {
         let shown = self
             .rooms
             .get(self.active)
             .and_then(|room| room.to_room_ref());
         let requests = &mut self.requests;
         let has_moved = requests.shown.replace(shown.clone()).as_ref() != Some(&shown);
-        let mut commands = Vec::from_iter(has_moved.then_some(AnyCommand::Show(shown)));
-        let released = released.into_iter().map(AnyCommand::Released);
-        let queued = |re| requests.pending.get(&re)?.background;
-        for command in released.chain(requests.outgoing.drain(..)) {
-            commands.push(match command {
-                AnyCommand::Released(Command::Ask { re, frame })
-                    if let Some(priority) = queued(re) =>
-                {
-                    AnyCommand::AskLater {
-                        re,
-                        request: frame.into(),
-                        priority,
-                    }
-                }
-                AnyCommand::Ask { re, request } if let Some(priority) = queued(re) => {
-                    AnyCommand::AskLater {
-                        re,
-                        request: request.into(),
-                        priority,
-                    }
-                }
-                other => other,
-            });
-        }
+        let mut commands = Vec::from_iter(has_moved.then_some(Command::Show(shown)));
+        commands.extend(of_effects);
+        commands.append(&mut requests.outgoing);
         commands
     }
 
@@ -198,63 +190,39 @@ impl<R: TypedRequest> Asking<'_, R> {
         self.on_failure(|_, _| ())
     }
 
-    /// Makes another request if this one fails with this code.
-    pub(crate) fn or_at(
-        self,
-        code: ErrorCode,
-        instead: impl FnOnce(&mut State) -> Outcome + Keepable,
-    ) -> Self {
-        let otherwise = Arc::clone(&self.on_failure);
-        self.on_failure(move |state, failure| {
-            if failure.code == Some(code) {
-                instead(state)
-            } else {
-                Ok(otherwise(state, failure))
-            }
-        })
-    }
-
-    /// Sends the request. Without a connection it fails at once, and neither function runs. Only a request of version
-    /// 0.2.0 has an effect for the caller to pass on.
+    /// Sends the request. Without a connection it fails at once, and neither function runs.
     pub(crate) fn then<H: Handled>(
         self,
         handle: impl FnOnce(&mut State, R::Answer) -> H + Keepable,
     ) -> Outcome {
-        let state = self.state;
-        let topic = self.topic;
-        let on_failure = self.on_failure;
+        let on_failure = Arc::clone(&self.on_failure);
         let finish = store(
             move |state, frame: Option<AnyFrame>| match answer_in(frame) {
                 Ok(answer) => handle(state, answer).into_effects(state),
                 Err(failure) => on_failure(state, failure),
             },
         );
-        let handler = Handler::Function(finish);
-        send(
-            state,
-            self.request.into(),
-            Pending {
-                topic,
-                background: self.background,
-                handler,
-            },
-        )
+        self.send(Handler::Function(finish))
     }
 
-    /// Sends a request of version 0.2.0 whose answer or failure `update` applies to an open room. Unlike a function,
-    /// such a request follows the room to a new name, and can be cancelled when the room closes or drops its messages.
+    /// Sends a request whose answer or failure `update` applies to an open room. Unlike a function, such a request
+    /// follows the room to a new name, and can be cancelled when the room closes or drops its messages.
     pub(crate) fn for_room(self, room: impl Into<String>, about: RoomRequest) -> Outcome {
+        self.send(Handler::Room(room.into(), about))
+    }
+
+    /// The outcome has no effects. It lets a command end with its request.
+    fn send(self, handler: Handler) -> Outcome {
+        self.state.check_online()?;
+        let re = self
+            .state
+            .push_request(self.request.into(), self.background);
         let topic = self.topic;
-        let handler = Handler::Room(room.into(), about);
-        send(
-            self.state,
-            self.request.into(),
-            Pending {
-                topic,
-                background: self.background,
-                handler,
-            },
-        )
+        self.state
+            .requests
+            .pending
+            .insert(re, Pending { topic, handler });
+        Ok(Vec::new())
     }
 }
 
@@ -288,29 +256,12 @@ impl<R: Paged<Answer: Keepable> + Keepable> Asking<'_, R> {
     }
 }
 
-fn send(state: &mut State, request: AnyRequest, pending: Pending) -> Outcome {
-    state.check_online()?;
-    let re = state.next_request_id;
-    let mut effects = Vec::new();
-    match request {
-        AnyRequest::Released(frame) => effects.push(Effect::Net(Command::Ask { re, frame })),
-        AnyRequest::Extension(request) if state.requests.are_sent => state
-            .requests
-            .outgoing
-            .push(AnyCommand::Ask { re, request }),
-        AnyRequest::Extension(_) => return Err("this program cannot send that request".to_owned()),
-    }
-    state.next_request_id += 1;
-    state.requests.pending.insert(re, pending);
-    Ok(effects)
-}
-
 /// Clones of the state share the function, so each call runs a copy.
 fn store<T, H: Handled>(handle: impl FnOnce(&mut State, T) -> H + Keepable) -> Stored<T> {
     Arc::new(move |state, input| handle.clone()(state, input).into_effects(state))
 }
 
-pub(crate) fn answer_in<A: Answer>(frame: Option<AnyFrame>) -> Result<A, Failure> {
+fn answer_in<A: Answer>(frame: Option<AnyFrame>) -> Result<A, Failure> {
     let error = match &frame {
         Some(AnyFrame::Released(ServerFrame::Error(error))) => Some(Box::new(error.clone())),
         _ => None,
@@ -335,10 +286,6 @@ pub(crate) fn answer_in<A: Answer>(frame: Option<AnyFrame>) -> Result<A, Failure
 }
 
 impl Failure {
-    pub(crate) fn is_too_old(&self) -> bool {
-        self.code == Some(ErrorCode::UnknownType)
-    }
-
     /// Returns whether the same request may succeed later.
     pub(crate) fn is_passing(&self) -> bool {
         self.code.is_none_or(ErrorCode::is_passing)

@@ -16,7 +16,6 @@ use crate::model::unread::RecentIds;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AttentionState {
-    pub support: Support,
     /// Whether the client has yet to ask this session for preferences, groups, threads and urgent messages.
     pub is_due: bool,
     /// When a busy node has refused that, so that the client asks again.
@@ -43,28 +42,7 @@ pub(crate) struct AttentionState {
     pub replacing: Option<(Nonce, MessageId)>,
 }
 
-/// Whether the node has the requests of version 0.4.0. The answer stays until the next session gives its own.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Support {
-    #[default]
-    Unknown,
-    Yes,
-    No,
-}
-
 impl State {
-    /// Returns whether the node has followed threads, groups, urgent messages, preferences and `find`.
-    pub(crate) fn has_v0_4_requests(&self) -> bool {
-        self.attention.support == Support::Yes
-    }
-
-    /// Returns an error for the user if the node is known to lack them.
-    pub(crate) fn check_v0_4_requests(&self) -> Result<(), &'static str> {
-        (self.attention.support != Support::No)
-            .then_some(())
-            .ok_or(super::asking::NODE_TOO_OLD)
-    }
-
     /// Returns the ways in which a text mentions the user.
     pub(crate) fn mentions_in(&self, text: &str) -> Mentions {
         let Some(me) = self.reader() else {
@@ -78,7 +56,7 @@ impl State {
                 .cloned(),
         );
         names.push(me.name.clone());
-        let bare_names = !self.has_v0_4_requests() || self.personal.preferences.bare_names;
+        let bare_names = !self.personal.has_preferences || self.personal.preferences.bare_names;
         let mut mentions = Mentions::of_person(text, &names, &keywords, bare_names);
         if !mentions.signed_name && text.contains('@') {
             let has_me = |group: &&Group| group.members.iter().any(|member| member.uid == me.uid);
@@ -101,13 +79,7 @@ impl State {
         self.is_named_in(message, was_online) || self.is_answered_by(message)
     }
 
-    /// Returns whether the client can tell by itself that a message notifies the user. A node with followed threads says
-    /// which replies do.
-    pub(crate) fn is_notified_by(&self, message: &Message, was_online: bool) -> bool {
-        self.is_named_in(message, was_online)
-            || (!self.has_v0_4_requests() && self.is_answered_by(message))
-    }
-
+    /// Returns whether somebody else mentions the user. Only the node knows which replies notify.
     pub(crate) fn is_named_in(&self, message: &Message, was_online: bool) -> bool {
         let text = message
             .text
@@ -181,9 +153,6 @@ impl State {
     /// Like [`total_attention`], with the unread replies of followed threads. A mention among them counts once.
     pub(crate) fn total_unread(&self) -> (u32, u32) {
         let (unread, mentions) = total_attention(&self.rooms);
-        if !self.counting.separates_replies {
-            return (unread, mentions);
-        }
         let counted = self
             .rooms
             .iter()

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use chat_protocol::{MessageId, Ts};
 
 use super::State;
-use crate::input::bindings::{FeatureAction, KeyAction};
+use crate::input::keys::Action;
 use crate::model::files::uploads::Place;
 use crate::model::outcome::Outcome;
 
@@ -58,9 +58,7 @@ pub(crate) enum Removal {
 
 impl State {
     pub(crate) fn ask_to_remove(&mut self, removal: Removal, id: MessageId) -> Outcome {
-        let key = self
-            .keys
-            .first_key(KeyAction::Feature(FeatureAction::Confirm));
+        let key = self.keys.first(Action::Confirm);
         let key = key.ok_or("no key is bound to message-confirm")?;
         let does = match removal {
             Removal::Pin => "unpins it for everybody",

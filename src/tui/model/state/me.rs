@@ -3,11 +3,9 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use chat_markup::{mentions_in, prose};
+use chat_markup::mentions_in;
 use chat_protocol::Uid;
 use chat_protocol::server::Message;
-
-use crate::text::sanitize::sanitize_text;
 
 /// The user who is signed in to this client.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,12 +26,6 @@ impl Me {
         self.uid == message.uid
     }
 
-    /// Returns whether somebody else mentions this user in the message.
-    pub fn is_mentioned_in(&self, message: &Message) -> bool {
-        let text = message.text.as_deref();
-        !self.is_author_of(message) && text.is_some_and(|text| self.is_mentioned_in_text(text))
-    }
-
     /// Returns the byte ranges at which a text mentions this user. The text must not contain code or links, because
     /// names in them do not count as mentions.
     pub fn mentions_in(&self, text: &str) -> Vec<Range<usize>> {
@@ -48,30 +40,12 @@ impl Me {
         });
         found
     }
-
-    fn is_mentioned_in_text(&self, text: &str) -> bool {
-        // Search the raw text first, because most texts have no match. Only a text with a match needs its Markdown
-        // parsed, to exclude mentions inside code and links.
-        !self.mentions_in(text).is_empty()
-            && prose(&sanitize_text(text, true))
-                .iter()
-                .any(|piece| !self.mentions_in(piece).is_empty())
-    }
 }
 
 #[cfg(test)]
 mod tests {
-    use serde::Deserialize;
 
     use super::*;
-
-    /// Test cases, which the tests of the browser client use too. Each one is a name and a text. In `calls`, the text
-    /// mentions the name; in `not`, it does not.
-    #[derive(Deserialize)]
-    struct Cases {
-        calls: Vec<(String, String)>,
-        not: Vec<(String, String)>,
-    }
 
     fn user_with_keywords(name: &str, words: &[&str]) -> Me {
         Me {
@@ -85,28 +59,10 @@ mod tests {
     }
 
     #[test]
-    fn mentions_are_recognized_as_in_the_browser() {
-        let cases = include_str!("../../../../tests/cases/mentions.json");
-        let Cases { calls, not } = serde_json::from_str(cases).unwrap();
-        for (name, text) in calls {
-            assert!(
-                user_with_keywords(&name, &[]).is_mentioned_in_text(&text),
-                "{name}: {text}"
-            );
-        }
-        for (name, text) in not {
-            assert!(
-                !user_with_keywords(&name, &[]).is_mentioned_in_text(&text),
-                "{name}: {text}"
-            );
-        }
-    }
-
-    #[test]
     fn keywords_count_as_mentions_and_overlapping_mentions_are_marked_once() {
         let me = user_with_keywords("ann", &["oncall", "ann-lee"]);
-        assert!(me.is_mentioned_in_text("Oncall, please"));
-        assert!(!me.is_mentioned_in_text("on call"));
+        assert_eq!(me.mentions_in("Oncall, please").len(), 1);
+        assert!(me.mentions_in("on call").is_empty());
         assert_eq!(
             me.mentions_in("@ann, @ann-lee and oncall"),
             [0..4, 6..14, 19..25]

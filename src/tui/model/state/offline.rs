@@ -55,7 +55,6 @@ pub(crate) struct CopySync {
     pub due_at: Option<Ts>,
     /// Whether the copy has missed nothing, so that live messages continue it without a gap.
     pub is_current: bool,
-    pub is_unsupported: bool,
     /// The open rooms at the last request.
     pub rooms: BTreeSet<String>,
     /// The changes since the pending request, which its answer may lack. `None` makes the client discard that answer.

@@ -7,8 +7,10 @@ use crate::model::room::ScrollPosition;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Personal {
-    /// As the node has last named them.
+    /// The preferences from the node's latest frame about them.
     pub preferences: UserPreferences,
+    /// Whether such a frame has arrived.
+    pub has_preferences: bool,
     /// When sending a muted room has last failed, so that the next attempt waits.
     pub muting_failed_at: Option<Ts>,
     /// When the client has last looked which messages are on the screen.

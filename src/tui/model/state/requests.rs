@@ -1,15 +1,12 @@
 //! The requests that belong to an open room, and those for the list of rooms.
 
-use chat_client::extensions::Priority;
-use chat_client::{ClientEvent, Command};
+use chat_client::{ClientEvent, Priority};
 use chat_protocol::requests::RoomCounts;
 use chat_protocol::server::RoomInfo;
-use chat_protocol::{ClientFrame, ErrorCode, MessageId, UserName, answer, request};
+use chat_protocol::{MessageId, UserName, answer, request};
 
 use super::State;
 use super::asking::Handler;
-use crate::model::event::Effect;
-use crate::model::outcome::Outcome;
 
 /// Why the client asks for the list of rooms.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,8 +22,6 @@ pub(crate) enum ListPurpose {
 pub(crate) struct RoomList {
     pub purpose: ListPurpose,
     pub rooms: Vec<RoomInfo>,
-    /// False for an answer to `rooms`, from which the node may have left some out.
-    pub is_paged: bool,
 }
 
 /// The purpose of a request about a room.
@@ -54,8 +49,6 @@ pub enum RoomRequest {
     /// Requests the newest message by NAME for `/whois NAME`. The result appears in the room where the command was
     /// typed.
     Whois(UserName),
-    /// Requests the list of rooms, to show it in the room where the user typed the command.
-    Rooms,
     /// Sends the read marker. The client reacts only if this request fails or is lost.
     Read,
     /// Leaves the room. Until the response arrives, the client ignores events of the room, because the node sent them
@@ -68,30 +61,11 @@ pub enum RoomRequest {
     Retention { days: Option<u32> },
 }
 
-impl ListPurpose {
-    fn priority(&self) -> Option<Priority> {
-        (*self == ListPurpose::Refresh).then_some(Priority::Normal)
-    }
-}
-
 impl State {
-    /// Sends a frame that needs no response, such as `typing`. Does not track it as a pending request.
-    pub fn send_frame(&mut self, frame: ClientFrame) -> Effect {
-        let re = self.next_request_id;
-        self.next_request_id += 1;
-        Effect::Net(Command::Ask { re, frame })
-    }
-
     /// Asks for the list of rooms. Only `/rooms` shows its counts.
-    pub(crate) fn ask_rooms(&mut self, purpose: ListPurpose) -> Vec<Effect> {
-        if !self.has_current_node() {
-            return self.ask_unpaged_rooms(purpose).unwrap_or_default();
-        }
-        let priority = purpose.priority();
+    pub(crate) fn ask_rooms(&mut self, purpose: ListPurpose) {
+        let priority = (purpose == ListPurpose::Refresh).then_some(Priority::Normal);
         let is_shown = matches!(purpose, ListPurpose::Command(_));
-        let old = ErrorCode::UnknownType;
-        let same = purpose.clone();
-        let unpaged = |state: &mut State| state.ask_unpaged_rooms(same);
         let keep = move |state: &mut State, all: answer::RoomsPage| {
             if !is_shown {
                 let on_demand = &mut state.directory.on_demand;
@@ -103,7 +77,6 @@ impl State {
             state.requests.room_list = Some(RoomList {
                 purpose,
                 rooms: all.rooms,
-                is_paged: true,
             });
         };
         let browse = request::BrowseRooms {
@@ -111,33 +84,15 @@ impl State {
             bounded: Some(true),
             ..Default::default()
         };
-        let sent = if is_shown {
+        let _ = if is_shown {
             self.ask_node(request::ListRooms { after: None })
-                .or_at(old, unpaged)
                 .then_all_pages(keep)
         } else {
             self.ask_node(browse)
                 .queued(priority)
                 .quietly()
-                .or_at(old, unpaged)
                 .then_all_pages(keep)
         };
-        sent.unwrap_or_default()
-    }
-
-    fn ask_unpaged_rooms(&mut self, purpose: ListPurpose) -> Outcome {
-        let asking = self.ask_node(request::Rooms {}).queued(purpose.priority());
-        let asking = match purpose {
-            ListPurpose::Command(_) => asking,
-            ListPurpose::Refresh | ListPurpose::Switcher => asking.quietly(),
-        };
-        asking.then(|state, list| {
-            state.requests.room_list = Some(RoomList {
-                purpose,
-                rooms: list.rooms,
-                is_paged: false,
-            });
-        })
     }
 
     /// Returns whether an event is about a room that the user is leaving. Such events still arrive until both the
@@ -162,10 +117,10 @@ impl State {
     /// Drops the requests about a closed room. Otherwise, if the user reopened the room, a late page of history might
     /// not be contiguous with the newly loaded messages.
     pub fn drop_room_requests(&mut self, closed: &str) {
-        // The user still waits for the first three, and the last two matter even after the room has closed.
-        use RoomRequest::{Leaving, Read, Retention, Rooms, Whois};
+        // The user still waits for the first two, and the last two matter even after the room has closed.
+        use RoomRequest::{Leaving, Read, Retention, Whois};
         self.retain_room_requests(|room, about| {
-            room != closed || matches!(about, Whois(_) | Rooms | Retention { .. } | Read | Leaving)
+            room != closed || matches!(about, Whois(_) | Retention { .. } | Read | Leaving)
         });
     }
 
@@ -192,13 +147,10 @@ impl State {
     }
 
     fn rooms_asking(&self, wanted: &RoomRequest) -> impl Iterator<Item = &String> {
-        self.requests
-            .pending
-            .values()
-            .filter_map(|pending| match &pending.handler {
-                Handler::Room(room, about) => Some((room, about)),
-                Handler::Function(_) => None,
-            })
-            .filter_map(move |(room, about)| (about == wanted).then_some(room))
+        let pending = self.requests.pending.values();
+        pending.filter_map(move |pending| match &pending.handler {
+            Handler::Room(room, about) if about == wanted => Some(room),
+            Handler::Room(..) | Handler::Function(_) => None,
+        })
     }
 }

@@ -4,9 +4,7 @@ use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Ts};
 
 use super::State;
-use super::attention::Support;
 use crate::model::room::{ScrollPosition, TuiRoom};
-use crate::model::unread::CountSource;
 
 /// A thread, with its own messages, scroll position and composer. They are held as a room with the name of the thread's
 /// room. While the pane is open, [`State::room`] returns that one, so scrolling, selecting and writing work as anywhere.
@@ -30,10 +28,7 @@ pub(crate) struct ThreadPane {
 impl State {
     /// Returns whether the replies of this room appear only in their threads.
     pub(crate) fn folds_replies_in(&self, room: &TuiRoom) -> bool {
-        let has_threads = self.requests.are_sent
-            && self.counting.source != CountSource::RoomList
-            && self.attention.support != Support::No;
-        has_threads && !self.device.shows_replies && !room.is_conversation()
+        !self.device.shows_replies && !room.is_conversation()
     }
 
     /// Returns whether a message is a reply that does not count as unread in its room.
@@ -44,7 +39,6 @@ impl State {
         is_live: bool,
     ) -> bool {
         message.reply_to.is_some()
-            && self.counting.separates_replies
             && self.folds_replies_in(room)
             && !room.details.threads.broadcasts.contains(&message.id)
             && !self.is_named_in(message, is_live)

@@ -58,8 +58,6 @@ impl Timeline {
                 ignored: self.ignored.hides(&message.uid, &message.from),
                 message,
                 copies: 0,
-                #[allow(deprecated)]
-                counted: super::Counted::Not,
             };
             self.items.insert(place, Item::Post(Box::new(post)));
             return InsertResult::New;

@@ -2,7 +2,7 @@
 //! second line was the whole copy. Each room is in a file `NAME~room-HASH`.
 //!
 //! A changed room gets a new file, and replacing the index commits all of them. So a crash leaves either the former copy
-//! or the new one. The files are in no subfolder, so that a sign-out with version 0.5.0 deletes them too.
+//! or the new one.
 
 use std::collections::{BTreeMap, HashSet};
 use std::fs::{self, File};

@@ -64,15 +64,6 @@ fn live_messages_are_added_to_the_count_unless_it_includes_them() {
 }
 
 #[test]
-fn at_an_old_node_a_reply_is_a_mention_and_rings() {
-    let question = message(0, "alice", "anybody?");
-    let mut alice = TestClient::at_old_node(80, 24, Vec::new());
-    alice.looks_away();
-    alice.receive_message(reply(&question, message(1, "bob", "yes")));
-    assert_eq!((alice.counts("lobby"), alice.bells()), ((1, 1), 1));
-}
-
-#[test]
 fn mentions_of_many_people_count_and_ring() {
     let mentions = [
         message(1, "bob", "@here look"),

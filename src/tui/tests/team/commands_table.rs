@@ -150,21 +150,6 @@ fn a_command_that_administers_only_sends_its_change() {
 }
 
 #[test]
-fn at_an_older_node_each_change_has_an_older_request() {
-    let mut lines = Vec::new();
-    for case in cases().changes {
-        let mut alice = after(&case.typed, case.room.as_deref());
-        alice.refuse("admin_change", "unknown_type", "no");
-        lines.push(case.typed);
-        for mut request in alice.take_requests() {
-            request.as_object_mut().unwrap().remove("re");
-            lines.push(format!("    {request}"));
-        }
-    }
-    insta::assert_snapshot!(lines.join("\n"));
-}
-
-#[test]
 fn the_commands_have_the_names_and_arguments_that_all_clients_share() {
     let cases = cases();
     let promised = cases.commands.iter();

@@ -50,24 +50,6 @@ fn the_user_is_told_of_a_refusal_and_of_a_node_that_is_too_old() {
 }
 
 #[test]
-fn an_older_node_gets_the_older_request_instead() {
-    for (command, kinds, older) in [
-        ("/devices", &["list_devices"][..], "devices"),
-        ("/audit", &["audit_log"], "audit"),
-        ("/ban bob", &["admin_change"], "remove"),
-        ("/role bob member", &["admin_change"], "rank"),
-        ("/rooms", &["list_rooms"], "rooms"),
-    ] {
-        let mut alice = after(command, &[kinds, &[older]].concat());
-        for kind in kinds {
-            alice.refuse(kind, "unknown_type", "no");
-        }
-        assert!(alice.request_id(|it| json!(it)["type"] == older).is_some());
-        alice.does_not_see("too old");
-    }
-}
-
-#[test]
 fn a_list_whose_second_page_is_lost_is_not_shown_as_complete() {
     let mut alice = after("/room archived", &["archived_rooms"]);
     alice.answer(

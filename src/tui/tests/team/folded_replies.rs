@@ -223,15 +223,6 @@ fn a_pointer_goes_beside_its_thread_and_stays_new_if_nobody_was_looking() {
 }
 
 #[test]
-fn a_node_without_followed_threads_gets_no_folding() {
-    let mut alice = in_team(&["lobby"])
-        .holding(&["preferences"])
-        .started(vec![question(), answer(2, "in the vault")]);
-    alice.refuse("preferences", "unknown_type", "unknown");
-    alice.sees("in the vault");
-}
-
-#[test]
 fn also_sends_a_reply_to_the_room_even_if_an_answer_is_lost() {
     let mut alice =
         with_oncall_group(vec![question()]).holding(&["thread", "read_thread", "broadcast_reply"]);
@@ -253,7 +244,7 @@ fn also_sends_a_reply_to_the_room_even_if_an_answer_is_lost() {
     assert_eq!(in_room.request("broadcast_reply"), None);
     alice.submit("/also");
     assert_eq!(
-        alice.refuse("broadcast_reply", "unknown_type", "")["id"],
+        alice.refuse("broadcast_reply", "forbidden", "")["id"],
         asked["id"]
     );
     alice.sees("was sent, but only to its thread");

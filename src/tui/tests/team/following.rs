@@ -39,28 +39,6 @@ fn with_unread_reply() -> TestClient {
 }
 
 #[test]
-fn a_session_asks_for_four_things_and_goes_on_at_an_older_node() {
-    let new = [
-        "preferences",
-        "groups",
-        "followed_threads",
-        "urgent_messages",
-    ];
-    let mut alice = in_team(&["lobby"]).holding(&new).started(Vec::new());
-    for kind in new {
-        alice.refuse(kind, "unknown_type", "there is no such request");
-    }
-    alice.does_not_see("too old");
-
-    alice.looks_away();
-    alice.receive_message(looking());
-    alice.receive_message(message(3, "bob", "I think alice knows"));
-    assert_eq!(alice.counts("lobby"), (2, 2));
-    alice.submit("/threads");
-    insta::assert_snapshot!(alice.flash(), @"this node is too old for that: ask the operator to upgrade it");
-}
-
-#[test]
 fn a_reply_to_somebody_else_notifies_the_one_who_asked() {
     let mut alice = with_unread_reply();
     assert_eq!(alice.bells(), 1);

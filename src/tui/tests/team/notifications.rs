@@ -171,8 +171,8 @@ fn a_refused_address_is_explained() {
 }
 
 #[test]
-fn a_level_that_was_set_at_an_older_node_goes_to_the_first_node_that_can_keep_it() {
-    let mut earlier = TestClient::at_old_node(110, 24, Vec::new());
+fn a_level_that_was_set_before_the_first_session_goes_to_the_node() {
+    let mut earlier = TestClient::new(110, 24);
     earlier.submit("/notify all");
     assert!(
         earlier

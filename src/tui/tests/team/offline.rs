@@ -119,15 +119,10 @@ fn retention_and_expiry_apply_without_a_server() {
 }
 
 #[test]
-fn a_lost_room_another_user_or_an_old_node_removes_the_copy() {
-    let causes: [fn(&mut TestClient); 3] = [
+fn a_lost_room_or_another_user_removes_the_copy() {
+    let causes: [fn(&mut TestClient); 2] = [
         |alice| alice.hear(json!({"type": "expelled", "room": "lobby"})),
         |alice| alice.online_as("bob", "n1"),
-        |alice| {
-            alice.hear(json!({"type": "saved_changed"}));
-            alice.wait(2);
-            alice.refuse("offline_copy", "unknown_type", "unknown");
-        },
     ];
     for cause in causes {
         let mut alice = with_copy(None);
@@ -138,7 +133,7 @@ fn a_lost_room_another_user_or_an_old_node_removes_the_copy() {
 
 fn hear_verdict(client: &mut TestClient, verdict: TokenVerdict) {
     let uid = crate::test_support::uid("alice");
-    crate::update::update_with_verdict(&mut client.state, &uid, verdict);
+    client.client_event(chat_client::ClientEvent::Token(uid, verdict));
     client.offline();
     client.wait(10);
 }

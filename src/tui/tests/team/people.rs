@@ -177,15 +177,17 @@ fn a_text_has_56_columns_on_a_screen_of_80() {
 }
 
 #[test]
-fn a_status_expires_unless_the_node_is_too_old() {
+fn a_status_expires() {
     let mut alice = with_oncall_group(Vec::new()).holding(&["profile"]);
     let me = json!({"name": "alice", "uid": uid("alice"), "presence": "online", "guest": false, "status": "at lunch"});
     let directory = |me| json!({"type": "directory", "people": [me], "apps": []});
     alice.submit("/status --for 1m at lunch");
-    let until = alice.answer("profile", directory(me.clone()))["status_until"].take();
-    alice.sees("too old to let it expire");
-    alice.submit("/status --for 1m at lunch");
-    alice.answer("profile", directory(with(me, "status_until", until)));
+    let until = json!(alice.state.now.0 + 60_000_000);
+    let asked = alice.answer(
+        "profile",
+        directory(with(me, "status_until", until.clone())),
+    );
+    assert_eq!(asked["status_until"], until);
     assert_eq!(alice.flash(), "your status: at lunch (until 09:01)");
     alice.wait(60);
     alice.submit("/status");

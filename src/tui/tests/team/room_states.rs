@@ -1,10 +1,11 @@
 //! Tests renamed and archived rooms, and external members.
 
-use chat_client::extensions::AnyCommand;
+use chat_client::Command;
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ErrorCode, Refusal};
 
 use super::*;
+use crate::model::event::Effect;
 
 /// Returns a client that shows `desgin`, with one message.
 fn in_desgin() -> TestClient {
@@ -34,9 +35,8 @@ fn a_renamed_room_keeps_its_messages_its_draft_and_what_is_unsent() {
     alice.submit("on its way");
     alice.type_text("half a thought");
     alice.hear(room_state("design", &["desgin"], false));
-    let outgoing = std::mem::take(&mut alice.state.requests.outgoing);
-    let follows = |command: &AnyCommand| matches!(command, AnyCommand::FollowRename { .. });
-    assert!(outgoing.iter().any(follows));
+    let follows = |effect: &Effect| matches!(effect, Effect::Net(Command::FollowRename { .. }));
+    assert!(alice.take_effects().iter().any(follows));
     alice.hear(json!({"type": "expelled", "room": "desgin", "now": "design"}));
     for text in [
         "#desgin is called #design now",

@@ -5,16 +5,15 @@ use crate::model::timeline::WINDOW_ITEMS_MAX;
 
 #[test]
 fn after_reading_on_another_device_the_client_requests_new_unread_counts() {
-    for (mut alice, counting) in at_both_nodes() {
-        reconnect(&mut alice, &[1, 2, 3].map(from_dave), 0);
-        alice.take_requests();
-        alice.receive_frame(ServerFrame::Read(ReadMoved {
-            room: "@dave".to_owned(),
-            since: [(origin(), 2)].into_iter().collect(),
-        }));
-        assert!(alice.request(counting).is_some());
-        assert_eq!(alice.state.rooms[1].unread, 2);
-    }
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    reconnect(&mut alice, &[1, 2, 3].map(from_dave), 0);
+    alice.take_requests();
+    alice.receive_frame(ServerFrame::Read(ReadMoved {
+        room: "@dave".to_owned(),
+        since: [(origin(), 2)].into_iter().collect(),
+    }));
+    assert!(alice.request("unread").is_some());
+    assert_eq!(alice.state.rooms[1].unread, 2);
 }
 
 #[test]

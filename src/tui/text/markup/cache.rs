@@ -7,9 +7,7 @@ use std::sync::Arc;
 
 use chat_markup::is_plain;
 
-use super::display_blocks::{
-    DisplayBlock, TextBlock, parse_display_blocks, plain_text, text_blocks,
-};
+use super::display_blocks::{DisplayBlock, parse_display_blocks, plain_text};
 
 /// Maximum number of texts in each of the cache's two maps (recently used texts, and older ones). This is more than fit
 /// on any screen.
@@ -33,11 +31,6 @@ struct Generations {
 }
 
 impl MarkupCache {
-    /// Returns the paragraphs and code blocks of a text. Headings and tables come as paragraphs.
-    pub fn parts(&self, text: &str) -> Arc<Vec<TextBlock>> {
-        Arc::new(text_blocks(&self.blocks(text)).cloned().collect())
-    }
-
     /// Returns the parsed blocks of a text.
     pub(crate) fn blocks(&self, text: &str) -> Arc<Vec<DisplayBlock>> {
         let mut held = self.0.borrow_mut();

@@ -5,11 +5,13 @@ use std::time::Duration;
 use chat_markup::parse_blocks;
 
 use super::cache::MarkupCache;
-use super::display_blocks::TextBlock;
+use super::display_blocks::{TextBlock, text_blocks};
 use super::{BlockBody, TokenKind};
 
 fn parse_parts(text: &str) -> Vec<TextBlock> {
-    MarkupCache::default().parts(text).to_vec()
+    text_blocks(&MarkupCache::default().blocks(text))
+        .cloned()
+        .collect()
 }
 
 #[test]

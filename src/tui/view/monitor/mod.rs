@@ -13,7 +13,6 @@ use ratatui::widgets::{Block, BorderType, Clear, Widget};
 
 use self::graphs::GRAPH_ROWS_MIN;
 use super::drawing::draw_lines;
-use crate::input::bindings::{FeatureAction, KeyAction};
 use crate::input::keys::{Action, MonitorAction};
 use crate::layout::split_rows;
 use crate::model::monitor::alarms::with_advice;
@@ -102,11 +101,7 @@ fn missing_reason(state: &State) -> Option<String> {
             | ConnectionState::Offline { .. }
             | ConnectionState::Closed { .. } => "",
         };
-        let back = hint(
-            state,
-            KeyAction::Released(Action::Monitor),
-            "shows the chat.",
-        );
+        let back = hint(state, Action::Monitor, "shows the chat.");
         let back = back.unwrap_or_default();
         return Some(format!(" {node}: {NOT_ADMIN_TEXT}. {back}"));
     }
@@ -162,16 +157,16 @@ fn frame(theme: Theme, title: Line<'static>) -> Block<'static> {
 }
 
 /// Returns the first key of an action, followed by what the action does. Returns `None` if the action has no key.
-fn hint(state: &State, action: KeyAction, does: &str) -> Option<String> {
-    let key = state.keys.first_key(action)?;
+fn hint(state: &State, action: Action, does: &str) -> Option<String> {
+    let key = state.keys.first(action)?;
     Some(format!("{key} {does}"))
 }
 
 /// Draws the filter, and the most important keys.
 fn hints(state: &State, area: Rect, buffer: &mut Buffer) {
     let monitor = &state.monitor;
-    let key = |pane, does: &str| hint(state, KeyAction::Released(Action::Pane(pane)), does);
-    let feature = |action, does: &str| hint(state, KeyAction::Feature(action), does);
+    let key = |pane, does: &str| hint(state, Action::Pane(pane), does);
+    let feature = |action, does: &str| hint(state, action, does);
     let pause = if monitor.is_paused() {
         "resume"
     } else {
@@ -183,8 +178,8 @@ fn hints(state: &State, area: Rect, buffer: &mut Buffer) {
         "chat"
     };
     let mut hints = vec![
-        feature(FeatureAction::PaneLeave, leave),
-        feature(FeatureAction::PaneHelp, "keys"),
+        feature(Action::PaneLeave, leave),
+        feature(Action::PaneHelp, "keys"),
     ];
     match &monitor.detail {
         _ if monitor.is_typing_filter => {
@@ -201,10 +196,9 @@ fn hints(state: &State, area: Rect, buffer: &mut Buffer) {
             key(MonitorAction::NextList, monitor.list.step(1).title()),
             key(MonitorAction::Open, "details"),
             key(MonitorAction::Sort, "sort"),
-            feature(FeatureAction::PaneFilter, "filter"),
+            feature(Action::PaneFilter, "filter"),
             key(MonitorAction::Pause, pause),
-            hint(state, KeyAction::Released(Action::Monitor), "chat")
-                .filter(|_| monitor.is_whole_program),
+            hint(state, Action::Monitor, "chat").filter(|_| monitor.is_whole_program),
         ]),
     }
     let filter = match (monitor.is_typing_filter, monitor.filter.as_str()) {

@@ -1,13 +1,12 @@
-//! The chat's health as a node has judged it. With a node that is too old for that, the client judges by the statistics.
+//! The chat's health as a node has judged it. Without such a verdict, the client knows only which nodes are down.
 
 use std::borrow::Cow;
 
 use chat_client::fitness_text::unfit_state;
 use chat_protocol::Ts;
 use chat_protocol::health::{
-    Alarm, AlarmKind, AlarmLevel, Health, LoadSample, RecentLoad, released,
+    Absence, Alarm, AlarmKind, AlarmLevel, Health, LoadSample, Member, Presence, judge,
 };
-use chat_protocol::stats::{NodeInfo, Stats};
 
 use super::super::events::{ClusterEventKind, record};
 use super::{Cluster, MonitoredNode, NodeState};
@@ -16,7 +15,7 @@ impl Cluster {
     pub(crate) fn health(&self) -> Cow<'_, Health> {
         match &self.judged {
             Some(health) => Cow::Borrowed(health),
-            None => Cow::Owned(self.judge_by_stats()),
+            None => Cow::Owned(self.judge_by_presence()),
         }
     }
 
@@ -30,9 +29,9 @@ impl Cluster {
             .unwrap_or(node.state.label())
     }
 
-    /// Takes the answer to `health`; `None` if the node is too old.
-    pub(super) fn take_health(&mut self, now: Ts, health: Option<Health>) {
-        self.judged = health;
+    /// Takes the answer to `health`.
+    pub fn set_health(&mut self, now: Ts, health: Health) {
+        self.judged = Some(health);
         self.record_alarms(now);
     }
 
@@ -75,7 +74,9 @@ impl Cluster {
 
     /// Records the alarms that have begun and ended since the last call.
     pub(super) fn record_alarms(&mut self, now: Ts) {
-        let present = worth_an_event(&self.health());
+        let Some(present) = self.judged.as_ref().map(worth_an_event) else {
+            return;
+        };
         let before = std::mem::replace(&mut self.recorded_alarms, present.clone());
         let lacks = |list: &[Alarm], alarm: &Alarm| {
             let mut others = list.iter();
@@ -97,30 +98,30 @@ impl Cluster {
         }
     }
 
-    fn judge_by_stats(&self) -> Health {
-        let now = self.known_at().unwrap_or_default();
-        let info = |node: &MonitoredNode| NodeInfo {
-            name: node.name.clone(),
-            address: node.address.clone(),
-            up: node.state != NodeState::Down,
-            rtt_us: None,
-            down_s: u64::try_from(now.0.saturating_sub(node.since.0) / 1_000_000).ok(),
+    fn judge_by_presence(&self) -> Health {
+        let member = |node: &MonitoredNode| {
+            let is_down = node.state == NodeState::Down;
+            let member = Member {
+                name: node.name.clone(),
+                address: node.address.clone(),
+                started: node.since,
+                absence: is_down.then_some(Absence {
+                    since: node.since,
+                    is_planned: false,
+                }),
+                ..Member::default()
+            };
+            (
+                member,
+                if is_down {
+                    Presence::Down
+                } else {
+                    Presence::Up
+                },
+            )
         };
-        let stats = Stats {
-            nodes: self.nodes.values().map(info).collect(),
-            figures: Vec::from_iter(self.nodes_up().filter_map(|node| node.figures.clone())),
-            ..Stats::default()
-        };
-        let load = |node: &MonitoredNode| RecentLoad {
-            cpu_percent: node.cpu_percent(),
-            throttled: node.increase_last_minute(|sample| sample.throttled),
-            faults: node.increase_last_minute(|sample| sample.faults),
-        };
-        released::health(
-            &stats,
-            |name| self.nodes.get(name).map(load).unwrap_or_default(),
-            now,
-        )
+        let members = Vec::from_iter(self.nodes.values().map(member));
+        judge(&members, &[], self.known_at().unwrap_or_default())
     }
 }
 

@@ -1,8 +1,7 @@
-//! Handles the answers to the requests of [`State::ask_node`], and the frames that came after version 0.2.0.
+//! Handles the answers to the requests of [`State::ask_node`], and the node's notices.
 
 use chat_client::fitness_text::fitness_notice;
-use chat_protocol::request;
-use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionFrame, may_be_cut};
+use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionFrame};
 
 use super::{attention_sync, responses, retention, room_answers};
 use crate::controls::switcher;
@@ -10,7 +9,7 @@ use crate::dialogs::{answers, factor_prompt};
 use crate::model::event::Effect;
 use crate::model::room::Membership;
 use crate::model::state::asking::{Handler, Pending};
-use crate::model::state::requests::{ListPurpose, RoomList};
+use crate::model::state::requests::ListPurpose;
 use crate::model::state::{Overlay, State};
 use crate::model::timeline::HistoryEdge;
 use crate::notifications::settings;
@@ -25,7 +24,6 @@ use crate::unread::counts;
 /// many microseconds.
 const SIGN_ON_REMINDER_US: i64 = 12 * 3600 * 1_000_000;
 
-/// Handles a frame that came after version 0.2.0.
 pub(super) fn handle_frame(state: &mut State, frame: ExtensionFrame) -> Vec<Effect> {
     if let ExtensionBody::SecondFactorNeeded { setup } = frame.body {
         factor_prompt::needed(state, setup.map(|setup| *setup));
@@ -82,7 +80,7 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
         }
         // The switcher asks anew whenever it opens.
         Body::RoomsChanged {} if matches!(state.overlay, Overlay::Switcher(_)) => {
-            return state.ask_rooms(ListPurpose::Switcher);
+            state.ask_rooms(ListPurpose::Switcher);
         }
         Body::RoomState(told) => return room_states::apply(state, &told),
         Body::Team(info) => team::apply(state, info),
@@ -101,12 +99,12 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
 
 /// `frame` is `None` if the answer was lost with the connection.
 pub(super) fn answer(state: &mut State, pending: Pending, frame: Option<AnyFrame>) -> Vec<Effect> {
-    let mut effects = match pending.handler {
+    let effects = match pending.handler {
         Handler::Function(finish) => finish(state, frame),
         Handler::Room(room, about) => room_answers::handle(state, &room, about, frame),
     };
     if let Some(list) = state.requests.room_list.take() {
-        effects.extend(room_list(state, list));
+        responses::room_list(state, &list.purpose, &list.rooms);
     }
     let is_new = std::mem::take(&mut state.directory.is_new);
     if is_new {
@@ -144,25 +142,4 @@ pub(super) fn show_sign_on_reminder(state: &mut State) {
     if let Some(body) = state.account.sign_on_reminder.take_if(|_| is_loaded) {
         answers::show(state, body);
     }
-}
-
-/// Applies a list of rooms. If the node may have left rooms out, first reads the whole list in pages.
-pub(super) fn room_list(state: &mut State, list: RoomList) -> Vec<Effect> {
-    if list.is_paged || !may_be_cut(&list.rooms) || !state.requests.are_sent {
-        return responses::room_list(state, &list.purpose, &list.rooms);
-    }
-    let purpose = list.purpose.clone();
-    let asking = state
-        .ask_node(request::ListRooms { after: None })
-        .on_failure(move |state, failure| {
-            if failure.code.is_none() {
-                state.flash_news(failure.why);
-                return Vec::new();
-            }
-            state.flash_news("the list of rooms may be incomplete: the node has not sent the rest");
-            responses::room_list(state, &list.purpose, &list.rooms)
-        });
-    let sent =
-        asking.then_all_pages(move |state, all| responses::room_list(state, &purpose, &all.rooms));
-    state.flash_if_failed(sent)
 }
