@@ -11,6 +11,7 @@ use std::path::PathBuf;
 use chat_client::machine::NODES_MAX;
 use chat_common::private_file::{self, OnDisk};
 
+use super::migration;
 use crate::cli::settings::dirs;
 
 /// Maximum number of remembered clusters. Above it, the oldest cluster other than the default one is dropped.
@@ -44,7 +45,12 @@ impl SavedNodes {
         let read = file.map(|file| file.take(FILE_BYTES_MAX).read_to_string(&mut text));
         match read {
             Some(Ok(_)) => SavedNodes::parse(&text),
-            Some(Err(_)) | None => SavedNodes::default(),
+            Some(Err(_)) => SavedNodes::default(),
+            None => {
+                let state = dirs::state_dir().ok();
+                let typed = state.and_then(|state| migration::typed_address(&state));
+                SavedNodes::parse(&typed.unwrap_or_default())
+            }
         }
     }
 

@@ -49,9 +49,8 @@ pub(crate) struct LocalNode {
     pub address: String,
     pub node: String,
     pub data: PathBuf,
-    /// The fingerprint of the cluster's secret. Earlier versions do not save it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub cluster: Option<String>,
+    /// The fingerprint of the cluster's secret.
+    pub cluster: String,
     /// Whether the node listens on all addresses of this machine.
     #[serde(default, rename = "everywhere")]
     pub all_interfaces: bool,
@@ -66,7 +65,7 @@ pub(crate) fn register(listen: SocketAddr, node: &str, data: &Path, secret: &Sec
             address: dialable_address(listen).to_string(),
             node: node.to_owned(),
             data: std::fs::canonicalize(data)?,
-            cluster: Some(secret.fingerprint()),
+            cluster: secret.fingerprint(),
             all_interfaces: listen.ip().is_unspecified(),
         };
         let path = registry_dir().ok_or(io::ErrorKind::NotFound)?;
@@ -110,8 +109,7 @@ fn running_node_in(folder: &Path) -> Option<PathBuf> {
         .min()
 }
 
-/// Returns the fingerprint of the secret with which the node in this data folder was last started. Earlier versions do
-/// not save it.
+/// Returns the fingerprint of the secret with which the node in this data folder was last started.
 pub(crate) fn saved_cluster(data: &Path) -> Option<String> {
     let saved = std::fs::read_to_string(data.join(CLUSTER_FILE)).ok()?;
     Some(saved.trim().to_owned())
@@ -256,23 +254,26 @@ mod tests {
         let write = |name: &str, text: &str| {
             std::fs::write(folder.path().join(name), text).unwrap();
         };
-        write("127.0.0.1:9001", r#"{"node":"n1","data":"/srv/n1"}"#);
+        write(
+            "127.0.0.1:9001",
+            r#"{"node":"n1","data":"/srv/n1","cluster":"c"}"#,
+        );
         write(
             "127.0.0.1:9003",
             r#"{"node":"n3","data":"/srv/n3","cluster":"c"}"#,
         );
         write("127.0.0.1:9002", "{");
-        write("notes", r#"{"node":"n3","data":"/srv/n3"}"#);
-        let expected = |number: usize, cluster: Option<&str>| LocalNode {
+        write("notes", r#"{"node":"n3","data":"/srv/n3","cluster":"c"}"#);
+        let expected = |number: usize| LocalNode {
             address: format!("127.0.0.1:900{number}"),
             node: format!("n{number}"),
             data: PathBuf::from(format!("/srv/n{number}")),
-            cluster: cluster.map(str::to_owned),
+            cluster: "c".to_owned(),
             all_interfaces: false,
         };
         let mut found = read_nodes(folder.path());
         found.sort_by(|one, other| one.address.cmp(&other.address));
-        assert_eq!(found, [expected(1, None), expected(3, Some("c"))]);
+        assert_eq!(found, [expected(1), expected(3)]);
         assert_eq!(read_nodes(&folder.path().join("nowhere")), []);
     }
 
@@ -284,7 +285,7 @@ mod tests {
                 address: address.to_owned(),
                 node: "n1".to_owned(),
                 data: PathBuf::new(),
-                cluster: None,
+                cluster: String::new(),
                 all_interfaces: everywhere,
             };
             let known = running.addresses(&here).into_iter();

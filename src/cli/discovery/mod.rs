@@ -7,6 +7,7 @@ pub(super) mod chats;
 pub(super) mod identity;
 pub(super) mod known_nodes;
 pub(super) mod local_nodes;
+mod migration;
 pub(super) mod node_choice;
 pub(super) mod node_keys;
 pub(crate) mod sign_out;

@@ -6,12 +6,11 @@
 
 use std::collections::BTreeSet;
 use std::io;
-use std::path::PathBuf;
 use std::time::Duration;
 
 use chat_client::keyring::Server;
 use chat_client::{Found, KnownKeys, Seek, query};
-use chat_common::{resolver, text_file};
+use chat_common::resolver;
 use chat_protocol::UserName;
 use chat_web::config::NODES_DEFAULT;
 use futures_util::StreamExt;
@@ -24,15 +23,14 @@ use super::known_nodes::{self, SavedNodes};
 use super::local_nodes::{self, LocalNode};
 use super::{address_prompt, node_keys, target};
 use crate::cli::process::exit_error::{ExitError, print_notice};
-use crate::cli::settings::{dirs, value_parsers};
+use crate::cli::settings::dirs;
 
 /// To find out which nodes are running, a program waits at most this long for their greetings. If no greeting arrives
 /// in time, the terminal UI starts anyway and shows that it is waiting for a node.
 const GREETING_TIMEOUT: Duration = Duration::from_millis(300);
 
-/// A client remembers the data folders of at most this many nodes on this machine. By its folder, the client recognizes
-/// a node even if the node's port has changed.
-const FOLDERS_MAX: usize = 64;
+/// A client remembers the fingerprints of at most this many secrets of nodes on this machine.
+const CLUSTERS_MAX: usize = 64;
 
 /// The file in the state folder with the IP addresses at which servers' names have last worked.
 const ADDRESSES_FILE: &str = "known-addresses";
@@ -52,11 +50,8 @@ pub(crate) struct NodeSearch {
     /// The chat whose name the user has given in place of an address.
     named_chat: Option<names::NamedChat>,
     reached: Option<String>,
-    /// The cluster fingerprints and the data folders of the local nodes that the client has connected to. A local node
-    /// belongs to the client's cluster if its fingerprint or its data folder is listed here. The data folder serves for
-    /// nodes of earlier versions: they register no fingerprint, and their port may change.
+    /// The cluster fingerprints of the local nodes that the client has connected to.
     clusters: BTreeSet<String>,
-    data_folders: BTreeSet<PathBuf>,
 }
 
 /// Chooses the nodes that a client tries first.
@@ -115,7 +110,7 @@ async fn find_local_nodes() -> Vec<String> {
     let running = local_nodes::registered_nodes()
         .into_iter()
         .map(|running| running.address);
-    let candidates: Vec<String> = running.chain(legacy_address()).collect();
+    let candidates: Vec<String> = running.collect();
     if let Ok(address) = first_reachable(&candidates).await {
         warn_other_cluster(&address).await;
         return vec![address];
@@ -130,22 +125,14 @@ fn default_nodes() -> Vec<String> {
     NODES_DEFAULT.map(str::to_owned).to_vec()
 }
 
-/// Reads the node address from the file `address`, which earlier versions wrote at their first start.
-fn legacy_address() -> Option<String> {
-    let file = dirs::state_dir().ok()?.join("address");
-    let text = text_file::read(&file).ok()?;
-    value_parsers::address(text.trim()).ok()
-}
-
 /// Warns when nodes of two clusters run on this machine, because the user may want the other cluster.
 async fn warn_other_cluster(chosen: &str) {
     let running = local_nodes::registered_nodes();
     let own = running.iter().find(|node| node.address == chosen);
-    let Some(own) = own.and_then(|node| node.cluster.clone()) else {
+    let Some(own) = own.map(|node| &node.cluster) else {
         return;
     };
-    let is_another = |cluster: &Option<String>| cluster.as_ref().is_some_and(|of| *of != own);
-    let others = running.iter().filter(|node| is_another(&node.cluster));
+    let others = running.iter().filter(|node| node.cluster != *own);
     let others: Vec<String> = others.map(|node| node.address.clone()).collect();
     if let Ok(other) = first_reachable(&others).await {
         let line =
@@ -161,7 +148,7 @@ impl NodeSearch {
         let mut nodes = known.with_cluster_nodes(&self.start_nodes);
         let usual = known.default_fingerprint().filter(|_| !self.is_explicit);
         for running in local_nodes::registered_nodes() {
-            let is_same = usual.is_some() && running.cluster.as_deref() == usual;
+            let is_same = usual == Some(running.cluster.as_str());
             if is_same && !nodes.contains(&running.address) {
                 nodes.push(running.address);
             }
@@ -250,28 +237,18 @@ impl NodeSearch {
         if self.reached.is_some() {
             let same = running
                 .into_iter()
-                .filter(|running| self.is_same_cluster(running));
+                .filter(|running| self.clusters.contains(&running.cluster));
             nodes.extend(same.map(|running| running.address));
             return nodes;
         }
         // Adds this machine's nodes, except those whose fingerprint differs from the default cluster's.
         let usual = known.default_fingerprint();
-        let is_other = |running: &LocalNode| {
-            let differs = |cluster: &String| usual.is_some_and(|usual| usual != cluster);
-            running.cluster.as_ref().is_some_and(differs)
-        };
+        let is_other = |running: &LocalNode| usual.is_some_and(|usual| usual != running.cluster);
         let (others, same): (Vec<_>, Vec<_>) = running.into_iter().partition(is_other);
         nodes.extend(default_nodes());
         nodes.extend(same.into_iter().map(|running| running.address));
-        nodes.extend(legacy_address());
         nodes.retain(|node| !others.iter().any(|other| other.address == *node));
         nodes
-    }
-
-    /// Returns whether the node belongs to the cluster that the client has reached.
-    fn is_same_cluster(&self, running: &LocalNode) -> bool {
-        let known = |cluster| self.clusters.contains(cluster);
-        self.data_folders.contains(&running.data) || running.cluster.as_ref().is_some_and(known)
     }
 }
 
@@ -282,21 +259,17 @@ impl Seek for NodeSearch {
         let here = address.replacen("localhost:", "127.0.0.1:", 1);
         let mut running = local_nodes::registered_nodes().into_iter();
         let running = running.find(|running| running.address == here);
-        let cluster = running.as_ref().and_then(|running| running.cluster.clone());
+        let cluster = running.map(|running| running.cluster);
         if self.is_default && is_new {
             known_nodes::save_default(address, cluster.as_deref());
         }
-        if let Some(running) = running.filter(|_| self.data_folders.len() < FOLDERS_MAX) {
-            self.data_folders.insert(running.data);
+        if self.clusters.len() < CLUSTERS_MAX {
             self.clusters.extend(cluster);
         }
     }
 
     fn learnt(&mut self, nodes: &[String]) {
         known_nodes::save_nodes(nodes);
-        if let Some(identity) = &self.identity {
-            identity.note_listed(nodes);
-        }
     }
 
     fn keys(&mut self, read: &mut dyn FnMut(&mut KnownKeys)) -> io::Result<()> {

@@ -23,7 +23,7 @@ pub(super) fn check(data: &Path, now: Ts) -> Vec<Finding> {
     let cluster = local_nodes::saved_cluster(data);
     let others = local_nodes::registered_nodes().into_iter();
     let others = others
-        .filter(|node| node.cluster == cluster)
+        .filter(|node| Some(&node.cluster) == cluster.as_ref())
         .map(|node| node.data);
     let folders = others.chain([data.to_owned()]);
     let last = folders

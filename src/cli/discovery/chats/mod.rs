@@ -5,7 +5,6 @@
 //! claim. So no server can get itself onto the list of those that may see another chat's token.
 
 pub(crate) mod folders;
-mod migration;
 pub(crate) mod names;
 pub(crate) mod trust;
 
@@ -19,6 +18,8 @@ use chat_client::keyring::Server;
 use chat_common::{private_file, text_file};
 use chat_protocol::UserName;
 use serde::{Deserialize, Serialize};
+
+use super::migration;
 
 const FILE: &str = "chats/known.json";
 
@@ -65,9 +66,9 @@ pub(crate) struct TokenEntry {
 }
 
 impl KnownChats {
-    /// Reads the records in the state folder, or else makes them from the files of 0.4.0.
+    /// Reads the records in the state folder.
     pub(crate) fn read(state: &Path) -> KnownChats {
-        KnownChats::stored(state).unwrap_or_else(|| migration::read(state))
+        KnownChats::stored(state).unwrap_or_else(|| migration::known_chats(state))
     }
 
     fn stored(state: &Path) -> Option<KnownChats> {
@@ -84,7 +85,9 @@ impl KnownChats {
     ) -> io::Result<T> {
         let _lock = lock_folder(&state.join("chats"))?;
         let before = KnownChats::stored(state);
-        let mut chats = before.clone().unwrap_or_else(|| migration::read(state));
+        let mut chats = before
+            .clone()
+            .unwrap_or_else(|| migration::known_chats(state));
         let outcome = change(&mut chats)?;
         if before.as_ref() != Some(&chats) {
             private_file::replace(

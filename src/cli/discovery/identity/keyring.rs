@@ -11,6 +11,7 @@ use chat_protocol::server::Session;
 use super::token_files::TokenFile;
 use super::{SavedIdentity, Source, decode_payload, token_user};
 use crate::cli::discovery::chats::{KnownChat, KnownChats, TokenEntry};
+use crate::cli::discovery::migration;
 
 /// Maximum tokens whose origin a program remembers. It gets a new one with each connection.
 const HELD_MAX: usize = 32;
@@ -22,8 +23,6 @@ pub(super) struct Held {
     tokens: Vec<(String, Origin)>,
     /// The server of the program's first session.
     first_server: Option<Server>,
-    /// The nodes that the server of the newest session has listed.
-    listed: Vec<String>,
     /// The last server, if it was not given the token.
     withheld_from: Option<Server>,
     /// The members whose tokens it has read from files, unless it has been another user since.
@@ -134,14 +133,6 @@ impl Keyring for SavedIdentity {
         let mut held = lock(&self.held);
         let may_send = match held.origin(token, &chats) {
             Some(Origin::Read(entry)) => self.allows(token, chats.issuer_of(&entry), server),
-            // Nodes of 0.1.0 have no key, so only their own list says which others belong to their chat.
-            Some(Origin::Issued(by))
-                if by.keys.is_empty()
-                    && !names_chat(token)
-                    && held.listed.contains(&server.address) =>
-            {
-                true
-            }
             Some(Origin::Issued(by)) => {
                 let saved = chats.position(&by).map(|at| &chats.0[at]);
                 saved
@@ -162,7 +153,6 @@ impl Keyring for SavedIdentity {
     fn issued(&self, token: &str, server: &Server) {
         let mut held = lock(&self.held);
         held.first_server.get_or_insert_with(|| server.clone());
-        held.listed.clear();
         held.add(token, Origin::Issued(server.clone()));
     }
 }
@@ -257,7 +247,7 @@ impl SavedIdentity {
         session.guest && (owner.is_member || owner.uid != session.uid) && is_its_place()
     }
 
-    /// Leaves out a file `NAME@ADDRESS` of an earlier version, if only that other address tells its chat.
+    /// Leaves out a file that is named after another address, if nothing else tells its chat.
     fn is_candidate(&self, file: &TokenFile, chats: &KnownChats) -> bool {
         !file.name.contains('@')
             || names_chat(&file.token)
@@ -266,20 +256,16 @@ impl SavedIdentity {
     }
 
     fn is_named_after_node(&self, file: &TokenFile) -> bool {
-        let (Source::Saved { nodes }, Some((_, address))) =
-            (&self.source, file.name.split_once('@'))
-        else {
+        let Source::Saved { nodes } = &self.source else {
             return false;
         };
-        nodes.iter().any(|node| node.replace('/', "_") == address)
+        nodes
+            .iter()
+            .any(|node| migration::is_named_after(file, node))
     }
 
     pub(super) fn hold(&self, token: &str, entry: TokenEntry) {
         lock(&self.held).add(token, Origin::Read(entry));
-    }
-
-    pub(crate) fn note_listed(&self, nodes: &[String]) {
-        lock(&self.held).listed = nodes.to_vec();
     }
 
     pub(crate) fn first_server(&self) -> Option<Server> {
@@ -292,7 +278,7 @@ impl SavedIdentity {
         Some(if keys.is_empty() {
             format!(
                 "your saved sign-in was not sent to {address}, which cannot prove that it is the same chat. A bridge proves \
-                 its --public-url, from version 0.5.0 on"
+                 its --public-url"
             )
         } else {
             format!("your saved sign-in is for another chat, so it was not sent to {address}")

@@ -12,6 +12,7 @@ use chat_protocol::{Uid, UserName};
 use serde::Deserialize;
 
 use crate::cli::discovery::chats::TokenEntry;
+use crate::cli::discovery::migration;
 
 #[derive(Clone)]
 pub(crate) struct TokenFile {
@@ -47,14 +48,13 @@ pub(crate) fn all(state: &Path, is_wanted: impl Fn(&str) -> bool) -> Vec<TokenFi
     files
 }
 
-/// Returns the files of this user. People may have created one themselves, with capital letters in its name. Versions up
-/// to 0.1.0 used a form in which similar names are equal: both `tom` and `torn` became `torn`.
+/// Returns the files of this user. People may have created one themselves, with capital letters in its name.
 pub(super) fn of_user(state: &Path, name: &UserName) -> Vec<TokenFile> {
     let own = all(state, |file| {
         file.to_lowercase() == name.as_str().to_lowercase()
     });
     if own.is_empty() {
-        all(state, |file| file == name.key().as_str())
+        migration::token_files_of(state, name)
     } else {
         own
     }

@@ -1,8 +1,7 @@
-//! Makes the chats' records from the three files of 0.4.0, which stay as they are:
+//! Reads the files that earlier versions have left in the state folder. No other module knows their forms.
 //!
-//! - `chats/index` has an address or a key, and a folder, on each line.
-//! - `chats/names` has a name, a folder, the user's name and the addresses.
-//! - `token_issuers` has a user's id, and the key or the address that has issued their tokens.
+//! An old file counts only while today's file is missing, and the next change writes today's. The old files stay as they
+//! are, because a service often cannot write to its state folder.
 
 use std::path::Path;
 
@@ -10,10 +9,34 @@ use chat_client::keyring::Server;
 use chat_common::text_file;
 use chat_protocol::UserName;
 
-use super::{ChatName, KnownChat, KnownChats, TokenEntry};
-use crate::cli::discovery::identity::token_files;
+use super::chats::{ChatName, KnownChat, KnownChats, TokenEntry};
+use super::identity::token_files::{self, TokenFile};
+use crate::cli::settings::value_parsers;
 
-pub(super) fn read(state: &Path) -> KnownChats {
+/// Returns the address that the user has typed at the first start of 0.1.0, which saved no other nodes.
+pub(super) fn typed_address(state: &Path) -> Option<String> {
+    let text = text_file::read(&state.join("address")).ok()?;
+    value_parsers::address(text.trim()).ok()
+}
+
+/// Returns the user's token files of 0.1.0. Similar names had the same file: both `tom` and `torn` became `torn`.
+pub(super) fn token_files_of(state: &Path, user: &UserName) -> Vec<TokenFile> {
+    token_files::all(state, |file| file == user.key().as_str())
+}
+
+/// Returns whether the file is named after this address. Before chats had records, the token for a further chat was in
+/// `NAME@ADDRESS`.
+pub(super) fn is_named_after(file: &TokenFile, address: &str) -> bool {
+    let named = file.name.split_once('@');
+    named.is_some_and(|(_, named)| named == address.replace('/', "_"))
+}
+
+/// Makes the chats' records from the three files of 0.4.0:
+///
+/// - `chats/index` has an address or a key, and a folder, on each line.
+/// - `chats/names` has a name, a folder, the user's name and the addresses.
+/// - `token_issuers` has a user's id, and the key or the address that has issued their tokens.
+pub(super) fn known_chats(state: &Path) -> KnownChats {
     let text = |file: &str| text_file::read(&state.join(file)).unwrap_or_default();
     let mut chats = KnownChats::default();
     for (place, folder) in pairs(&text("chats/index")) {
@@ -90,4 +113,17 @@ fn find_or_add(chats: &mut KnownChats, is_wanted: impl Fn(&KnownChat) -> bool) -
         chats.0.len() - 1
     });
     &mut chats.0[at]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_address_that_was_typed_for_version_0_1_0_is_found() {
+        let state = tempfile::tempdir().unwrap();
+        assert_eq!(typed_address(state.path()), None);
+        std::fs::write(state.path().join("address"), "chat.example:9001\n").unwrap();
+        assert_eq!(typed_address(state.path()).unwrap(), "chat.example:9001");
+    }
 }
