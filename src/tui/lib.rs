@@ -64,7 +64,7 @@ pub use self::model::quiet::Quiet;
 pub use self::monitor::UPDATE_INTERVAL_MS;
 pub use self::runtime::{
     AccountFiles, Config, Confinement, Ending, KeepChat, KeptFiles, KeyEvent, KeyNotice, LocalZone,
-    OFFLINE_FOLDER, StartOptions, prune_offline_copies, run, run_with,
+    OFFLINE_FOLDER, prune_offline_copies, run,
 };
 pub use self::text::sanitize::Emoji;
 pub use self::text::theme::Ground;

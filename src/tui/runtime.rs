@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, VecDeque};
 use std::io::Write;
 use std::time::Duration;
 
-use chat_client::keyring::Keyring;
 use chat_client::token_verdict::TokenOwner;
 use chat_client::{Client, ClientEvent, Command, Handle, Options};
 use chat_protocol::{Ts, Uid};
@@ -58,11 +57,11 @@ mod suspending;
 mod zone;
 
 pub use self::account_files::AccountFiles;
-pub use self::config::{Config, KeptFiles};
+pub use self::config::{Config, KeepChat, KeptFiles};
 pub use self::confinement::{Confinement, KeyEvent, KeyNotice};
 use self::offline_file::OfflineFile;
 pub use self::offline_file::{OFFLINE_FOLDER, prune_offline_copies};
-pub use self::start::{KeepChat, StartOptions, run_with};
+pub use self::start::run;
 pub use self::zone::LocalZone;
 pub use crate::model::state::account::Ending;
 
@@ -79,17 +78,8 @@ const CLIENT_EVENTS_BUDGET: Duration = Duration::from_millis(8);
 /// queue. At startup, the unsent messages of an earlier run can overflow the network task's queue.
 const COMMANDS_MAX: usize = state_files::LINES_MAX + 1024;
 
-/// Runs until the user quits or a signal ends the program.
-///
-/// # Errors
-/// If there is no terminal, if it fails, or if the state cannot be saved for the next start.
-pub async fn run(config: Config) -> Result<(), TerminalError> {
-    run_with(config, StartOptions::default()).await.map(drop)
-}
-
 struct Runtime {
     config: Config,
-    confinement: Confinement,
     screen: Screen,
     ambiguous_rows: AmbiguousRows,
     /// The length of the longest address that becomes a hyperlink.
@@ -97,8 +87,7 @@ struct Runtime {
     /// The text that fills the screen, as it was last printed.
     bare_page: Option<String>,
     editor: Editor,
-    keep_chat: Option<KeepChat>,
-    /// The argument of its last call.
+    /// The argument of the last call of `keep_chat`.
     kept_team: Option<Option<String>>,
     zone: LocalZone,
     state: State,
@@ -111,8 +100,6 @@ struct Runtime {
     /// The error of each thing whose latest save has failed. The program reports these errors when it exits.
     save_errors: BTreeMap<&'static str, String>,
     drafts: SavedItems<Draft>,
-    /// `None` over SSH, where each key has a folder of its own.
-    account_files: Option<AccountFiles>,
     /// The member whose drafts and unsent messages are loaded.
     files_owner: Option<Uid>,
     last_sign_out: Option<String>,
@@ -136,13 +123,7 @@ struct Runtime {
 }
 
 impl Runtime {
-    fn new(
-        mut config: Config,
-        screen: Screen,
-        images: ImageSetting,
-        confinement: Confinement,
-        keyring: Option<Box<dyn Keyring>>,
-    ) -> Result<Runtime, TerminalError> {
+    fn new(mut config: Config, screen: Screen) -> Result<Runtime, TerminalError> {
         let theme = Theme::new(config.ground, config.colour);
         set_emoji_mode(config.emoji.unwrap_or(if Speaks::supports_joined_emoji() {
             Emoji::Full
@@ -156,7 +137,7 @@ impl Runtime {
         let mut state = State::new(now(), here, theme, (size.width, size.height), seed);
         state.keys.clone_from(&config.keys);
 
-        state.ssh.is_in_use = confinement.is_ssh();
+        state.ssh.is_in_use = config.confinement.is_ssh();
         state.quiet = config.quiet;
         state.muted.clone_from(&config.muted);
         state.ignored = config.ignored.iter().cloned().collect();
@@ -171,7 +152,9 @@ impl Runtime {
         state.unsent = messages;
         state.drafts = written;
         let servers = KnownServers::watch(&mut config);
-        let support = confinement.image_support(images, config.colour);
+        let support = config
+            .confinement
+            .image_support(config.images, config.colour);
         let (files, wrong_files) =
             FileWork::open(&mut state, config.kept.attachments(), servers, support);
         let words = [wrong, wrong_too, wrong_again, wrong_files]
@@ -182,24 +165,21 @@ impl Runtime {
             state.flash_news(words.join("; "));
         }
         state.is_new_device = config.token.is_none();
-        state.focus_reports = confinement.focus_reports();
-        let (client, heard) = connect(&mut config, keyring);
+        state.focus_reports = config.confinement.focus_reports();
+        let (client, heard) = connect(&mut config);
         // The command queue of a new client is empty, so this call cannot fail.
         let _ = client.command(Command::StayAfterRemoval);
         let mut runtime = Runtime {
             is_hidden: config.monitor,
             monitor_user: None,
             config,
-            confinement,
             screen,
             ambiguous_rows: AmbiguousRows::default(),
             address_bytes_max: hyperlinks::address_bytes_max(),
             bare_page: None,
             editor: Editor::Closed,
-            keep_chat: None,
             kept_team: None,
             offline_file: None,
-            account_files: None,
             files_owner: None,
             last_sign_out: None,
             zone,
@@ -262,7 +242,7 @@ impl Runtime {
                 () = keyboard.closed() => self.quit = true,
                 Some(event) = self.client_events.recv() => self.handle_client_events(event),
                 Some(Ok(finished)) = self.files.tasks.join_next() => self.handle_finished(finished),
-                Some(notice) = self.confinement.next_notice() => self.show_key_notice(notice),
+                Some(notice) = self.config.confinement.next_notice() => self.show_key_notice(notice),
                 _ = ticks.tick() => {
                     self.notice_sign_out();
                     if self.quit {
@@ -424,7 +404,7 @@ impl Runtime {
     }
 
     fn tell_of_key(&mut self, event: KeyEvent) {
-        if !self.confinement.tell(event) {
+        if !self.config.confinement.tell(event) {
             self.state
                 .flash_error("the server is too busy to remember who you are");
         }
@@ -441,10 +421,11 @@ impl Runtime {
     /// Copies a text to the clipboard and reports the result to the user.
     fn copy(&mut self, text: &str) {
         let is_in_tmux = self
+            .config
             .confinement
             .load_into_tmux(self.terminal_features, text);
         self.write_sequence(&self.terminal_features.copy_sequence(text, is_in_tmux));
-        let is_copied = self.confinement.copy_on_mac(text);
+        let is_copied = self.config.confinement.copy_on_mac(text);
         self.handle_event(TuiEvent::Copied {
             chars: text.chars().count(),
             arrives: is_copied || self.terminal_features.has_clipboard(),
@@ -490,10 +471,7 @@ fn panic_if_asked(event: &TerminalEvent) {
     }
 }
 
-fn connect(
-    config: &mut Config,
-    keyring: Option<Box<dyn Keyring>>,
-) -> (Handle, mpsc::Receiver<ClientEvent>) {
+fn connect(config: &mut Config) -> (Handle, mpsc::Receiver<ClientEvent>) {
     let options = Options {
         nodes: config.nodes.clone(),
         name: config.name.clone(),
@@ -502,7 +480,12 @@ fn connect(
         admin: config.admin.clone(),
         stays_here: config.monitor,
     };
-    Client::prepare(options, config.seek.take(), keyring, config.monitor)
+    Client::prepare(
+        options,
+        config.seek.take(),
+        config.keyring.take(),
+        config.monitor,
+    )
 }
 
 fn now() -> Ts {

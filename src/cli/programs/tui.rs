@@ -6,7 +6,7 @@ use std::io::{BufRead, IsTerminal, Write};
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::message_link;
 use chat_protocol::{MessageId, UserName};
-use chat_tui::{AccountFiles, Confinement, Ending, Keymap};
+use chat_tui::{AccountFiles, Ending, Keymap};
 
 use super::{monitor_output, tui_state};
 use crate::cli::args::Tui;
@@ -86,23 +86,17 @@ pub(crate) async fn run(
         mouse: !args.no_mouse,
         monitor: args.monitor,
         keys,
-        ..saved
-    };
-    let options = chat_tui::StartOptions {
-        // With `--room`, the client opens only the named rooms, and not those that the user has joined on other devices.
-        opens_own_rooms: args.room.is_empty(),
         ticket,
-        joins_rooms: !args.room.is_empty(),
         message,
         images: args.images,
-        confinement: Confinement::None,
         keep_chat: Some(keep_chat),
         account_files: Some(AccountFiles::new(&folder, key.as_str())),
         keyring: Some(Box::new(identity)),
         expects_own_chat,
         chat_command: Some(how_to_run::chat_command()),
+        ..saved
     };
-    finish(&chat_tui::run_with(config, options).await.map_err(failure)?)
+    finish(&chat_tui::run(config).await.map_err(failure)?)
 }
 
 fn finish(ending: &Ending) -> Result<(), ExitError> {

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use chat_common::private_file::{self, OnDisk};
 use chat_common::text_file;
 use chat_protocol::{FIRST_ROOM, Refusal, RoomRef, UserName};
-use chat_tui::{Ground, Keymap, Quiet};
+use chat_tui::{Confinement, Ground, ImageSetting, Keymap, Quiet};
 
 /// Returns a configuration with the files of `user` below the folder `state`. It has the default settings, and no nodes
 /// and no tokens. `named` are the rooms of `--room`.
@@ -65,6 +65,18 @@ pub(crate) fn load(
         mouse: true,
         monitor: false,
         keys: Keymap::default(),
+        // With `--room`, the client opens only the named rooms, and not those that the user has joined on other devices.
+        opens_own_rooms: named.is_empty(),
+        ticket: None,
+        joins_rooms: !named.is_empty(),
+        message: None,
+        images: ImageSetting::default(),
+        confinement: Confinement::None,
+        keep_chat: None,
+        account_files: None,
+        keyring: None,
+        expects_own_chat: false,
+        chat_command: None,
     }
 }
 

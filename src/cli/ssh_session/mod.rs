@@ -145,20 +145,16 @@ async fn serve(start: Start) -> Result<(), ExitError> {
 
 async fn run_terminal(start: Start, identity: SavedIdentity) -> Result<(), ExitError> {
     let folder = KeyFolder::open(Path::new(FOLDER), identity.token.clone());
+    let (events, told) = mpsc::channel(KEY_EVENTS_MAX);
+    let (tell, notices) = mpsc::channel(KEY_EVENTS_MAX);
     let config = chat_tui::Config {
         nodes: vec![ssh_bridge::ADDRESS.to_owned()],
         token: identity.token,
-        ..tui_state::load(&folder.client_files(), "client", identity.name, &[])
-    };
-    let (events, told) = mpsc::channel(KEY_EVENTS_MAX);
-    let (tell, notices) = mpsc::channel(KEY_EVENTS_MAX);
-    let options = chat_tui::StartOptions {
-        opens_own_rooms: true,
         expects_own_chat: true,
         confinement: Confinement::Ssh { events, notices },
-        ..chat_tui::StartOptions::default()
+        ..tui_state::load(&folder.client_files(), "client", identity.name, &[])
     };
     let keeper = KeyKeeper::new(start, folder, tell);
-    let (result, ()) = tokio::join!(chat_tui::run_with(config, options), keeper.run(told));
+    let (result, ()) = tokio::join!(chat_tui::run(config), keeper.run(told));
     sign_out::report(&result.map_err(failure)?)
 }

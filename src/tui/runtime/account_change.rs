@@ -11,7 +11,7 @@ use crate::rooms::membership;
 impl Runtime {
     /// Replaces the drafts and unsent messages of another member by those of this one, or with `None` of a guest.
     pub(super) fn change_account(&mut self, member: Option<&Uid>) {
-        if self.account_files.is_none()
+        if self.config.account_files.is_none()
             || self.files_owner.as_ref() == member
             || self.notice_sign_out()
         {
@@ -19,7 +19,7 @@ impl Runtime {
         }
         self.save_unsent(&self.state.unsent.clone());
         self.save_drafts(OnDisk::Now);
-        let Some(files) = &self.account_files else {
+        let Some(files) = &self.config.account_files else {
             return;
         };
         let exchanged = files.hand_to(member);
@@ -61,7 +61,7 @@ impl Runtime {
     /// Ends the client if another program has signed its account out. It would otherwise save the token and the texts again.
     /// Returns whether that has happened.
     pub(super) fn notice_sign_out(&mut self) -> bool {
-        let is_signed_out = self.account_files.as_ref().is_some_and(|files| {
+        let is_signed_out = self.config.account_files.as_ref().is_some_and(|files| {
             let has_other_owner = self.files_owner.is_some() && files.owner() != self.files_owner;
             has_other_owner || files.last_sign_out() != self.last_sign_out
         });

@@ -7,13 +7,17 @@ use std::io;
 use std::path::PathBuf;
 
 use chat_client::Seek;
+use chat_client::keyring::Keyring;
+use chat_protocol::accounts::TicketCode;
 use chat_protocol::server::Session;
-use chat_protocol::{RoomRef, UserName};
+use chat_protocol::{MessageId, RoomRef, UserName};
 
+use super::{AccountFiles, Confinement};
 use crate::input::keymap::Keymap;
 use crate::model::quiet::Quiet;
 use crate::text::sanitize::Emoji;
 use crate::text::theme::Ground;
+use crate::tty::graphics::ImageSetting;
 
 /// A callback that saves the token of a session, so that the next start signs in as the same user.
 pub type KeepSession = Box<dyn FnMut(&Session) -> io::Result<()> + Send>;
@@ -63,6 +67,9 @@ impl KeptFiles {
 
 /// A callback that saves the hours without bell and notifications for the next start.
 pub type KeepQuiet = Box<dyn FnMut(Option<Quiet>) -> io::Result<()> + Send>;
+
+/// Called once the client is connected, and again with each name of the team, to save how this chat is found.
+pub type KeepChat = Box<dyn FnMut(Option<&str>) -> std::io::Result<()> + Send>;
 
 pub struct Config {
     /// Addresses of nodes, `host:port`, tried in this order.
@@ -120,6 +127,24 @@ pub struct Config {
     /// Opens the monitoring pane at the start.
     pub monitor: bool,
     pub keys: Keymap,
+    /// Whether to open the rooms that the user has joined on other devices while this client was not running.
+    pub opens_own_rooms: bool,
+    /// The one-time code to sign in with, from another device or from an invitation.
+    pub ticket: Option<TicketCode>,
+    /// Whether the user has named the rooms, and so wants to be a member even of those that the user has left.
+    pub joins_rooms: bool,
+    /// The message to show, from a link.
+    pub message: Option<MessageId>,
+    pub images: ImageSetting,
+    pub confinement: Confinement,
+    pub keep_chat: Option<KeepChat>,
+    /// `None` over SSH, where each key has a folder for one account.
+    pub account_files: Option<AccountFiles>,
+    pub keyring: Option<Box<dyn Keyring>>,
+    /// Whether the token is known to belong to the chat at these addresses. Otherwise the user may be new there.
+    pub expects_own_chat: bool,
+    /// The command that runs `chat` in the user's shell, for the examples in an empty lobby.
+    pub chat_command: Option<String>,
 }
 
 impl fmt::Debug for Config {

@@ -41,7 +41,7 @@ impl Runtime {
 
     pub(super) fn save_chat(&mut self) {
         let team = &self.state.directory.team.name;
-        if let Some(keep_chat) = &mut self.keep_chat
+        if let Some(keep_chat) = &mut self.config.keep_chat
             && self.state.me.is_some()
             && self.kept_team.as_ref() != Some(team)
         {

@@ -33,7 +33,7 @@ impl Runtime {
         keyboard: &Keyboard,
     ) -> io::Result<()> {
         // A shell with job control gives each job its own process group. Without one, nobody could resume the client.
-        if self.confinement.is_ssh() || getsid(None) == Ok(getpgrp()) {
+        if self.config.confinement.is_ssh() || getsid(None) == Ok(getpgrp()) {
             self.state
                 .show_flash("cannot suspend: there is no shell to return to");
             self.needs_draw = true;

@@ -130,7 +130,7 @@ impl Runtime {
             files.wants(*id)
         });
         while let Some(job) = self.state.files.jobs.pop_front() {
-            let event = match self.confinement.admit(job) {
+            let event = match self.config.confinement.admit(job) {
                 Ok(job) => self.run_file_job(job),
                 Err(refusal) => refusal.map(|event| *event),
             };
