@@ -1,9 +1,11 @@
 //! A connection to the control socket in the data folder of a node that runs on this machine.
 
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use chat_client::query::{self, QueryError};
 use chat_common::socket_path::SocketPath;
 use chat_node::CONTROL_SOCKET;
 use chat_protocol::checkup::Checkup;
@@ -21,6 +23,9 @@ use crate::cli::settings::dirs;
 
 /// A running node gives up a request after a minute, so only a frozen one takes this long.
 const ANSWER_WAIT: Duration = Duration::from_secs(65);
+
+/// A node on this machine greets at once, unless it is frozen. The request then reports that.
+const GREETING_WAIT: Duration = Duration::from_millis(500);
 
 pub(crate) struct ControlClient(BufReader<UnixStream>);
 
@@ -45,6 +50,7 @@ impl ControlClient {
         let stream = UnixStream::connect(socket.as_path())
             .await
             .map_err(explain)?;
+        check_version(&folder).await?;
         Ok(ControlClient(BufReader::new(stream)))
     }
 
@@ -93,6 +99,24 @@ impl ControlClient {
 impl Ask for ControlClient {
     async fn exchange(&mut self, request: AnyRequest) -> Result<AnyFrame, ExitError> {
         AnyFrame::decode(&self.exchange_lines(&request.encode(None)).await?).map_err(failure)
+    }
+}
+
+/// Refuses a node that is too old. The control socket has no greeting, so this reads that of the node's client port.
+async fn check_version(folder: &Path) -> Result<(), ExitError> {
+    // A command may connect many times.
+    static IS_CHECKED: AtomicBool = AtomicBool::new(false);
+    if IS_CHECKED.swap(true, Ordering::Relaxed) {
+        return Ok(());
+    }
+    let folder = folder.canonicalize().unwrap_or_default();
+    let mut nodes = local_nodes::registered_nodes().into_iter();
+    let Some(node) = nodes.find(|node| node.data == folder) else {
+        return Ok(());
+    };
+    match timeout(GREETING_WAIT, query::greeting(&node.address)).await {
+        Ok(Err(error @ QueryError::TooOld(_))) => Err(failure(error)),
+        _ => Ok(()),
     }
 }
 

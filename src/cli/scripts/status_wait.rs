@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
 use chat_client::{ClientEvent, query};
-use chat_protocol::health::{AlarmKind, Health, Presence, RecentLoad, released};
+use chat_protocol::health::{AlarmKind, Health, Presence};
 use chat_protocol::stats::{NodeFigures, Stats};
 use chat_protocol::text::clean;
-use chat_protocol::{ServerFrame, Ts, answer, request};
+use chat_protocol::{ServerFrame, answer, request};
 use tokio::time::sleep;
 
 use super::script_client::{ScriptClient, SignIn};
@@ -70,10 +70,13 @@ pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
                 ServerFrame::Stats(stats) if !stats.figures.is_empty() => {
                     recent.record(&stats);
                     let asked_at = Instant::now();
-                    let health = script.health().await?;
-                    let nodes = health.as_ref().map_or(&[][..], |health| &health.nodes);
-                    data = catching_up.check(nodes, asked_at, Instant::now());
-                    what_is_missing(&stats, health, &recent)
+                    match script.health().await? {
+                        Some(health) => {
+                            data = catching_up.check(&health.nodes, asked_at, Instant::now());
+                            what_is_missing(&stats, &health, &recent)
+                        }
+                        None => Some("the node does not report its health".to_owned()),
+                    }
                 }
                 _ => continue,
             },
@@ -175,7 +178,7 @@ impl EventCounts {
 }
 
 /// Returns the first reason to keep waiting: a node that is down, not connected, or without all decisions and messages.
-fn what_is_missing(stats: &Stats, health: Option<Health>, recent: &EventCounts) -> Option<String> {
+fn what_is_missing(stats: &Stats, health: &Health, recent: &EventCounts) -> Option<String> {
     if let Some(node) = stats.nodes.iter().find(|node| !node.up) {
         return Some(clean(
             &format!(
@@ -190,8 +193,6 @@ fn what_is_missing(stats: &Stats, health: Option<Health>, recent: &EventCounts) 
     if let Some(name) = names.find(|name| is_silent(name)) {
         return Some(format!("{name} sends no statistics yet"));
     }
-    let health =
-        health.unwrap_or_else(|| released::health(stats, |_| RecentLoad::default(), Ts(0)));
     // `stats` leaves out a node that was shut down, although it may be the one that is being upgraded.
     if let Some(node) = health.nodes.iter().find(|node| node.state != Presence::Up) {
         let name = clean(&node.name, false);
@@ -260,7 +261,7 @@ mod tests {
             ..Stats::default()
         };
         let missing = |stats: &Stats| {
-            what_is_missing(stats, None, &EventCounts::default()).unwrap_or_default()
+            what_is_missing(stats, &Health::default(), &EventCounts::default()).unwrap_or_default()
         };
         assert!(missing(&stats).starts_with("n2 is down"));
         stats.nodes[1].up = true;
@@ -295,7 +296,7 @@ mod tests {
                 ..Stats::default()
             };
             recent.record(&stats);
-            what_is_missing(&stats, None, &recent).is_none()
+            what_is_missing(&stats, &Health::default(), &recent).is_none()
         };
         assert!(!is_complete(1000, 15));
         assert!(!is_complete(1010, 15));

@@ -156,12 +156,15 @@ fn an_apps_token_goes_to_a_given_address_unless_that_proves_another_chat() {
     let own = node(&space, "n1", b'a', &[]);
     user_at(&space, &own.address());
     let app = space
-        .run("chat", &["app", "cron", "--room", "lobby", "--json"])
+        .run(
+            "chat",
+            &["app", "create", "cron", "--room", "lobby", "--json"],
+        )
         .assert_success();
     let file = home.path("token");
     std::fs::write(
         &file,
-        serde_json::from_str::<Value>(&app).unwrap()["token"]
+        serde_json::from_str::<Value>(&app).unwrap()["secret"]
             .as_str()
             .unwrap(),
     )
