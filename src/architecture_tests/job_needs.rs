@@ -49,7 +49,7 @@ const UNGATED: &[&str] = &[
     "external members",
     "fitness",
     "health",
-    "health of older nodes",
+    "health of other nodes",
     "mail check",
     "quiet hours",
     "read markers",

@@ -173,7 +173,10 @@ impl Mesh {
         let search = peer_search(&saved.without_forgotten(join), &known, &peer);
         let address = peer.address;
         let mut nodes = KnownNodes::new(node.name(), &address.to_string());
-        nodes.seen = SeenNodes::load(&node.config().data, node.clock().now(), saved.names());
+        // The saved peers have no dates, and may be long gone. They stand in for a lost list only if the chat has facts.
+        let has_facts = !node.facts_held().is_empty();
+        let stand_ins = saved.names().filter(|_| has_facts);
+        nodes.seen = SeenNodes::load(&node.config().data, node.clock().now(), stand_ins);
         let nodes = Arc::new(Mutex::new(nodes));
         let tls = PeerTls::new(secret)?;
         let links = Links::start(

@@ -1,4 +1,4 @@
-//! Stores the facts of other nodes, erases spent password hashes and settings, and gives the rows of earlier versions today's form.
+//! Stores the facts of other nodes, and erases spent password hashes and settings.
 
 use std::collections::HashSet;
 use std::sync::Arc;
