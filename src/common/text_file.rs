@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
+use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
 /// The reason why bytes are not read as text.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
@@ -47,15 +47,24 @@ pub fn decode(bytes: &[u8]) -> Result<String, DecodeError> {
 /// # Errors
 /// If a file that begins with these bytes is in UTF-32, or in UTF-16 without a byte order mark.
 pub fn check_supported(start: &[u8]) -> Result<(), DecodeError> {
-    // In UTF-16, every other byte of a Latin text is zero. A log or a random secret may have some zero bytes too.
-    let (pairs, _) = start.as_chunks::<2>();
-    let is_mostly_zero =
-        |nth: usize| pairs.iter().filter(|pair| pair[nth] == 0).count() * 2 > pairs.len();
     match start {
         [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => Err(DecodeError::Utf32),
         [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => Ok(()),
-        _ if is_mostly_zero(0) != is_mostly_zero(1) => Err(DecodeError::UnmarkedUtf16),
+        _ if unmarked_utf16(start).is_some() => Err(DecodeError::UnmarkedUtf16),
         _ => Ok(()),
+    }
+}
+
+/// Returns the kind of UTF-16 that these bytes look like. In UTF-16, every other byte of a Latin text is zero. A log or a
+/// random secret may have some zero bytes too.
+pub fn unmarked_utf16(start: &[u8]) -> Option<&'static Encoding> {
+    let (pairs, _) = start.as_chunks::<2>();
+    let is_mostly_zero =
+        |nth: usize| pairs.iter().filter(|pair| pair[nth] == 0).count() * 2 > pairs.len();
+    match (is_mostly_zero(0), is_mostly_zero(1)) {
+        (false, true) => Some(UTF_16LE),
+        (true, false) => Some(UTF_16BE),
+        _ => None,
     }
 }
 
@@ -80,7 +89,7 @@ pub fn read(path: &Path) -> io::Result<String> {
 pub fn guess_encoding(start: &[u8]) -> Option<&'static Encoding> {
     let encoding = match Encoding::for_bom(start) {
         Some((marked, _)) => marked,
-        None => guess_byte_encoding(start)?,
+        None => unmarked_utf16(start).or_else(|| guess_byte_encoding(start))?,
     };
     let (text, _) = encoding.decode_with_bom_removal(start);
     // Nearly any bytes are valid in the other encodings, so control characters have to tell.
@@ -109,8 +118,6 @@ fn guess_byte_encoding(start: &[u8]) -> Option<&'static Encoding> {
 
 #[cfg(test)]
 mod tests {
-    use encoding_rs::{UTF_16BE, UTF_16LE};
-
     use super::*;
 
     fn utf16_le(text: &str) -> Vec<u8> {
@@ -147,13 +154,15 @@ mod tests {
 
     #[test]
     fn the_encoding_of_a_shared_file_is_guessed() {
-        let cases: [(&[u8], _); 10] = [
+        let cases: [(&[u8], _); 12] = [
             (b"", Some(UTF_8)),
             (b"Gr\xc3", Some(UTF_8)),
             (b"Gr\xc3\xb6\xc3\x9fe \xff.", Some(UTF_8)),
             (b"M\xfcller;5 \x80\r\n", Some(WINDOWS_1252)),
             (&utf16_le("\u{feff}Привет"), Some(UTF_16LE)),
             (&utf16_be("\u{feff}Müller")[..11], Some(UTF_16BE)),
+            (&utf16_le("plain\r\n"), Some(UTF_16LE)),
+            (&utf16_be("Müller"), Some(UTF_16BE)),
             (b"\xcf\xf0\xe8\xe2\xe5\xf2!", None),
             (b"\x1f\x8b\x08name", None),
             (b"\x01\0\x02\0", None),

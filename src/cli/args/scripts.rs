@@ -38,7 +38,7 @@ pub struct Send {
     /// TEXT is not Markdown: show it unchanged
     #[arg(long)]
     pub plain: bool,
-    /// Encoding of standard input [default: UTF-8, UTF-16, or the locale's]
+    /// Encoding of standard input [default: UTF-8, UTF-16 with a byte order mark, or the locale's]
     #[arg(long, value_name = "ENCODING", value_parser = parse_encoding)]
     pub encoding: Option<&'static Encoding>,
     #[command(flatten)]

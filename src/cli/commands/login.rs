@@ -62,6 +62,7 @@ pub(super) async fn sign_in(context: &Context, asked: Arguments) -> Result<(), E
     if asked.reset_trust {
         return reset_trust(context, &nodes[0]);
     }
+    identity.check_files().map_err(failure)?;
     let mut keep_name = names::keeper(&identity, &nodes, asked.save_as)?;
 
     let command = credentials(&url, asked.code, asked.name, &identity).await?;

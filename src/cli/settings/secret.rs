@@ -123,10 +123,18 @@ fn read(option: &str, path: &Path) -> Result<Secret, ExitError> {
 /// A file must give the same secret in every version, or an error. With another secret, a node would sign everybody out.
 fn parse(bytes: &[u8], place: &str) -> Result<Secret, String> {
     let is_typed = |text: &str| !text.contains(|c: char| c.is_control() && !c.is_whitespace());
+    let is_typed_in_utf16 = || {
+        text_file::unmarked_utf16(bytes)
+            .and_then(|utf16| utf16.decode_without_bom_handling_and_without_replacement(bytes))
+            .is_some_and(|text| is_typed(&text))
+    };
     let content = match text_file::decode(bytes) {
         Ok(text) if is_typed(&text) => text.into_bytes(),
-        Err(error @ DecodeError::UnmarkedUtf16) => return Err(format!("{place}: {error}")),
-        Ok(_) | Err(DecodeError::Malformed { .. } | DecodeError::Utf32) => bytes.to_vec(),
+        // Only this text is the same secret in UTF-8. For other content, the error's advice would change the secret.
+        Err(error @ DecodeError::UnmarkedUtf16) if is_typed_in_utf16() => {
+            return Err(format!("{place}: {error}"));
+        }
+        Ok(_) | Err(_) => bytes.to_vec(),
     };
     if has_stray_bytes(&content) {
         tracing::warn!(
@@ -231,7 +239,8 @@ mod tests {
     #[test]
     fn stray_bytes_stay_part_of_a_secret_and_cause_a_warning() {
         let marked = format!("\u{feff}{TEXT}");
-        let utf32 = marked.chars().flat_map(|c| u32::from(c).to_le_bytes());
+        let utf32 =
+            |text: &str| Vec::from_iter(text.chars().flat_map(|c| u32::from(c).to_le_bytes()));
         for saved in [
             format!("{TEXT}\u{a0}").into_bytes(),
             format!("{TEXT}\0").into_bytes(),
@@ -239,7 +248,10 @@ mod tests {
             format!("\u{200b}{TEXT}").into_bytes(),
             [TEXT.as_bytes(), b"\xfc"].concat(),
             [utf16_le(&marked), vec![b'\n']].concat(),
-            utf32.collect(),
+            [utf16_le(TEXT), vec![b'\n']].concat(),
+            utf16_le(&format!("{TEXT}\0")),
+            utf32(&marked),
+            utf32(TEXT),
         ] {
             assert!(parse(&saved, "").ok() == Secret::new(&saved), "{saved:?}");
             assert!(has_stray_bytes(&saved), "{saved:?}");

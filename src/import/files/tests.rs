@@ -107,6 +107,13 @@ fn an_error_names_the_cause_and_the_line() {
         let error = texts(content).unwrap_err();
         assert!(error.contains(expected), "{error}");
     }
+    let russian = "09:01\tанна\tздравствуйте, коллеги, как продвигается работа?\n";
+    let unmarked = Vec::from_iter(russian.encode_utf16().flat_map(u16::to_le_bytes));
+    assert!(
+        lines(&unmarked)
+            .unwrap_err()
+            .contains("UTF-16 without a byte order mark")
+    );
     assert!(texts(too_long.replacen('x', "", 1).as_bytes()).is_ok());
     assert!(lines(&vec![b'x'; MIB]).is_ok());
     assert!(

@@ -12,6 +12,9 @@ use super::{MIB, ReadError, unreadable};
 /// Maximum bytes of a line, so that a file of another kind cannot fill the memory.
 const LINE_BYTES_MAX: usize = MIB;
 
+/// A log in any script begins with this many bytes of ASCII, such as a time, by which UTF-16 shows.
+const ASCII_START_BYTES: usize = 8;
+
 pub(super) const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
 /// Old programs of DOS and Windows end a file with this byte.
@@ -30,7 +33,10 @@ impl<'a> TextFile<'a> {
         if let Some(wrapping) = file.wrapping() {
             return Err(ReadError::new(&path, wrapping.refusal()));
         }
-        text_file::check_supported(&file.head).map_err(|error| ReadError::new(&path, error))?;
+        let start = file.head.get(..ASCII_START_BYTES).unwrap_or_default();
+        text_file::check_supported(&file.head)
+            .and_then(|()| text_file::check_supported(start))
+            .map_err(|error| ReadError::new(&path, error))?;
         let line_end = if file.head.contains(&b'\r') && !file.head.contains(&b'\n') {
             b'\r'
         } else {

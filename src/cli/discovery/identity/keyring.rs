@@ -168,7 +168,7 @@ impl SavedIdentity {
             (_, Some(chat)) if has_proof && chat.key.is_some() => chat.includes(server),
             (_, Some(chat)) => chat.includes(server) || is_given,
             (Some(_), None) => is_given,
-            // Nothing tells where a copied token of 0.4.0 belongs, and it has to keep working.
+            // Nothing tells where a copied token belongs that names no chat, and it has to keep working.
             (None, None) => true,
         }
     }
@@ -243,7 +243,7 @@ impl SavedIdentity {
             },
             None => true,
         };
-        // A guest's token that goes back to 0.1.0 looks as if it had a password.
+        // A guest's token that goes back to the time before passwords looks as if it had a password.
         session.guest && (owner.is_member || owner.uid != session.uid) && is_its_place()
     }
 

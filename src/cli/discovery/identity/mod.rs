@@ -33,6 +33,8 @@ pub(crate) struct SavedIdentity {
     pub(crate) name: UserName,
     /// The name of the user's files. It is the login name for somebody who has chosen `name` only at the prompt.
     pub(crate) saved_as: UserName,
+    /// The login name, if the user has no token, and the login's files were searched for one in vain.
+    searched_login: Option<UserName>,
     /// The token of an earlier session. Before a server has answered, it is a guess, and may be that of another chat.
     pub(crate) token: Option<String>,
     /// The state folder; `None` if the OS user has no home folder.
@@ -98,6 +100,7 @@ impl SavedIdentity {
         SavedIdentity {
             saved_as: name.clone(),
             name,
+            searched_login: None,
             token: None,
             state,
             source,
@@ -112,7 +115,8 @@ impl SavedIdentity {
     pub(crate) fn check_files(&self) -> Result<(), String> {
         match (&self.state, &self.source) {
             (Some(state), Source::Saved { .. }) => {
-                token_files::check_encoding(state, &self.saved_as)
+                let mut names = std::iter::once(&self.saved_as).chain(&self.searched_login);
+                names.try_for_each(|name| token_files::check_encoding(state, name))
             }
             _ => Ok(()),
         }
@@ -142,13 +146,13 @@ impl SavedIdentity {
             let named = found.name_in_token();
             named.is_some_and(|named| named.as_str().to_lowercase() == name.as_str().to_lowercase())
         };
-        match login
-            .filter(|_| own.token.is_none())
-            .map(find)
-            .filter(is_for_name)
-        {
+        let login = login.filter(|_| own.token.is_none());
+        match login.clone().map(find).filter(is_for_name) {
             Some(found) => SavedIdentity { name, ..found },
-            None => own,
+            None => SavedIdentity {
+                searched_login: login,
+                ..own
+            },
         }
     }
 

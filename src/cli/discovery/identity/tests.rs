@@ -7,7 +7,7 @@ use tempfile::TempDir;
 use super::*;
 use crate::cli::discovery::chats::folders;
 
-/// Returns a token of the user `uid`. Without a chat, it is one of 0.4.0.
+/// Returns a token of the user `uid`. Old tokens name no chat.
 fn token(uid: &str, chat: Option<&str>) -> String {
     let payload = serde_json::json!({"uid": uid, "name": "x", "issued": 1, "chat": chat});
     format!("{}.c2ln", URL_SAFE_NO_PAD.encode(payload.to_string()))
@@ -214,6 +214,9 @@ fn a_token_file_that_is_not_text_is_reported_and_never_overwritten() {
         std::fs::write(&file, &content).unwrap();
         let error = home.start("tom", "a:1").check_files().unwrap_err();
         assert!(error.contains(cause), "{error}");
+        // The login's file may hold the token of a name that was chosen at the prompt.
+        assert!(home.start("bob", "a:1").check_files().is_err());
+        home.write("tokens/bob", &token("cccc", None));
         assert_eq!(home.start("bob", "a:1").check_files(), Ok(()));
         home.sign_in(&server("a:1", &["A"]), &token("bbbb", Some("A")));
         assert_eq!(std::fs::read(&file).unwrap(), content);
