@@ -14,8 +14,7 @@ use std::time::Duration;
 use chat_protocol::bridge::NO_NODE_FRAME;
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use chat_protocol::line::{Line, LineBuffer};
-use chat_protocol::requests::{AnyFrame, AnyRequest};
-use chat_protocol::{ClientFrame, Nonce, Request, RoomRef, ServerFrame, Ts};
+use chat_protocol::{ClientFrame, Nonce, Request, Response, RoomRef, ServerFrame, Ts};
 use futures_util::future::BoxFuture;
 use jiff::Timestamp;
 use keys::SeenKeys;
@@ -184,7 +183,7 @@ impl Handle {
     ///
     /// # Errors
     /// If too many commands wait already, or the client has ended.
-    pub fn ask(&self, request: impl Into<AnyRequest>) -> Result<i64, Busy> {
+    pub fn ask(&self, request: impl Into<ClientFrame>) -> Result<i64, Busy> {
         let re = self.last_re.fetch_add(1, Ordering::Relaxed) + 1;
         let command = Command::Ask {
             re,
@@ -387,19 +386,15 @@ impl ClientTask {
         while let Some(line) = self.lines.next(&mut rest) {
             self.heard_at = Instant::now();
             let mut frame = match &line {
-                Line::Text(text) => AnyFrame::decode(text).ok(),
+                Line::Text(text) => Response::decode(text).ok(),
                 Line::Skipped(_) => None,
             };
-            match &mut frame {
-                Some(AnyFrame::Released(ServerFrame::Stats(stats))) => {
-                    self.remember_listed_nodes(stats)
-                }
-                Some(AnyFrame::Released(ServerFrame::Session(session))) => {
-                    self.note_token(&session.token)
-                }
+            match frame.as_mut().map(|response| &mut response.frame) {
+                Some(ServerFrame::Stats(stats)) => self.remember_listed_nodes(stats),
+                Some(ServerFrame::Session(session)) => self.note_token(&session.token),
                 // The node sets `secure` if the connection is safe from eavesdropping. Without TLS, an attacker could
                 // forge the flag, so the client keeps it only if the connection really is encrypted or local.
-                Some(AnyFrame::Released(ServerFrame::Connect(connect))) => {
+                Some(ServerFrame::Connect(connect)) => {
                     connect.secure &= self.is_private;
                     self.check_token_issuer(connect);
                 }
@@ -511,7 +506,7 @@ impl ClientTask {
     async fn send_quit(&mut self) {
         let quit = Request {
             re: None,
-            frame: ClientFrame::Quit,
+            frame: ClientFrame::Quit {},
         };
         let goodbye = async {
             if self.connection.write(&quit.encode()).await.is_ok() {

@@ -7,9 +7,9 @@ use std::time::Duration;
 use chat_protocol::accounts::{SessionToken, TicketCode};
 use chat_protocol::health::Fitness;
 use chat_protocol::password::Password;
-use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame, Hidden};
+use chat_protocol::requests::Hidden;
 use chat_protocol::server::{ErrorFrame, Place, Sent, Session};
-use chat_protocol::{ClientFrame, Nonce, RoomRef, ServerFrame, Ts, Uid, UserName};
+use chat_protocol::{ClientFrame, Nonce, Response, RoomRef, ServerFrame, Ts, Uid, UserName};
 
 use super::known_keys::KnownKeys;
 use super::token_verdict::{TokenOwner, TokenVerdict};
@@ -128,7 +128,7 @@ pub enum Command {
     /// again.
     Ask {
         re: i64,
-        request: AnyRequest,
+        request: ClientFrame,
         /// The request's place in the background queue. `None` sends it at once, because the user waits for it.
         priority: Option<Priority>,
     },
@@ -169,9 +169,7 @@ pub enum ClientEvent {
     /// A node has ended the session for good (`kicked`, `banned`, `quit`). No event follows.
     Closed { reason: String },
     /// A frame from the server: a new event, the response to a `join`, or the response to a [`Command::Ask`].
-    Frame(Box<ServerFrame>),
-    /// Like [`ClientEvent::Frame`], for an extension.
-    Extension(Box<ExtensionFrame>),
+    Frame(Box<Response>),
     /// The client has now reported all events that it had missed in this room.
     CaughtUp { room: RoomRef },
     /// The node has stored a message. If that node is cut off from the others, the client sends the message again at
@@ -196,7 +194,7 @@ impl ClientEvent {
     /// Returns the room or direct conversation to which the event belongs, under the name that the server uses.
     pub fn room(&self) -> Option<String> {
         match self {
-            ClientEvent::Frame(frame) => room_of(frame).map(str::to_owned),
+            ClientEvent::Frame(response) => room_of(&response.frame).map(str::to_owned),
             ClientEvent::CaughtUp { room } | ClientEvent::JoinRefused { room, .. } => {
                 Some(room.to_string())
             }
@@ -205,7 +203,6 @@ impl ClientEvent {
             | ClientEvent::NameRefused { .. }
             | ClientEvent::Token(..)
             | ClientEvent::Distrusted
-            | ClientEvent::Extension(_)
             | ClientEvent::Offline { .. }
             | ClientEvent::Closed { .. }
             | ClientEvent::Sent(_)
@@ -231,18 +228,7 @@ pub(super) fn room_of(frame: &ServerFrame) -> Option<&str> {
         ServerFrame::Gap(gap) => &gap.room,
         ServerFrame::Typing(typing) => &typing.room,
         ServerFrame::Read(read) => &read.room,
-        ServerFrame::Connect(_)
-        | ServerFrame::Session(_)
-        | ServerFrame::Ok(_)
-        | ServerFrame::Renamed(_)
-        | ServerFrame::Rooms(_)
-        | ServerFrame::Sent(_)
-        | ServerFrame::Results(_)
-        | ServerFrame::Pong(_)
-        | ServerFrame::Stats(_)
-        | ServerFrame::Disconnect(_)
-        | ServerFrame::Error(_)
-        | ServerFrame::Account(_) => return None,
+        _ => return None,
     };
     Some(room)
 }
@@ -268,7 +254,7 @@ pub enum Input {
     /// The connection uses TLS, and the node has presented the key with this fingerprint.
     Secured(String),
     /// A frame from the server.
-    Frame(Box<AnyFrame>),
+    Frame(Box<Response>),
     /// The server has sent a line that this version of the client cannot parse as a frame.
     Noise,
     /// The nodes that the client has found after [`Effect::Seek`].

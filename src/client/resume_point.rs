@@ -91,7 +91,6 @@ mod tests {
         );
         held.take_page(&History {
             with: None,
-            re: None,
             room: "lobby".to_owned(),
             messages: Vec::new(),
             updates: Vec::new(),
@@ -112,7 +111,6 @@ mod tests {
         };
         held.take_page(&History {
             with: None,
-            re: None,
             room: "lobby".to_owned(),
             messages: Vec::new(),
             updates: Vec::new(),

@@ -13,8 +13,7 @@ mod unread;
 use std::collections::{BTreeMap, VecDeque};
 
 use chat_protocol::limits::Limits;
-use chat_protocol::requests::{AnyFrame, AnyRequest};
-use chat_protocol::{Nonce, Origin, Ts, Uid, VersionVector};
+use chat_protocol::{ClientFrame, Nonce, Origin, Response, Ts, Uid, VersionVector, decode};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -83,7 +82,7 @@ pub struct FakeNode {
     pub rooms: BTreeMap<String, Room>,
     pub people: BTreeMap<String, Person>,
     /// The frames that the client receives next, in order.
-    pub outgoing: VecDeque<AnyFrame>,
+    pub outgoing: VecDeque<Response>,
     /// Whether the node refuses the client's next write, join or leave with a temporary error.
     pub is_busy: bool,
     /// Whether the session has asked `unread`, and so gets the notices for watchers.
@@ -147,9 +146,12 @@ impl FakeNode {
     }
 
     fn tell(&mut self, notice: Value) {
-        let notice = frame(&notice);
-        if self.is_watched || matches!(notice, AnyFrame::Released(_)) {
-            self.outgoing.push_back(notice);
+        self.outgoing.push_back(frame(&notice));
+    }
+
+    fn tell_watcher(&mut self, notice: Value) {
+        if self.is_watched {
+            self.tell(notice);
         }
     }
 
@@ -166,8 +168,8 @@ impl FakeNode {
         });
         if is_change {
             self.filter = Some(filter);
-            self.tell(answer.clone());
-            self.tell(json!({"type": "unread_changed"}));
+            self.tell_watcher(answer.clone());
+            self.tell_watcher(json!({"type": "unread_changed"}));
         }
         answer
     }
@@ -188,7 +190,7 @@ impl FakeNode {
             "urgent_when_quiet": true,
         });
         if room.is_some() {
-            self.tell(answer.clone());
+            self.tell_watcher(answer.clone());
         }
         answer
     }
@@ -232,13 +234,13 @@ fn error(code: &str) -> Value {
     json!({"type": "error", "code": code, "message": code})
 }
 
-pub fn frame(frame: &Value) -> AnyFrame {
+pub fn frame(frame: &Value) -> Response {
     let line = frame.to_string();
-    AnyFrame::decode(&line).expect(&line)
+    Response::decode(&line).expect(&line)
 }
 
-fn parse(request: &Value) -> AnyRequest {
-    AnyRequest::decode(&request.to_string()).unwrap().1
+fn parse(request: &Value) -> ClientFrame {
+    decode::decode(&request.to_string()).unwrap().frame
 }
 
 pub fn kind(request: &Value) -> &str {

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::requests::PIN;
 use chat_protocol::requests::offline_copy::NEWEST_MAX;
-use chat_protocol::requests::{AnyRequest, PIN};
 use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Ts};
 use serde::Deserialize;
@@ -45,7 +45,7 @@ impl FakeNode {
         if self.has_joined(room) {
             self.tell(event);
         } else if it.text.as_ref().is_some_and(|text| text.contains("@alice")) {
-            self.tell(json!({"type": "mentioned", "message": it}));
+            self.tell_watcher(json!({"type": "mentioned", "message": it}));
         }
         json!({"type": "sent", "nonce": it.nonce, "room": room, "id": id, "ts": it.ts, "origin": it.origin, "seq": it.seq, "copies": 1})
     }
@@ -119,7 +119,7 @@ impl FakeNode {
     }
 
     pub(super) fn history(&mut self, request: &Value) -> Value {
-        let AnyRequest::Released(ClientFrame::History { range, limit, .. }) = parse(request) else {
+        let ClientFrame::History { range, limit, .. } = parse(request) else {
             unreachable!("{request}");
         };
         let name = self.label(request);

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chat_protocol::requests::Membership;
-use chat_protocol::server::{Message, ServerFrame};
-use chat_protocol::{HistoryRange, MessageId, Seq, Ts, Uid, VersionVector};
+use chat_protocol::server::Message;
+use chat_protocol::{HistoryRange, MessageId, Seq, ServerFrame, Ts, Uid, VersionVector};
 use serde_json::{Value, json};
 
 use super::{FakeNode, Person, error, field, named, uid};
@@ -135,7 +135,7 @@ impl FakeNode {
             room.before_joining = stored;
         }
         if was_member != on {
-            self.tell(json!({"type": "member_changed", "room": name, "user": named("alice"), "member": on}));
+            self.tell_watcher(json!({"type": "member_changed", "room": name, "user": named("alice"), "member": on}));
         }
     }
 

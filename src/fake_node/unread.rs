@@ -97,7 +97,7 @@ impl FakeNode {
         if request["folded"] == true {
             notice["only_read"] = json!(true);
         }
-        self.tell(notice);
+        self.tell_watcher(notice);
         json!({"type": "done"})
     }
 
@@ -109,8 +109,8 @@ impl FakeNode {
         };
         room.read_alone.insert(id);
         let notice = json!({"type": "unread_changed", "room": name});
-        self.tell(json!({"type": "threads_changed"}));
-        self.tell(notice);
+        self.tell_watcher(json!({"type": "threads_changed"}));
+        self.tell_watcher(notice);
         json!({"type": "done"})
     }
 }

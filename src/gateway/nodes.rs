@@ -193,12 +193,10 @@ mod tests {
             down_s: None,
         };
         Stats {
-            re: None,
             node: by.to_owned(),
             server: String::new(),
             uptime_s: 1,
             nodes: nodes.iter().map(node).collect(),
-            without_tls: Vec::new(),
             figures: Vec::new(),
         }
     }

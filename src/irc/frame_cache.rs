@@ -7,9 +7,8 @@ use std::sync::{Arc, Mutex, OnceLock};
 
 use chat_common::lock::lock;
 use chat_gateway::switchboard::outbox::{BYTES_MAX, FRAMES_MAX, Frame};
-use chat_protocol::ServerFrame;
-use chat_protocol::requests::AnyFrame;
 use chat_protocol::server::Message;
+use chat_protocol::{Re, Response, ServerFrame};
 
 use super::names::target_of;
 use super::render::{Post, Style};
@@ -18,7 +17,9 @@ use super::room::{KnownMessage, Reactions};
 /// A frame, with what all its readers derive from it.
 #[derive(Debug)]
 pub struct ParsedFrame {
-    pub frame: AnyFrame,
+    pub frame: ServerFrame,
+    /// The id of the request that the frame answers.
+    pub re: Option<Re>,
     known: OnceLock<Arc<KnownMessage>>,
     reactions: OnceLock<Arc<Reactions>>,
     lines: [OnceLock<Box<str>>; Style::COUNT],
@@ -44,16 +45,17 @@ struct Entries {
 impl ParsedFrame {
     /// Returns `None` for a frame that this version does not know.
     pub fn parse(json: &str) -> Option<Arc<ParsedFrame>> {
-        AnyFrame::decode(json).ok().map(ParsedFrame::new)
+        Response::decode(json).ok().map(ParsedFrame::new)
     }
 
     pub fn of(frame: ServerFrame) -> Arc<ParsedFrame> {
-        ParsedFrame::new(AnyFrame::Released(frame))
+        ParsedFrame::new(frame.into())
     }
 
-    fn new(frame: AnyFrame) -> Arc<ParsedFrame> {
+    fn new(Response { frame, re }: Response) -> Arc<ParsedFrame> {
         Arc::new(ParsedFrame {
             frame,
+            re,
             known: OnceLock::new(),
             reactions: OnceLock::new(),
             lines: Default::default(),
@@ -73,7 +75,7 @@ impl ParsedFrame {
 
     /// Returns the reactions, if the frame changes those of a message.
     pub fn reactions(&self) -> Option<Arc<Reactions>> {
-        let AnyFrame::Released(ServerFrame::MessageUpdate(update)) = &self.frame else {
+        let ServerFrame::MessageUpdate(update) = &self.frame else {
             return None;
         };
         let reactions = update.reactions.as_ref()?;

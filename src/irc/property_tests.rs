@@ -1,7 +1,7 @@
 //! Properties of the grammar and the translator, tried with generated input. The seed is fixed; `PROPTEST_RNG_SEED`
 //! sets another.
 
-use chat_protocol::requests::AnyRequest;
+use chat_protocol::decode::decode;
 use chat_protocol::text::clean_to_edit;
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -195,7 +195,7 @@ proptest! {
             }
             output.push_str(&new);
             for request in requests {
-                let is_valid = AnyRequest::decode(&request.to_string()).is_ok();
+                let is_valid = decode(&request.to_string()).is_ok();
                 let answer = if is_valid && agrees {
                     json!({"type": "ok"})
                 } else {

@@ -8,7 +8,7 @@ use std::sync::Mutex;
 use chat_common::lock::lock;
 use chat_protocol::limits::RECEIPTS_BYTES_MAX;
 use chat_protocol::requests::RoomReceipts;
-use chat_protocol::{Uid, VersionVector, request};
+use chat_protocol::{ClientFrame, Uid, VersionVector, request};
 
 /// Maximum clients with receipts, as many as a bridge has sessions. The one that has been silent longest is evicted.
 const CLIENTS_MAX: usize = 10_000;
@@ -50,8 +50,8 @@ impl ClientKey {
 impl Receipts {
     /// Returns as many of the newest receipts as a node takes.
     pub fn newest(&self, client: ClientKey) -> RoomReceipts {
-        let mut left =
-            RECEIPTS_BYTES_MAX - serde_json::json!(client.request(None)).to_string().len();
+        let empty = ClientFrame::from(client.request(None));
+        let mut left = RECEIPTS_BYTES_MAX - empty.encode(None).len();
         let fits = |receipt: &Receipt| {
             let rest = left.checked_sub(serde_json::json!(receipt).to_string().len());
             rest.map(|rest| left = rest).is_some()

@@ -33,8 +33,6 @@ pub fn for_anyone(shared: &Shared) -> Stats {
     }
     nodes.sort_by(|one, other| one.name.cmp(&other.name));
     Stats {
-        without_tls: Vec::new(),
-        re: None,
         node: shared.config.name.clone(),
         server: SERVER.to_owned(),
         uptime_s: shared.started.elapsed().as_secs(),

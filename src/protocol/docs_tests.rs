@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::error::ErrorCode;
 use super::golden_tests::{CLIENT, SERVER, type_of};
-use super::requests::{AnyFrame, AnyRequest};
+use super::{Response, decode::decode};
 
 fn page() -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/PROTOCOL.md");
@@ -34,11 +34,11 @@ fn every_example_in_the_protocol_page_is_a_valid_frame() {
     let page = page();
     for example in examples(&page) {
         let as_written: Value = serde_json::from_str(example).expect(example);
-        let written_back = AnyFrame::decode(example)
+        let written_back = Response::decode(example)
             .ok()
             .and_then(|frame| serde_json::from_slice::<Value>(&frame.encode()).ok());
         let from_server = written_back.as_ref() == Some(&as_written);
-        let from_client = AnyRequest::decode(example);
+        let from_client = decode(example);
         assert!(
             from_server || from_client.is_ok(),
             "neither side says {example}: {from_client:?}"

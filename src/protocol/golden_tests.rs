@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 
 use ts_rs::TS;
 
-use super::client::{Claim, ClientFrame, HistoryRange};
-use super::error::ErrorCode;
-use super::requests::{AnyFrame, AnyRequest, ExtensionBody, RIGHTS, Rate, Relay, Right, Rule};
-use super::server::{CloseReason, Role, ServerFrame};
+use super::decode::decode;
+use super::requests::{RIGHTS, Right};
+use super::server::{CloseReason, Role};
+use super::{Claim, ClientFrame, ErrorCode, HistoryRange, Response, ServerFrame};
 
 pub(super) const CLIENT: &str = include_str!("../../tests/golden/client.jsonl");
 pub(super) const SERVER: &str = include_str!("../../tests/golden/server.jsonl");
@@ -29,20 +29,9 @@ macro_rules! named {
     };
 }
 
-named!(client_frame, CLIENT_FRAMES, ClientFrame:
-    UserJoin, Join, Leave, Send, Edit, Delete, React, Topic, History, Typing, Read, Search, Rooms,
-    Who, Away, Ping, Stats, Quit, RemoveRoom, Account, UserJoinWithDevice,
-);
-
 named!(claim, CLAIMS, Claim: Name, Token, Ticket);
 
 named!(range, RANGES, HistoryRange: Newest, Before, After, UpTo, Since);
-
-named!(server_frame, SERVER_FRAMES, ServerFrame:
-    Connect, Session, Room, Ok, UserJoin, UserLeave, UserListUpdate, Away, Renamed, Rooms, Topic,
-    Sent, NewMessage, MessageUpdate, History, Gap, Typing, Read, Results, Pong, Stats, Disconnect,
-    Error, Account,
-);
 
 named!(code, CODES, ErrorCode:
     BadJson, BadFrame, UnknownType, LineTooLong, NotUtf8, NotJoined, BadName, NameTaken,
@@ -75,54 +64,23 @@ impl SeenVariants {
 
 #[test]
 fn every_client_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
-    let mut frames = SeenVariants::default();
     let mut claims = SeenVariants::default();
     let mut ranges = SeenVariants::default();
     for line in CLIENT.lines() {
-        let (re, request) =
-            AnyRequest::decode(line).unwrap_or_else(|rejected| panic!("{line}: {rejected:?}"));
-        let written = String::from_utf8(request.encode(re)).unwrap();
+        let request = decode(line).unwrap_or_else(|rejected| panic!("{line}: {rejected:?}"));
+        let written = String::from_utf8(request.encode()).unwrap();
         // The order of fields does not matter.
         let fields = |text: &str| serde_json::from_str::<serde_json::Value>(text).unwrap();
         assert_eq!(fields(&written), fields(line));
         assert!(written.ends_with("}\n"));
-        let row = (type_of(line), request.rule().right);
+        let row = (type_of(line), request.frame.rule().right);
         assert!(RIGHTS.contains(&row), "{line} has another row in the table");
-        let AnyRequest::Released(frame) = request else {
-            let Rule {
-                right, rate, relay, ..
-            } = request.rule();
-            let for_anybody = [
-                "keep_alive",
-                "fitness",
-                "node_state",
-                "team",
-                "alarm_counts",
-                "one_time_code",
-            ];
-            // The operator of an invite-only chat may have no account. Their handlers check the rights.
-            let for_anybody = [
-                &for_anybody[..],
-                &["health", "load_history", "extra_figures"],
-            ]
-            .concat();
-            let is_supported = (right != Right::Anybody || for_anybody.contains(&row.0))
-                && rate == Rate::Other
-                && relay != Relay::Unanswered;
-            assert!(
-                is_supported,
-                "{line}: an extension needs a user, writes no event, and is answered"
-            );
-            continue;
-        };
-        frames.0.insert(client_frame(&frame));
-        match &frame {
+        match &request.frame {
             ClientFrame::UserJoin { claim: said, .. } => claims.0.insert(claim(said)),
             ClientFrame::History { range: said, .. } => ranges.0.insert(range(said)),
             _ => true,
         };
     }
-    frames.assert_all(CLIENT_FRAMES);
     claims.assert_all(CLAIMS);
     ranges.assert_all(RANGES);
     let types = SeenVariants(CLIENT.lines().map(type_of).collect());
@@ -131,50 +89,51 @@ fn every_client_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
 
 #[test]
 fn every_server_frame_has_a_golden_line_that_survives_decoding_and_encoding() {
-    let mut frames = SeenVariants::default();
     let mut codes = SeenVariants::default();
     let mut reasons = SeenVariants::default();
     let mut roles = SeenVariants::default();
     for line in SERVER.lines() {
-        let frame = AnyFrame::decode(line).unwrap_or_else(|error| panic!("{line}: {error}"));
+        let frame = Response::decode(line).unwrap_or_else(|error| panic!("{line}: {error}"));
         let written = String::from_utf8(frame.encode()).unwrap();
         assert_eq!(written, format!("{line}\n"));
-        let AnyFrame::Released(frame) = frame else {
-            continue;
-        };
-        frames.0.insert(server_frame(&frame));
-        match &frame {
+        match &frame.frame {
             ServerFrame::Error(error) => codes.0.insert(code(&error.code)),
             ServerFrame::Disconnect(close) => reasons.0.insert(reason(&close.reason)),
             ServerFrame::Session(session) => roles.0.insert(role(&session.role)),
             _ => true,
         };
     }
-    frames.assert_all(SERVER_FRAMES);
     codes.assert_all(CODES);
     reasons.assert_all(REASONS);
     roles.assert_all(ROLES);
     let types = SeenVariants(SERVER.lines().map(type_of).collect());
-    let extensions = ExtensionBody::decl(&ts_rs::Config::new());
-    let names = extensions.split(r#""type": ""#).skip(1);
+    let declaration = ServerFrame::decl(&ts_rs::Config::new());
+    let names = declaration.split(r#""type": ""#).skip(1);
     types.assert_all(&Vec::from_iter(
         names.filter_map(|rest| rest.split('"').next()),
     ));
 }
 
 #[test]
+fn only_the_listed_requests_work_before_signing_in() {
+    let open = RIGHTS.iter().filter(|(_, right)| *right == Right::Anybody);
+    let names: Vec<&str> = open.map(|(name, _)| *name).collect();
+    // The operator of an invite-only chat may have no account. The handlers of the last three check the rights.
+    let expected = "user_join one_time_code ping keep_alive quit ticket team stats fitness node_state alarm_counts \
+                    health extra_figures load_history";
+    assert_eq!(names.join(" "), expected);
+}
+
+#[test]
 fn unknown_fields_in_frames_are_ignored() {
     for line in SERVER.lines() {
         let later = format!("{},\"later\":{{\"x\":[1]}}}}", &line[..line.len() - 1]);
-        let frame = AnyFrame::decode(&later).unwrap_or_else(|error| panic!("{later}: {error}"));
-        assert_eq!(frame, AnyFrame::decode(line).unwrap());
+        let frame = Response::decode(&later).unwrap_or_else(|error| panic!("{later}: {error}"));
+        assert_eq!(frame, Response::decode(line).unwrap());
     }
     for line in CLIENT.lines() {
         let later = format!("{},\"later\":{{\"x\":[1]}}}}", &line[..line.len() - 1]);
-        assert_eq!(
-            AnyRequest::decode(&later).unwrap(),
-            AnyRequest::decode(line).unwrap()
-        );
+        assert_eq!(decode(&later).unwrap(), decode(line).unwrap());
     }
 }
 
@@ -182,12 +141,12 @@ fn unknown_fields_in_frames_are_ignored() {
 fn a_line_cut_anywhere_is_refused_and_never_panics() {
     for line in CLIENT.lines() {
         for at in (0..line.len()).filter(|at| line.is_char_boundary(*at)) {
-            assert!(AnyRequest::decode(&line[..at]).is_err(), "{}", &line[..at]);
+            assert!(decode(&line[..at]).is_err(), "{}", &line[..at]);
         }
     }
     for line in SERVER.lines() {
         for at in (0..line.len()).filter(|at| line.is_char_boundary(*at)) {
-            assert!(AnyFrame::decode(&line[..at]).is_err(), "{}", &line[..at]);
+            assert!(Response::decode(&line[..at]).is_err(), "{}", &line[..at]);
         }
     }
 }

@@ -27,23 +27,23 @@ pub mod time_units;
 #[cfg(test)]
 mod typescript;
 
-// These modules have the same paths here as in the public API.
 pub use cluster::{cluster_secret, event, peer, presence, retired, soft, version};
 use frames::telnet;
 pub use frames::{client, decode, error, line, server};
 pub use operating::{checkup, control, extra_figures, public_url, stats};
-use people::audit_text;
 pub use people::{account_text, accounts, audit, erasure, notify, password, ticket_code};
 pub use texts::{
     cutting, dates, message_link, outgoing_text, printed, text, times, typed_line, zones,
 };
 
-pub use client::{Claim, ClientFrame, HistoryRange, Re, Request};
+pub use client::{Claim, HistoryRange, Re, Request};
 pub use error::{ErrorCode, Refusal};
 pub use event::{Body, Event};
+pub use frames::response::Response;
 pub use ids::{MessageId, Nonce, Origin, Seq, Ts, Uid, VersionVector};
 pub use names::{FIRST_ROOM, NameKey, RoomKey, RoomName, RoomRef, UserName, is_name_char};
-pub use requests::{ClientFrameExt, answer, table as request};
-pub use server::ServerFrame;
+pub use requests::answer::ServerFrame;
+pub use requests::table::ClientFrame;
+pub use requests::{answer, table as request};
 pub use text::Text;
 pub use texts::plural::counted;

@@ -19,8 +19,8 @@ pub use chat_protocol::health::{Alarm, AlarmKind, AlarmLevel};
 pub use chat_protocol::peer::Incarnation;
 pub use chat_protocol::public_url::PublicUrl;
 pub use chat_protocol::{
-    Body, ClientFrame, ErrorCode, Event, MessageId, Nonce, Origin, Refusal, Request, RoomName,
-    RoomRef, Seq, ServerFrame, Text, Ts, Uid, UserName, VersionVector, presence, stats,
+    Body, ClientFrame, ErrorCode, Event, MessageId, Nonce, Origin, Re, Refusal, Request, Response,
+    RoomName, RoomRef, Seq, ServerFrame, Text, Ts, Uid, UserName, VersionVector, presence, stats,
 };
 
 /// The cluster's secret.

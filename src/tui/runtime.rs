@@ -28,7 +28,6 @@ use super::rooms::membership;
 use super::text::sanitize::{Emoji, set_emoji_mode};
 use super::text::theme::Theme;
 use super::tty::aligned_backend::AmbiguousRows;
-use super::tty::graphics::ImageSetting;
 use super::tty::hyperlinks;
 use super::tty::keyboard::Keyboard;
 use super::tty::terminal::{self, Guard, Screen, Speaks, TerminalError};

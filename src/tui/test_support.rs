@@ -12,9 +12,10 @@ use std::time::Duration;
 use chat_client::{ClientEvent, Command};
 use chat_fake_node::{FakeNode, Person};
 pub use chat_fake_node::{MORNING, named, origin, uid, with};
-use chat_protocol::requests::AnyRequest;
-use chat_protocol::server::{Message, RoomInfo, Sent, ServerFrame, UserInfo};
-use chat_protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Re, RoomRef, Ts, VersionVector};
+use chat_protocol::server::{Message, RoomInfo, Sent, UserInfo};
+use chat_protocol::{
+    ClientFrame, HistoryRange, MessageId, Nonce, Re, RoomRef, ServerFrame, Ts, VersionVector,
+};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind};
 use jiff::tz::TimeZone;
 use ratatui::Terminal;
@@ -255,7 +256,6 @@ impl TestClient {
             }));
         }
         self.client_event(ClientEvent::Sent(Sent {
-            re: None,
             nonce: nonce.clone(),
             room: room.to_owned(),
             id,
@@ -339,11 +339,7 @@ impl TestClient {
     pub fn take_asked(&mut self) -> Vec<(i64, ClientFrame)> {
         let effects = self.take_effects().into_iter();
         let asked = effects.filter_map(|effect| match effect {
-            Effect::Net(Command::Ask {
-                re,
-                request: AnyRequest::Released(frame),
-                ..
-            }) => Some((re, frame)),
+            Effect::Net(Command::Ask { re, request, .. }) => Some((re, request)),
             _ => None,
         });
         asked.collect()

@@ -4,9 +4,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use chat_gateway::switchboard::BrowserSession;
-use chat_protocol::requests::{AnyRequest, Rate, TypedRequest, decode_answer};
+use chat_protocol::requests::{ TypedRequest, decode_answer};
 use chat_protocol::server::Session;
-use chat_protocol::{ErrorCode, MessageId, Refusal, answer, request};
+use chat_protocol::{ClientFrame, ErrorCode, MessageId, Refusal, answer, request};
 use tokio::time::{Instant, sleep};
 
 use super::app::App;
@@ -64,10 +64,7 @@ impl AppSession {
     /// Only the first write fails at a rate limit, which is then the app's. Other requests wait, because a retry of the whole
     /// HTTP request would reach the limit at the same write again.
     pub async fn ask<R: TypedRequest>(&self, request: R) -> Result<R::Answer, Refusal> {
-        let is_write = matches!(
-            Into::<AnyRequest>::into(request.clone()).rule().rate,
-            Rate::Write
-        );
+        let is_write = Into::<ClientFrame>::into(request.clone()).is_write();
         let may_wait = !is_write || self.has_written.swap(true, Ordering::Relaxed);
         let line = encode(request);
         let deadline = Instant::now() + RATE_WAIT_MAX;

@@ -13,7 +13,6 @@ use chat_common::ticks;
 use chat_gateway::switchboard::LinkState;
 use chat_protocol::ServerFrame;
 use chat_protocol::health::{AlarmCount, AlarmLevel, Fitness};
-use chat_protocol::requests::{AnyFrame, ExtensionBody};
 use chat_protocol::stats::NodeInfo;
 use chat_protocol::version::check_server;
 use futures_util::future::join_all;
@@ -300,13 +299,10 @@ impl Probe {
         };
         self.stream.write_all(requests).await.ok()?;
         let stores = loop {
-            match AnyFrame::decode(&self.line().await?) {
-                Ok(AnyFrame::Released(ServerFrame::Pong(pong))) => break pong.stores,
-                Ok(AnyFrame::Extension(frame)) => match frame.body {
-                    ExtensionBody::Fitness { state } => self.fitness = state,
-                    ExtensionBody::NodeState { serves, .. } => self.is_waiting = !serves,
-                    _ => {}
-                },
+            match ServerFrame::decode(&self.line().await?) {
+                Ok(ServerFrame::Pong(pong)) => break pong.stores,
+                Ok(ServerFrame::Fitness { state }) => self.fitness = state,
+                Ok(ServerFrame::NodeState { serves, .. }) => self.is_waiting = !serves,
                 _ => {}
             }
         };

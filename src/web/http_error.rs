@@ -7,7 +7,6 @@ use axum::body::Body;
 use axum::http::{HeaderName, HeaderValue, Response, StatusCode, header};
 use axum::response::IntoResponse;
 use chat_gateway::switchboard::add_field;
-use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use serde::Deserialize;
 
@@ -97,7 +96,7 @@ impl From<Refusal> for HttpError {
     fn from(refusal: Refusal) -> HttpError {
         let status = status_for(refusal.code);
         let retry_after = refusal.retry_after_ms.map(Duration::from_millis);
-        let frame = ServerFrame::Error(ErrorFrame::new(None, refusal)).encode();
+        let frame = ServerFrame::from(refusal).encode();
         HttpError {
             status,
             frame: String::from_utf8_lossy(&frame).trim_end().to_owned(),

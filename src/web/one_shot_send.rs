@@ -183,6 +183,8 @@ async fn open_user(
         claim,
         admin: None,
         brief: true,
+        device: None,
+        no_token: false,
     };
     let answer = ask(session, &encode(join)).await?;
     if let Ok(ServerFrame::Error(error)) = ServerFrame::decode(&answer)

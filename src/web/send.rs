@@ -13,7 +13,7 @@ use chat_gateway::switchboard::{BrowserSession, RequestError, add_field, unavail
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
 use chat_protocol::limits::LINE_BYTES_MAX;
 use chat_protocol::requests::TypedRequest;
-use chat_protocol::server::{CloseReason, Disconnect, ErrorFrame};
+use chat_protocol::server::{CloseReason, Disconnect};
 use chat_protocol::{Claim, ErrorCode, Refusal, RoomRef, ServerFrame, UserName, request};
 use futures_util::future::join_all;
 use serde::Deserialize;
@@ -271,6 +271,8 @@ pub fn by_token(token: &str, name: Option<UserName>, brief: bool) -> request::Us
         claim,
         admin,
         brief,
+        device: None,
+        no_token: false,
     }
 }
 
@@ -278,7 +280,12 @@ pub fn by_token(token: &str, name: Option<UserName>, brief: bool) -> request::Us
 pub fn joining(room: RoomRef) -> request::Join {
     let since = None;
     let limit = Some(1);
-    request::Join { room, since, limit }
+    request::Join {
+        room,
+        since,
+        limit,
+        short_read: false,
+    }
 }
 
 pub fn encode(request: impl TypedRequest) -> String {
@@ -322,7 +329,7 @@ fn missing_response(session: &BrowserSession, why: RequestError) -> Result<Strin
             )
         },
     };
-    let frame = ServerFrame::Error(ErrorFrame::new(None, refusal));
+    let frame = ServerFrame::from(refusal);
     Ok(encoded(&frame).to_string())
 }
 

@@ -16,7 +16,7 @@ use chat_common::ticks;
 use chat_gateway::switchboard::outbox::{BrowserOutbox, Frame, encode_frame};
 use chat_gateway::switchboard::{BrowserSession, LinkState, RequestError};
 use chat_protocol::limits::LINE_BYTES_MAX;
-use chat_protocol::server::{CloseReason, ErrorFrame};
+use chat_protocol::server::CloseReason;
 use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use futures_util::{SinkExt, StreamExt};
 use hyper::upgrade::{OnUpgrade, Upgraded};
@@ -338,9 +338,7 @@ fn forward(session: &BrowserSession, said: Incoming) -> Option<Incoming> {
 /// Returns the error for a message that is no valid frame.
 fn invalid_frame(code: ErrorCode, message: &str) -> Incoming {
     let refusal = Refusal::new(code, message);
-    Incoming::Invalid(encode_frame(&ServerFrame::Error(ErrorFrame::new(
-        None, refusal,
-    ))))
+    Incoming::Invalid(encode_frame(&ServerFrame::from(refusal)))
 }
 
 /// Returns the close code if the browser violates the WebSocket protocol, or its message is too large.

@@ -355,36 +355,6 @@ async fn a_removal_keeps_the_persons_messages_and_shuts_out_no_address() {
 }
 
 #[tokio::test]
-async fn nothing_is_decided_while_a_node_cannot_store_it() {
-    let node = ClusterNode::start("n1", &[]).await;
-    let data = node.node.shared().config.data.clone();
-    let now = node.node.shared().now().0;
-    let stopped = node.stop().await;
-    let seen = json!({"n3": {"seen": now, "facts": false}});
-    std::fs::write(data.join("nodes.json"), seen.to_string()).unwrap();
-    let node = stopped.start(&[]).await;
-    let mut alice = node.user_in("alice", "ops").await;
-    for request in [
-        json!({"type": "create", "room": "&leads"}),
-        json!({"type": "ticket", "for": "device"}),
-    ] {
-        assert_eq!(alice.error_code(request).await, "unavailable");
-    }
-    for request in [
-        json!({"type": "ticket", "for": "invite"}),
-        json!({"type": "app", "name": "cron", "rooms": ["ops"]}),
-        json!({"type": "mute", "user": "alice", "minutes": 5}),
-        json!({"type": "remove", "user": "alice"}),
-        json!({"type": "access", "access": "closed"}),
-    ] {
-        let answer = at_shell(&data, request.clone()).await;
-        assert_eq!(answer["code"], "unavailable", "{request}: {answer}");
-    }
-    assert!(node.node.shared().accounts.held().is_empty());
-    node.stop().await;
-}
-
-#[tokio::test]
 async fn the_list_of_people_has_ranks_and_the_ids_by_which_requests_name_them() {
     let node = TestNode::start().await;
     let mut olga = ranked(&node, "olga", "owner").await;

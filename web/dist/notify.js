@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"a28b3db693e85875","script":"assets/index-uew12zcT.js","assets":["assets/ClosedLinks-l1UCQ0td.js","assets/CodeForm-DNKzgQnX.js","assets/Dialogs-i5Z52vum.js","assets/EmojiPicker-CiLQ4v35.js","assets/ListPanels-C9jz1AP7.js","assets/NewPersonForm-48M4VY8i.js","assets/SearchPanel-DPqqgC0O.js","assets/SetupSteps-dROIeuZO.js","assets/ShortcutsHelp-Hxk4Lur0.js","assets/Switcher-BT3Sw0Vr.js","assets/TrialGuide-B3ahWG8x.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-ceEdaCBy.js","assets/emoji-DfW1HUuW.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-uew12zcT.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"3fdd9eb20e72889c","script":"assets/index-C-75zumI.js","assets":["assets/ClosedLinks-Dwjkuszr.js","assets/CodeForm-Diezr4dQ.js","assets/Dialogs-CR0YOguW.js","assets/EmojiPicker-Bmy7hg6m.js","assets/ListPanels-7Xwg-ClW.js","assets/NewPersonForm-BAyYjya5.js","assets/SearchPanel-CmHP3tu9.js","assets/SetupSteps-CYmz0zOi.js","assets/ShortcutsHelp-Bzb7WRSr.js","assets/Switcher-CLUam-Ux.js","assets/TrialGuide-fEfF6Uo2.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DrSd_Phc.js","assets/emoji-DAVj19TV.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-C-75zumI.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

@@ -2,8 +2,8 @@
 
 use std::io::IsTerminal;
 
-use chat_protocol::account_text;
-use chat_protocol::accounts::{AccountAnswer, TicketInfo, UserRef};
+use chat_protocol::ServerFrame;
+use chat_protocol::accounts::{TicketInfo, UserRef};
 use chat_protocol::control::{ClaimObstacles, ControlAnswer, ControlRequest, ImportedPersonInfo};
 use chat_protocol::text::clean;
 use serde::Serialize;
@@ -309,9 +309,7 @@ const NOBODY: &str = "nobody was imported; see chat import --help";
 
 fn lines(answer: ControlAnswer) -> Vec<String> {
     match answer {
-        ControlAnswer::Ticket { ticket } => {
-            account_text::lines(&AccountAnswer::Ticket(ticket), local_time)
-        }
+        ControlAnswer::Ticket { ticket } => ServerFrame::Ticket(ticket).lines(local_time),
         ControlAnswer::ClaimUndone { owner: None, .. } => {
             vec!["nobody had used the codes, which have ended".to_owned()]
         }

@@ -10,7 +10,7 @@ use chat_common::socket_path::SocketPath;
 use chat_node::CONTROL_SOCKET;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::control::{ControlAnswer, ControlRequest};
-use chat_protocol::requests::{AnyFrame, AnyRequest};
+use chat_protocol::{ClientFrame, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 use tokio::time::timeout;
@@ -97,8 +97,8 @@ impl ControlClient {
 }
 
 impl Ask for ControlClient {
-    async fn exchange(&mut self, request: AnyRequest) -> Result<AnyFrame, ExitError> {
-        AnyFrame::decode(&self.exchange_lines(&request.encode(None)).await?).map_err(failure)
+    async fn exchange(&mut self, request: ClientFrame) -> Result<ServerFrame, ExitError> {
+        ServerFrame::decode(&self.exchange_lines(&request.encode(None)).await?).map_err(failure)
     }
 }
 

@@ -7,8 +7,7 @@ use chat_protocol::admin::{
     Action, ChangeReport, ClientZone, FormValues, ListName, ROWS_MAX, Table,
 };
 use chat_protocol::control::{ControlAnswer, ControlRequest};
-use chat_protocol::requests::{AnyFrame, AnyRequest};
-use chat_protocol::{Ts, request};
+use chat_protocol::{ClientFrame, ServerFrame, Ts, request};
 use clap::Parser;
 use jiff::tz::TimeZone;
 
@@ -244,7 +243,7 @@ impl Context {
 }
 
 impl Ask for Connection {
-    async fn exchange(&mut self, request: AnyRequest) -> Result<AnyFrame, ExitError> {
+    async fn exchange(&mut self, request: ClientFrame) -> Result<ServerFrame, ExitError> {
         match self {
             Connection::Operator(folder) => {
                 ControlClient::connect(Some(folder))

@@ -8,9 +8,9 @@ use chat_client::{Client, ClientEvent, Command, Options};
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::admin::Cell;
 use chat_protocol::password::Password;
-use chat_protocol::requests::{ExtensionBody, Hidden};
+use chat_protocol::requests::Hidden;
 use chat_protocol::server::Session;
-use chat_protocol::{UserName, request};
+use chat_protocol::{ServerFrame, UserName, request};
 use clap::Args;
 
 use super::{Context, ExitError, output, prompt};
@@ -239,13 +239,13 @@ async fn open_session(
     let mut has_sent_code = false;
     while let Some(event) = events.recv().await {
         match event {
-            ClientEvent::Extension(frame) => match frame.body {
-                ExtensionBody::SecondFactorNeeded { setup: Some(_) } => {
+            ClientEvent::Frame(response) => match response.frame {
+                ServerFrame::SecondFactorNeeded { setup: Some(_) } => {
                     return Err(failure(
                         "this chat requires two-factor authentication: set it up first, in the browser or with chat-tui",
                     ));
                 }
-                ExtensionBody::SecondFactorNeeded { setup: None } => needs_code = true,
+                ServerFrame::SecondFactorNeeded { setup: None } => needs_code = true,
                 _ => {}
             },
             ClientEvent::NameRefused { .. } if needs_code && !has_sent_code => {

@@ -1,7 +1,7 @@
 //! The one way in which commands make a request: on a node's control socket, or in a session.
 
-use chat_protocol::requests::{AnyFrame, AnyRequest, Page, Paged, TypedRequest};
-use chat_protocol::{ErrorCode, Refusal};
+use chat_protocol::requests::{Page, Paged, TypedRequest};
+use chat_protocol::{ClientFrame, ErrorCode, Refusal, ServerFrame};
 
 use super::exit_error::{ExitError, failure};
 
@@ -13,7 +13,7 @@ pub(crate) type Asked<A> = Result<Result<A, Refusal>, ExitError>;
 
 pub(crate) trait Ask {
     /// Sends a request, and returns the frame that answers it.
-    async fn exchange(&mut self, request: AnyRequest) -> Result<AnyFrame, ExitError>;
+    async fn exchange(&mut self, request: ClientFrame) -> Result<ServerFrame, ExitError>;
 
     async fn ask<R: TypedRequest>(&mut self, request: R) -> Asked<R::Answer> {
         Ok(self.exchange(request.into()).await?.into_answer())

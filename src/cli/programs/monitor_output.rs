@@ -93,10 +93,10 @@ async fn print_updates(
                     return Ok(());
                 }
             }
-            ClientEvent::Frame(frame) => {
-                let stats = match *frame {
+            ClientEvent::Frame(response) => {
+                let stats = match response.frame {
                     ServerFrame::Stats(stats) => stats,
-                    ServerFrame::Error(error) if error.re == question.map(Re::Number) => {
+                    ServerFrame::Error(error) if response.re == question.map(Re::Number) => {
                         let why = format!("{node}: {}", error.message);
                         if !error.code.is_passing() {
                             return Err(failure(why));

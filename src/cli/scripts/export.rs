@@ -7,9 +7,10 @@ use std::time::Duration;
 use chat_client::Command;
 use chat_node::store::file_folder::FileFolder;
 use chat_protocol::limits::HISTORY_MAX;
-use chat_protocol::requests::{AnyFrame, AnyRequest};
 use chat_protocol::server::{Message, RoomInfo};
-use chat_protocol::{ErrorCode, HistoryRange, RoomName, RoomRef, ServerFrame, Ts, request};
+use chat_protocol::{
+    ClientFrame, ErrorCode, HistoryRange, RoomName, RoomRef, ServerFrame, Ts, request,
+};
 use tokio::time::sleep;
 
 use super::export_as_operator as operator;
@@ -182,6 +183,7 @@ async fn label_of(script: &mut ScriptClient, room: &RoomRef) -> Result<Option<St
         room: room.clone(),
         since: None,
         limit,
+        short_read: false,
     };
     let label = node.ask(join).await?.map_err(refused)?.room;
     let _ = node.ask(request::Leave { room: room.clone() }).await?;
@@ -282,10 +284,10 @@ async fn load_page(
 struct Patient<'a>(&'a mut ScriptClient);
 
 impl Ask for Patient<'_> {
-    async fn exchange(&mut self, request: AnyRequest) -> Result<AnyFrame, ExitError> {
+    async fn exchange(&mut self, request: ClientFrame) -> Result<ServerFrame, ExitError> {
         loop {
             match self.0.exchange(request.clone()).await? {
-                AnyFrame::Released(ServerFrame::Error(error)) if error.code.is_passing() => {
+                ServerFrame::Error(error) if error.code.is_passing() => {
                     let wait = error.retry_after_ms.map(Duration::from_millis);
                     sleep(wait.unwrap_or(RETRY_DELAY)).await;
                 }

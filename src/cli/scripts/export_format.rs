@@ -71,7 +71,6 @@ impl<W: Write> ExportWriter<W> {
         match self.format {
             ExportFormat::Json => {
                 let rooms = RoomList {
-                    re: None,
                     rooms: vec![room.clone()],
                 };
                 self.output

@@ -13,10 +13,10 @@ use chat_client::{Client, ClientEvent, Command, Handle, Options, Seek};
 use chat_common::nearest_word::nearest;
 use chat_protocol::accounts::{APP_TOKEN_PREFIX, Access};
 use chat_protocol::health::{Fitness, Health};
-use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionBody};
 use chat_protocol::server::{Role, Session};
 use chat_protocol::{
-    ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName, request,
+    ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName, answer,
+    request,
 };
 use chat_tui::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
 use tokio::sync::mpsc;
@@ -386,19 +386,18 @@ impl ScriptClient {
                     error.message
                 )));
             }
-            ClientEvent::Frame(frame) => {
-                if let ServerFrame::Connect(greeting) = &**frame {
-                    self.is_open_chat = greeting.access == Access::Open;
+            ClientEvent::Frame(response) => match &response.frame {
+                ServerFrame::Connect(greeting) => {
+                    self.is_open_chat = greeting.access == Access::Open
                 }
-            }
-            ClientEvent::Extension(frame) => {
-                if let ExtensionBody::Fitness { state } = frame.body {
-                    let before = std::mem::replace(&mut self.fitness, state);
-                    if self.warns && fitness_notice(before) != fitness_notice(state) {
+                ServerFrame::Fitness { state } => {
+                    let before = std::mem::replace(&mut self.fitness, *state);
+                    if self.warns && fitness_notice(before) != fitness_notice(*state) {
                         self.print_fitness();
                     }
                 }
-            }
+                _ => {}
+            },
             ClientEvent::Token(_, verdict) => {
                 self.token_verdict = Some(*verdict);
                 // After a revocation, the node's own reason follows.
@@ -448,18 +447,13 @@ impl ScriptClient {
         let asked = self.client.ask(request::Health {}).map_err(failure)?;
         loop {
             match self.receive().await? {
-                ClientEvent::Extension(frame) => {
-                    if let ExtensionBody::Health(health) = frame.body {
-                        return Ok(Some(*health));
-                    }
+                ClientEvent::Frame(response) if is_answer(response.re.as_ref(), Some(asked)) => {
+                    let health = response.frame.into_answer::<answer::Health>();
+                    return Ok(health.ok().map(|health| *health));
                 }
-                ClientEvent::Unanswered { re } if re == asked => {
-                    return Ok(None);
+                ClientEvent::Frame(response) if matches!(response.frame, ServerFrame::Stats(_)) => {
                 }
-                ClientEvent::Frame(frame) if is_answer(frame.re(), Some(asked)) => {
-                    return Ok(None);
-                }
-                ClientEvent::Frame(frame) if matches!(*frame, ServerFrame::Stats(_)) => {}
+                ClientEvent::Unanswered { re } if re == asked => return Ok(None),
                 event @ ClientEvent::Offline { .. } => {
                     self.kept.push_back(event);
                     return Ok(None);
@@ -624,24 +618,18 @@ pub(crate) fn read_app_token(file: &Path) -> Result<String, ExitError> {
 impl Ask for ScriptClient {
     /// Sends a request, and returns its answer, which may be an `error`. Sends it again after the connection has
     /// broken. Drops the events that arrive meanwhile.
-    async fn exchange(&mut self, question: AnyRequest) -> Result<AnyFrame, ExitError> {
+    async fn exchange(&mut self, question: ClientFrame) -> Result<ServerFrame, ExitError> {
         let mut asked = Some(self.client.ask(question.clone()).map_err(failure)?);
         loop {
-            let frame = match self.receive().await? {
-                ClientEvent::Extension(frame) => AnyFrame::Extension(*frame),
-                ClientEvent::Frame(frame) => AnyFrame::Released(*frame),
-                ClientEvent::Unanswered { re } if asked == Some(re) => {
-                    asked = None;
-                    continue;
+            match self.receive().await? {
+                ClientEvent::Frame(response) if is_answer(response.re.as_ref(), asked) => {
+                    return Ok(response.frame);
                 }
+                ClientEvent::Unanswered { re } if asked == Some(re) => asked = None,
                 ClientEvent::Online { .. } if asked.is_none() => {
                     asked = Some(self.client.ask(question.clone()).map_err(failure)?);
-                    continue;
                 }
-                _ => continue,
-            };
-            if is_answer(frame.re(), asked) {
-                return Ok(frame);
+                _ => {}
             }
         }
     }

@@ -6,12 +6,11 @@ use std::time::Duration;
 
 use chat_client::ClientEvent;
 use chat_markup::{fold_name, signed_mentions, without_bot_mentions};
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::message_link::link_to;
 use chat_protocol::outgoing_text::{messages, verbatim};
 use chat_protocol::printed::printed;
 use chat_protocol::{
-    ClientFrame, ErrorCode, MessageId, Nonce, RoomRef, ServerFrame, Text, account_text, request,
+    ClientFrame, ErrorCode, MessageId, Nonce, RoomRef, ServerFrame, Text, request,
 };
 use serde_json::json;
 use tokio::time::timeout;
@@ -449,7 +448,7 @@ async fn wait_until_stored(
         match script.next_event().await? {
             ClientEvent::Sent(sent) if sent.nonce == *nonce => return Ok(sent.id),
             ClientEvent::PutOff { error, .. } => course.last_error = Some(error.message),
-            ClientEvent::Frame(frame) => report_successor(&frame),
+            ClientEvent::Frame(response) => report_successor(&response.frame),
             ClientEvent::Offline { reason, .. } => course.disconnect_reason = Some(reason),
             ClientEvent::Online { .. } => course.disconnect_reason = None,
             ClientEvent::Failed {
@@ -469,8 +468,8 @@ async fn wait_until_stored(
 /// Prints the recipient's new name if the message was addressed to a guest who has since moved to another account. The
 /// recipient still gets the message.
 fn report_successor(frame: &ServerFrame) {
-    if let ServerFrame::Account(answer @ AccountAnswer::Successor { .. }) = frame {
-        for line in account_text::lines(answer, |_| String::new()) {
+    if let ServerFrame::Successor { .. } = frame {
+        for line in frame.lines(|_| String::new()) {
             print_notice(PROGRAM, &line);
         }
     }

@@ -66,7 +66,7 @@ pub(crate) async fn wait(args: &Status) -> Result<(), ExitError> {
             ClientEvent::Offline { reason, .. } => {
                 Some(format!("the connection to the node is lost ({reason})"))
             }
-            ClientEvent::Frame(frame) => match *frame {
+            ClientEvent::Frame(response) => match response.frame {
                 ServerFrame::Stats(stats) if !stats.figures.is_empty() => {
                     recent.record(&stats);
                     let asked_at = Instant::now();

@@ -5,7 +5,6 @@ use std::os::fd::AsFd;
 use std::time::{Duration, Instant};
 
 use chat_client::ClientEvent;
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::files::FileMessage;
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::server::Message;
@@ -166,7 +165,7 @@ async fn load_backlog(
         }
         match script.next_event().await? {
             ClientEvent::Unanswered { re } if asked == Some(re) => asked = None,
-            ClientEvent::Frame(frame) => match (*frame, &mut backlog) {
+            ClientEvent::Frame(response) => match (response.frame, &mut backlog) {
                 // This is always the room to print, because the script joins no other room.
                 (ServerFrame::Room(room), None) => {
                     *name = RoomRef::parse(&room.room).unwrap_or_else(|_| name.clone());
@@ -182,7 +181,7 @@ async fn load_backlog(
                     backlog = Some(page.messages);
                 }
                 (ServerFrame::History(mut page), Some(messages)) => {
-                    if is_answer(page.re.as_ref(), asked) {
+                    if is_answer(response.re.as_ref(), asked) {
                         asked = None;
                         more = page.more && !page.messages.is_empty();
                         page.messages.append(messages);
@@ -199,7 +198,7 @@ async fn load_backlog(
                 (ServerFrame::NewMessage(message), _) if is_tailed_room(name, &message.room) => {
                     live.push(message);
                 }
-                (ServerFrame::Error(error), _) if is_answer(error.re.as_ref(), asked) => {
+                (ServerFrame::Error(error), _) if is_answer(response.re.as_ref(), asked) => {
                     if error.code != ErrorCode::RateLimited {
                         return Err(failure(format!("{name} cannot be read: {}", error.message)));
                     }
@@ -230,7 +229,7 @@ async fn next_messages(
         Err(stop) => return Err(stop),
     };
     Ok(match event {
-        ClientEvent::Frame(frame) => match *frame {
+        ClientEvent::Frame(response) => match response.frame {
             ServerFrame::NewMessage(m) if is_tailed_room(name, &m.room) => roll.take_live(m),
             ServerFrame::Room(room) if is_tailed_room(name, &room.room) => roll.take_rejoin(*room),
             ServerFrame::History(page) if is_tailed_room(name, &page.room) => roll.take_page(page),
@@ -242,9 +241,7 @@ async fn next_messages(
                 roll.take_gap(&gap);
                 Vec::new()
             }
-            ServerFrame::Account(AccountAnswer::Expelled { room, now })
-                if is_tailed_room(name, &room) =>
-            {
+            ServerFrame::Expelled { room, now } if is_tailed_room(name, &room) => {
                 match now.map(|now| RoomRef::parse(&now)) {
                     Some(Ok(now)) => *name = now,
                     _ => return Err(failure(format!("you are not in {room} any more"))),

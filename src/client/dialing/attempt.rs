@@ -7,9 +7,9 @@ use std::time::Duration;
 use chat_common::starttls;
 use chat_protocol::health::Fitness;
 use chat_protocol::limits::{PROTOCOL_VERSION, SERVER_LINE_BYTES_MAX};
-use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionBody};
+use chat_protocol::requests::{Answer, TypedRequest};
 use chat_protocol::version::check_server;
-use chat_protocol::{ClientFrame, ServerFrame, request};
+use chat_protocol::{ServerFrame, request};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
@@ -115,8 +115,7 @@ async fn examine(
             server.fitness = Fitness::Fit;
         }
         if purpose != Purpose::Query {
-            let is_answer = |frame: &AnyFrame| matches!(frame, AnyFrame::Extension(_));
-            ask(&mut server, request::Fitness {}.into(), is_answer).await?;
+            ask(&mut server, request::Fitness {}).await?;
         }
         if purpose == Purpose::Session && server.fitness != Fitness::Fit && !is_bridge(address) {
             server.listed_nodes = ask_nodes(&mut server).await?;
@@ -129,42 +128,31 @@ async fn examine(
 async fn ask_nodes(server: &mut Candidate) -> io::Result<Vec<String>> {
     let every = None;
     let node = None;
-    let is_answer = |frame: &AnyFrame| matches!(frame, AnyFrame::Released(ServerFrame::Stats(_)));
-    let answer = ask(server, ClientFrame::Stats { every, node }.into(), is_answer).await?;
-    let AnyFrame::Released(ServerFrame::Stats(stats)) = answer else {
+    let Some(stats) = ask(server, request::Stats { every, node }).await? else {
         return Ok(Vec::new());
     };
     let others = stats.nodes.iter().filter(|node| node.name != stats.node);
     Ok(others.map(|node| node.address.clone()).collect())
 }
 
-/// Returns the answer or a refusal. Notes each `fitness` frame that it reads.
-async fn ask(
-    server: &mut Candidate,
-    request: AnyRequest,
-    is_answer: fn(&AnyFrame) -> bool,
-) -> io::Result<AnyFrame> {
-    server
-        .stream
-        .writer
-        .write_all(&request.encode(None))
-        .await?;
+/// Returns the answer, or `None` after a refusal. Notes each `fitness` frame that it reads.
+async fn ask<R: TypedRequest>(server: &mut Candidate, request: R) -> io::Result<Option<R::Answer>> {
+    let line = request.into().encode(None);
+    server.stream.writer.write_all(&line).await?;
     server.stream.writer.flush().await?;
     loop {
         let line = read_line(&mut server.stream).await?;
-        let frame = AnyFrame::decode(&String::from_utf8_lossy(&line));
-        if let Ok(AnyFrame::Extension(frame)) = &frame
-            && let ExtensionBody::Fitness { state } = frame.body
-        {
-            server.fitness = state;
-        }
+        let Ok(frame) = ServerFrame::decode(&String::from_utf8_lossy(&line)) else {
+            continue;
+        };
         match frame {
-            Ok(AnyFrame::Released(ServerFrame::Disconnect(said))) => {
-                return Err(io::Error::other(said.message));
-            }
-            Ok(refusal @ AnyFrame::Released(ServerFrame::Error(_))) => return Ok(refusal),
-            Ok(answer) if is_answer(&answer) => return Ok(answer),
-            Ok(_) | Err(_) => {}
+            ServerFrame::Disconnect(said) => return Err(io::Error::other(said.message)),
+            ServerFrame::Error(_) => return Ok(None),
+            ServerFrame::Fitness { state } => server.fitness = state,
+            _ => {}
+        }
+        if let Some(answer) = R::Answer::from_frame(frame) {
+            return Ok(Some(answer));
         }
     }
 }

@@ -10,7 +10,7 @@ use chat_protocol::accounts::APP_TOKEN_PREFIX;
 use chat_protocol::health::Fitness;
 use chat_protocol::limits::PROTOCOL_VERSION;
 use chat_protocol::server::{CloseReason, Connect, Disconnect, ErrorFrame};
-use chat_protocol::{Claim, ClientFrame, ErrorCode, Refusal};
+use chat_protocol::{Claim, ClientFrame, ErrorCode, Refusal, request};
 
 use super::{ClientPhase, Machine, RequestPurpose, ServerState};
 use crate::bridge_stream::NO_PROOF;
@@ -224,7 +224,7 @@ impl Machine {
             let message = "the secret was not sent, because others could read it on the way to this node: use https, or in a VPN, set \
                  CHAT_ENCRYPTED_NETWORK to the bridge's --encrypted-network";
             let refusal = Refusal::new(ErrorCode::Forbidden, message);
-            return self.report_name_refused(ErrorFrame::new(None, refusal));
+            return self.report_name_refused(ErrorFrame::from(refusal));
         }
         // A bridge can prove its chat only once it has a node.
         if self.is_token_foreign && connect.node.is_empty() {
@@ -239,7 +239,7 @@ impl Machine {
             let message = "the token was not sent, because this server has not proved to be the token's chat: \
                 check --node, or create a new token if the chat's secret was rotated";
             let refusal = Refusal::new(ErrorCode::BadToken, message);
-            return self.report_name_refused(ErrorFrame::new(None, refusal));
+            return self.report_name_refused(ErrorFrame::from(refusal));
         }
         self.open_session(connect.node.clone(), 0);
     }
@@ -284,7 +284,13 @@ impl Machine {
         self.send_one_time_code();
         self.send_request(
             RequestPurpose::OpenSession,
-            ClientFrame::user_join(claim, admin, self.brief, self.device.clone()),
+            request::UserJoin {
+                claim,
+                admin,
+                brief: self.brief,
+                device: self.device.clone(),
+                no_token: false,
+            },
         );
     }
 
@@ -329,7 +335,7 @@ impl Machine {
         let until = self.now.ms + timeout_ms;
         if let ClientPhase::Online { probe_until_ms, .. } = &mut self.phase {
             *probe_until_ms = Some(until);
-            self.send_request(RequestPurpose::Ignored, ClientFrame::Ping);
+            self.send_request(RequestPurpose::Ignored, ClientFrame::Ping {});
         }
     }
 
@@ -395,14 +401,14 @@ impl Machine {
                     member: true,
                     ..Refusal::new(ErrorCode::BadToken, message)
                 };
-                self.report_name_refused(ErrorFrame::new(None, refusal));
+                self.report_name_refused(ErrorFrame::from(refusal));
             }
             // Keeps the client running, because the user may return with a sign-in code or be readmitted.
             CloseReason::Kicked | CloseReason::Banned if self.stays_after_removal => {
                 let present = (self.options.name.clone(), self.options.token.take());
                 self.fallback = Some(present);
                 let refusal = Refusal::new(ErrorCode::Forbidden, message);
-                self.report_name_refused(ErrorFrame::new(None, refusal));
+                self.report_name_refused(ErrorFrame::from(refusal));
             }
             CloseReason::Quit | CloseReason::Kicked | CloseReason::Banned => {
                 self.hang_up();

@@ -89,8 +89,7 @@ impl Machine {
 mod tests {
     use std::collections::BTreeMap;
 
-    use chat_protocol::UserName;
-    use chat_protocol::requests::AnyFrame;
+    use chat_protocol::{Response, UserName};
     use serde_json::json;
 
     use super::*;
@@ -170,7 +169,7 @@ mod tests {
         }
 
         fn receive(&mut self, frame: serde_json::Value) {
-            let frame = AnyFrame::decode(&frame.to_string()).unwrap();
+            let frame = Response::decode(&frame.to_string()).unwrap();
             self.apply(Input::Frame(Box::new(frame)));
         }
 

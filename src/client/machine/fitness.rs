@@ -5,8 +5,8 @@
 
 use std::time::Duration;
 
+use chat_protocol::ServerFrame;
 use chat_protocol::health::Fitness;
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
 
 use super::{ClientPhase, Machine};
 use crate::bridge_stream::NO_NODE;
@@ -160,12 +160,7 @@ impl Machine {
     fn tell_fitness(&mut self) {
         let state = self.server.fitness;
         if std::mem::replace(&mut self.server.told, state) != state {
-            let re = None;
-            let body = ExtensionBody::Fitness { state };
-            self.emit(ClientEvent::Extension(Box::new(ExtensionFrame {
-                re,
-                body,
-            })));
+            self.emit_frame(ServerFrame::Fitness { state });
         }
     }
 }

@@ -27,7 +27,7 @@ use chat_common::rng::Rng;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::password::Password;
-use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionRequest, Rate, Relay, RoomUse};
+use chat_protocol::requests::{Lane, Relay, RoomUse};
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName, request};
 pub(crate) use connection::{DIAL_TIMEOUT_MS, PROBE_TIMEOUT_MS, SILENCE_MS};
@@ -63,7 +63,7 @@ pub struct Machine {
     /// The sign-in code or invitation code with which to open the next session.
     ticket: Option<TicketCode>,
     /// The `one_time_code` that goes before the next request with a password.
-    one_time_code: Option<ExtensionRequest>,
+    one_time_code: Option<ClientFrame>,
     /// The previous user's name and token, kept while the client tries to sign in as another user. If that fails, the
     /// client signs in with these again.
     fallback: Option<(UserName, Option<String>)>,
@@ -77,7 +77,7 @@ pub struct Machine {
     outbox: WriteOutbox,
     unreplicated: unreplicated::Unreplicated,
     /// The user's requests about rooms that the client has not yet joined on this connection, oldest first.
-    queued_requests: Vec<(i64, AnyRequest)>,
+    queued_requests: Vec<(i64, ClientFrame)>,
     background: scheduling::Background,
     /// Requests on this connection without a response yet, by id. The state machine's internal requests count down from
     /// -1, and the user's requests count up from 1.
@@ -206,13 +206,7 @@ impl Machine {
             Input::Scouted(best) => self.scouted(best),
             Input::Secured(key) => self.node_key = Some(key),
             Input::Lost(reason) => self.connection_lost(reason, 0),
-            Input::Frame(frame) => match *frame {
-                AnyFrame::Released(frame) => {
-                    self.note_activity();
-                    self.handle_frame(frame);
-                }
-                AnyFrame::Extension(frame) => self.handle_extension_frame(Box::new(frame)),
-            },
+            Input::Frame(response) => self.handle_frame(*response),
             Input::Noise => self.handle_unknown_line(),
             Input::Found(found) => self.handle_found_nodes(found),
             Input::Command(command) => self.handle_command(command),
@@ -309,9 +303,7 @@ impl Machine {
                 request,
                 priority,
             } => match (request, priority) {
-                (AnyRequest::Released(ClientFrame::Leave { room }), _) => {
-                    self.leave_room(room, Some(re))
-                }
+                (ClientFrame::Leave { room }, _) => self.leave_room(room, Some(re)),
                 (request, Some(priority)) => self.ask_later(re, request, priority),
                 (request, None) => self.send_user_request(re, request),
             },
@@ -342,7 +334,7 @@ impl Machine {
         }
     }
 
-    fn send_user_request(&mut self, re: i64, frame: AnyRequest) {
+    fn send_user_request(&mut self, re: i64, frame: ClientFrame) {
         if !self.is_online() {
             return self.emit(ClientEvent::Unanswered { re });
         }
@@ -396,25 +388,22 @@ impl Machine {
         };
         if let Err(nonce) = self.outbox.push(nonce, frame) {
             let message = format!("{PENDING_MAX} messages wait for a node already");
-            let error = ErrorFrame::new(None, Refusal::new(ErrorCode::Unavailable, message));
+            let error = ErrorFrame::from(Refusal::new(ErrorCode::Unavailable, message));
             self.emit(ClientEvent::Failed { nonce, error });
         }
     }
 
-    fn send_request(&mut self, what: RequestPurpose, frame: impl Into<AnyRequest>) {
+    fn send_request(&mut self, what: RequestPurpose, frame: impl Into<ClientFrame>) {
         self.last_re -= 1;
         self.write_request(self.last_re, what, frame.into());
     }
 
-    fn write_request(&mut self, re: i64, what: RequestPurpose, frame: AnyRequest) {
+    fn write_request(&mut self, re: i64, what: RequestPurpose, mut frame: ClientFrame) {
         let answered = frame.rule().relay != Relay::Unanswered;
-        let mut line = frame.encode(answered.then_some(Re::Number(re)));
-        if self.background.is_on && matches!(frame, AnyRequest::Released(ClientFrame::Join { .. }))
-        {
-            // `ClientFrame::Join` has no such field, so it goes in before the closing brace.
-            line.truncate(line.len() - "}\n".len());
-            line.extend(b",\"short_read\":true}\n");
+        if let ClientFrame::Join { short_read, .. } = &mut frame {
+            *short_read = self.background.is_on;
         }
+        let line = frame.encode(answered.then_some(&Re::Number(re)));
         self.effects.push(Effect::Write(line));
         if answered {
             let since_ms = self.now.ms;
@@ -454,10 +443,10 @@ impl Machine {
 }
 
 /// Returns the room that the client must have joined before it sends this request, if any. Writes wait in the outbox.
-fn request_room(request: &AnyRequest) -> Option<&RoomRef> {
+fn request_room(request: &ClientFrame) -> Option<&RoomRef> {
     let rule = request.rule();
-    match (rule.room, rule.rate) {
-        (RoomUse::Joined(room), Rate::Other) => Some(room),
+    match (rule.room, rule.lane) {
+        (RoomUse::Joined(room), Lane::Other) => Some(room),
         _ => None,
     }
 }

@@ -6,8 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use chat_protocol::requests::AnyRequest;
-use chat_protocol::{RoomRef, ServerFrame, request};
+use chat_protocol::{ClientFrame, RoomRef, ServerFrame, request};
 
 #[derive(Debug, Default)]
 pub(super) struct PendingLeaves {
@@ -67,7 +66,7 @@ impl PendingLeaves {
     }
 
     /// Returns the first room whose `leave` is due, and marks it as sent.
-    pub(super) fn next_due(&mut self, now_ms: u64) -> Option<(RoomRef, AnyRequest)> {
+    pub(super) fn next_due(&mut self, now_ms: u64) -> Option<(RoomRef, ClientFrame)> {
         let is_due = |leave: &PendingLeave| leave.due_ms.is_some_and(|due_ms| due_ms <= now_ms);
         let (room, leave) = self.rooms.iter_mut().find(|(_, leave)| is_due(leave))?;
         leave.due_ms = None;

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use chat_protocol::ServerFrame;
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::limits::SINCE_ORIGINS_MAX;
-use chat_protocol::server::ServerFrame;
 use chat_protocol::{ClientFrame, HistoryRange, Origin, RoomRef, Seq, Ts, Uid, VersionVector};
 
 use super::outbox::REFUSALS_MAX;
@@ -253,6 +253,7 @@ impl Rooms {
                     room: room.clone(),
                     since,
                     limit,
+                    short_read: false,
                 };
                 Some((room, RoomRequestKind::Join { resumed }, frame))
             }

@@ -4,7 +4,6 @@
 //! requests, and the joins that these or the screen need leave at once. Everything else waits in the background queue.
 //! A request's time limit begins when it leaves.
 
-use chat_protocol::requests::AnyRequest;
 use chat_protocol::{ClientFrame, RoomRef};
 
 use super::{Machine, RequestPurpose, request_room};
@@ -28,7 +27,7 @@ pub(super) struct Background {
 struct Waiting {
     re: i64,
     purpose: RequestPurpose,
-    request: AnyRequest,
+    request: ClientFrame,
     priority: Priority,
 }
 
@@ -48,7 +47,7 @@ impl Background {
             .collect()
     }
 
-    fn push(&mut self, re: i64, purpose: RequestPurpose, request: AnyRequest, priority: Priority) {
+    fn push(&mut self, re: i64, purpose: RequestPurpose, request: ClientFrame, priority: Priority) {
         let at = self
             .waiting
             .partition_point(|waiting| waiting.priority <= priority);
@@ -65,7 +64,7 @@ impl Background {
 }
 
 impl Machine {
-    pub(super) fn ask_later(&mut self, re: i64, request: AnyRequest, priority: Priority) {
+    pub(super) fn ask_later(&mut self, re: i64, request: ClientFrame, priority: Priority) {
         if !self.is_online() || self.background.waiting.len() >= WAITING_MAX {
             return self.emit(ClientEvent::Unanswered { re });
         }

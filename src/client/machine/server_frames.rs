@@ -1,10 +1,11 @@
 //! Handles the frames from the server: responses to requests, and new events.
 
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::error::ErrorCode;
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame, RoomCounts};
-use chat_protocol::server::{Done, ErrorFrame, Place, Sent, ServerFrame, Session, TopicChanged};
-use chat_protocol::{ClientFrame, Nonce, Re, Refusal, RoomRef, Uid, UserName, request};
+use chat_protocol::requests::RoomCounts;
+use chat_protocol::server::{Done, ErrorFrame, Place, Sent, Session, TopicChanged};
+use chat_protocol::{
+    ClientFrame, Nonce, Re, Refusal, Response, RoomRef, ServerFrame, Uid, UserName, request,
+};
 
 use super::outbox::RETRY_WRITE_MS;
 use super::rooms::{PartnerStatus, RETRY_JOIN_MS, RoomRequestKind};
@@ -21,8 +22,10 @@ const SUGGESTIONS_MAX: u32 = 5;
 const RETRY_OPEN_MS: u64 = 1_000;
 
 impl Machine {
-    pub(super) fn handle_frame(&mut self, frame: ServerFrame) {
+    pub(super) fn handle_frame(&mut self, Response { frame, re }: Response) {
+        self.note_activity();
         match (&self.phase, frame) {
+            (_, ServerFrame::Fitness { state }) if re.is_none() => self.set_fitness(state),
             (ClientPhase::Greeting { .. }, ServerFrame::Connect(connect)) => {
                 self.handle_greeting(&connect);
                 self.emit_frame(ServerFrame::Connect(connect));
@@ -32,7 +35,7 @@ impl Machine {
                 self.connection_lost(error.message, error.retry_after_ms.unwrap_or(0));
             }
             (ClientPhase::OpeningSession { .. } | ClientPhase::Online { .. }, frame) => {
-                self.handle_response(frame);
+                self.handle_response(frame, re);
             }
             // Ignores any other frame as long as the client has not requested a session.
             (
@@ -44,29 +47,6 @@ impl Machine {
                 | ClientPhase::Closed,
                 _,
             ) => {}
-        }
-    }
-
-    /// Reports an extension, unless it answers the state machine's own request.
-    pub(super) fn handle_extension_frame(&mut self, frame: Box<ExtensionFrame>) {
-        if let (None, ExtensionBody::Fitness { state }) = (&frame.re, &frame.body) {
-            self.note_activity();
-            return self.set_fitness(*state);
-        }
-        let asks_for_code = matches!(frame.body, ExtensionBody::SecondFactorNeeded { .. });
-        if !self.is_online() && !asks_for_code {
-            return self.handle_unknown_line();
-        }
-        self.note_activity();
-        match (self.take_request(frame.re.as_ref()), &frame.body) {
-            (Some(RequestPurpose::Conversations), ExtensionBody::RoomsPage { rooms, next, .. }) => {
-                let names = rooms.iter().map(|info| info.room.as_str());
-                self.rooms.add_listed(names, next.is_some());
-                if next.is_some() {
-                    self.request_conversations(next.clone());
-                }
-            }
-            _ => self.emit(ClientEvent::Extension(frame)),
         }
     }
 
@@ -82,25 +62,25 @@ impl Machine {
 
     /// Finds the request that a frame responds to, and handles the response. A frame that responds to no request
     /// reports something that has just happened.
-    fn handle_response(&mut self, frame: ServerFrame) {
-        let asked = self.take_request(frame.re());
+    fn handle_response(&mut self, frame: ServerFrame, re: Option<Re>) {
+        let asked = self.take_request(re.as_ref());
         if let ServerFrame::Stats(stats) = &frame {
             // The monitor's statistics name the nodes that have joined since the client has asked for the list.
             let told = stats.nodes.iter().map(|node| node.address.as_str());
             self.learn_nodes(told, matches!(asked, Some(RequestPurpose::Nodes)));
         }
         match (asked, frame) {
-            (None, ServerFrame::Pong(pong)) if pong.re.is_none() => {}
-            (None, frame) => self.handle_live_frame(frame),
+            (None, ServerFrame::Pong(_)) if re.is_none() => {}
+            (None, frame) => self.handle_live_frame(frame, re),
             (Some(RequestPurpose::UserRequest), ServerFrame::Session(session)) => {
                 // The user has set a new password, and the response has a new token.
                 if self.accept_session(&session) {
-                    self.emit_frame(ServerFrame::Session(session));
+                    self.emit_response(re, ServerFrame::Session(session));
                 }
             }
             (Some(RequestPurpose::UserRequest), frame) => {
                 self.identify_from_history(&frame);
-                self.emit_frame(frame);
+                self.emit_response(re, frame);
             }
             (Some(RequestPurpose::OpenSession), ServerFrame::Session(session)) => {
                 self.handle_session(session)
@@ -112,7 +92,14 @@ impl Machine {
                 self.handle_room_error(room, error)
             }
             (Some(RequestPurpose::Room(room, asked)), frame) => {
-                self.handle_room_response(room, asked, frame)
+                self.handle_room_response(room, asked, frame, re)
+            }
+            (Some(RequestPurpose::Conversations), ServerFrame::RoomsPage { rooms, next, .. }) => {
+                let names = rooms.iter().map(|info| info.room.as_str());
+                self.rooms.add_listed(names, next.is_some());
+                if next.is_some() {
+                    self.request_conversations(next);
+                }
             }
             (Some(RequestPurpose::Leave(room)), answer) => {
                 self.handle_leave_response(&room, answer)
@@ -128,7 +115,7 @@ impl Machine {
                 self.handle_stored(nonce, event_position(done));
             }
             (Some(RequestPurpose::Write(nonce)), ServerFrame::Topic(topic)) => {
-                self.handle_topic_set(nonce, topic)
+                self.handle_topic_set(nonce, topic, re)
             }
             (
                 Some(
@@ -144,7 +131,7 @@ impl Machine {
     }
 
     /// Handles a frame that responds to no request: updates the state of its room, and reports the frame to the user.
-    fn handle_live_frame(&mut self, frame: ServerFrame) {
+    fn handle_live_frame(&mut self, frame: ServerFrame, re: Option<Re>) {
         if room_of(&frame).is_some_and(|room| self.rooms.pending_leaves.contains(room)) {
             return;
         }
@@ -175,7 +162,7 @@ impl Machine {
                     self.options.name = name;
                 }
             }
-            ServerFrame::Account(AccountAnswer::Expelled { room, now }) => {
+            ServerFrame::Expelled { room, now } => {
                 let now = now.as_deref().map(RoomRef::parse);
                 match (RoomRef::parse(room), now) {
                     (Ok(room), Some(Ok(now))) => self.rename_room(&room, &now),
@@ -187,7 +174,7 @@ impl Machine {
             }
             _ => {}
         }
-        self.emit_frame(frame);
+        self.emit_response(re, frame);
     }
 
     fn handle_session(&mut self, session: Session) {
@@ -247,7 +234,7 @@ impl Machine {
         for nonce in self.outbox.take_all() {
             let message =
                 "you were signed out before this was acknowledged; it may have been stored";
-            let error = ErrorFrame::new(None, Refusal::new(ErrorCode::BadToken, message));
+            let error = ErrorFrame::from(Refusal::new(ErrorCode::BadToken, message));
             self.emit(ClientEvent::Failed { nonce, error });
         }
     }
@@ -355,6 +342,7 @@ impl Machine {
         asked_room: RoomRef,
         asked: RoomRequestKind,
         frame: ServerFrame,
+        re: Option<Re>,
     ) {
         let room = self
             .follow_closing(&asked_room, &frame)
@@ -363,7 +351,7 @@ impl Machine {
             .rooms
             .handle_response(&room, &asked, &frame, self.now.ms);
         self.identify_from_history(&frame);
-        self.emit_frame(frame);
+        self.emit_response(re, frame);
         if caught_up {
             self.emit(ClientEvent::CaughtUp { room });
         }
@@ -386,10 +374,10 @@ impl Machine {
     /// events that were emitted before that frame.
     pub(super) fn follow_rename(&mut self, from: &RoomRef, to: &RoomRef) {
         self.rename_room(from, to);
-        self.emit_frame(ServerFrame::Account(AccountAnswer::Expelled {
+        self.emit_frame(ServerFrame::Expelled {
             room: from.to_string(),
             now: Some(to.to_string()),
-        }));
+        });
     }
 
     fn rename_room(&mut self, from: &RoomRef, to: &RoomRef) {
@@ -437,10 +425,11 @@ impl Machine {
             && self.background.is_on
             && self.rooms.pending_leaves.repeat_after_join(room)
         {
-            let join = chat_protocol::ClientFrame::Join {
+            let join = ClientFrame::Join {
                 room: room.clone(),
                 since: None,
                 limit: Some(0),
+                short_read: false,
             };
             self.send_request(RequestPurpose::JoinToLeave(room.clone()), join);
             return;
@@ -448,10 +437,7 @@ impl Machine {
         if let Some(re) = self.rooms.pending_leaves.finish(room) {
             let re = Some(Re::Number(re));
             // Reports `ok` even if the node has refused the `leave` because the client was not in the room.
-            self.emit_frame(ServerFrame::Ok(Done {
-                re,
-                ..Done::default()
-            }));
+            self.emit_response(re, ServerFrame::Ok(Done::default()));
         }
     }
 
@@ -507,13 +493,13 @@ impl Machine {
     }
 
     /// Handles the response to a change of topic. The response is the same frame that everybody in the room gets.
-    fn handle_topic_set(&mut self, nonce: Nonce, topic: TopicChanged) {
+    fn handle_topic_set(&mut self, nonce: Nonce, topic: TopicChanged, re: Option<Re>) {
         let place = Some(Place {
             ts: topic.ts,
             origin: topic.origin.clone(),
             seq: topic.seq,
         });
-        self.emit_frame(ServerFrame::Topic(topic));
+        self.emit_response(re, ServerFrame::Topic(topic));
         self.handle_stored(nonce, place);
     }
 
@@ -538,8 +524,12 @@ impl Machine {
         refusal.code != ErrorCode::RateLimited && self.server.fitness.stores()
     }
 
-    fn emit_frame(&mut self, frame: ServerFrame) {
-        self.emit(ClientEvent::Frame(Box::new(frame)));
+    pub(super) fn emit_frame(&mut self, frame: ServerFrame) {
+        self.emit_response(None, frame);
+    }
+
+    fn emit_response(&mut self, re: Option<Re>, frame: ServerFrame) {
+        self.emit(ClientEvent::Frame(Box::new(Response { frame, re })));
     }
 }
 

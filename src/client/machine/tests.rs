@@ -1,6 +1,6 @@
 //! Tests the client's state machine: each test passes inputs and checks the effects.
 
-use chat_protocol::{Ts, UserName};
+use chat_protocol::{Response, ServerFrame, Ts, UserName};
 use serde_json::{Value, json};
 
 use super::connection::{ANSWER_TIMEOUT_MS, OPEN_TIMEOUT_MS, WAKE_PROBE_TIMEOUT_MS};
@@ -86,7 +86,7 @@ impl ClientHarness {
     }
 
     fn receive(&mut self, frame: Value) {
-        let frame = AnyFrame::decode(&frame.to_string()).unwrap();
+        let frame = Response::decode(&frame.to_string()).unwrap();
         self.apply(Input::Frame(Box::new(frame)));
     }
 

@@ -11,12 +11,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use chat_protocol::bridge::{Handle, LINK_SESSIONS_MAX, SessionId, ToNode};
-use chat_protocol::decode::before_user_join;
+use chat_protocol::decode::{before_user_join, decode};
 use chat_protocol::health::Fitness;
-use chat_protocol::requests::{AnyRequest, Rate, Relay};
-use chat_protocol::server::{CloseReason, ErrorFrame, Pong};
+use chat_protocol::requests::{ Lane, Relay};
+use chat_protocol::server::{CloseReason, Pong};
 use chat_protocol::{
-    ClientFrame, ErrorCode, Re, Refusal, RoomName, ServerFrame, Ts, Uid, VersionVector,
+    ClientFrame, ErrorCode, Re, Refusal, RoomName,  Ts, Uid, VersionVector,
 };
 
 use super::RequestError;
@@ -25,7 +25,7 @@ use super::fitness::fitness_frame;
 use super::frame_edit::{self, add_field};
 use super::node_lines::is_private;
 use super::open_asks::OpenAsks;
-use super::outbox::{BrowserOutbox, Frame, encode_frame};
+use super::outbox::{BrowserOutbox, Frame, encode_frame, encode_response};
 use super::session::{DirectReplay, ForwardedRequest, RelayedSession, ReplyTarget, SessionRole};
 use crate::browser_name::BrowserName;
 
@@ -204,8 +204,8 @@ impl Core {
             return Err(RequestError::Busy);
         }
         self.counts.requests += 1;
-        let (re, request) = match AnyRequest::decode(text) {
-            Ok(decoded) => decoded,
+        let (re, request) = match decode(text) {
+            Ok(request) => (request.re, request.frame),
             Err((re, refusal)) => {
                 let nobody = session.user.is_none() && session.in_flight.is_empty();
                 let refusal = if nobody {
@@ -213,9 +213,8 @@ impl Core {
                 } else {
                     refusal
                 };
-                let frame = ServerFrame::Error(ErrorFrame::new(re, refusal));
                 self.counts.frames += 1;
-                deliver_answer(session, reply, encode_frame(&frame));
+                deliver_answer(session, reply, encode_response(re, refusal));
                 return Ok(());
             }
         };
@@ -233,13 +232,13 @@ impl Core {
             deliver_answer(session, reply, answer);
             return Ok(());
         }
-        let nonce = (rule.rate == Rate::Write).then_some(nonce);
+        let nonce = (rule.lane == Lane::Write).then_some(nonce);
         self.last_request_id += 1;
         let mark = self.last_request_id;
         let mut marked =
             frame_edit::tag_request(text, mark, nonce).expect("decode has found it an object");
         // If the client has not described its device, the bridge names the browser.
-        if let AnyRequest::Released(ClientFrame::UserJoin { .. }) = &request
+        if let ClientFrame::UserJoin { device: None, .. } = &request
             && let Some(browser) = session.browser
         {
             marked.json = add_field(&marked.json, "device", &format!("\"{browser}\""));
@@ -565,7 +564,7 @@ pub(super) fn deliver_answer(session: &RelayedSession, reply: ReplyTarget, frame
 
 fn pong_frame(re: Option<Re>, time: Ts) -> Frame {
     let stores = None;
-    encode_frame(&ServerFrame::Pong(Pong { re, time, stores }))
+    encode_response(re, Pong { time, stores })
 }
 
 /// Adds the client's request id as `re` to an answer that comes from the web bridge itself.
@@ -578,7 +577,7 @@ fn with_re(frame: &str, client_re: Option<&str>) -> Frame {
 
 /// Returns the answer to requests while no node is up.
 pub fn unavailable_frame() -> Frame {
-    encode_frame(&ServerFrame::Error(ErrorFrame::new(None, unavailable())))
+    encode_frame(&unavailable().into())
 }
 
 pub(super) fn unavailable() -> Refusal {

@@ -1,11 +1,10 @@
 //! Tells the sessions that have asked how fit the bridge's node is.
 
-use chat_protocol::Re;
+use chat_protocol::{Re, ServerFrame};
 use chat_protocol::health::Fitness;
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
 
 use super::core::Core;
-use super::outbox::Frame;
+use super::outbox::{Frame, encode_response};
 
 impl Core {
     pub fn fitness(&self) -> Fitness {
@@ -28,7 +27,5 @@ impl Core {
 }
 
 pub(super) fn fitness_frame(re: Option<Re>, state: Fitness) -> Frame {
-    let body = ExtensionBody::Fitness { state };
-    let frame = serde_json::to_string(&ExtensionFrame { body, re });
-    frame.expect("plain data always becomes JSON").into()
+    encode_response(re, ServerFrame::Fitness { state })
 }

@@ -4,7 +4,6 @@
 use std::collections::{HashMap, HashSet};
 use std::time::Instant;
 
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::bridge::asks::AskLine;
 use chat_protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
 use chat_protocol::names::PRIVATE_PREFIX;
@@ -318,7 +317,7 @@ impl Core {
                 let renamed = ServerFrame::Renamed(Renamed { uid, from, to });
                 session.outbox.push_required(encode_frame(&renamed));
             }
-            let moved = ServerFrame::Session(server::Session { re: None, ..told });
+            let moved = ServerFrame::Session(told);
             self.counts.frames += 1;
             session.outbox.push_required(encode_frame(&moved));
             if was_member {
@@ -456,7 +455,7 @@ fn expelled_from(frame: &str) -> Option<(String, bool)> {
         return None;
     }
     match ServerFrame::decode(frame) {
-        Ok(ServerFrame::Account(AccountAnswer::Expelled { room, now })) => {
+        Ok(ServerFrame::Expelled { room, now }) => {
             let is_renamed =
                 now.is_some_and(|now| is_private_label(&now) == is_private_label(&room));
             Some((room, is_renamed))

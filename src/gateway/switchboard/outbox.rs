@@ -15,6 +15,7 @@ use chat_common::lock::lock;
 use chat_protocol::bridge::EventPosition;
 use chat_protocol::line::names_room;
 use chat_protocol::server::{CloseReason, Disconnect, Gap};
+use chat_protocol::{Re, Response};
 use chat_protocol::{ServerFrame, VersionVector};
 use tokio::sync::Notify;
 
@@ -361,7 +362,15 @@ impl OutboxState {
 
 /// Encodes a frame for browsers, without the line end.
 pub fn encode_frame(frame: &ServerFrame) -> Frame {
-    let mut line = frame.encode();
+    without_line_end(frame.encode())
+}
+
+/// Like [`encode_frame`], for the gateway's own answer to a request.
+pub(super) fn encode_response(re: Option<Re>, answer: impl Into<ServerFrame>) -> Frame {
+    without_line_end(Response::to(re, answer).encode())
+}
+
+fn without_line_end(mut line: Vec<u8>) -> Frame {
     line.pop();
     String::from_utf8(line).expect("JSON is UTF-8").into()
 }

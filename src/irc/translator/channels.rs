@@ -57,7 +57,12 @@ impl Translator {
         };
         let since = None;
         let limit = Some(limit);
-        let request = request::Join { room, since, limit };
+        let request = request::Join {
+            room,
+            since,
+            limit,
+            short_read: false,
+        };
         self.ask(request, move |this, answer| match answer {
             Ok(state) => {
                 if state.room != label && matches!(joining, Joining::Asked) {

@@ -142,7 +142,7 @@ impl T {
     }
 
     fn quit(&mut self, _: &Command) {
-        self.send_unanswered(ClientFrame::Quit);
+        self.send_unanswered(ClientFrame::Quit {});
         self.close("Goodbye");
     }
 

@@ -2,10 +2,8 @@
 
 use std::sync::Arc;
 
-use chat_protocol::accounts::AccountAnswer;
-use chat_protocol::requests::{AnyFrame, ExtensionBody};
 use chat_protocol::server::{CloseReason, Disconnect, Message};
-use chat_protocol::{HistoryRange, MessageId, RoomRef, ServerFrame, Uid, account_text};
+use chat_protocol::{HistoryRange, MessageId, RoomRef, ServerFrame, Uid};
 
 use super::replies::numeric::YOUREBANNEDCREEP;
 use super::{OwnChange, Translator};
@@ -29,13 +27,10 @@ pub(super) enum Age {
 
 impl Translator {
     pub(super) fn handle_live(&mut self, parsed: &Arc<ParsedFrame>) {
-        let frame = match &parsed.frame {
-            AnyFrame::Released(ServerFrame::Disconnect(end)) => return self.disconnected(end),
-            _ if self.registration.is_some() => return self.hold_until_welcome(parsed),
-            AnyFrame::Released(frame) => frame,
-            AnyFrame::Extension(frame) => return self.handle_extension(&frame.body),
-        };
+        let frame = &parsed.frame;
         match frame {
+            ServerFrame::Disconnect(end) => self.disconnected(end),
+            _ if self.registration.is_some() => self.hold_until_welcome(parsed),
             ServerFrame::NewMessage(message) => self.new_message(message, parsed),
             ServerFrame::MessageUpdate(update) => self.live_update(update, parsed.reactions()),
             ServerFrame::Typing(typing) => self.show_typing(typing),
@@ -64,33 +59,26 @@ impl Translator {
                 self.request_notices();
                 self.catch_up_on_mentions();
             }
-            ServerFrame::Account(notice) => self.handle_account_notice(notice),
             ServerFrame::Error(error) => self.notice(&error.message),
-            _ => {}
-        }
-    }
-
-    fn handle_account_notice(&mut self, notice: &AccountAnswer) {
-        match notice {
-            AccountAnswer::Joined { room } => return self.added_to(room, None),
-            AccountAnswer::Invited { room, by, .. } => return self.added_to(room, Some(by)),
-            AccountAnswer::Expelled { room, now } => return self.expelled(room, now.as_deref()),
-            AccountAnswer::Rank { rank } => self.rank_changed(*rank),
-            _ => {}
-        }
-        let lines = account_text::lines(notice, |ts| self.time_text(ts));
-        self.notice(&lines.join("\n"));
-    }
-
-    pub(super) fn handle_extension(&mut self, body: &ExtensionBody) {
-        match body {
-            ExtensionBody::UrgentMessages { messages } => self.show_urgent(messages),
-            ExtensionBody::SignOnDue { .. } | ExtensionBody::Uncalled { .. } => {
-                let lines = body.lines(|ts| self.time_text(ts));
-                self.notice(&lines.join("\n"));
+            ServerFrame::Joined { room } => self.added_to(room, None),
+            ServerFrame::Invited { room, by, .. } => self.added_to(room, Some(by)),
+            ServerFrame::Expelled { room, now } => self.expelled(room, now.as_deref()),
+            ServerFrame::Rank { rank } => {
+                self.rank_changed(*rank);
+                self.show_as_notice(frame);
             }
+            ServerFrame::Ticket(_)
+            | ServerFrame::SignedIn { .. }
+            | ServerFrame::Kept {}
+            | ServerFrame::Muted { .. }
+            | ServerFrame::Successor { .. }
+            | ServerFrame::PasswordReplaced { .. }
+            | ServerFrame::Retention { .. }
+            | ServerFrame::SignOnDue { .. }
+            | ServerFrame::Uncalled { .. } => self.show_as_notice(frame),
+            ServerFrame::UrgentMessages { messages } => self.show_urgent(messages),
             // The user has left the room on another device.
-            ExtensionBody::MemberChanged {
+            ServerFrame::MemberChanged {
                 room,
                 user,
                 member: false,
@@ -103,11 +91,11 @@ impl Translator {
                 });
             }
             // As a job, it comes after the answer to the `join` that has caused it.
-            ExtensionBody::RoomState(told) => {
+            ServerFrame::RoomState(told) => {
                 let told = told.clone();
                 self.queue_job(|this| this.take_room_state(told));
             }
-            ExtensionBody::Expired {
+            ServerFrame::Expired {
                 room: Some(room),
                 before,
             } => {
@@ -115,27 +103,32 @@ impl Translator {
                     self.rooms[at].forget_quotes(Some(*before));
                 }
             }
-            ExtensionBody::Expired { room: None, before } => {
+            ServerFrame::Expired { room: None, before } => {
                 for room in &mut self.rooms {
                     room.forget_quotes(Some(*before));
                 }
             }
             // An import was undone, for example.
-            ExtensionBody::HistoryChanged {} => {
+            ServerFrame::HistoryChanged {} => {
                 for room in &mut self.rooms {
                     room.forget_quotes(None);
                 }
             }
-            ExtensionBody::Mentioned { message } => self.mentioned(message),
-            ExtensionBody::ThreadCalled { message, .. } => self.thread_called(message),
-            ExtensionBody::Notify(settings) => self.take_settings(settings),
-            ExtensionBody::Groups { groups, .. } => self.take_groups(groups),
-            ExtensionBody::UnreadChanged {
+            ServerFrame::Mentioned { message } => self.mentioned(message),
+            ServerFrame::ThreadCalled { message, .. } => self.thread_called(message),
+            ServerFrame::Notify(settings) => self.take_settings(settings),
+            ServerFrame::Groups { groups, .. } => self.take_groups(groups),
+            ServerFrame::UnreadChanged {
                 room: Some(room), ..
             } => self.marker_moved(room),
-            ExtensionBody::UnreadChanged { room: None, .. } => self.all_markers_moved(),
+            ServerFrame::UnreadChanged { room: None, .. } => self.all_markers_moved(),
             _ => {}
         }
+    }
+
+    fn show_as_notice(&mut self, frame: &ServerFrame) {
+        let lines = frame.lines(|ts| self.time_text(ts));
+        self.notice(&lines.join("\n"));
     }
 
     fn disconnected(&mut self, end: &Disconnect) {

@@ -233,7 +233,7 @@ impl Translator {
     }
 
     pub fn handle_frame(&mut self, parsed: &Arc<ParsedFrame>) {
-        match parsed.frame.re() {
+        match &parsed.re {
             _ if self.is_closed => {}
             Some(re) => self.handle_answer(re, parsed),
             None => self.handle_live(parsed),

@@ -49,9 +49,8 @@ impl Translator {
             return self.numeric(NONICKCHANGE, &[], &text);
         }
         let nick = name.to_string();
-        let user = None;
         self.own_change = Some(OwnChange::Nick);
-        let request = request::Nick { name, user };
+        let request = request::Nick { name };
         self.ask(request, move |this, answer| match (answer, &this.me) {
             (Ok(_), Some(me)) => this.renamed(&me.uid.clone(), &me.name.clone(), &nick),
             (Ok(_), None) => {}

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use chat_protocol::requests::{
-    AnyFrame, AnyRequest, ExtensionBody, ExtensionRequest, Page, Paged, Rate, Relay, RoomCounts,
+        Lane, Page, Paged, Relay, RoomCounts,
     RoomUnread, TypedRequest,
 };
-use chat_protocol::server::{ErrorFrame, History, RoomInfo};
+use chat_protocol::server::{History, RoomInfo};
 use chat_protocol::{
     ClientFrame, ErrorCode, HistoryRange, Re, Refusal, RoomRef, ServerFrame, request,
 };
@@ -33,7 +33,7 @@ const RETRY_MS: u64 = 1_000;
 /// Maximum requests that wait for the switchboard. Beyond that, those that expect no answer are dropped.
 const UNSENT_MAX: usize = 64;
 
-type Continuation = Box<dyn FnOnce(&mut Translator, &AnyFrame) + Send>;
+type Continuation = Box<dyn FnOnce(&mut Translator, &ServerFrame) + Send>;
 
 /// A function that goes on with an answer, or with the node's refusal.
 pub(super) trait Then<A>:
@@ -176,37 +176,33 @@ impl Translator {
         });
     }
 
-    fn begin_request(&mut self, request: &AnyRequest, then: Continuation) {
-        let is_message = matches!(request, AnyRequest::Released(ClientFrame::Send { .. }));
+    fn begin_request(&mut self, request: &ClientFrame, then: Continuation) {
+        let is_message = matches!(request, ClientFrame::Send { .. });
         self.pace.is_last_request_a_message = is_message;
         self.requests.last_re += 1;
         let re = Re::Number(self.requests.last_re);
-        let mut json = encode(request, Some(re.clone()));
+        let json = encode(request, &re);
         let rule = request.rule();
         let is_sign_in = matches!(rule.relay, Relay::UserJoin { .. });
-        if is_sign_in {
-            json = super::sign_in::mark_guest(request, json);
-        }
         let may_name_any_room = matches!(
             request,
-            AnyRequest::Extension(
-                ExtensionRequest::Unread(_)
-                    | ExtensionRequest::BrowseRooms(_)
-                    | ExtensionRequest::Mentions(_)
-                    | ExtensionRequest::Notify(_)
-            ) | AnyRequest::Released(ClientFrame::Join { .. })
+            ClientFrame::Unread { .. }
+                | ClientFrame::BrowseRooms { .. }
+                | ClientFrame::Mentions { .. }
+                | ClientFrame::Notify { .. }
+                | ClientFrame::Join { .. }
         );
         let room = rule.room.room().cloned();
         self.requests.unsent.push_back(json.clone());
         self.requests.pending.push_back(Pending {
             re,
             json,
-            outlasts_outage: rule.rate == Rate::Write || room.is_some() || is_sign_in,
+            outlasts_outage: rule.lane == Lane::Write || room.is_some() || is_sign_in,
             room,
             may_name_any_room,
             asked_at: self.now.instant,
             is_sign_in,
-            is_write: rule.rate == Rate::Write,
+            is_write: rule.lane == Lane::Write,
             is_delay_reported: is_message.then_some(false),
             answer: None,
             retry_at: None,
@@ -215,10 +211,10 @@ impl Translator {
     }
 
     /// Sends a request whose answer does not matter.
-    pub(super) fn send_unanswered(&mut self, request: impl Into<AnyRequest>) {
+    pub(super) fn send_unanswered(&mut self, request: impl Into<ClientFrame>) {
         if self.requests.unsent.len() < UNSENT_MAX {
             // No step waits for the id 0.
-            let json = encode(&request.into(), Some(Re::Number(0)));
+            let json = encode(&request.into(), &Re::Number(0));
             self.requests.unsent.push_back(json);
         }
     }
@@ -230,9 +226,7 @@ impl Translator {
             if pending.is_write {
                 self.note_write();
             }
-        } else if let AnyFrame::Extension(frame) = &parsed.frame
-            && let ExtensionBody::NodeState { rate, .. } = frame.body
-        {
+        } else if let ServerFrame::NodeState { rate, .. } = parsed.frame {
             self.pace.learn(rate, self.now.instant);
         }
         self.take_answers(Some(parsed));
@@ -252,8 +246,8 @@ impl Translator {
     }
 
     /// Goes on with the answer, or plans a repetition. The pause of a refusal that has waited is over already.
-    fn finish_request(&mut self, mut pending: Pending, frame: &AnyFrame, is_new: bool) {
-        let AnyFrame::Released(ServerFrame::Error(error)) = frame else {
+    fn finish_request(&mut self, mut pending: Pending, frame: &ServerFrame, is_new: bool) {
+        let ServerFrame::Error(error) = frame else {
             if pending.outlasts_outage {
                 self.report_recovery();
             }
@@ -351,7 +345,7 @@ impl Translator {
     /// such a room, and perhaps the answers with them. So requests whose answer may name the room are repeated.
     pub(super) fn abandon_requests(&mut self, label: &str) {
         let refusal = Refusal::new(ErrorCode::NoSuchRoom, "you are not in this room any more");
-        let error = ParsedFrame::of(ServerFrame::Error(ErrorFrame::new(None, refusal)));
+        let error = ParsedFrame::of(refusal.into());
         for pending in &mut self.requests.pending {
             if pending
                 .room
@@ -374,6 +368,6 @@ pub(super) fn unread_request(room: RoomRef) -> request::Unread {
     }
 }
 
-fn encode(request: &AnyRequest, re: Option<Re>) -> String {
-    String::from_utf8(request.encode(re)).expect("JSON is UTF-8")
+fn encode(request: &ClientFrame, re: &Re) -> String {
+    String::from_utf8(request.encode(Some(re))).expect("JSON is UTF-8")
 }

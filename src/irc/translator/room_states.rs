@@ -63,18 +63,26 @@ impl Translator {
         let room = present;
         let since = None;
         let limit = Some(1);
-        self.ask(request::Join { room, since, limit }, move |this, answer| {
-            let Some(at) = this.find_room(&label) else {
-                return;
-            };
-            let Ok(state) = answer else {
-                // The client reconnects by itself, and then joins the room under its present name.
-                return this.close(&format!("cannot follow {former} to {target}"));
-            };
-            let backlog = this.rooms[at].backlog.get_or_insert_default();
-            backlog.merge(&state.since);
-            this.has_backlog = true;
-        });
+        self.ask(
+            request::Join {
+                room,
+                since,
+                limit,
+                short_read: false,
+            },
+            move |this, answer| {
+                let Some(at) = this.find_room(&label) else {
+                    return;
+                };
+                let Ok(state) = answer else {
+                    // The client reconnects by itself, and then joins the room under its present name.
+                    return this.close(&format!("cannot follow {former} to {target}"));
+                };
+                let backlog = this.rooms[at].backlog.get_or_insert_default();
+                backlog.merge(&state.since);
+                this.has_backlog = true;
+            },
+        );
     }
 
     /// Explains why an external member's client joins no channel.

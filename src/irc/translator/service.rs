@@ -1,10 +1,10 @@
 //! `*chat`, the nick of the gateway itself. It takes the requests for which IRC has no command.
 
 use chat_protocol::accounts::UserRef;
-use chat_protocol::requests::{ExtensionBody, TypedRequest};
+use chat_protocol::requests::TypedRequest;
 use chat_protocol::server::{Message, Results};
 use chat_protocol::times::split_minutes;
-use chat_protocol::{ErrorCode, Refusal, RoomRef, UserName, account_text, answer, request};
+use chat_protocol::{ClientFrame, ErrorCode, Refusal, RoomRef, UserName, answer, request};
 
 use super::Translator;
 use super::channels::Joining;
@@ -100,13 +100,12 @@ impl Translator {
 
     fn rename_account(&mut self, name: &str) -> Result<(), Refusal> {
         let name = UserName::parse(name)?;
-        let user = None;
         let mut done = format!("You are {name} now.");
         if self.is_member() {
             done += " Save that name in your IRC clients: the old name works for 90 days.";
         }
         let nick = name.to_string();
-        self.ask(request::Nick { name, user }, move |this, answer| {
+        self.ask(request::Nick { name }, move |this, answer| {
             match (answer, &this.me) {
                 (Ok(_), Some(me)) => {
                     this.renamed(&me.uid.clone(), &me.name.clone(), &nick);
@@ -151,7 +150,7 @@ impl Translator {
                     .iter()
                     .flatten()
                     .for_each(|note| this.service_reply(note));
-                let results = found.into_released();
+                let results = answer::Results::from(found);
                 this.service_reply(&this.results_text(&results));
             }
             Err(refusal) => {
@@ -200,17 +199,14 @@ impl Translator {
         let (nick, why) = next_word(arguments);
         let user = UserRef::parse(nick)?;
         let why = why.to_owned();
-        if on {
-            let why = Some(why);
-            self.ask_for_service(request::Ban { user, why }, |this, ban| {
-                let lines = ExtensionBody::from(ban).lines(|ts| this.time_text(ts));
-                lines.join("\n")
-            });
+        let request: ClientFrame = if on {
+            request::Ban { user, why }.into()
         } else {
-            self.ask_for_service(request::Remove { user, on, why }, |this, removed| {
-                account_text::lines(&removed.into_released(), |ts| this.time_text(ts)).join("\n")
-            });
-        }
+            request::Remove { user, on, why }.into()
+        };
+        self.ask_for_service(request, |this, frame| {
+            frame.lines(|ts| this.time_text(ts)).join("\n")
+        });
         Ok(())
     }
 

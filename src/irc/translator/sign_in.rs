@@ -2,12 +2,10 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use chat_gateway::switchboard::add_field;
 use chat_protocol::accounts::{APP_TOKEN_PREFIX, TicketCode};
 use chat_protocol::password::PASSWORD_CHARS_MIN;
-use chat_protocol::requests::AnyRequest;
 use chat_protocol::server::Session;
-use chat_protocol::{Claim, ClientFrame, ErrorCode, Refusal, UserName, request};
+use chat_protocol::{Claim,  ErrorCode, Refusal, UserName, request};
 
 use super::replies::numeric::*;
 use super::{Me, Translator};
@@ -172,11 +170,13 @@ impl Translator {
     }
 
     fn sign_in(&mut self, claim: Claim, then: SignedIn) {
-        let request = request::UserJoinWithDevice {
+        let request = request::UserJoin {
             claim: claim.clone(),
             admin: None,
             brief: false,
-            device: DEVICE.to_owned(),
+            device: Some(DEVICE.to_owned()),
+            // An IRC client cannot keep a token, so the node frees a guest's name when it leaves.
+            no_token: matches!(claim, Claim::Name { password: None, .. }),
         };
         self.ask(request, move |this, answer| {
             let outcome = answer.map(|session| this.become_user(&session, claim));
@@ -213,17 +213,6 @@ impl Translator {
             registration.is_by_code = is_by_code;
             registration.rooms.clone_from(&session.rooms);
         }
-    }
-}
-
-/// Adds `no_token` to the sign-in of a guest. An IRC client cannot keep a token, so the node frees the name when it leaves.
-pub(super) fn mark_guest(request: &AnyRequest, json: String) -> String {
-    match request {
-        AnyRequest::Released(ClientFrame::UserJoinWithDevice {
-            claim: Claim::Name { password: None, .. },
-            ..
-        }) => add_field(&json, "no_token", "true"),
-        _ => json,
     }
 }
 

@@ -1,7 +1,7 @@
 //! Urgent messages and groups, as commands of `*chat` and as notices.
 
-use chat_protocol::requests::{ExtensionBody, ExtensionRequest, UrgentAlert, UrgentMessage};
-use chat_protocol::{Refusal, Text, request};
+use chat_protocol::requests::{  UrgentAlert, UrgentMessage};
+use chat_protocol::{ServerFrame, ClientFrame, Refusal, Text, request};
 
 use super::Translator;
 use super::service::next_word;
@@ -24,7 +24,7 @@ impl Translator {
                     id: sent.id.clone(),
                     on: None,
                 };
-                this.ask_extension(request.into(), "Sent, but not as urgent: ");
+                this.ask_and_show(request.into(), "Sent, but not as urgent: ");
             }
 
             Err(refusal) => this.service_reply(&format!("Not sent: {}", refusal.message)),
@@ -36,7 +36,7 @@ impl Translator {
         match self.printed_urgent.acknowledge(words) {
             Ok(requests) => {
                 for request in requests {
-                    self.ask_extension(request, "");
+                    self.ask_and_show(request, "");
                 }
             }
             Err(why) => self.service_reply(&why),
@@ -52,7 +52,7 @@ impl Translator {
                     on: Some(false),
                     continued: None,
                 };
-                self.ask_extension(request.into(), "");
+                self.ask_and_show(request.into(), "");
             }
             Err(why) => self.service_reply(&why),
         }
@@ -60,7 +60,7 @@ impl Translator {
     }
 
     pub(super) fn group(&mut self, arguments: &str) -> Result<(), Refusal> {
-        self.ask_extension(ExtensionRequest::of_group_command(arguments)?, "");
+        self.ask_and_show(ClientFrame::of_group_command(arguments)?, "");
         Ok(())
     }
 
@@ -91,11 +91,11 @@ impl Translator {
     }
 
     /// Shows the node's answer, or its refusal behind `failure`.
-    fn ask_extension(&mut self, request: ExtensionRequest, failure: &'static str) {
+    fn ask_and_show(&mut self, request: ClientFrame, failure: &'static str) {
         self.ask(request, move |this, answer| match answer {
-            Ok(body) => {
-                this.service_reply(&body.lines(|ts| this.time_text(ts)).join("\n"));
-                if let ExtensionBody::UrgentMessages { messages } = &body {
+            Ok(frame) => {
+                this.service_reply(&frame.lines(|ts| this.time_text(ts)).join("\n"));
+                if let ServerFrame::UrgentMessages { messages } = &frame {
                     this.show_urgent(messages);
                 }
             }

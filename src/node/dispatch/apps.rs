@@ -4,18 +4,40 @@ use std::sync::Arc;
 
 use chat_common::starttls::cluster_fingerprint;
 use chat_common::token_chat;
-use chat_protocol::accounts::{APP_TOKEN_PREFIX, AccountAnswer, TicketCode, UserRef};
+use chat_protocol::accounts::{APP_TOKEN_PREFIX, TicketCode, UserRef};
 use chat_protocol::fact::{Author, Change, Rank, TokenId};
 use chat_protocol::limits::APP_ROOMS_MAX;
 use chat_protocol::presence::UserRecord;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid, UserName};
+use chat_protocol::requests::Either;
+use chat_protocol::{
+    ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid, UserName, answer, request,
+};
 
+use super::accounts::find_user;
 use super::accounts::moderation::{end_access, wait_for_confirmations};
 use super::accounts::tickets::{hash_of, hashes_of, random_code, random_uid};
-use super::accounts::{AccountOutcome, find_user};
 use super::actor::{Actor, forbidden};
 use crate::accounts::facts::app_ending;
 use crate::shared::Shared;
+
+pub(super) async fn make_or_revoke(
+    shared: &Arc<Shared>,
+    actor: &Actor,
+    request::App {
+        name,
+        rooms,
+        read,
+        on,
+    }: request::App,
+) -> Result<Either<answer::App, answer::Ok>, Refusal> {
+    if on {
+        return make(shared, actor, name, rooms, read)
+            .await
+            .map(Either::First);
+    }
+    revoke(shared, actor, &name).await?;
+    Ok(Either::Second(answer::Ok::default()))
+}
 
 /// Creates a token for an app, and creates the app too if it does not exist yet. The app's previous token becomes
 /// invalid. The response is the only place where the token appears, because the nodes store just its hash.
@@ -25,7 +47,7 @@ pub(super) async fn make(
     name: UserName,
     rooms: Vec<RoomRef>,
     read: bool,
-) -> Result<AccountOutcome, Refusal> {
+) -> Result<answer::App, Refusal> {
     actor.require_password("create apps")?;
     if rooms.is_empty() {
         return Err(Refusal::field(
@@ -98,12 +120,11 @@ pub(super) async fn make(
         });
     }
     let token = format!("{APP_TOKEN_PREFIX}{}", code.as_str());
-    Ok(AccountOutcome::Answer(AccountAnswer::App {
-        re: None,
+    Ok(answer::App {
         name: name.to_string(),
         url: shared.public_url().map(|url| url.hook(&token)),
         token,
-    }))
+    })
 }
 
 /// Fails if the app would lose a room that the actor cannot see. Its URL would then post that room's messages elsewhere,
@@ -188,7 +209,7 @@ pub(super) async fn revoke(
     shared: &Arc<Shared>,
     actor: &Actor,
     name: &UserName,
-) -> Result<AccountOutcome, Refusal> {
+) -> Result<(), Refusal> {
     actor.require_password("revoke apps")?;
     let uid = find_app(shared, actor, name)?
         .ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, format!("there is no app {name}")))?;
@@ -198,10 +219,10 @@ pub(super) async fn revoke(
         app.is_some_and(|app| !app.has_token())
     });
     if is_revoked {
-        return Ok(AccountOutcome::Done);
+        return Ok(());
     }
     end_access(shared, author(actor), vec![app_ending(&uid)]).await?;
-    Ok(AccountOutcome::Done)
+    Ok(())
 }
 
 /// Returns the app to which a token belongs; `None` if the token does not begin with `APP_TOKEN_PREFIX`.

@@ -5,7 +5,7 @@ use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::on_call::Rotation;
-use chat_protocol::{ErrorCode, Refusal, Uid, UserName, answer};
+use chat_protocol::{ErrorCode, Refusal, Uid, UserName, answer, request};
 
 use crate::dispatch::Actor;
 use crate::dispatch::accounts::find_person;
@@ -16,14 +16,21 @@ use crate::shared::Shared;
 const GROUPS_MAX: usize = 100;
 pub(super) const MEMBERS_MAX: usize = 50;
 
+pub(super) async fn list(
+    shared: &Shared,
+    _: &Actor,
+    _: request::Groups,
+) -> Result<answer::Groups, Refusal> {
+    Ok(shared.groups())
+}
+
 pub(super) async fn set(
     shared: &Shared,
     actor: &Actor,
-    name: &str,
-    users: &[UserRef],
+    request::SetGroup { name, users }: request::SetGroup,
 ) -> Result<answer::Groups, Refusal> {
     actor.require(Rank::Administrator, "change groups")?;
-    let name = UserName::parse(name.strip_prefix('@').unwrap_or(name))?.to_string();
+    let name = UserName::parse(name.strip_prefix('@').unwrap_or(&name))?.to_string();
     if users.is_empty() {
         check_not_needed(shared, &name)?;
     }
@@ -34,7 +41,7 @@ pub(super) async fn set(
             format!("has more than {MEMBERS_MAX} people"),
         ));
     }
-    let (mut members, banned) = find_members(shared, users)?;
+    let (mut members, banned) = find_members(shared, &users)?;
     members.sort_unstable();
     members.dedup();
     let now = chat_protocol::Ts(i64::MAX);

@@ -3,13 +3,17 @@
 use chat_common::lock::lock;
 use chat_protocol::fact::Rank;
 use chat_protocol::health::{AlarmCount, AlarmKind};
-use chat_protocol::{ErrorCode, Refusal, answer};
+use chat_protocol::{ErrorCode, Refusal, answer, request};
 
 use super::RequestContext;
+use super::actor::{Actor, forbidden};
 use crate::session::Rights;
 use crate::shared::Shared;
 
-pub(super) async fn health(context: &RequestContext) -> Result<answer::Health, Refusal> {
+pub(super) async fn health(
+    context: &RequestContext,
+    _: request::Health,
+) -> Result<answer::Health, Refusal> {
     let rank = context
         .shared
         .accounts
@@ -22,7 +26,7 @@ pub(super) async fn health(context: &RequestContext) -> Result<answer::Health, R
 
 pub(super) async fn load_history(
     context: &RequestContext,
-    node: String,
+    request::LoadHistory { node }: request::LoadHistory,
 ) -> Result<answer::LoadHistory, Refusal> {
     require_operator(context)?;
     let shared = &context.shared;
@@ -41,6 +45,7 @@ pub(super) async fn load_history(
 
 pub(super) async fn extra_figures(
     context: &RequestContext,
+    _: request::ExtraFigures,
 ) -> Result<answer::ExtraFigures, Refusal> {
     require_operator(context)?;
     let nodes = context.shared.extra_figures_of_all().await;
@@ -48,7 +53,11 @@ pub(super) async fn extra_figures(
 }
 
 /// Anybody may ask, so the counts are those of the last second, which cost nothing.
-pub(super) fn alarm_counts(shared: &Shared) -> answer::AlarmCounts {
+pub(super) fn alarm_counts(
+    shared: &Shared,
+    _: Option<&Actor>,
+    _: request::AlarmCounts,
+) -> answer::AlarmCounts {
     let alarms = AlarmCount::of(&lock(&shared.health.latest).alarms);
     let mut own = Vec::from_iter(shared.own_alarms().iter().map(|alarm| alarm.kind));
     // No report has this alarm, so it is always about the node that has judged.
@@ -70,4 +79,27 @@ fn require_operator(context: &RequestContext) -> Result<(), Refusal> {
     let message = "only an administrator sees the statistics of the nodes";
     let refusal = || Refusal::new(ErrorCode::Forbidden, message);
     context.user.admin.then_some(()).ok_or_else(refusal)
+}
+
+pub(super) async fn forget_node(
+    shared: &Shared,
+    actor: &Actor,
+    request::Forget { node }: request::Forget,
+) -> Result<answer::Ok, Refusal> {
+    if actor.user.is_some() {
+        let message = "to forget a node, run chat machine forget NAME on a node's machine";
+        return Err(forbidden(message.to_owned()));
+    }
+    if shared.forget_node(&node).await {
+        return Ok(answer::Ok::default());
+    }
+    let health = shared.judge_health();
+    let is_known = health.nodes.iter().any(|known| known.name == node)
+        || health.bridges.iter().any(|bridge| bridge.name == node);
+    let message = if is_known {
+        format!("{node} is still running: stop it first")
+    } else {
+        format!("there is no node or bridge named {node}; `chat machine list` lists them")
+    };
+    Err(Refusal::new(ErrorCode::BadFrame, message))
 }

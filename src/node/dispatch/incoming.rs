@@ -2,125 +2,79 @@
 
 use std::sync::Arc;
 
-use chat_protocol::accounts::{Access, AccountRequest};
-use chat_protocol::decode::{Rejected, before_user_join};
+use chat_protocol::decode::{Rejected, before_user_join, decode};
 use chat_protocol::fact::Rank;
 use chat_protocol::presence::LeaveReason;
-use chat_protocol::requests::{AnyRequest, ExtensionFrame, ExtensionRequest, Rate, Right, Rule};
+use chat_protocol::requests::{Lane, Right, Rule, Secrecy, ShellUse};
 use chat_protocol::server::CloseReason;
 use chat_protocol::{
-    Claim, ClientFrame, ClientFrameExt, ErrorCode, Re, Refusal, Request, RoomKey, RoomRef,
-    ServerFrame,
+    ClientFrame, ErrorCode, Re, Refusal, Request, Response, RoomKey, RoomRef, ServerFrame,
 };
 
+use super::accounts::not_secure;
+use super::call::{Call, Caller, needs_session};
 use super::node_status::stats;
-use super::{extensions, priority};
-use crate::session::{
-    Answer, Handling, Kind, NodeSession, PendingReply, Reply, Rights, StatsEvery, Verdict,
-};
+use super::priority;
+use crate::session::{Answer, Handling, Kind, NodeSession, Rights, StatsEvery, Verdict};
+use crate::shared::Shared;
 
 /// Parses one line and handles the request in it.
-pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> PendingReply {
-    let (re, request) = match AnyRequest::decode(line) {
-        Ok(decoded) => decoded,
-        Err(rejected) => return PendingReply::Released(handle_rejected(session, line, rejected)),
-    };
-    session.background_read = None;
-    if priority::can_wait(session, &request) {
-        let reply = start(session, re, request, line);
-        priority::defer(session, reply)
-    } else {
-        start(session, re, request, line)
+pub(crate) fn handle_line(session: &mut NodeSession, line: &str) -> Handling {
+    match decode(line) {
+        Ok(request) => handle_request(session, request),
+        Err(rejected) => handle_rejected(session, line, rejected),
     }
 }
 
-fn start(
+/// Handles a request that is already parsed.
+pub(crate) fn handle_request(
     session: &mut NodeSession,
-    re: Option<Re>,
-    request: AnyRequest,
-    line: &str,
-) -> PendingReply {
-    PendingReply::Released(match request {
-        AnyRequest::Released(frame) => {
-            if session.is_new() && LaterFields::of(line).no_token {
-                session.set_keeps_no_token();
-            }
-            session.wants_short_read =
-                matches!(frame, ClientFrame::Join { .. }) && LaterFields::of(line).short_read;
-            if takes_code(&frame) {
-                return handle_with_code(session, Request { re, frame });
-            }
-            handle_request(session, Request { re, frame })
-        }
-        AnyRequest::Extension(request) => {
-            let revokes = matches!(
-                request,
-                ExtensionRequest::Ban(_) | ExtensionRequest::EndAccess(_)
-            );
-            match admit(session, &re, &request.rule(), revokes) {
-                Ok(()) => return extensions::handle(session, re, request),
-                Err(refused) => refused,
-            }
-        }
-    })
-}
-
-/// Returns whether the request shows or sets a password, and so may need the code of a second factor.
-fn takes_code(frame: &ClientFrame) -> bool {
-    match frame {
-        ClientFrame::UserJoin { claim, .. } | ClientFrame::UserJoinWithDevice { claim, .. } => {
-            matches!(
-                claim,
-                Claim::Name {
-                    password: Some(_),
-                    ..
-                } | Claim::Ticket {
-                    password: Some(_),
-                    ..
-                }
-            )
-        }
-        frame => matches!(frame, ClientFrame::Account(AccountRequest::Password { .. })),
+    Request { re, frame }: Request,
+) -> Handling {
+    let rule = frame.rule();
+    session.lane = rule.lane;
+    session.background_read = None;
+    if let Err(refused) = admit(session, &re, &rule) {
+        return refused;
+    }
+    let can_wait = priority::can_wait(session, &frame);
+    let caller = Caller::Session(session);
+    let handling = frame.route(Call { caller, re });
+    let is_error = |response: &Response| matches!(response.frame, ServerFrame::Error(_));
+    if let Handling::Now(answer) = &handling
+        && answer.frames.iter().any(is_error)
+    {
+        session.shared().metrics.refusals.inc();
+    }
+    if can_wait {
+        priority::defer(session, handling)
+    } else {
+        handling
     }
 }
 
-/// If the handler asks for a code, its question precedes the error.
-fn handle_with_code(session: &mut NodeSession, request: Request) -> PendingReply {
-    let exchange = Arc::clone(session.code_exchange.get_or_insert_default());
-    let handling = handle_request(session, request);
-    session.code_exchange = None;
-    let Handling::Alone(answering) = handling else {
-        return PendingReply::Released(handling);
+/// Parses a line from a shell on the node's machine, and answers the request in it.
+pub(crate) async fn handle_at_shell(shared: &Arc<Shared>, line: &str) -> Answer {
+    let Request { re, frame } = match decode(line) {
+        Ok(request) => request,
+        Err((re, refusal)) => return Answer::refused(re, refusal),
     };
-    PendingReply::Extension(Box::pin(async move {
-        let answer = answering.await;
-        match exchange.take_question() {
-            Some(body) => Reply::Explained(Box::new(ExtensionFrame { body, re: None }), answer),
-            None => Reply::Released(answer),
-        }
-    }))
-}
-
-/// The fields of `user_join` and `join` that their public types lack.
-#[derive(Default, serde::Deserialize)]
-#[serde(default)]
-struct LaterFields {
-    no_token: bool,
-    short_read: bool,
-}
-
-impl LaterFields {
-    fn of(line: &str) -> LaterFields {
-        serde_json::from_str(line).unwrap_or_default()
+    if frame.rule().shell_use == ShellUse::NoShell {
+        return Answer::refused(re, needs_session());
     }
+    // A decision needs those of the other nodes. Only `forget` ends the wait for them.
+    if !matches!(frame, ClientFrame::Forget { .. })
+        && let Err(refusal) = shared.wait_until_current().await
+    {
+        return Answer::refused(re, refusal);
+    }
+    let caller = Caller::Shell(shared);
+    let handling: Handling = frame.route(Call { caller, re });
+    handling.answer().await
 }
 
 /// Refuses a line that is no valid request.
-pub(crate) fn handle_rejected(
-    session: &mut NodeSession,
-    line: &str,
-    (re, refusal): Rejected,
-) -> Handling {
+fn handle_rejected(session: &mut NodeSession, line: &str, (re, refusal): Rejected) -> Handling {
     if session.is_new() {
         refuse_within_limits(session, re, before_user_join(line, refusal))
     } else {
@@ -133,75 +87,46 @@ pub(crate) fn handle_skipped(session: &mut NodeSession, refusal: Refusal) -> Han
     refuse_within_limits(session, None, refusal)
 }
 
-/// Handles a request that is already parsed.
-pub(crate) fn handle_request(session: &mut NodeSession, request: Request) -> Handling {
-    let revokes = takes_access_away(&request.frame);
-    if let Err(refused) = admit(session, &request.re, &request.frame.rule(), revokes) {
-        return refused;
-    }
-    let handling = super::handle(session, request);
-    let is_error = |frame: &ServerFrame| matches!(frame, ServerFrame::Error(_));
-    if let Handling::Now(answer) = &handling
-        && answer.frames.iter().any(is_error)
-    {
-        session.shared().metrics.refusals.inc();
-    }
-    handling
-}
-
 /// Returns the next frame for a client that asked for periodic `stats` frames.
 pub(crate) fn repeated_stats(session: &NodeSession, every: &StatsEvery) -> Handling {
     let admin = session.user().is_some_and(|user| user.admin);
-    stats(session, admin, every.re.clone(), every.node.clone())
+    stats(session, admin, every.re.clone(), every.node.clone()).into_handling()
 }
 
-/// Returns whether the request leaves something, or takes access away from somebody.
-fn takes_access_away(frame: &ClientFrame) -> bool {
-    use AccountRequest as A;
-    match frame {
-        ClientFrame::Leave { .. } | ClientFrame::Quit => true,
-        ClientFrame::Account(request) => matches!(
-            request,
-            A::Member { on: false, .. }
-                | A::App { on: false, .. }
-                | A::Remove { on: true, .. }
-                | A::Mute { minutes: 1.., .. }
-                | A::Rank {
-                    rank: Rank::Member,
-                    ..
-                }
-                | A::Tickets { revoke: Some(_) }
-                | A::Access {
-                    access: Some(Access::Closed),
-                    ..
-                }
-                | A::CloseRoom { close: true, .. }
-                | A::SignOut { .. }
-                | A::UndoPassword { .. }
-        ),
-        _ => false,
-    }
-}
-
-/// Checks a request against its row in the table of requests: the rate limit, and the session's rights. An urgent request
-/// passes the rate limit, but counts towards a flood like a refused one.
-fn admit(
-    session: &mut NodeSession,
-    re: &Option<Re>,
-    rule: &Rule<'_>,
-    revokes: bool,
-) -> Result<(), Handling> {
-    let kind = match rule.rate {
-        Rate::Write => Kind::Message,
-        Rate::Other => Kind::Request,
+/// Checks a request against its row in the table of requests: the rate limit, the session's rights, and the connection.
+fn admit(session: &mut NodeSession, re: &Option<Re>, rule: &Rule<'_>) -> Result<(), Handling> {
+    let kind = if rule.lane == Lane::Write {
+        Kind::Message
+    } else {
+        Kind::Request
     };
     let checked = match session.check_limit(kind) {
         Verdict::Pass => check_rights(session, rule).and_then(|()| check_app_rate(session, kind)),
-        Verdict::Refuse(_) if revokes => check_rights(session, rule),
+        Verdict::Refuse(_) if rule.lane == Lane::Revocation => check_rights(session, rule),
         Verdict::Refuse(refusal) => Err(refusal),
         Verdict::Flood => return Err(end_flood(session)),
     };
-    checked.map_err(|refusal| refuse(session, re.clone(), refusal))
+    checked
+        .and_then(|()| check_secrecy(session, rule.secrecy))
+        .map_err(|refusal| refuse(session, re.clone(), refusal))
+}
+
+fn check_secrecy(session: &NodeSession, secrecy: Secrecy) -> Result<(), Refusal> {
+    let has_secret = match secrecy {
+        Secrecy::Plain | Secrecy::SecretInPart => false,
+        Secrecy::Secret => true,
+        Secrecy::SecretOfMembers => session.user().is_some_and(|user| {
+            session
+                .shared()
+                .accounts
+                .look(|accounts| accounts.rank(&user.uid))
+                >= Rank::Member
+        }),
+    };
+    if has_secret && !session.is_secure() {
+        return Err(not_secure());
+    }
+    Ok(())
 }
 
 fn check_app_rate(session: &NodeSession, kind: Kind) -> Result<(), Refusal> {

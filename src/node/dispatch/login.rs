@@ -7,26 +7,29 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
-use chat_protocol::accounts::{Access, AccountAnswer, TicketCode};
+use chat_protocol::accounts::Access;
 use chat_protocol::fact::{Author, Rank};
 use chat_protocol::password::Password;
 use chat_protocol::presence::UserRecord;
 use chat_protocol::server::{self, CloseReason, Role};
-use chat_protocol::{Claim, ErrorCode, Re, Refusal, ServerFrame, Ts, Uid, UserName};
+use chat_protocol::{
+    Claim, ErrorCode, Re, Refusal, ServerFrame, Ts, Uid, UserName, answer, request,
+};
 
 use self::token_refusals::unless_revoked;
 use super::accounts::{
-    WRONG_TICKET_PAUSE, check_secure, look_up, make_room_for_device, random_uid, redeem,
-    return_to_guest, returning_guest, second_factor, undo_until, when_queue_has_room,
+    WRONG_TICKET_PAUSE, look_up, make_room_for_device, random_uid, redeem, return_to_guest,
+    returning_guest, second_factor, undo_until, when_queue_has_room,
 };
 use super::apps::app_of_token;
+use super::{Reply, Started};
 use crate::accounts::facts::{Accounts, Denial, DeviceSignIn, KnownFactor, SignedOut};
 use crate::accounts::tokens::TokenUser;
 use crate::online::names::{Stay, UID_CHARS};
 use crate::rooms::ChannelKey;
 use crate::session::{
-    Answer, CodeExchange, Effect, Handling, Identity, NodeSession, Rights, SignIn, User,
-    VerifiedUser, signed_out_message,
+    Answer, CodeExchange, Effect, Identity, NodeSession, Rights, SignIn, User, VerifiedUser,
+    signed_out_message,
 };
 use crate::shared::Shared;
 
@@ -36,52 +39,63 @@ const WRONG_TICKETS_MAX: u8 = 3;
 pub(super) fn user_join(
     session: &mut NodeSession,
     re: Option<Re>,
-    claim: Claim,
-    admin: Option<String>,
-    brief: bool,
-) -> Handling {
+    request: request::UserJoin,
+) -> Started<answer::Session> {
+    let request::UserJoin {
+        claim,
+        admin,
+        brief,
+        device,
+        no_token,
+    } = request;
     if session.is_open() {
         let message = "this session already has a user; open another connection for another user";
-        return Handling::refused(re, Refusal::new(ErrorCode::BadFrame, message));
+        return Started::refused(re, Refusal::new(ErrorCode::BadFrame, message));
+    }
+    session.set_device_name(device.unwrap_or_default());
+    if no_token {
+        session.set_keeps_no_token();
     }
     if let Some(said) = &admin
         && !session.shared().admin.is(said)
     {
         let message =
             "that is not this node's administrator token; it is in the node's data folder";
-        return Handling::refused(re, Refusal::new(ErrorCode::Forbidden, message));
+        return Started::refused(re, Refusal::new(ErrorCode::Forbidden, message));
     }
     let stay = if brief { Stay::Brief } else { Stay::Kept };
     let admin = admin.is_some();
-    let exchange = session.code_exchange.clone().unwrap_or_default();
+    let shared = Arc::clone(session.shared());
+    let from = session.address();
     let identity = match claim {
         Claim::Name {
             name,
             password: Some(password),
         } => {
-            let password = parse_password(session, Some(password));
-            let shared = Arc::clone(session.shared());
-            let from = session.address();
+            let exchange = session.code_exchange.take().unwrap_or_default();
+            let code = Arc::clone(&exchange);
             let checking = async move {
-                let password = password?.ok_or_else(Refusal::not_joined)?;
-                let member = check_password(&shared, name, password, from).await?;
-                admit_member(&shared, member, &exchange).await
+                let member =
+                    check_password(&shared, name, Password::parse(&password)?, from).await?;
+                admit_member(&shared, member, &code).await
             };
-            return sign_in_after(checking, session, re, admin, stay);
+            return sign_in_after(checking, exchange, session, re, admin, stay);
         }
         Claim::Ticket {
             ticket,
             name,
             password,
         } => {
-            let password = parse_password(session, password);
-            let shared = Arc::clone(session.shared());
-            let from = session.address();
+            // Only a password needs the code of a second factor.
+            let given = session.code_exchange.take_if(|_| password.is_some());
+            let exchange = given.unwrap_or_default();
+            let code = Arc::clone(&exchange);
             let checking = async move {
                 shared.wait_for_sign_in(from).await?;
-                redeem(&shared, &ticket, name, password?, from, &exchange).await
+                let password = password.as_deref().map(Password::parse).transpose()?;
+                redeem(&shared, &ticket, name, password, from, &code).await
             };
-            return sign_in_after(checking, session, re, admin, stay);
+            return sign_in_after(checking, exchange, session, re, admin, stay);
         }
         Claim::Name {
             name,
@@ -89,7 +103,6 @@ pub(super) fn user_join(
         } => Identity::Guest(name),
         Claim::Token { token, name } => Identity::Token { token, name },
     };
-    let shared = Arc::clone(session.shared());
     let returns = returning_guest(&shared, &identity, stay).is_some();
     let request = SignIn {
         re,
@@ -98,53 +111,43 @@ pub(super) fn user_join(
         stay,
     };
     if returns || !shared.accounts.is_current() {
-        return Handling::Alone(Box::pin(async move {
+        return Started::alone(async move {
             if let Err(refusal) = shared.wait_until_current().await {
                 // The operator may still see the node's figures, whose alarms say why it waits.
                 let wants_figures =
                     admin && brief && matches!(request.identity, Identity::Guest(_));
                 if !wants_figures {
-                    return Answer::refused(request.re, refusal);
+                    return Reply::refused(request.re, refusal);
                 }
             }
             if let Some(guest) = returning_guest(&shared, &request.identity, request.stay) {
                 return_to_guest(&shared, guest).await;
             }
-            Answer::none().and(Effect::SignIn(Box::new(request)))
-        }));
+            Reply::none().and(Effect::SignIn(Box::new(request)))
+        });
     }
-    Handling::Now(sign_in(session, request))
+    Started::now(open_or_refuse(session, request))
 }
 
-/// Parses the password in a request. Refuses the request if the connection is not secure against eavesdropping.
-fn parse_password(
-    session: &NodeSession,
-    password: Option<String>,
-) -> Result<Option<Password>, Refusal> {
-    let Some(password) = password else {
-        return Ok(None);
-    };
-    check_secure(session)?;
-    Password::parse(&password).map(Some)
-}
-
-/// Awaits `checking`, which verifies a password or a ticket, and then opens the session for the verified user.
+/// Awaits `checking`, which verifies a password or a ticket, and then opens the session for the verified user. If it
+/// asks for the code of a second factor, the question precedes the error.
 fn sign_in_after(
     checking: impl Future<Output = Result<VerifiedUser, Refusal>> + Send + 'static,
+    exchange: Arc<CodeExchange>,
     session: &NodeSession,
     re: Option<Re>,
     admin: bool,
     stay: Stay,
-) -> Handling {
+) -> Started<answer::Session> {
     let shared = Arc::clone(session.shared());
     let from = session.address();
     let wrong_tickets = session.wrong_tickets();
-    Handling::Alone(Box::pin(async move {
+    Started::alone(async move {
         if let Err(refusal) = shared.wait_until_current().await {
-            return Answer::refused(re, refusal);
+            return Reply::refused(re, refusal);
         }
         match checking.await {
-            Ok(user) => Answer::none().and(Effect::SignIn(Box::new(SignIn {
+            Ok(user) => Reply::none().and(Effect::SignIn(Box::new(SignIn {
                 re,
                 identity: Identity::Verified(user),
                 admin,
@@ -154,63 +157,65 @@ fn sign_in_after(
                 shared.pause_sign_ins(from);
                 refuse_ticket(re, refusal, &wrong_tickets).await
             }
-            Err(refusal) => Answer::refused(re, refusal),
+            Err(refusal) => Reply::refused(re, refusal).preceded_by(exchange.take_question()),
         }
-    }))
+    })
 }
 
 /// Tells the client what a ticket is for, without redeeming the ticket.
 pub(super) fn look_up_ticket(
     session: &NodeSession,
     re: Option<Re>,
-    ticket: TicketCode,
-) -> Handling {
+    request::TicketLookup { ticket }: request::TicketLookup,
+) -> Started<answer::Ticket> {
     let shared = Arc::clone(session.shared());
     let from = session.address();
     let wrong_tickets = session.wrong_tickets();
     let is_open = session.is_open();
-    Handling::Alone(Box::pin(async move {
+    Started::alone(async move {
         if let Err(refusal) = shared.wait_until_current().await {
-            return Answer::refused(re, refusal);
+            return Reply::refused(re, refusal);
         }
         if let Err(refusal) = shared.wait_for_sign_in(from).await {
-            return Answer::refused(re, refusal);
+            return Reply::refused(re, refusal);
         }
         let refusal = match look_up(&shared, &ticket) {
-            Ok(outcome) => return Answer::frame(outcome.into_frame(re)),
+            Ok(ticket) => return Reply::to(re, ticket),
             Err(refusal) => refusal,
         };
         shared.pause_sign_ins(from);
         if is_open {
             // A signed-in user who mistypes a code keeps the session. The pause is enough to prevent guessing.
             tokio::time::sleep(WRONG_TICKET_PAUSE).await;
-            return Answer::refused(re, refusal);
+            return Reply::refused(re, refusal);
         }
         refuse_ticket(re, refusal, &wrong_tickets).await
-    }))
+    })
 }
 
 /// Refuses a wrong ticket after a delay, to slow down guessing. The third wrong ticket ends the session.
-async fn refuse_ticket(re: Option<Re>, refusal: Refusal, wrong_tickets: &AtomicU8) -> Answer {
+async fn refuse_ticket<A>(re: Option<Re>, refusal: Refusal, wrong_tickets: &AtomicU8) -> Reply<A> {
     tokio::time::sleep(WRONG_TICKET_PAUSE).await;
     let count = wrong_tickets.fetch_add(1, Ordering::Relaxed) + 1;
-    let mut refused = Answer::refused(re, refusal);
-    if count >= WRONG_TICKETS_MAX {
-        let closing = Answer::close(CloseReason::Kicked, "too many wrong codes");
-        refused.frames.extend(closing.frames);
-        refused.effects.extend(closing.effects);
+    let refused = Reply::refused(re, refusal);
+    if count < WRONG_TICKETS_MAX {
+        return refused;
     }
-    refused
+    refused.followed_by(Answer::close(CloseReason::Kicked, "too many wrong codes"))
 }
 
 /// Opens the session, once the node has done the checks that take time, for example of a password.
 pub fn sign_in(session: &mut NodeSession, request: SignIn) -> Answer {
+    open_or_refuse(session, request).into_answer()
+}
+
+fn open_or_refuse(session: &mut NodeSession, request: SignIn) -> Reply<answer::Session> {
     if !session.is_new() {
         // The session has ended while the password was checked.
-        return Answer::none();
+        return Reply::none();
     }
     let re = request.re.clone();
-    open(session, request).unwrap_or_else(|refusal| Answer::refused(re, refusal))
+    open(session, request).unwrap_or_else(|refusal| Reply::refused(re, refusal))
 }
 
 /// Returns the member with this name and password.
@@ -291,7 +296,7 @@ async fn admit_member(
     Ok(member)
 }
 
-fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
+fn open(session: &mut NodeSession, request: SignIn) -> Result<Reply<answer::Session>, Refusal> {
     let shared = Arc::clone(session.shared());
     let now = shared.now();
     let is_new_device = matches!(request.identity, Identity::Verified(_));
@@ -353,16 +358,15 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
     known.learn(known_here);
     let user = session.open(device, request.admin, stay, (sign_in, known), rights);
     let frame = server::Session {
-        re: request.re,
         rooms,
         ..session_frame(&shared, &record, &user)
     };
-    let mut answer = Answer::frame(ServerFrame::Session(frame));
+    let mut answer = Reply::to(request.re, frame);
     if user.stay == Stay::Kept
         && let Some(until) = undo_until(&shared, &user)
     {
-        let replaced = AccountAnswer::PasswordReplaced { until };
-        answer.frames.push(ServerFrame::Account(replaced));
+        let replaced = ServerFrame::PasswordReplaced { until };
+        answer = answer.followed_by(Answer::frame(replaced));
     }
     if user.stay == Stay::Kept {
         shared.warn_of_sign_on_limit(&record.uid);
@@ -375,8 +379,7 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Answer, Refusal> {
     })
 }
 
-/// If the identity is an app's token, returns the app's user. Returns any other identity unchanged. Refuses an app's
-/// token if the connection is not secure against eavesdropping.
+/// If the identity is an app's token, returns the app's user. Returns any other identity unchanged.
 fn identify_app(session: &NodeSession, identity: Identity) -> Result<Identity, Refusal> {
     let Identity::Token { token, .. } = &identity else {
         return Ok(identity);
@@ -384,7 +387,6 @@ fn identify_app(session: &NodeSession, identity: Identity) -> Result<Identity, R
     let Some((uid, name)) = app_of_token(session.shared(), token)? else {
         return Ok(identity);
     };
-    check_secure(session)?;
     let accounts = &session.shared().accounts;
     let (password_at, rooms) = accounts.look(|accounts| {
         let app = accounts.get(&uid).and_then(|account| account.app.as_ref());
@@ -422,7 +424,6 @@ pub(super) fn session_frame(shared: &Shared, record: &UserRecord, user: &User) -
         (accounts.rank(&record.uid), former.map(ToString::to_string))
     });
     server::Session {
-        re: None,
         user: record.name.as_str().to_owned(),
         uid: record.uid.clone(),
         guest: rank == Rank::Guest,

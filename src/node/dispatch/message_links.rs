@@ -2,13 +2,13 @@
 
 use chat_protocol::message_link::link_to;
 use chat_protocol::server::Message;
-use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, RoomRef, Ts, answer};
+use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, answer, request};
 
 use super::{RequestContext, RequestError};
 
 pub(super) async fn locate(
     context: &RequestContext,
-    id: MessageId,
+    request::Locate { id }: request::Locate,
 ) -> Result<answer::Located, RequestError> {
     location(context, id, false).await
 }
@@ -34,7 +34,7 @@ async fn location(
 
 pub(super) async fn read(
     context: &RequestContext,
-    id: MessageId,
+    request::LinkedMessage { id }: request::LinkedMessage,
 ) -> Result<answer::LinkedMessage, RequestError> {
     let (room, mut message) = readable_message(context, &id).await?;
     if message.deleted {
@@ -49,11 +49,10 @@ pub(super) async fn read(
 /// Two nodes may give the same time to two messages. The user's own one is meant then, if there is one.
 pub(super) async fn message_at(
     context: &RequestContext,
-    room: &RoomRef,
-    ts: Ts,
-    finds_deleted: bool,
+    request::MessageAt { room, ts, deleted }: request::MessageAt,
 ) -> Result<answer::Located, RequestError> {
-    let rooms = context.stored_rooms(&context.authorize_room(room)?);
+    let finds_deleted = deleted == Some(true);
+    let rooms = context.stored_rooms(&context.authorize_room(&room)?);
     let store = &context.shared.store;
     let held = context.shared.store.held();
     let ids = store

@@ -1,16 +1,16 @@
-//! `ping`, `fitness` and `stats`: requests about the node itself.
+//! `ping`, `keep_alive`, `node_state`, `fitness` and `stats`: requests about the node itself.
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
 use chat_common::dial::{advertised_address, dialable_address};
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
 use chat_protocol::server::Pong;
 use chat_protocol::stats::{NodeInfo, Stats};
-use chat_protocol::{Re, ServerFrame};
+use chat_protocol::{Re, answer, request};
 
-use crate::session::{Answer, Effect, Handling, NodeSession, PendingReply, Reply, StatsEvery};
+use super::{Actor, Reply, Started};
+use crate::session::{Effect, NodeSession, StatsEvery};
 use crate::shared::Shared;
 use crate::stats::{for_anyone, in_full};
 use crate::store::DiskState;
@@ -19,30 +19,49 @@ use crate::store::DiskState;
 /// this value.
 pub const STATS_EVERY_MS_MIN: u64 = 250;
 
-pub(super) fn pong(shared: &Shared, re: Option<Re>) -> Handling {
-    Handling::frame(pong_frame(shared, re))
+pub(super) fn ping(session: &NodeSession, re: Option<Re>, _: request::Ping) -> Started<Pong> {
+    Started::now(Reply::to(re, pong(session.shared())))
 }
 
-pub(crate) fn pong_frame(shared: &Shared, re: Option<Re>) -> ServerFrame {
+pub(super) fn keep_alive(
+    session: &mut NodeSession,
+    re: Option<Re>,
+    _: request::KeepAlive,
+) -> Started<Pong> {
+    session.wants_pongs = true;
+    Started::now(Reply::to(re, pong(session.shared())))
+}
+
+pub(crate) fn pong(shared: &Shared) -> Pong {
     let time = shared.now();
     let is_stalled = matches!(
         shared.store.disk_state(),
         DiskState::Stalled | DiskState::Hung
     );
     let stores = (shared.store.is_failing() || is_stalled).then_some(false);
-    ServerFrame::Pong(Pong { re, time, stores })
+    Pong { time, stores }
 }
 
-pub(super) fn fitness(session: &mut NodeSession, re: Option<Re>) -> PendingReply {
+pub(super) fn state(
+    shared: &Shared,
+    _: Option<&Actor>,
+    _: request::NodeState,
+) -> answer::NodeState {
+    shared.node_state()
+}
+
+pub(super) fn fitness(
+    session: &mut NodeSession,
+    re: Option<Re>,
+    _: request::Fitness,
+) -> Started<answer::Fitness> {
     let shared = Arc::clone(session.shared());
     session.told_fitness = Some(shared.health.fitness());
     // The state is read when the answer is written, because a notice may overtake it.
-    PendingReply::Extension(Box::pin(async move {
-        let body = ExtensionBody::Fitness {
-            state: shared.health.fitness(),
-        };
-        Reply::Extension(Box::new(ExtensionFrame { body, re }))
-    }))
+    Started::alone(async move {
+        let state = shared.health.fitness();
+        Reply::to(re, answer::Fitness { state })
+    })
 }
 
 /// Sends one `stats` frame, and repeats it if the client requests that. A request with `"every":0` gets one frame and
@@ -50,9 +69,8 @@ pub(super) fn fitness(session: &mut NodeSession, re: Option<Re>) -> PendingReply
 pub(super) fn request_stats(
     session: &NodeSession,
     re: Option<Re>,
-    every: Option<u64>,
-    node: Option<String>,
-) -> Handling {
+    request::Stats { every, node }: request::Stats,
+) -> Started<answer::Stats> {
     let admin = session.user().is_some_and(|user| user.admin);
     let repeat = every.map(|ms| {
         let interval = Duration::from_millis(ms.max(STATS_EVERY_MS_MIN));
@@ -67,24 +85,24 @@ pub(super) fn request_stats(
         re,
         node,
     );
-    Handling::Stored(Box::pin(async move {
+    Started::stored(async move {
         let answer = stats.await;
         match repeat {
             Some(repeat) => answer.and(Effect::Every(repeat)),
             None => answer,
         }
-    }))
+    })
 }
 
-pub(crate) fn stats(
+pub(super) fn stats(
     session: &NodeSession,
     admin: bool,
     re: Option<Re>,
     node: Option<String>,
-) -> Handling {
+) -> Started<answer::Stats> {
     let shared = Arc::clone(session.shared());
     let client = session.address();
-    Handling::Stored(Box::pin(build_stats(shared, client, admin, re, node)))
+    Started::stored(build_stats(shared, client, admin, re, node))
 }
 
 async fn build_stats(
@@ -93,7 +111,7 @@ async fn build_stats(
     admin: bool,
     re: Option<Re>,
     node: Option<String>,
-) -> Answer {
+) -> Reply<answer::Stats> {
     let mut stats = if admin {
         shared.count_open_rooms().await;
         in_full(&shared, node.as_deref()).await
@@ -101,8 +119,7 @@ async fn build_stats(
         for_anyone(&shared)
     };
     show_address_for(client, &shared, &mut stats);
-    stats.re = re;
-    Answer::frame(ServerFrame::Stats(Box::new(stats)))
+    Reply::to(re, Box::new(stats))
 }
 
 /// If this node listens on all interfaces, replaces its address, which nobody can dial, by that of the interface that

@@ -1,10 +1,8 @@
-//! The requests `pins` and `unpin`. A pin is the reaction [`PIN`], so older clients show and set pins too.
+//! The requests `pins` and `unpin`. A pin is the reaction [`PIN`], so clients without these requests show and set pins too.
 
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::requests::PIN;
-use chat_protocol::{
-    Body, ErrorCode, MessageId, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid, answer,
-};
+use chat_protocol::{Body, ErrorCode, Refusal, RoomKey, RoomName, Uid, answer, request};
 
 use super::writes::new_nonce;
 use super::{RequestContext, RequestError, deleter};
@@ -12,10 +10,9 @@ use crate::store::{HeldLogs, NewEvent, Reader, StoreError};
 
 pub(super) async fn page(
     context: &RequestContext,
-    room: &RoomRef,
-    before: Option<Ts>,
+    request::Pins { room, before }: request::Pins,
 ) -> Result<answer::Pins, RequestError> {
-    let room = context.authorize_room(room)?;
+    let room = context.authorize_room(&room)?;
     let rooms = context.stored_rooms(&room);
     let read = move |reader: &Reader, _: &HeldLogs| reader.pins(&rooms, before);
     let page = context
@@ -33,11 +30,10 @@ pub(super) async fn page(
 /// from its author.
 pub(super) async fn unpin(
     context: &RequestContext,
-    room: &RoomRef,
-    id: MessageId,
+    request::Unpin { room, id }: request::Unpin,
 ) -> Result<answer::Done, RequestError> {
     let shared = &context.shared;
-    let room = context.authorize_room(room)?;
+    let room = context.authorize_room(&room)?;
     let name = match &room {
         RoomKey::Room(name) => Some(name),
         RoomKey::Direct(..) => None,

@@ -7,14 +7,14 @@ use std::collections::BTreeSet;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::requests::Reaction;
-use chat_protocol::{ErrorCode, MessageId, Refusal, Uid, answer, request};
+use chat_protocol::{ErrorCode, Refusal, Uid, answer, request};
 
 use super::message_links::readable_message;
 use super::{RequestContext, RequestError};
 
-pub(super) fn writers(
+pub(super) async fn writers(
     context: &RequestContext,
-    asked: &request::FindWriters,
+    asked: request::FindWriters,
 ) -> Result<answer::Writers, RequestError> {
     let shared = &context.shared;
     let room = shared.access().find_room(&asked.room, &context.user.uid)?;
@@ -51,7 +51,7 @@ pub(super) async fn reactions(
 
 pub(super) async fn sync_nodes(
     context: &RequestContext,
-    id: MessageId,
+    request::SyncNodes { id }: request::SyncNodes,
 ) -> Result<answer::Done, RequestError> {
     let shared = &context.shared;
     shared.sync_with_all_nodes().await?;

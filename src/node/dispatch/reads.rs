@@ -4,21 +4,18 @@ use std::sync::Arc;
 
 use chat_protocol::limits::{HISTORY_DEFAULT, HISTORY_MAX};
 use chat_protocol::server::{History, Message, MessageUpdate, OtherSide};
-use chat_protocol::{HistoryRange, RoomKey, RoomRef, ServerFrame, Uid, VersionVector};
+use chat_protocol::{HistoryRange, RoomKey, Uid, VersionVector, answer, request};
 
 use super::published_changes::PublishedChanges;
 use super::rooms::own_rooms;
 use super::{RequestContext, RequestError, unread};
-use crate::session::{Answer, Handling};
 use crate::shared::Shared;
 use crate::store::{HeldLogs, Page, Reader, SoftRow, StoreError};
 
-pub(super) fn history(
+pub(super) async fn history(
     context: &RequestContext,
-    room: RoomRef,
-    range: HistoryRange,
-    limit: Option<usize>,
-) -> Result<Handling, RequestError> {
+    request::History { room, range, limit }: request::History,
+) -> Result<answer::History, RequestError> {
     let room = context.authorize_room(&room)?;
     let limit = limit.unwrap_or(HISTORY_DEFAULT).clamp(1, HISTORY_MAX);
     let range = match range {
@@ -27,35 +24,33 @@ pub(super) fn history(
         }
         range => range,
     };
-    Ok(context.run_alone(move |context| async move {
-        if let HistoryRange::Since(since) = &range {
-            context.shared.reach(since).await;
-        }
-        let rooms = context.stored_rooms(&room);
-        let read =
-            move |reader: &Reader, logs: &HeldLogs| read_range(reader, &rooms, &range, limit, logs);
-        let RangeRead {
-            page,
-            updates,
-            since,
-        } = context
-            .read_current(&room, read, |read| &mut read.page.messages)
-            .await?;
-        let view = context.view(&room);
-        let with = room.other_side(&context.user.uid).map(|uid| OtherSide {
-            uid: uid.clone(),
-            here: context.shared.people().presence.is_here(uid),
-        });
-        Ok(Answer::frame(ServerFrame::History(History {
-            with,
-            messages: view.messages(page.messages),
-            updates: view.updates(updates),
-            room: view.label,
-            re: context.re,
-            more: page.more,
-            since,
-        })))
-    }))
+    if let HistoryRange::Since(since) = &range {
+        context.shared.reach(since).await;
+    }
+    let rooms = context.stored_rooms(&room);
+    let read =
+        move |reader: &Reader, logs: &HeldLogs| read_range(reader, &rooms, &range, limit, logs);
+    let RangeRead {
+        page,
+        updates,
+        since,
+    } = context
+        .read_current(&room, read, |read| &mut read.page.messages)
+        .await?;
+    let view = context.view(&room);
+    let with = room.other_side(&context.user.uid).map(|uid| OtherSide {
+        uid: uid.clone(),
+        here: context.shared.people().presence.is_here(uid),
+    });
+    Ok(History {
+        with,
+        messages: view.messages(page.messages),
+        updates: view.updates(updates),
+        room: view.label,
+
+        more: page.more,
+        since,
+    })
 }
 
 impl RequestContext {
@@ -126,31 +121,28 @@ fn read_range(
 }
 
 /// Moves the user's read marker, and notifies the user's other sessions.
-pub(super) fn move_read_marker(
+pub(super) async fn move_read_marker(
     context: &RequestContext,
-    room: RoomRef,
-    since: VersionVector,
-) -> Result<Handling, RequestError> {
+    request::Read { room, since }: request::Read,
+) -> Result<answer::Ok, RequestError> {
     let room = context.authorize_room(&room)?;
-    Ok(context.run_alone(|context| async move {
-        let shared = &context.shared;
-        let user = &context.user;
-        let logs = shared.held_logs(Arc::new(shared.store.held()));
-        let uid = user.uid.clone();
-        let key = room.clone();
-        let sent = since.clone();
-        let read = move |reader: &Reader| {
-            let marker = marker_rows(reader, &uid, &key, &sent, &logs)?;
-            Ok((marker, unread::clear_mark(reader, &uid, &key)?))
-        };
-        let (marker, cleared) = shared.store.read(read).await?;
-        let was_marked = !cleared.is_empty();
-        store_marker(&context, &room, [marker, cleared].concat(), since, false).await?;
-        if was_marked {
-            shared.show_unread_changed(&user.uid, Some(&room));
-        }
-        Ok(Answer::frame(context.ok_frame()))
-    }))
+    let shared = &context.shared;
+    let user = &context.user;
+    let logs = shared.held_logs(Arc::new(shared.store.held()));
+    let uid = user.uid.clone();
+    let key = room.clone();
+    let sent = since.clone();
+    let read = move |reader: &Reader| {
+        let marker = marker_rows(reader, &uid, &key, &sent, &logs)?;
+        Ok((marker, unread::clear_mark(reader, &uid, &key)?))
+    };
+    let (marker, cleared) = shared.store.read(read).await?;
+    let was_marked = !cleared.is_empty();
+    store_marker(context, &room, [marker, cleared].concat(), since, false).await?;
+    if was_marked {
+        shared.show_unread_changed(&user.uid, Some(&room));
+    }
+    Ok(answer::Ok::default())
 }
 
 /// Stores the rows of a read marker, and shows `since` to the user's other sessions. Returns the rows that were news.

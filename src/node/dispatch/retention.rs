@@ -1,9 +1,8 @@
 //! `retention`: sets or tells after how many days messages are deleted.
 
 use chat_protocol::fact::{Author, Change, Rank};
-use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef};
+use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, answer, request};
 
-use super::accounts::AccountOutcome;
 use super::actor::{Actor, forbidden};
 use crate::shared::Shared;
 
@@ -15,10 +14,13 @@ pub(super) const DAYS_MAX: u32 = 36_500;
 pub(super) async fn set(
     shared: &Shared,
     actor: &Actor,
-    room: Option<&RoomRef>,
-    days: Option<u32>,
-    at_once: bool,
-) -> Result<AccountOutcome, Refusal> {
+    request::Retention {
+        room,
+        days,
+        now: at_once,
+    }: request::Retention,
+) -> Result<answer::Retention, Refusal> {
+    let room = room.as_ref();
     let name = match room {
         Some(room) => Some(find_room(shared, actor, room).await?),
         None => None,
@@ -44,9 +46,7 @@ pub(super) async fn set(
         shared.decide(by, "", vec![change]).await?;
     }
     let label = room.map(ToString::to_string);
-    Ok(AccountOutcome::Answer(
-        shared.retention_answer(name.as_ref(), label),
-    ))
+    Ok(shared.retention_answer(name.as_ref(), label))
 }
 
 /// Returns the room's name in the log.

@@ -14,11 +14,11 @@ use std::pin::pin;
 use std::task::{Context, Waker};
 use std::time::Duration;
 
-use chat_protocol::ServerFrame;
+use chat_protocol::Response;
 use chat_protocol::cluster_secret::Secret;
 
 use super::{handle_line, sign_in};
-use crate::session::{Answer, AnswerFuture, Effect, Handling, NodeSession, PendingReply};
+use crate::session::{Answer, AnswerFuture, Effect, NodeSession};
 use crate::{Config, Node};
 
 async fn start(folder: &std::path::Path) -> Node {
@@ -41,16 +41,7 @@ fn config(folder: &std::path::Path) -> Config {
 
 /// Begins a request. The node does the rest of the work when the answer is awaited.
 fn begin(session: &mut NodeSession, line: &str) -> AnswerFuture {
-    match handle_line(session, line) {
-        PendingReply::Released(Handling::Now(answer)) => Box::pin(async { answer }),
-        PendingReply::Released(Handling::Stored(answer) | Handling::Alone(answer)) => answer,
-        PendingReply::Extension(reply) => Box::pin(async {
-            match reply.await {
-                crate::session::Reply::Released(answer) => answer,
-                other => panic!("{other:?} answers no released request"),
-            }
-        }),
-    }
+    Box::pin(handle_line(session, line).answer())
 }
 
 pub async fn ask(session: &mut NodeSession, line: &str) -> String {
@@ -59,7 +50,7 @@ pub async fn ask(session: &mut NodeSession, line: &str) -> String {
 }
 
 fn text(answer: &Answer) -> String {
-    let frames = answer.frames.iter().map(ServerFrame::encode);
+    let frames = answer.frames.iter().map(Response::encode);
     String::from_utf8(frames.flatten().collect()).unwrap()
 }
 
@@ -114,7 +105,7 @@ async fn a_page_that_was_requested_before_the_user_lost_the_room_shows_nothing_o
         let answer = text(&waiting.await);
         let shows = |word| answer.contains(word);
         assert!(
-            !shows("a secret") && !shows("alice") && !shows("&leads"),
+            !shows("a secret") && !shows("alice") && !shows(r#""&leads""#),
             "{answer}"
         );
         drop((alice, bob));
@@ -133,8 +124,9 @@ async fn a_user_who_loses_a_room_while_the_store_reads_it_gets_nothing_of_it() {
     )
     .await;
     let line = |kind| format!(r#"{{"type":"{kind}","room":"&leads","id":"{id}","ids":["{id}"]}}"#);
-    request_work::answer(&mut bob, &line("save")).await;
+    ask(&mut bob, &line("save")).await;
     for kind in [
+        "history",
         "pins",
         "room_files",
         "threads",
@@ -150,7 +142,7 @@ async fn a_user_who_loses_a_room_while_the_store_reads_it_gets_nothing_of_it() {
         .await;
         ask(&mut bob, JOIN).await;
         let line = line(kind);
-        let mut reading = pin!(request_work::answer(&mut bob, &line));
+        let mut reading = pin!(ask(&mut bob, &line));
         // The store's thread can finish within the first poll, which leaves no moment for the removal.
         if reading
             .as_mut()
@@ -194,5 +186,20 @@ async fn somebody_who_lost_a_room_while_joining_it_again_is_taken_out_of_it() {
     assert!(text(&waiting.await).contains("no_such_room"));
     assert_eq!(bob.check_accounts().unwrap().len(), 1);
     drop((alice, bob));
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_read_waits_in_the_background_unless_it_comes_from_text_mode() {
+    let folder = tempfile::tempdir().unwrap();
+    let node = start(folder.path()).await;
+    let mut alice = user(&node, "alice").await;
+    ask(&mut alice, r#"{"type":"rooms"}"#).await;
+    assert!(alice.background_read.is_some());
+
+    alice.begin_text_mode();
+    ask(&mut alice, r#"{"type":"rooms"}"#).await;
+    assert!(alice.background_read.is_none());
+    drop(alice);
     node.stop().await;
 }

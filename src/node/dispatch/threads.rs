@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use chat_protocol::limits::{HISTORY_MAX, THREAD_REPLIES_COUNTED};
 use chat_protocol::register::Register;
 use chat_protocol::requests::{NamedUser, ThreadSummary};
-use chat_protocol::{ErrorCode, MessageId, Refusal, RoomRef, Ts, answer};
+use chat_protocol::{ErrorCode, Refusal, answer, request};
 
 use super::message_links::readable_message;
 use super::{RequestContext, RequestError};
@@ -16,10 +16,9 @@ const PEOPLE_NAMED: usize = 5;
 
 pub(super) async fn summaries(
     context: &RequestContext,
-    room: &RoomRef,
-    ids: Vec<MessageId>,
+    request::Threads { room, ids }: request::Threads,
 ) -> Result<answer::Threads, RequestError> {
-    let room = context.authorize_room(room)?;
+    let room = context.authorize_room(&room)?;
     if ids.len() > HISTORY_MAX {
         return Err(Refusal::field("ids", format!("has more than {HISTORY_MAX} messages")).into());
     }
@@ -79,11 +78,9 @@ fn summary(reader: &Reader, thread: Thread) -> Result<ThreadSummary, StoreError>
 
 pub(super) async fn page(
     context: &RequestContext,
-    room: &RoomRef,
-    id: MessageId,
-    after: Option<Ts>,
+    request::Thread { room, id, after }: request::Thread,
 ) -> Result<answer::Thread, RequestError> {
-    let room = context.authorize_room(room)?;
+    let room = context.authorize_room(&room)?;
     let rooms = context.stored_rooms(&room);
     let read = move |reader: &Reader, _: &HeldLogs| {
         let thread = reader
@@ -105,7 +102,7 @@ pub(super) async fn page(
 
 pub(super) async fn broadcast(
     context: &RequestContext,
-    id: MessageId,
+    request::BroadcastReply { id }: request::BroadcastReply,
 ) -> Result<answer::Done, RequestError> {
     let shared = &context.shared;
     let uid = &context.user.uid;

@@ -1,13 +1,13 @@
 //! The request `uncalled`, for a script that does not stay long enough to be told by the frame of that name.
 
-use chat_protocol::{MessageId, answer};
+use chat_protocol::{answer, request};
 
 use crate::dispatch::message_links::readable_message;
 use crate::dispatch::{RequestContext, RequestError};
 
 pub(super) async fn words(
     context: &RequestContext,
-    id: MessageId,
+    request::Uncalled { id }: request::Uncalled,
 ) -> Result<answer::Uncalled, RequestError> {
     let shared = &context.shared;
     let uid = &context.user.uid;

@@ -4,42 +4,191 @@
 //! response is sent once enough nodes have written the event to disk.
 
 use chat_common::lock::lock;
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::limits::{REACTIONS_BYTES_MAX, REACTIONS_MAX};
 use chat_protocol::server::{Done, Message, Sent, TopicChanged};
 use chat_protocol::{
     Body, ErrorCode, MessageId, Nonce, Refusal, RoomKey, RoomRef, ServerFrame, Ts, Uid, UserName,
+    answer, request,
 };
 
-use super::{RequestContext, RequestError, deleter};
+use super::{Reply, RequestContext, RequestError, Started, deleter};
 use crate::accounts::facts::{DeviceSignIn, SignedOut};
 use crate::online::names::Stay;
-use crate::session::{Answer, Handling, Rights};
+use crate::session::Rights;
 use crate::store::{NewEvent, StoreError, WriteReceipt};
 
-/// The response that a write gets. `Message` and `Topic` hold the value that is echoed back to the client.
-enum ResponseKind {
-    Message(Nonce),
-    Topic(String),
-    /// An edit, a deletion or a reaction; the response is `ok`.
-    Change,
+/// The response that a write gets. It holds the value that the answer repeats.
+trait WriteResponse: Send + 'static {
+    type Answer: 'static;
+
+    fn reply(
+        self,
+        context: RequestContext,
+        receipt: WriteReceipt,
+        copies: u32,
+    ) -> Reply<Self::Answer>;
 }
 
-/// Stores the user's event, and responds once enough nodes have written it to disk.
-pub(super) fn write_event(
+struct MessageSent(Nonce);
+
+struct TopicSet(String);
+
+/// An edit, a deletion or a reaction.
+struct MessageChanged;
+
+impl WriteResponse for MessageSent {
+    type Answer = Sent;
+
+    fn reply(self, context: RequestContext, receipt: WriteReceipt, copies: u32) -> Reply<Sent> {
+        let WriteReceipt {
+            id, room, place, ..
+        } = receipt;
+        let notice = successor_notice(&context, &room);
+        let sent = Sent {
+            room: context.room_label(&room),
+            nonce: self.0,
+            id,
+            ts: place.ts,
+            origin: place.origin,
+            seq: place.seq,
+            copies,
+        };
+        Reply::to(context.re, sent).preceded_by(notice)
+    }
+}
+
+impl WriteResponse for TopicSet {
+    type Answer = TopicChanged;
+
+    fn reply(self, context: RequestContext, receipt: WriteReceipt, _: u32) -> Reply<TopicChanged> {
+        let WriteReceipt { room, place, .. } = receipt;
+        let name = context.shared.people().name(&context.user.uid).cloned();
+        let changed = TopicChanged {
+            room: context.room_label(&room),
+            topic: self.0,
+            user: name.map_or_else(String::new, |name| name.to_string()),
+            ts: place.ts,
+            origin: place.origin,
+            seq: place.seq,
+        };
+        Reply::to(context.re, changed)
+    }
+}
+
+impl WriteResponse for MessageChanged {
+    type Answer = Done;
+
+    fn reply(self, context: RequestContext, receipt: WriteReceipt, _: u32) -> Reply<Done> {
+        Reply::to(context.re, Done::at(receipt.place))
+    }
+}
+
+pub(super) fn send(context: RequestContext, request: request::Send) -> Started<answer::Sent> {
+    let request::Send {
+        room,
+        text,
+        nonce,
+        reply_to,
+        after,
+    } = request;
+    let nonce = nonce.unwrap_or_else(new_nonce);
+    let response = MessageSent(nonce.clone());
+    write_event(
+        context,
+        room,
+        Body::Message { text, reply_to },
+        nonce,
+        after,
+        response,
+    )
+}
+
+pub(super) fn edit(context: RequestContext, request: request::Edit) -> Started<answer::Ok> {
+    let request::Edit {
+        room,
+        id,
+        text,
+        nonce,
+        after,
+    } = request;
+    let nonce = nonce.unwrap_or_else(new_nonce);
+    write_event(
+        context,
+        room,
+        Body::Edit { id, text },
+        nonce,
+        after,
+        MessageChanged,
+    )
+}
+
+pub(super) fn delete(context: RequestContext, request: request::Delete) -> Started<answer::Ok> {
+    let request::Delete {
+        room,
+        id,
+        nonce,
+        after,
+    } = request;
+    let nonce = nonce.unwrap_or_else(new_nonce);
+    write_event(
+        context,
+        room,
+        Body::Delete { id },
+        nonce,
+        after,
+        MessageChanged,
+    )
+}
+
+pub(super) fn react(context: RequestContext, request: request::React) -> Started<answer::Ok> {
+    let request::React {
+        room,
+        id,
+        emoji,
+        on,
+        nonce,
+        after,
+    } = request;
+    let nonce = nonce.unwrap_or_else(new_nonce);
+    write_event(
+        context,
+        room,
+        Body::React { id, emoji, on },
+        nonce,
+        after,
+        MessageChanged,
+    )
+}
+
+pub(super) fn set_topic(
     context: RequestContext,
-    room: RoomRef,
-    body: Body,
-    nonce: Option<Nonce>,
-    after: Option<Ts>,
-) -> Handling {
-    if matches!(body, Body::Topic { .. })
-        && matches!(room, RoomRef::Direct(_) | RoomRef::DirectUid(_))
-    {
+    request: request::Topic,
+) -> Started<answer::Topic> {
+    let request::Topic {
+        room,
+        topic,
+        nonce,
+        after,
+    } = request;
+    if matches!(room, RoomRef::Direct(_) | RoomRef::DirectUid(_)) {
         let message = "a direct conversation has no topic";
         return context.refuse(Refusal::new(ErrorCode::BadRoom, message));
     }
+    let nonce = nonce.unwrap_or_else(new_nonce);
+    let response = TopicSet(topic.clone());
+    write_event(context, room, Body::Topic { topic }, nonce, after, response)
+}
+
+/// Stores the user's event, and responds once enough nodes have written it to disk.
+fn write_event<R: WriteResponse>(
+    context: RequestContext,
+    room: RoomRef,
+    body: Body,
+    nonce: Nonce,
+    after: Option<Ts>,
+    response: R,
+) -> Started<R::Answer> {
     let room = match context.authorize_room(&room) {
         Ok(room) => room,
         Err(denied) => return context.deny(denied),
@@ -53,20 +202,15 @@ pub(super) fn write_event(
     {
         return context.refuse(refusal);
     }
-    let nonce = nonce.unwrap_or_else(new_nonce);
     if let Body::Delete { id } = &body
         && id.uid() != context.user.uid
         && !claimed.contains(&id.uid())
         && let Some(by) = deleter(&context.shared, &context.user.uid, &room, &id.uid())
     {
         let id = id.clone();
-        return context.run_alone(|context| delete_of_other(context, by, room, id, nonce));
+        return context
+            .run_alone(|context| delete_of_other(context, by, room, id, nonce, response));
     }
-    let kind = match &body {
-        Body::Message { .. } => ResponseKind::Message(nonce.clone()),
-        Body::Topic { topic } => ResponseKind::Topic(topic.clone()),
-        Body::Edit { .. } | Body::Delete { .. } | Body::React { .. } => ResponseKind::Change,
-    };
     // The user may have chatted under a guest account earlier. The message to edit, delete or react to may be in a
     // direct conversation of that account.
     let other_rooms = match &body {
@@ -87,16 +231,16 @@ pub(super) fn write_event(
     if matches!(event.body, Body::React { on: true, .. }) {
         return context.run_alone(|context| async move {
             check_reaction_fits(&context, &event, &elsewhere).await?;
-            Ok(store_and_respond(context, event, elsewhere, kind).await)
+            Ok(store_and_respond(context, event, elsewhere, response).await)
         });
     }
     if matches!(event.body, Body::React { .. }) && !claimed.is_empty() {
         return context.run_alone(|context| async move {
             remove_imported_reactions(&context, &event, &claimed).await?;
-            Ok(store_and_respond(context, event, elsewhere, kind).await)
+            Ok(store_and_respond(context, event, elsewhere, response).await)
         });
     }
-    submit(context, event, elsewhere, kind)
+    submit(context, event, elsewhere, response)
 }
 
 /// A pasted password must be removable wherever it can be read. So only a moderator who is muted may not delete.
@@ -117,28 +261,28 @@ fn check_may_change(
     }
 }
 
-fn submit(
+fn submit<R: WriteResponse>(
     context: RequestContext,
     event: NewEvent,
     elsewhere: Vec<NewEvent>,
-    kind: ResponseKind,
-) -> Handling {
+    response: R,
+) -> Started<R::Answer> {
     if !elsewhere.is_empty() {
-        // The rooms are tried one by one until the message is found. `Handling::Alone` makes the session's next
+        // The rooms are tried one by one until the message is found. Running alone makes the session's next
         // requests wait, so that they cannot overtake this event.
-        return Handling::Alone(Box::pin(store_and_respond(context, event, elsewhere, kind)));
+        return Started::alone(store_and_respond(context, event, elsewhere, response));
     }
     match context.shared.store.try_reserve() {
         Ok(slot) => {
             let ticket = slot.submit(event);
-            Handling::Stored(Box::pin(async move {
+            Started::stored(async move {
                 let stored = ticket.await;
-                respond(context, stored, kind).await
-            }))
+                respond(context, stored, response).await
+            })
         }
         // The store's queue is full, so this session's next requests wait until this event is stored.
         Err(StoreError::Busy) => {
-            Handling::Alone(Box::pin(store_and_respond(context, event, elsewhere, kind)))
+            Started::alone(store_and_respond(context, event, elsewhere, response))
         }
         Err(error) => context.deny(error.into()),
     }
@@ -156,7 +300,7 @@ fn claimed_people(context: &RequestContext, body: &Body) -> Vec<Uid> {
     }
 }
 
-/// Nodes of all versions take an edit or a deletion only from the message's author, so it goes in the claimed person's name.
+/// Nodes take an edit or a deletion only from the message's author, so it goes in the claimed person's name.
 fn as_author(mut event: NewEvent, claimed: &[Uid]) -> NewEvent {
     if let Body::Edit { id, .. } | Body::Delete { id } = &event.body
         && claimed.contains(&id.uid())
@@ -278,13 +422,14 @@ async fn check_reaction_fits(
 }
 
 /// Deletes another user's message. `by` names the person who deletes it, for the audit log.
-async fn delete_of_other(
+async fn delete_of_other<R: WriteResponse>(
     context: RequestContext,
     by: Author,
     room: RoomKey,
     id: MessageId,
     nonce: Nonce,
-) -> Result<Answer, RequestError> {
+    response: R,
+) -> Result<Reply<R::Answer>, RequestError> {
     let asked = id.clone();
     let found = context
         .shared
@@ -324,7 +469,7 @@ async fn delete_of_other(
         after: None,
     };
     let stored = context.shared.store.submit(event).await;
-    Ok(respond(context, stored, ResponseKind::Change).await)
+    Ok(respond(context, stored, response).await)
 }
 
 async fn store(context: &RequestContext, event: NewEvent) -> Result<WriteReceipt, StoreError> {
@@ -333,12 +478,12 @@ async fn store(context: &RequestContext, event: NewEvent) -> Result<WriteReceipt
 
 /// Stores the event. If its target message is not in `event.room`, tries each event in `elsewhere` instead. Those are
 /// copies of the event for the direct conversations of the user's former guest accounts.
-async fn store_and_respond(
+async fn store_and_respond<R: WriteResponse>(
     context: RequestContext,
     event: NewEvent,
     elsewhere: Vec<NewEvent>,
-    kind: ResponseKind,
-) -> Answer {
+    response: R,
+) -> Reply<R::Answer> {
     let mut stored = store(&context, event).await;
     for event in elsewhere {
         if !matches!(stored, Err(StoreError::NoSuchMessage)) {
@@ -346,18 +491,21 @@ async fn store_and_respond(
         }
         stored = store(&context, event).await;
     }
-    respond(context, stored, kind).await
+    respond(context, stored, response).await
 }
 
 /// Returns the response, once enough nodes have written the event to disk.
-async fn respond(
+async fn respond<R: WriteResponse>(
     context: RequestContext,
     stored: Result<WriteReceipt, StoreError>,
-    kind: ResponseKind,
-) -> Answer {
+    response: R,
+) -> Reply<R::Answer> {
     let placed = match stored {
         Ok(placed) => placed,
-        Err(error) => return context.store_failure(error),
+        Err(error) => {
+            let refusal = context.store_failure(error);
+            return context.refusal_reply(refusal);
+        }
     };
     if matches!(context.user.rights, Rights::App { .. }) && !placed.repeated {
         let user = &context.user;
@@ -365,45 +513,7 @@ async fn respond(
         lock(&context.shared.app_limits).count(&user.uid, (user.session, placed.id.clone()), now);
     }
     let copies = context.shared.copies(&placed).await;
-    let WriteReceipt {
-        id, room, place, ..
-    } = placed;
-    let notice = match &kind {
-        ResponseKind::Message(_) => successor_notice(&context, &room),
-        ResponseKind::Topic(_) | ResponseKind::Change => None,
-    };
-    let response = match kind {
-        ResponseKind::Message(nonce) => ServerFrame::Sent(Sent {
-            room: context.room_label(&room),
-            re: context.re,
-            nonce,
-            id,
-            ts: place.ts,
-            origin: place.origin,
-            seq: place.seq,
-            copies,
-        }),
-        ResponseKind::Topic(topic) => {
-            let people = context.shared.people();
-            let name = people.name(&context.user.uid);
-            let user = name.map_or_else(String::new, ToString::to_string);
-            drop(people);
-            ServerFrame::Topic(TopicChanged {
-                room: context.room_label(&room),
-                re: context.re,
-                topic,
-                user,
-                ts: place.ts,
-                origin: place.origin,
-                seq: place.seq,
-            })
-        }
-        ResponseKind::Change => ServerFrame::Ok(Done::at(context.re, place)),
-    };
-    Answer {
-        frames: notice.into_iter().chain([response]).collect(),
-        effects: Vec::new(),
-    }
+    response.reply(context, placed, copies)
 }
 
 /// If the recipient of a direct message is a guest who has moved to another account, returns a notice that points the
@@ -412,11 +522,9 @@ fn successor_notice(context: &RequestContext, room: &RoomKey) -> Option<ServerFr
     let uid = &context.user.uid;
     let write_to = context.shared.people().successor_room(room, uid)?;
     let is_new = context.user.learn_successor(room.other_side(uid)?);
-    is_new.then(|| {
-        ServerFrame::Account(AccountAnswer::Successor {
-            room: context.room_label(room),
-            write_to: context.room_label(&write_to),
-        })
+    is_new.then(|| ServerFrame::Successor {
+        room: context.room_label(room),
+        write_to: context.room_label(&write_to),
     })
 }
 

@@ -10,9 +10,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use chat_markup::Mentions;
 use chat_protocol::register::Register;
-use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::Message;
-use chat_protocol::{RoomKey, RoomName, Ts, Uid};
+use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, Uid};
 use tokio::sync::mpsc;
 
 use crate::dispatch::{reply_effect, states_for_followers};
@@ -69,7 +68,7 @@ pub(crate) fn start(shared: Arc<Shared>) -> (MentionQueue, impl Future<Output = 
             deliver(&shared, next, named).await;
             if waiting.is_empty() && has_overflowed.swap(false, Ordering::Relaxed) {
                 let everybody = shared.watchers.all();
-                shared.tell_watchers(&everybody, ExtensionBody::ThreadsChanged { state: None });
+                shared.tell_watchers(&everybody, ServerFrame::ThreadsChanged { state: None });
                 everybody
                     .iter()
                     .for_each(|uid| shared.show_unread_changed(uid, None));
@@ -140,7 +139,7 @@ fn notify_added_people(
         if shared.can_be_notified(&uid, room) && !ignores(shared, &uid, &message.uid) {
             let mut message = Box::new(message.clone());
             shared.access().view(room, &uid).apply_to(&mut message);
-            shared.tell_watchers([&uid], ExtensionBody::Mentioned { message });
+            shared.tell_watchers([&uid], ServerFrame::Mentioned { message });
         }
     }
 }
@@ -164,7 +163,7 @@ fn tell_of_uncalled(shared: &Shared, room: &RoomKey, message: &Message) {
     if !words.is_empty() {
         let room = shared.access().room_label(room, &message.uid);
         let id = message.id.clone();
-        shared.tell_watchers([&message.uid], ExtensionBody::Uncalled { room, id, words });
+        shared.tell_watchers([&message.uid], ServerFrame::Uncalled { room, id, words });
     }
 }
 
@@ -208,14 +207,14 @@ async fn notify_followers(
         shared.access().view(room, uid).apply_to(&mut message);
         let state = states.remove(uid);
         if shared.has_session_in(uid, room) {
-            shared.tell_thread_state(uid, state, read_at, |state| ExtensionBody::ThreadCalled {
+            shared.tell_thread_state(uid, state, read_at, |state| ServerFrame::ThreadCalled {
                 thread,
                 message,
                 state,
             });
             shared.show_count_change(uid, Some(room), CountChange::Reply(reply.id.clone()));
         } else if effect.notified_outside.contains(uid) {
-            shared.tell_thread_state(uid, state, read_at, |state| ExtensionBody::ThreadsChanged {
+            shared.tell_thread_state(uid, state, read_at, |state| ServerFrame::ThreadsChanged {
                 state,
             });
             // One that names the user comes as any other mention does.
@@ -223,7 +222,7 @@ async fn notify_followers(
                 .people_named_in(reply.text.as_deref().unwrap_or_default(), reply.ts)
                 .contains(uid)
             {
-                shared.tell_watchers([uid], ExtensionBody::Mentioned { message });
+                shared.tell_watchers([uid], ServerFrame::Mentioned { message });
             }
         }
     }
@@ -256,9 +255,9 @@ async fn notify_in_room(
         shared.access().view(&key, uid).apply_to(&mut message);
         shared.watchers.set_mentioned_in(uid, &room, true);
         let notice = if shared.has_session_in(uid, &key) {
-            ExtensionBody::Called { message }
+            ServerFrame::Called { message }
         } else {
-            ExtensionBody::Mentioned { message }
+            ServerFrame::Mentioned { message }
         };
         shared.tell_watchers([uid], notice);
     }

@@ -227,7 +227,6 @@ impl People {
     pub fn present(&self, room: &RoomName, label: String) -> ServerFrame {
         let users = self.presence.users(room, ROOM_USERS_LISTED + 1);
         ServerFrame::UserListUpdate(UserListUpdate {
-            re: None,
             room: label,
             total: self.presence.total(room),
             joined: Vec::new(),

@@ -15,9 +15,8 @@ mod shared_rooms;
 use std::sync::{Mutex, MutexGuard};
 
 use chat_common::lock::lock;
-use chat_protocol::requests::ExtensionBody;
 use chat_protocol::server::MemberInfo;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Uid};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, ServerFrame, Uid};
 
 pub(crate) use self::shared_rooms::SharedRooms;
 use crate::accounts::ALARMS_APP;
@@ -95,28 +94,28 @@ impl RoomAccess<'_> {
     }
 
     /// Takes the people and rooms that do not exist for an external member out of a frame that is the same for all others.
-    pub(crate) fn restrict(&self, body: &mut ExtensionBody, uid: &Uid) {
+    pub(crate) fn restrict(&self, body: &mut ServerFrame, uid: &Uid) {
         match body {
             _ if !self
                 .accounts
                 .look(|accounts| accounts.is_external(accounts.maker_or_self(uid))) => {}
-            ExtensionBody::Directory { people, .. } => {
+            ServerFrame::Directory { people, .. } => {
                 people.retain(|person| self.may_know(uid, &person.uid))
             }
-            ExtensionBody::Groups { groups, .. } => groups.retain_mut(|group| {
+            ServerFrame::Groups { groups, .. } => groups.retain_mut(|group| {
                 group
                     .members
                     .retain(|member| self.may_know(uid, &member.uid));
                 !group.members.is_empty()
             }),
-            ExtensionBody::UrgentMessages { messages } => {
+            ServerFrame::UrgentMessages { messages } => {
                 for message in messages {
                     message
                         .people
                         .retain(|person| self.may_know(uid, &person.uid));
                 }
             }
-            ExtensionBody::Team(team) => team.rooms.clear(),
+            ServerFrame::Team(team) => team.rooms.clear(),
             _ => {}
         }
     }

@@ -74,7 +74,6 @@ pub fn topic(event: &Event, room: &str) -> Option<ServerFrame> {
         return None;
     };
     Some(ServerFrame::Topic(TopicChanged {
-        re: None,
         room: room.to_owned(),
         topic: topic.clone(),
         user: event.name.as_str().to_owned(),

@@ -3,35 +3,16 @@
 use std::collections::VecDeque;
 use std::task::{Context, Poll, ready};
 
-use chat_protocol::requests::ExtensionFrame;
-use futures_util::future::BoxFuture;
-
 use super::response::{Answer, Handling};
 
 /// Maximum pending requests per session. At this limit the node accepts no further requests from the session. The limit
 /// is high enough for a single sender to fill a whole store transaction.
 pub const IN_FLIGHT_MAX: usize = 256;
 
-/// The response to a request of either kind. An [`Answer`] can hold only the frames of version 0.2.0.
-#[derive(Debug)]
-pub(crate) enum Reply {
-    Released(Answer),
-    Extension(Box<ExtensionFrame>),
-    /// The frame comes first, and says what a released error cannot.
-    Explained(Box<ExtensionFrame>, Answer),
-}
-
-/// The result of starting a request of either kind.
-pub(crate) enum PendingReply {
-    Released(Handling),
-    /// The request runs alone, like [`Handling::Alone`].
-    Extension(BoxFuture<'static, Reply>),
-}
-
 /// Responses in the order of their requests.
 #[derive(Default)]
 pub struct AnswerQueue {
-    queue: VecDeque<PendingReply>,
+    queue: VecDeque<Handling>,
     /// Whether the queue contains a request that runs alone: until it has finished, the node takes no further request
     /// of the session.
     is_exclusive: bool,
@@ -47,21 +28,14 @@ impl AnswerQueue {
         self.queue.is_empty()
     }
 
-    /// Returns whether the request that runs now came after version 0.2.0, as all counts of unread messages did.
-    pub(crate) fn runs_extension(&self) -> bool {
-        matches!(self.queue.front(), Some(PendingReply::Extension(_)))
+    /// Returns whether the session's latest request runs now, and alone.
+    pub(crate) fn runs_alone(&self) -> bool {
+        matches!(self.queue.front(), Some(Handling::Alone(_)))
     }
 
     pub fn push(&mut self, handling: Handling) {
-        self.push_reply(PendingReply::Released(handling));
-    }
-
-    pub(crate) fn push_reply(&mut self, reply: PendingReply) {
-        self.is_exclusive |= matches!(
-            reply,
-            PendingReply::Released(Handling::Alone(_)) | PendingReply::Extension(_)
-        );
-        self.queue.push_back(reply);
+        self.is_exclusive |= matches!(handling, Handling::Alone(_));
+        self.queue.push_back(handling);
     }
 
     /// Returns the next response. Stays pending while no response is ready. Cancel-safe.
@@ -71,28 +45,12 @@ impl AnswerQueue {
 
     /// Returns the next response if it is ready. Otherwise, registers the waker of `context`.
     pub fn poll_next(&mut self, context: &mut Context<'_>) -> Poll<Answer> {
-        self.poll_reply(context).map(|reply| match reply {
-            Reply::Released(answer) | Reply::Explained(_, answer) => answer,
-            // Callers of the public methods cannot queue such a reply.
-            Reply::Extension(_) => Answer::none(),
-        })
-    }
-
-    /// Like [`AnswerQueue::next`], for replies of either kind.
-    pub(crate) async fn next_reply(&mut self) -> Reply {
-        std::future::poll_fn(|context| self.poll_reply(context)).await
-    }
-
-    pub(crate) fn poll_reply(&mut self, context: &mut Context<'_>) -> Poll<Reply> {
         let answer = match self.queue.front_mut() {
             None => return Poll::Pending,
-            Some(PendingReply::Released(Handling::Now(answer))) => {
-                Reply::Released(std::mem::take(answer))
+            Some(Handling::Now(answer)) => std::mem::take(answer),
+            Some(Handling::Stored(coming) | Handling::Alone(coming)) => {
+                ready!(coming.as_mut().poll(context))
             }
-            Some(PendingReply::Released(Handling::Stored(coming) | Handling::Alone(coming))) => {
-                Reply::Released(ready!(coming.as_mut().poll(context)))
-            }
-            Some(PendingReply::Extension(coming)) => ready!(coming.as_mut().poll(context)),
         };
         self.queue.pop_front();
         if self.queue.is_empty() {
@@ -115,11 +73,7 @@ mod tests {
 
     fn pong(time: i64) -> Answer {
         let time = Ts(time);
-        Answer::frame(ServerFrame::Pong(Pong {
-            re: None,
-            time,
-            stores: None,
-        }))
+        Answer::frame(ServerFrame::Pong(Pong { time, stores: None }))
     }
 
     fn coming() -> (oneshot::Sender<Answer>, AnswerFuture) {
@@ -128,8 +82,8 @@ mod tests {
     }
 
     fn time(answer: Option<Answer>) -> Option<i64> {
-        answer.map(|answer| match &answer.frames[..] {
-            [ServerFrame::Pong(pong)] => pong.time.0,
+        answer.map(|answer| match &answer.frames[0].frame {
+            ServerFrame::Pong(pong) => pong.time.0,
             other => panic!("{other:?}"),
         })
     }

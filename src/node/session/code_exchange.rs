@@ -1,16 +1,17 @@
 //! The code of a second factor on its way to a `user_join` or `password`, and the node's question for one on its way
-//! back. The released requests and errors have no fields for either.
+//! back. Both travel as frames of their own.
 
 use std::sync::Mutex;
 
 use chat_common::lock::lock;
-use chat_protocol::requests::{ExtensionBody, FactorSetup};
+use chat_protocol::ServerFrame;
+use chat_protocol::requests::FactorSetup;
 
 #[derive(Default)]
 pub(crate) struct CodeExchange {
     /// With the id of the setup that it is from.
     code: Mutex<Option<(String, Option<String>)>>,
-    question: Mutex<Option<ExtensionBody>>,
+    question: Mutex<Option<ServerFrame>>,
 }
 
 impl CodeExchange {
@@ -27,10 +28,10 @@ impl CodeExchange {
 
     pub(crate) fn ask(&self, setup: Option<FactorSetup>) {
         let setup = setup.map(Box::new);
-        *lock(&self.question) = Some(ExtensionBody::SecondFactorNeeded { setup });
+        *lock(&self.question) = Some(ServerFrame::SecondFactorNeeded { setup });
     }
 
-    pub(crate) fn take_question(&self) -> Option<ExtensionBody> {
+    pub(crate) fn take_question(&self) -> Option<ServerFrame> {
         lock(&self.question).take()
     }
 }

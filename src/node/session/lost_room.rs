@@ -1,7 +1,6 @@
 //! The notice that a session has lost access to a room, or to its name.
 
 use chat_protocol::ServerFrame;
-use chat_protocol::accounts::AccountAnswer;
 
 use crate::rooms::ChannelKey;
 
@@ -17,10 +16,7 @@ pub struct LostRoom {
 impl LostRoom {
     /// Returns whether the user may still read the room, but under a new name.
     pub fn has_new_name(&self) -> bool {
-        matches!(
-            &self.frame,
-            ServerFrame::Account(AccountAnswer::Expelled { now: Some(_), .. })
-        )
+        matches!(&self.frame, ServerFrame::Expelled { now: Some(_), .. })
     }
 
     /// Creates the notice for the client. `now` is the channel from which the user may read the room from now on;
@@ -28,10 +24,10 @@ impl LostRoom {
     pub(super) fn new(channel: &ChannelKey, now: Option<ChannelKey>) -> LostRoom {
         LostRoom {
             channel: channel.clone(),
-            frame: ServerFrame::Account(AccountAnswer::Expelled {
+            frame: ServerFrame::Expelled {
                 room: channel.room_label().unwrap_or_default(),
                 now: now.and_then(|now| now.room_label()),
-            }),
+            },
         }
     }
 }

@@ -21,14 +21,14 @@ use std::sync::{Arc, Mutex};
 
 pub(crate) use self::code_exchange::CodeExchange;
 pub use answer_queue::{AnswerQueue, IN_FLIGHT_MAX};
-pub(crate) use answer_queue::{PendingReply, Reply};
 use chat_common::lock::lock;
 use chat_protocol::health::Fitness;
 use chat_protocol::limits::SESSION_ROOMS_MAX;
 use chat_protocol::presence::LeaveReason;
+use chat_protocol::requests::Lane;
 use chat_protocol::server::CloseReason;
 use chat_protocol::soft::DeviceRecord;
-use chat_protocol::{ErrorCode, Refusal, RoomName, ServerFrame, Ts, Uid};
+use chat_protocol::{ErrorCode, Refusal, RoomName, Ts, Uid};
 pub use limits::{FLOOD_REFUSALS, FLOOD_WINDOW, Kind, SessionLimits, Verdict};
 pub use lost_room::LostRoom;
 pub use response::{
@@ -64,11 +64,11 @@ pub struct NodeSession {
     secure: bool,
     limits: Option<Box<SessionLimits>>,
     /// Whether the session uses text mode, in which a person types the requests by hand, for example over `telnet`.
-    text_mode: bool,
+    pub(crate) text_mode: bool,
     /// Whether the client will not keep its token, as over `telnet` and IRC.
     keeps_no_token: bool,
-    /// The field `short_read` of the present request.
-    pub(crate) wants_short_read: bool,
+    /// The lane of the latest request.
+    pub(crate) lane: Lane,
     /// Whether the client has sent `keep_alive`.
     pub(crate) wants_pongs: bool,
     /// The node's fitness as the client knows it; `None` unless the client has asked.
@@ -145,7 +145,7 @@ impl NodeSession {
             secure,
             text_mode: false,
             keeps_no_token: false,
-            wants_short_read: false,
+            lane: Lane::default(),
             wants_pongs: false,
             told_fitness: None,
             background_read: None,
@@ -350,10 +350,7 @@ impl NodeSession {
         if !entries.any(is_lost) {
             return answer;
         }
-        let re = answer.frames.into_iter().find_map(|frame| match frame {
-            ServerFrame::Room(room) => room.re,
-            _ => None,
-        });
+        let re = answer.frames.into_iter().find_map(|response| response.re);
         let message = "you are not in this private room any more";
         let mut refused = Answer::refused(re, Refusal::new(ErrorCode::NoSuchRoom, message));
         let effects = answer.effects.into_iter();

@@ -4,8 +4,8 @@ use std::future::Future;
 use std::pin::Pin;
 use std::time::Duration;
 
-use chat_protocol::server::{CloseReason, Disconnect, ErrorFrame};
-use chat_protocol::{ErrorCode, Re, Refusal, RoomRef, ServerFrame, Ts, Uid, UserName};
+use chat_protocol::server::{CloseReason, Disconnect};
+use chat_protocol::{ErrorCode, Re, Refusal, Response, RoomRef, ServerFrame, Ts, Uid, UserName};
 
 use crate::accounts::facts::SignedOut;
 use crate::online::names::Stay;
@@ -18,7 +18,7 @@ const TOO_MANY_RETRY_MS: u64 = 5_000;
 /// it has written them.
 #[derive(Debug, Default)]
 pub struct Answer {
-    pub frames: Vec<ServerFrame>,
+    pub frames: Vec<Response>,
     pub effects: Vec<Effect>,
 }
 
@@ -103,16 +103,16 @@ impl Answer {
         Answer::default()
     }
 
-    pub fn frame(frame: ServerFrame) -> Answer {
+    pub fn frame(frame: impl Into<Response>) -> Answer {
         Answer {
-            frames: vec![frame],
+            frames: vec![frame.into()],
             effects: Vec::new(),
         }
     }
 
     /// Returns an `error` frame.
     pub fn refused(re: Option<Re>, refusal: Refusal) -> Answer {
-        Answer::frame(ServerFrame::Error(ErrorFrame::new(re, refusal)))
+        Answer::frame(Response::to(re, refusal))
     }
 
     /// Returns a `disconnect` frame, after which the session is closed.
@@ -143,7 +143,7 @@ pub fn too_many_connections(max: usize) -> [ServerFrame; 2] {
     };
     let reason = CloseReason::TooManyConnections;
     [
-        ServerFrame::Error(ErrorFrame::new(None, refusal)),
+        refusal.into(),
         ServerFrame::Disconnect(Disconnect { reason, message }),
     ]
 }
@@ -197,8 +197,11 @@ impl Handling {
         Handling::Alone(Box::pin(std::future::ready(answer)))
     }
 
-    /// Returns a frame as a response that is ready.
-    pub fn frame(frame: ServerFrame) -> Handling {
-        Handling::Now(Answer::frame(frame))
+    /// Waits for the response.
+    pub async fn answer(self) -> Answer {
+        match self {
+            Handling::Now(answer) => answer,
+            Handling::Stored(coming) | Handling::Alone(coming) => coming.await,
+        }
     }
 }

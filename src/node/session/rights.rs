@@ -2,7 +2,7 @@
 //! An app may only write to some rooms. If it may read them, it also takes part in direct conversations.
 
 use chat_protocol::requests::{Right, Rule};
-use chat_protocol::{ClientFrame, ClientFrameExt, ErrorCode, Refusal, RoomName, RoomRef};
+use chat_protocol::{ClientFrame, ErrorCode, Refusal, RoomName, RoomRef};
 
 /// The requests that a session may make.
 #[derive(Clone, Debug, PartialEq, Eq)]

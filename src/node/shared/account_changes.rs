@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
-use chat_protocol::accounts::{Access, AccountAnswer};
+use chat_protocol::accounts::Access;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::BY_IMPORT;
 use chat_protocol::fact::{Author, Change, Fact, Rank, RoomRole};
@@ -229,7 +229,6 @@ impl Shared {
             let total = self.people().presence.total(name);
             for (key, view) in self.access().channels_of(&room) {
                 let frame = ServerFrame::UserListUpdate(UserListUpdate {
-                    re: None,
                     room: view.label,
                     total,
                     joined: Vec::new(),
@@ -251,7 +250,7 @@ impl Shared {
             } => return kept.iter().for_each(|uid| self.ask_for_password(uid)),
             Change::Rank { uid, .. } => {
                 let rank = self.accounts.look(|accounts| accounts.rank(uid));
-                (uid, AccountAnswer::Rank { rank })
+                (uid, ServerFrame::Rank { rank })
             }
             Change::Muted { uid, room, until } => {
                 let now = self.now();
@@ -265,7 +264,7 @@ impl Shared {
                 }
                 let label =
                     |room: &RoomName| self.access().room_label(&RoomKey::Room(room.clone()), uid);
-                let notice = AccountAnswer::Muted {
+                let notice = ServerFrame::Muted {
                     room: asked.map(label),
                     until: current,
                     why: fact.why.clone(),
@@ -309,7 +308,7 @@ impl Shared {
                 let room = self.access().room_label(&RoomKey::Room(room.clone()), uid);
                 let by = self.people().name(by).map(ToString::to_string);
                 let by = by.unwrap_or_default();
-                (uid, AccountAnswer::Invited { room, by, manager })
+                (uid, ServerFrame::Invited { room, by, manager })
             }
             Change::Successor {
                 uid: guest,
@@ -349,7 +348,7 @@ impl Shared {
                 partners.take(CONVERSATIONS_OPENED).map(label).collect()
             };
             for room in labels {
-                shared.notify_user(&user, AccountAnswer::Joined { room }, None);
+                shared.notify_user(&user, ServerFrame::Joined { room }, None);
             }
         });
     }
@@ -359,7 +358,7 @@ impl Shared {
     fn ask_for_password(&self, guest: &Uid) {
         let rank = self.accounts.look(|accounts| accounts.rank(guest));
         if rank == Rank::Guest {
-            self.notify_user(guest, AccountAnswer::Kept, None);
+            self.notify_user(guest, ServerFrame::Kept {}, None);
         }
     }
 

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, Rank};
 use chat_protocol::requests::on_demand::CROWDED_ABOVE;
-use chat_protocol::requests::{ExtensionBody, NamedUser, Person, PersonPresence};
-use chat_protocol::{RoomKey, RoomName, Ts, Uid};
+use chat_protocol::requests::{NamedUser, Person, PersonPresence};
+use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, Uid};
 
 use super::Shared;
 use crate::accounts::facts::Accounts;
@@ -275,7 +275,7 @@ impl Shared {
         let is_in_room = |user: &Uid| people.presence.rooms_of(user).any(|open| open == room);
         users.retain(|user| user == uid || (is_listed && is_in_room(user)));
         drop(people);
-        let notice = ExtensionBody::MemberChanged {
+        let notice = ServerFrame::MemberChanged {
             room: self.access().room_label(&key, uid),
             user: self.named_user(uid),
             member,
@@ -284,8 +284,8 @@ impl Shared {
     }
 }
 
-fn notice(people: Vec<Person>, apps: Vec<Uid>) -> ExtensionBody {
-    ExtensionBody::Directory {
+fn notice(people: Vec<Person>, apps: Vec<Uid>) -> ServerFrame {
+    ServerFrame::Directory {
         people,
         apps,
         next: None,

@@ -37,7 +37,6 @@ use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::ClusterKey;
 use chat_protocol::MessageId;
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::fact::Rank;
 use chat_protocol::presence::UserRecord;
 use chat_protocol::public_url::PublicUrl;
@@ -421,15 +420,14 @@ impl Shared {
 
     /// Sends a notice about the user's account or rooms to the user's sessions on this node, except the session
     /// `except`.
-    pub fn notify_user(&self, uid: &Uid, notice: AccountAnswer, except: Option<SessionId>) {
-        let frame = ServerFrame::Account(notice);
+    pub fn notify_user(&self, uid: &Uid, frame: ServerFrame, except: Option<SessionId>) {
         let key = ChannelKey::Personal(uid.clone());
         self.hub.say(&key, &frame, except.map(Except::Session));
     }
 
     /// Tells the user's sessions on this node that another device has signed in.
     pub fn announce_device(&self, device: &DeviceRecord) {
-        let notice = AccountAnswer::SignedIn {
+        let notice = ServerFrame::SignedIn {
             device: device.name.clone(),
             address: device.address.clone(),
         };
@@ -453,7 +451,7 @@ impl Shared {
             open.find(|(_, open)| is_on_device(open)).map(|(id, _)| *id)
         };
         let until = replacement.until;
-        self.notify_user(uid, AccountAnswer::PasswordReplaced { until }, session);
+        self.notify_user(uid, ServerFrame::PasswordReplaced { until }, session);
     }
 
     fn save_soon(self: &Arc<Self>, rows: Vec<SoftRow>) {
@@ -521,7 +519,7 @@ impl Shared {
     pub fn show_joined(&self, uid: &Uid, room: &RoomName, except: Option<SessionId>) {
         let channel = self.access().visible_channel(room, uid);
         if let Some(room) = channel.and_then(|channel| channel.room_label()) {
-            self.notify_user(uid, AccountAnswer::Joined { room }, except);
+            self.notify_user(uid, ServerFrame::Joined { room }, except);
         }
     }
 

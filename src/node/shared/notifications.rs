@@ -12,9 +12,9 @@ use chat_protocol::health::is_alarm_message;
 use chat_protocol::notify::{NotifySettings, TargetInfo, TargetKind};
 use chat_protocol::paging::AckToken;
 use chat_protocol::register::{Preference, RoomFlag, Stamped};
-use chat_protocol::requests::{ExtensionBody, IgnoredUser, UserPreferences};
+use chat_protocol::requests::{IgnoredUser, UserPreferences};
 use chat_protocol::soft::SoftRow;
-use chat_protocol::{ErrorCode, MessageId, Refusal, Ts, Uid};
+use chat_protocol::{ErrorCode, MessageId, Refusal, ServerFrame, Ts, Uid};
 use jiff::tz::TimeZone;
 
 use super::Shared;
@@ -120,7 +120,7 @@ impl Shared {
     pub(crate) fn announce_notify_settings(&self, uid: &Uid) {
         if self.watchers.contains(uid) {
             let settings = Box::new(self.notify_settings(uid, None));
-            self.tell_watchers([uid], ExtensionBody::Notify(settings));
+            self.tell_watchers([uid], ServerFrame::Notify(settings));
         }
     }
 
@@ -144,10 +144,7 @@ impl Shared {
 
     pub(super) fn announce_preferences(&self, uid: &Uid) {
         if self.watchers.contains(uid) {
-            self.tell_watchers(
-                [uid],
-                ExtensionBody::Preferences(self.user_preferences(uid)),
-            );
+            self.tell_watchers([uid], ServerFrame::Preferences(self.user_preferences(uid)));
         }
     }
 

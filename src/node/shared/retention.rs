@@ -2,10 +2,8 @@
 
 use std::sync::Arc;
 
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::fact::{Change, Fact};
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
-use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, VersionVector};
+use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, VersionVector, answer};
 
 use super::Shared;
 use crate::accounts::facts::RetentionLimit;
@@ -28,12 +26,11 @@ impl Shared {
         &self,
         room: Option<&RoomName>,
         label: Option<String>,
-    ) -> AccountAnswer {
+    ) -> answer::Retention {
         let limit = self
             .accounts
             .look(|accounts| accounts.retention.of(room).cloned());
-        AccountAnswer::Retention {
-            re: None,
+        answer::Retention {
             room: label,
             days: limit.as_ref().map_or(0, |limit| limit.days),
             from: limit
@@ -56,7 +53,7 @@ impl Shared {
         for key in self.hub.keys() {
             if key.room().is_some() && (changed.contains(&None) || changed.contains(&key.room())) {
                 let notice = self.retention_answer(key.room(), key.room_label());
-                self.hub.say(&key, &ServerFrame::Account(notice), None);
+                self.hub.say(&key, &notice.into(), None);
             }
         }
     }
@@ -70,11 +67,11 @@ impl Shared {
                 None | Some(_) => continue,
             };
             if let Some(channel) = self.hub.find(&key) {
-                let body = ExtensionBody::Expired {
+                let body = ServerFrame::Expired {
                     room: label,
                     before,
                 };
-                let line = ExtensionFrame { body, re: None }.encode();
+                let line = body.encode();
                 channel.push_passing(RingLine::passing(line, None));
             }
         }

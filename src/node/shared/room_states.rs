@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use chat_protocol::fact::Fact;
 use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame, RoomState};
-use chat_protocol::{RoomKey, RoomName, Uid};
+use chat_protocol::requests::RoomState;
+use chat_protocol::{RoomKey, RoomName, ServerFrame, Uid};
 
 use super::Shared;
 use crate::rooms::{ChannelKey, RingLine};
@@ -77,8 +77,8 @@ impl Shared {
         if let Some(channel) = self.hub.find(&ChannelKey::Personal(uid.clone()))
             && self.access().visible_channel(room, uid).is_some()
         {
-            let body = ExtensionBody::RoomState(self.room_state(room, uid));
-            let line = ExtensionFrame { body, re: None }.encode();
+            let body = ServerFrame::RoomState(self.room_state(room, uid));
+            let line = body.encode();
             channel.push_passing(RingLine::passing(line, None));
         }
     }

@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use chat_protocol::Uid;
 use chat_protocol::fact::{Change, Fact};
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
+use chat_protocol::{ServerFrame, Uid};
 
 use super::Shared;
 use crate::accounts::facts::SignOnLimit;
@@ -47,11 +46,11 @@ impl Shared {
 
     fn send_sign_on_due(&self, uid: &Uid, limit: Option<SignOnLimit>) {
         if let Some(channel) = self.hub.find(&ChannelKey::Personal(uid.clone())) {
-            let body = ExtensionBody::SignOnDue {
+            let body = ServerFrame::SignOnDue {
                 until: limit.as_ref().map(|limit| limit.until),
                 url: limit.and_then(|limit| limit.url),
             };
-            let line = ExtensionFrame { body, re: None }.encode();
+            let line = body.encode();
             channel.push_passing(RingLine::passing(line, None));
         }
     }

@@ -9,8 +9,8 @@ use std::sync::{Arc, OnceLock};
 use chat_common::dial::is_loopback;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, Rank};
-use chat_protocol::requests::{ExtensionBody, TeamInfo};
-use chat_protocol::{RoomName, Uid};
+use chat_protocol::requests::TeamInfo;
+use chat_protocol::{RoomName, ServerFrame, Uid};
 use tokio::sync::Notify;
 
 pub(crate) use self::admission::PendingAccess;
@@ -95,7 +95,7 @@ impl Shared {
                     concerns_all |= self.accounts.look(is_listed);
                 }
                 change if self.changes_offline_copies(change) => {
-                    self.tell_watchers(&self.watchers.all(), ExtensionBody::OfflineCopyChanged {});
+                    self.tell_watchers(&self.watchers.all(), ServerFrame::OfflineCopyChanged {});
                 }
                 change => {
                     concerns_all |= match change.extension() {
@@ -124,7 +124,7 @@ impl Shared {
             let is_told = |uid: &&Uid| {
                 self.accounts.look(|accounts| accounts.rank(uid)) == rank && is_concerned(uid, rank)
             };
-            let body = ExtensionBody::Team(self.team_info(Some(rank)));
+            let body = ServerFrame::Team(self.team_info(Some(rank)));
             self.tell_watchers(watchers.iter().filter(is_told), body);
         }
     }

@@ -6,9 +6,9 @@ use std::sync::Mutex;
 
 use chat_common::lock::lock;
 use chat_protocol::register::Register;
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame, Person, ThreadState};
+use chat_protocol::requests::{Person, ThreadState};
 use chat_protocol::soft::SoftRow;
-use chat_protocol::{MessageId, RoomKey, RoomName, Uid};
+use chat_protocol::{MessageId, RoomKey, RoomName, ServerFrame, Uid};
 
 use super::Shared;
 use crate::online::presence::Notice;
@@ -292,16 +292,15 @@ impl Shared {
     pub(crate) fn tell_watchers<'a>(
         &self,
         users: impl IntoIterator<Item = &'a Uid>,
-        body: ExtensionBody,
+        notice: ServerFrame,
     ) {
-        let encode = |frame: &ExtensionFrame| RingLine::passing(frame.encode(), None);
-        let frame = ExtensionFrame { body, re: None };
-        let line = encode(&frame);
+        let encode = |frame: &ServerFrame| RingLine::passing(frame.encode(), None);
+        let line = encode(&notice);
         for uid in users.into_iter().filter(|uid| self.watchers.contains(uid)) {
             if let Some(channel) = self.hub.find(&ChannelKey::Personal(uid.clone())) {
                 channel.push_passing(if self.access().is_external(uid) {
-                    let mut own = frame.clone();
-                    self.access().restrict(&mut own.body, uid);
+                    let mut own = notice.clone();
+                    self.access().restrict(&mut own, uid);
                     encode(&own)
                 } else {
                     line.clone()
@@ -315,23 +314,23 @@ impl Shared {
         let users = users
             .into_iter()
             .filter(|uid| self.watchers.take_room_change(uid));
-        self.tell_watchers(users, ExtensionBody::RoomsChanged {});
+        self.tell_watchers(users, ServerFrame::RoomsChanged {});
     }
 
     pub(crate) fn show_history_changed(&self) {
-        self.tell_watchers(&self.watchers.all(), ExtensionBody::HistoryChanged {});
+        self.tell_watchers(&self.watchers.all(), ServerFrame::HistoryChanged {});
     }
 
     /// Tells users which of these newly stored rows change their threads, their counts or their saved messages.
     pub(crate) fn show_marks(&self, rows: &[SoftRow]) {
         for (uid, room) in BTreeSet::from_iter(rows.iter().filter_map(Register::thread_change_in)) {
             self.watchers.note_reading(&uid);
-            self.tell_watchers([&uid], ExtensionBody::ThreadsChanged { state: None });
+            self.tell_watchers([&uid], ServerFrame::ThreadsChanged { state: None });
             self.show_unread_changed(&uid, Some(room));
         }
         let savers = BTreeSet::from_iter(rows.iter().filter_map(Register::saved_change_in));
         if !savers.is_empty() {
-            self.tell_watchers(&savers, ExtensionBody::SavedChanged {});
+            self.tell_watchers(&savers, ServerFrame::SavedChanged {});
         }
     }
 
@@ -354,7 +353,7 @@ impl Shared {
             if self.has_session_in(uid, room) && self.access().may_see(room, uid) {
                 let room = self.access().room_label(room, uid);
                 let id = reply.clone();
-                self.tell_watchers([uid], ExtensionBody::ReplyBroadcast { room, id });
+                self.tell_watchers([uid], ServerFrame::ReplyBroadcast { room, id });
             }
         }
     }
@@ -366,17 +365,14 @@ impl Shared {
         uid: &Uid,
         state: Option<ThreadState>,
         read_at: ReadingStamp,
-        notice: impl FnOnce(Option<Box<ThreadState>>) -> ExtensionBody,
+        notice: impl FnOnce(Option<Box<ThreadState>>) -> ServerFrame,
     ) {
         let channel = self.hub.find(&ChannelKey::Personal(uid.clone()));
         // The lock keeps the notices in the order of their checks.
         let mut watchers = lock(&self.watchers.0);
         if let (Some(channel), Some(changed_at)) = (channel, watchers.note_reading(uid)) {
             let body = notice(state.filter(|_| changed_at <= read_at).map(Box::new));
-            channel.push_passing(RingLine::passing(
-                ExtensionFrame { body, re: None }.encode(),
-                None,
-            ));
+            channel.push_passing(RingLine::passing(body.encode(), None));
         }
     }
 
@@ -396,7 +392,7 @@ impl Shared {
             };
             self.tell_watchers(
                 [uid],
-                ExtensionBody::UnreadChanged {
+                ServerFrame::UnreadChanged {
                     room,
                     reply,
                     only_read,

@@ -1,8 +1,8 @@
 //! A Unix socket in the data folder, with which the person who runs the node manages users, for example with the
 //! command `chat user role`. Requests on this socket need no password, because only the folder's owner can open it.
 //!
-//! A client sends requests as lines of JSON, and gets one line as the answer to each: either requests about people from
-//! the client protocol, or those of [`chat_protocol::control`].
+//! A client sends requests as lines of JSON, and gets one line as the answer to each: either the requests of the
+//! client protocol whose rows allow a shell, or those of [`chat_protocol::control`].
 
 use std::io;
 use std::os::unix::fs::PermissionsExt;
@@ -12,18 +12,16 @@ use std::time::Duration;
 
 use chat_common::socket_path::SocketPath;
 use chat_common::spawn::SpawnBoxed;
-use chat_protocol::accounts::{AccountRequest, UserRef};
+use chat_protocol::accounts::UserRef;
 use chat_protocol::control::{ClaimObstacles, ControlAnswer, ControlRequest, REQUEST_BYTES_MAX};
 use chat_protocol::files::DEFAULT_WEB_URL;
-use chat_protocol::requests::{AnyFrame, AnyRequest, ExtensionFrame};
-use chat_protocol::server::ErrorFrame;
-use chat_protocol::{ClientFrame, ErrorCode, Refusal, ServerFrame};
+use chat_protocol::{ErrorCode, Refusal, Response};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::time::{sleep, timeout};
 
 use crate::dispatch::files::export;
-use crate::dispatch::{self, Actor, administrate, imported_people, team_export};
+use crate::dispatch::{self, imported_people, team_export};
 use crate::files::FileImport;
 use crate::jobs::forwarding::{self, Problems};
 use crate::jobs::import::{self, ImportState, undo};
@@ -119,7 +117,8 @@ impl ControlConnection {
 
     async fn answer(&mut self, line: &str) -> io::Result<Vec<u8>> {
         if !line.starts_with(r#"{"control":"#) {
-            return Ok(answer_about_people(&self.shared, line).await.encode());
+            let answer = dispatch::handle_at_shell(&self.shared, line).await;
+            return Ok(answer.frames.iter().flat_map(Response::encode).collect());
         }
         let answer = match serde_json::from_str(line) {
             Ok(request) => self
@@ -318,38 +317,4 @@ impl ControlConnection {
             }
         })
     }
-}
-
-async fn answer_about_people(shared: &Arc<Shared>, line: &str) -> AnyFrame {
-    let refused =
-        |re, refusal| AnyFrame::Released(ServerFrame::Error(ErrorFrame::new(re, refusal)));
-    let (re, request) = match AnyRequest::decode(line) {
-        Ok(decoded) => decoded,
-        Err((re, refusal)) => return refused(re, refusal),
-    };
-    // A decision needs those of the other nodes. Only `forget` ends the wait for them.
-    let is_forget = matches!(
-        request,
-        AnyRequest::Released(ClientFrame::Account(AccountRequest::Forget { .. }))
-    );
-    if !is_forget && let Err(refusal) = shared.wait_until_current().await {
-        return refused(re, refusal);
-    }
-    let actor = Actor::at_machine();
-    let answered = re.clone();
-    let answer = match request {
-        AnyRequest::Released(ClientFrame::Account(asked)) => {
-            let outcome = administrate(shared, &actor, asked).await;
-            outcome.map(|outcome| AnyFrame::Released(outcome.into_frame(answered)))
-        }
-        AnyRequest::Extension(asked) => {
-            let body = dispatch::administrate_extension(shared, &actor, asked).await;
-            body.map(|body| AnyFrame::Extension(ExtensionFrame { body, re: answered }))
-        }
-        AnyRequest::Released(_) => {
-            let message = "this socket takes requests about people only";
-            Err(Refusal::new(ErrorCode::UnknownType, message))
-        }
-    };
-    answer.unwrap_or_else(|refusal| refused(re, refusal))
 }

@@ -53,7 +53,7 @@ pub(super) async fn serve(
         }
         Some(_) => {
             let message = "a bridge shows this cluster's key, and only inside TLS";
-            let refusal = ErrorFrame::new(None, Refusal::new(ErrorCode::Forbidden, message));
+            let refusal = ErrorFrame::from(Refusal::new(ErrorCode::Forbidden, message));
             // The connection ends in any case.
             let _ = socket
                 .write_all(&ServerFrame::Error(refusal).encode())

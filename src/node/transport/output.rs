@@ -1,12 +1,11 @@
 //! A connection's output buffer. It holds encoded frames, and is written to the socket in one call. The buffer is
-//! released whenever it is empty.
+//! freed whenever it is empty.
 
 use std::cell::Cell;
 use std::io;
 
 use chat_protocol::line::names_room;
-use chat_protocol::server::ErrorFrame;
-use chat_protocol::{ErrorCode, Re, Refusal, ServerFrame};
+use chat_protocol::{ErrorCode, Re, Refusal, Response};
 use serde::Deserialize;
 
 use super::client_socket::ClientSocket;
@@ -77,8 +76,7 @@ impl Output {
             } else {
                 let message = format!("you are not in {room} any more");
                 let refusal = Refusal::new(ErrorCode::NoSuchRoom, message);
-                let error = ServerFrame::Error(ErrorFrame::new(Some(re), refusal));
-                error.encode_into(&mut self.bytes);
+                Response::to(Some(re), refusal).encode_into(&mut self.bytes);
             }
         }
     }

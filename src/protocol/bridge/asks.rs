@@ -19,7 +19,6 @@ use super::lines::{after_space, frame, parse_head};
 use super::ssh_session::KeyFingerprint;
 use crate::health::{BridgeReport, ClusterView};
 use crate::requests::Hidden;
-use crate::server::ErrorFrame;
 use crate::{ErrorCode, Refusal, ServerFrame, Uid};
 
 const SIGN_ON: &str = "sign_on";
@@ -281,19 +280,13 @@ pub fn too_many_asks() -> Refusal {
 }
 
 pub fn encode_refusal(refusal: Refusal) -> String {
-    let frame = ServerFrame::Error(ErrorFrame::new(None, refusal)).encode();
+    let frame = ServerFrame::from(refusal).encode();
     String::from_utf8_lossy(&frame).trim_end().to_owned()
 }
 
 fn decode_refusal(json: &str) -> Refusal {
     match ServerFrame::decode(json) {
-        Ok(ServerFrame::Error(error)) => Refusal {
-            code: error.code,
-            message: error.message,
-            retry_after_ms: error.retry_after_ms,
-            suggestion: error.suggestion,
-            member: error.member,
-        },
+        Ok(ServerFrame::Error(error)) => error.into(),
         Ok(_) | Err(_) => Refusal::new(
             ErrorCode::Internal,
             "the node has answered with something that this bridge does not know",

@@ -16,9 +16,6 @@ pub const FLOOR: Requirement = Requirement {
     format: 9,
 };
 
-/// Servers answer the request `fitness` from this version on.
-pub const WITH_FITNESS: Version = Version(0, 5, 0);
-
 /// The first version whose new chats become invite-only when others can reach them.
 pub const WITH_INVITE_ONLY_DEFAULT: Version = Version(0, 8, 0);
 

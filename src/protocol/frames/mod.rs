@@ -5,6 +5,6 @@ pub mod client;
 pub mod decode;
 pub mod error;
 pub mod line;
-pub(crate) mod response_id;
+pub(crate) mod response;
 pub mod server;
 pub(crate) mod telnet;

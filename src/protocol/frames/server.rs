@@ -1,82 +1,22 @@
-//! The frames that a server sends. The node and the Rust clients share these types, and `ts-rs` generates the browser's
+//! The larger frames that a server sends, and their parts. The node and the Rust clients share these types, and `ts-rs` generates the browser's
 //! TypeScript types from them.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::accounts::{Access, AccountAnswer};
-use crate::client::Re;
+use crate::accounts::Access;
 use crate::error::{ErrorCode, Refusal};
 use crate::fact::Rank;
 use crate::ids::{MessageId, Nonce, Origin, Seq, Ts, Uid, VersionVector};
 use crate::limits::Limits;
 use crate::names::RoomRef;
-use crate::stats::Stats;
-
-/// A frame from a server, one line of JSON. The field `type` names the variant.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(tag = "type", rename_all = "snake_case")]
-#[cfg_attr(test, derive(ts_rs::TS))]
-pub enum ServerFrame {
-    /// The first line of every connection.
-    Connect(Connect),
-    /// The client's user and session; answers `user_join`.
-    Session(Session),
-    /// The current state of the room; answers `join`.
-    Room(Box<Room>),
-    /// Confirms a request; answers `leave`, `remove_room`, `away`, `read`, `edit`, `delete`, `react`.
-    Ok(Done),
-    /// A user has entered the room. Further sessions of the same user that enter it are not reported.
-    UserJoin(UserJoined),
-    /// A user has left the room: none of the user's sessions is in it any more.
-    UserLeave(UserLeft),
-    /// For a large room: the users who entered and left since the last `user_list_update`. In the answer to `who`: all
-    /// users in the room.
-    UserListUpdate(UserListUpdate),
-    /// A user went away or came back.
-    Away(AwayChanged),
-    /// A user has a new name.
-    Renamed(Renamed),
-    /// Answers `rooms`.
-    Rooms(RoomList),
-    /// The room has a new topic.
-    Topic(TopicChanged),
-    /// The message is stored; answers `send`.
-    Sent(Sent),
-    /// A message, for everyone in the room.
-    NewMessage(Message),
-    /// A change of a message: its new text, its deletion, or its reactions.
-    MessageUpdate(MessageUpdate),
-    /// A page of messages; answers `history`.
-    History(History),
-    /// The client has missed too many events for the server to replay. The client should fetch them with a `history`
-    /// request that passes this frame's `since`.
-    Gap(Gap),
-    /// A user starts or stops typing.
-    Typing(Typing),
-    /// Another session of the same user has advanced the user's read marker.
-    Read(ReadMoved),
-    /// Answers `search`.
-    Results(Results),
-    /// Answers `ping`.
-    Pong(Pong),
-    /// Answers `stats`.
-    Stats(Box<Stats>),
-    /// The server closes the connection after this frame.
-    Disconnect(Disconnect),
-    /// The request was not carried out.
-    Error(ErrorFrame),
-    /// An answer to a request about people, or a notice about the user's account or rooms.
-    #[serde(untagged)]
-    Account(AccountAnswer),
-}
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct Connect {
     pub protocol: u32,
-    /// Program and version, such as `chat/0.1.0`.
+    /// Program and version, such as `chat/0.8.0`.
     pub server: String,
     /// The node's name.
     pub node: String,
@@ -103,8 +43,6 @@ pub struct Connect {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct Session {
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
     /// The user's visible name.
     pub user: String,
     pub uid: Uid,
@@ -157,8 +95,6 @@ pub struct UserInfo {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct Room {
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
     pub room: String,
     pub topic: String,
     pub private: bool,
@@ -193,8 +129,6 @@ pub struct Room {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct Done {
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
     /// The position of the event that the request wrote: `ts`, `origin` and `seq`. All three are absent if it wrote
     /// none.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -207,9 +141,8 @@ pub struct Done {
 
 impl Done {
     /// Returns the answer to a request that wrote the event at `place`.
-    pub fn at(re: Option<Re>, place: Place) -> Done {
+    pub fn at(place: Place) -> Done {
         Done {
-            re,
             ts: Some(place.ts),
             origin: Some(place.origin),
             seq: Some(place.seq),
@@ -248,8 +181,6 @@ pub struct UserLeft {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct UserListUpdate {
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
     pub room: String,
     pub total: u32,
     /// Users who have entered the room, or changed their name or away state, since the last `user_list_update`.
@@ -301,8 +232,6 @@ pub struct Renamed {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct RoomList {
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
     pub rooms: Vec<RoomInfo>,
 }
 
@@ -339,9 +268,6 @@ pub struct RoomInfo {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct TopicChanged {
-    /// Present only in the answer to the session that set the topic.
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
     pub room: String,
     pub topic: String,
     /// The user who set the topic.
@@ -354,8 +280,6 @@ pub struct TopicChanged {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct Sent {
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
     pub nonce: Nonce,
     pub room: String,
     pub id: MessageId,
@@ -425,8 +349,6 @@ pub struct MessageUpdate {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct History {
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
     pub room: String,
     /// The other user, if this is a direct conversation.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -481,8 +403,6 @@ pub struct ReadMoved {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct Results {
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
     /// The messages that match, newest first.
     pub messages: Vec<Message>,
     /// Whether older messages match too. The client requests them with `before` and the last message's `ts`.
@@ -495,8 +415,6 @@ pub struct Results {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct Pong {
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
     pub time: Ts,
     /// `false` while the node cannot write to its disk. It shows no new messages then, so the client should
     /// use another node.
@@ -529,8 +447,6 @@ pub enum CloseReason {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct ErrorFrame {
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
     pub code: ErrorCode,
     /// A human-readable explanation.
     pub message: String,
@@ -545,9 +461,8 @@ pub struct ErrorFrame {
     pub member: bool,
 }
 
-impl ErrorFrame {
-    /// Returns the frame that reports `refusal` to the client, with the id of its request.
-    pub fn new(re: Option<Re>, refusal: Refusal) -> ErrorFrame {
+impl From<Refusal> for ErrorFrame {
+    fn from(refusal: Refusal) -> ErrorFrame {
         let Refusal {
             code,
             message,
@@ -556,7 +471,6 @@ impl ErrorFrame {
             member,
         } = refusal;
         ErrorFrame {
-            re,
             code,
             message,
             retry_after_ms,
@@ -566,26 +480,15 @@ impl ErrorFrame {
     }
 }
 
-impl ServerFrame {
-    /// Returns one line of JSON with its line end.
-    pub fn encode(&self) -> Vec<u8> {
-        let mut line = Vec::with_capacity(256);
-        self.encode_into(&mut line);
-        line
-    }
-
-    /// Appends one line of JSON with its line end.
-    pub fn encode_into(&self, line: &mut Vec<u8>) {
-        serde_json::to_writer(&mut *line, self).expect("plain data always becomes JSON");
-        line.push(b'\n');
-    }
-
-    /// Parses a line from a server.
-    ///
-    /// # Errors
-    /// Fails if this version does not know the frame; a client ignores such a line.
-    pub fn decode(line: &str) -> Result<ServerFrame, serde_json::Error> {
-        serde_json::from_str(line)
+impl From<ErrorFrame> for Refusal {
+    fn from(error: ErrorFrame) -> Refusal {
+        Refusal {
+            code: error.code,
+            message: error.message,
+            retry_after_ms: error.retry_after_ms,
+            suggestion: error.suggestion,
+            member: error.member,
+        }
     }
 }
 

@@ -2,9 +2,7 @@
 //!
 //! Each node writes a [`NodeReport`] and sends it to the others in a [`NodeFrame`]. [`judge()`] makes the list of alarms
 //! from all reports. The monitor, `chat status`, `chat doctor`, `/health`, `/metrics`, the web app and the messages to the
-//! owners show that list. [`released`] reads the sentences of nodes that send no reports.
-//!
-//! Only `released` may decide by the wording of an alarm.
+//! owners show that list. No code decides by the wording of an alarm.
 
 mod alarm;
 mod backlog;
@@ -13,7 +11,6 @@ mod frame;
 mod judge;
 mod limits;
 mod message;
-pub mod released;
 mod report;
 pub mod units;
 mod verdict;

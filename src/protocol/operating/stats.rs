@@ -2,24 +2,17 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::client::Re;
 use crate::health::NodeReport;
 use crate::ids::Ts;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct Stats {
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
     /// The node that answers.
     pub node: String,
     pub server: String,
     pub uptime_s: u64,
     pub nodes: Vec<NodeInfo>,
-    /// The addresses of the nodes whose version offers no TLS to clients.
-    #[serde(skip_serializing_if = "Vec::is_empty", default)]
-    #[cfg_attr(test, ts(optional, as = "Option<Vec<String>>"))]
-    pub without_tls: Vec<String>,
     /// Full statistics, for administrators only. Depending on the request, they cover the answering node or all nodes
     /// that it can reach.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]

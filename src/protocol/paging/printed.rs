@@ -1,7 +1,8 @@
 //! The pages of a client without a screen of its own, such as telnet or IRC, and what its commands mean.
 
 use super::choice::choose_page;
-use crate::requests::{ExtensionRequest, UrgentAlert, UrgentMessage};
+use crate::ClientFrame;
+use crate::requests::{UrgentAlert, UrgentMessage};
 use crate::{MessageId, Uid, request};
 
 /// Maximum remembered messages that have ended, or that neither wait for the user nor are theirs. Words can name them too.
@@ -47,7 +48,7 @@ impl PrintedUrgent {
     ///
     /// # Errors
     /// The lines that tell the user why nothing has changed.
-    pub fn acknowledge(&self, words: &str) -> Result<Vec<ExtensionRequest>, String> {
+    pub fn acknowledge(&self, words: &str) -> Result<Vec<ClientFrame>, String> {
         let mut waiting = self.waiting_for_user();
         let chosen = match words.trim() {
             all if all.eq_ignore_ascii_case("all") => waiting,
@@ -126,9 +127,7 @@ mod tests {
 
     fn acknowledged(printed: &PrintedUrgent, words: &str) -> Result<Vec<String>, String> {
         let nonce = |request| match request {
-            ExtensionRequest::Acknowledge(request::Acknowledge { id: Some(id) }) => {
-                id.nonce().as_str().to_owned()
-            }
+            ClientFrame::Acknowledge { id: Some(id) } => id.nonce().as_str().to_owned(),
             other => panic!("{other:?}"),
         };
         Ok(printed.acknowledge(words)?.into_iter().map(nonce).collect())

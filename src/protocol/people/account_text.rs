@@ -1,31 +1,29 @@
 //! Formats the answers to requests about people (accounts, ranks, invitations) as text, for the terminal client,
 //! `telnet` and a shell.
 
-use crate::accounts::{
-    Access, AccountAnswer, AuditEntry, DeviceInfo, PersonInfo, TicketInfo, UnconfirmedNode,
-};
+use crate::accounts::{Access, DeviceInfo, PersonInfo, TicketInfo, UnconfirmedNode};
 use crate::fact::Rank;
-use crate::{Ts, Uid, audit_text};
+use crate::{ServerFrame, Ts, Uid};
 
-/// Returns an answer as lines of text. `time` converts a timestamp to text.
-pub fn lines(answer: &AccountAnswer, time: impl Fn(Ts) -> String) -> Vec<String> {
+/// Returns a frame about accounts as lines of text, and no lines for any other. `time` converts a timestamp to text.
+pub fn lines(answer: &ServerFrame, time: impl Fn(Ts) -> String) -> Vec<String> {
     lines_in_team(answer, None, time)
 }
 
 /// Like [`lines`], with the team's name in an invitation.
 pub fn lines_in_team(
-    answer: &AccountAnswer,
+    answer: &ServerFrame,
     team: Option<&str>,
     time: impl Fn(Ts) -> String,
 ) -> Vec<String> {
     match answer {
-        AccountAnswer::Ticket(ticket) => ticket_lines(ticket, team, time),
-        AccountAnswer::Rank { rank } => vec![format!("you are {} now", rank_text(*rank))],
-        AccountAnswer::SignedIn { device, address } => {
+        ServerFrame::Ticket(ticket) => ticket_lines(ticket, team, time),
+        ServerFrame::Rank { rank } => vec![format!("you are {} now", rank_text(*rank))],
+        ServerFrame::SignedIn { device, address } => {
             let device = device_text(device);
             vec![format!("{device} ({address}) has signed in as you")]
         }
-        AccountAnswer::Invited {
+        ServerFrame::Invited {
             room,
             by,
             manager: false,
@@ -34,28 +32,28 @@ pub fn lines_in_team(
                 "{by} has added you to the private room {room}: /join {room}"
             )]
         }
-        AccountAnswer::Invited { room, by, .. } => vec![manager_text(room, by)],
-        AccountAnswer::Kept => vec![
+        ServerFrame::Invited { room, by, .. } => vec![manager_text(room, by)],
+        ServerFrame::Kept {} => vec![
             "this chat is invite-only now, and you may stay: set a password, so that you can sign in on other devices"
                 .to_owned(),
         ],
         // This direct conversation belonged to the user's earlier guest account. Opening it needs no notice.
-        AccountAnswer::Joined { room } if room.starts_with('@') => Vec::new(),
+        ServerFrame::Joined { room } if room.starts_with('@') => Vec::new(),
         // The frame does not say whether the user has joined on another device, or somebody has added them.
-        AccountAnswer::Joined { room } => {
+        ServerFrame::Joined { room } => {
             vec![format!("{room} is one of your rooms now: /join {room}")]
         }
-        AccountAnswer::Muted { room, until, why } => {
+        ServerFrame::Muted { room, until, why } => {
             vec![muted_text(room.as_deref(), until.map(time), why)]
         }
-        AccountAnswer::Expelled { room, now } => vec![expelled_text(room, now.as_deref())],
-        AccountAnswer::Successor { room, write_to } => vec![successor_text(room, write_to)],
-        AccountAnswer::Retention {
+        ServerFrame::Expelled { room, now } => vec![expelled_text(room, now.as_deref())],
+        ServerFrame::Successor { room, write_to } => vec![successor_text(room, write_to)],
+        ServerFrame::Retention {
             room, days, from, ..
         } => vec![retention_line(room.as_deref(), *days, from.map(time))],
-        AccountAnswer::PasswordReplaced { until } => vec![undo_line(*until, time)],
-        AccountAnswer::Tickets { tickets, .. } => ticket_list_lines(tickets, time),
-        AccountAnswer::Devices {
+        ServerFrame::PasswordReplaced { until } => vec![undo_line(*until, time)],
+        ServerFrame::Tickets { tickets, .. } => ticket_list_lines(tickets, time),
+        ServerFrame::Devices {
             devices,
             undo_until,
             ..
@@ -64,14 +62,14 @@ pub fn lines_in_team(
             lines.extend(undo_until.map(|until| undo_line(until, &time)));
             lines
         }
-        AccountAnswer::App {
+        ServerFrame::App {
             name, token, url, ..
         } => app_lines(name, token, url.as_deref()),
-        AccountAnswer::People { people, .. } if people.is_empty() => {
+        ServerFrame::People { people, .. } if people.is_empty() => {
             vec!["nobody was here in the last 30 days".to_owned()]
         }
-        AccountAnswer::People { people, .. } => person_lines(people, time),
-        AccountAnswer::Removed {
+        ServerFrame::People { people, .. } => person_lines(people, time),
+        ServerFrame::Removed {
             user,
             removed,
             open,
@@ -79,19 +77,19 @@ pub fn lines_in_team(
             nodes,
             ..
         } => removed_lines(user, *removed, *open, apps, nodes),
-        AccountAnswer::Access {
+        ServerFrame::Access {
             room: Some(room),
             access,
             keep,
             ..
         } => room_access_lines(room, *access, keep, time),
-        AccountAnswer::Access {
+        ServerFrame::Access {
             access,
             keep,
             nodes,
             ..
         } => access_lines(*access, keep, nodes, time),
-        AccountAnswer::Audit { entries, more, .. } => audit_lines(released_audit(entries), *more, &time),
+        _ => Vec::new(),
     }
 }
 
@@ -152,13 +150,6 @@ fn expelled_text(room: &str, now: Option<&str>) -> String {
         }
         Some(now) => format!("{room} is private now, and is named {now}: /join {now}"),
     }
-}
-
-fn released_audit(entries: &[AuditEntry]) -> impl Iterator<Item = (Ts, String)> {
-    entries.iter().enumerate().map(|(at, entry)| {
-        let neighbours = &entries[at.saturating_sub(1)..entries.len().min(at + 2)];
-        (entry.ts, audit_text::sentence_among(entry, neighbours))
-    })
 }
 
 pub(crate) fn audit_lines(
@@ -316,13 +307,13 @@ fn looked_up_ticket_lines(ticket: &TicketInfo, to_team: &str, until: &str) -> Ve
     )]
 }
 
-/// Marks the external members in the lines of a list of people, whose released entries have no field for that.
+/// Marks the external members in the lines of a list of people, whose entries have no field for that.
 pub fn mark_external(
     lines: &mut [String],
-    answer: &AccountAnswer,
+    answer: &ServerFrame,
     is_external: impl Fn(&Uid) -> bool,
 ) {
-    if let AccountAnswer::People { people, .. } = answer {
+    if let ServerFrame::People { people, .. } = answer {
         let external = lines
             .iter_mut()
             .zip(people)
@@ -416,7 +407,7 @@ mod tests {
     #[test]
     fn the_notice_of_a_new_room_also_fits_somebody_who_was_added() {
         let room = "ops".to_owned();
-        let lines = lines(&AccountAnswer::Joined { room }, |_| String::new());
+        let lines = lines(&ServerFrame::Joined { room }, |_| String::new());
         assert_eq!(lines, ["ops is one of your rooms now: /join ops"]);
     }
 

@@ -174,7 +174,7 @@ pub enum Decision {
         every_s: Option<u32>,
         paged: Vec<String>,
     },
-    /// `version` is such as `version 0.4.0`.
+    /// `version` is such as `version 0.7.0`.
     VersionRequired {
         version: String,
     },
@@ -192,12 +192,12 @@ pub enum Decision {
 }
 
 impl AuditRecord {
-    /// Returns the entry for a released client.
-    pub fn into_released(self) -> AuditEntry {
+    /// Returns the entry for the answer to `audit`.
+    pub fn into_entry(self) -> AuditEntry {
         AuditEntry {
             did: self
                 .decision
-                .released_phrase(self.user.as_deref().unwrap_or_default()),
+                .phrase(self.user.as_deref().unwrap_or_default()),
             ts: self.ts,
             by: self.by,
             user: self.user,
@@ -307,12 +307,12 @@ impl Decision {
             Decision::Restored { backup } => format!("restored the backup of {backup}"),
             Decision::ImportFinished { run } => format!("imported history, as the run {run}"),
             // These phrases are good sentences.
-            _ => self.released_phrase(user),
+            _ => self.phrase(user),
         }
     }
 
-    /// Returns the `did` of an [`AuditEntry`]. Released clients parse it, and show one that begins with `set` as it is.
-    fn released_phrase(&self, user: &str) -> String {
+    /// Returns the `did` of an [`AuditEntry`]. Scripts parse it, so its wording stays.
+    fn phrase(&self, user: &str) -> String {
         let place = |room: &Option<String>| {
             room.as_ref()
                 .map_or(String::new(), |room| format!(" in {room}"))
@@ -472,46 +472,6 @@ impl Decision {
             Decision::SignedOut => format!("set {user} to be signed out on all devices"),
             _ => "set something".to_owned(),
         }
-    }
-
-    /// Returns the decision whose released phrase this is, unless that begins with `set`.
-    pub(crate) fn of_released_phrase(did: &str) -> Option<Decision> {
-        let last_word = || did.rsplit(' ').next().unwrap_or_default().to_owned();
-        let ranks =
-            [Rank::Member, Rank::Administrator, Rank::Owner].map(|rank| Decision::Ranked { rank });
-        let roles = [RoomRole::None, RoomRole::Member, RoomRole::Manager]
-            .map(|role| Decision::RoleSet { role });
-        let others = [
-            Decision::Banned,
-            Decision::Unbanned,
-            Decision::Erased,
-            Decision::Named { name: last_word() },
-            Decision::AccessSet {
-                access: Access::Open,
-            },
-            Decision::AccessSet {
-                access: Access::Closed,
-            },
-            Decision::Invited,
-            Decision::PasswordCodeMade,
-            Decision::CodeRevoked,
-            Decision::AppTokenMade { reads: false },
-            Decision::AppTokenMade { reads: true },
-            Decision::AppTokenRevoked,
-            Decision::RoomClosed { room: last_word() },
-            Decision::MessageDeleted,
-            Decision::Unpinned,
-            Decision::Muted { room: None },
-            Decision::Muted {
-                room: Some(last_word()),
-            },
-            Decision::Unmuted { room: None },
-            Decision::Unmuted {
-                room: Some(last_word()),
-            },
-        ];
-        let mut all = ranks.into_iter().chain(roles).chain(others);
-        all.find(|decision| decision.released_phrase("") == did)
     }
 }
 

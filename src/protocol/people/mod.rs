@@ -3,7 +3,6 @@
 pub mod account_text;
 pub mod accounts;
 pub mod audit;
-pub(crate) mod audit_text;
 pub mod erasure;
 pub mod notify;
 pub mod password;

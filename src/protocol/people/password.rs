@@ -44,6 +44,7 @@ const COMMON: [&str; 23] = [
 
 /// A password. `Debug` hides the text, so that no log contains it.
 #[derive(Clone, PartialEq, Eq)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(type = "string"))]
 pub struct Password(String);
 
 impl Password {

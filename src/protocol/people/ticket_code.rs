@@ -15,6 +15,7 @@ const SHORT_CODE_CHARS: usize = 8;
 /// The secret text of a ticket, which is a code for signing in or an invitation. Codes that a person may have to type
 /// have 8 characters; the others are longer. `Debug` hides the secret, so that no log contains it.
 #[derive(Clone, PartialEq, Eq)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(type = "string"))]
 pub struct TicketCode(String);
 
 impl TicketCode {

@@ -34,7 +34,7 @@ pub struct AlertMessage {
     /// Absent if the message is not urgent. Any deleted message is resolved.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub urgency: Option<Urgency>,
-    /// The seconds since it was sent, by the node's clock. Nodes up to version 0.6.0 leave out this and `unchanged_s`.
+    /// The seconds since it was sent, by the node's clock.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub age_s: Option<i64>,
     /// The seconds since it was sent or last edited.

@@ -1,67 +1,56 @@
-//! The macros that turn the lists of frames in `answer.rs` into types.
+//! The macros that turn a table of frames into types and a parser.
 
-macro_rules! answer {
-    ($type:ty, $pattern:pat => $value:expr) => {
-        impl Answer for $type {
-            fn from_frame(frame: AnyFrame) -> Option<Self> {
-                let $pattern = frame else { return None };
-                Some($value)
+/// Defines an enum of frames, and a type for each of its variants.
+macro_rules! frames {
+    (@type $enum:ident $row:ident ($type:ty)) => {
+        pub type $row = $type;
+        frames!(@convert $enum $row, (answer), answer);
+    };
+    (@type $enum:ident $row:ident { $($(#[$meta:meta])* $field:ident: $type:ty),* $(,)? }) => {
+        #[derive(Clone, Debug, PartialEq, serde::Deserialize)]
+        #[cfg_attr(test, derive(ts_rs::TS))]
+        pub struct $row { $($(#[$meta])* pub $field: $type),* }
+        frames!(@convert $enum $row, { $($field),* }, $row { $($field),* });
+    };
+    (@convert $enum:ident $row:ident, $fields:tt, $($value:tt)*) => {
+        impl $crate::requests::Answer<$enum> for $row {
+            fn from_frame(frame: $enum) -> Option<Self> {
+                let $enum::$row $fields = frame else { return None };
+                Some($($value)*)
+            }
+        }
+
+        impl From<$row> for $enum {
+            fn from($($value)*: $row) -> $enum {
+                $enum::$row $fields
             }
         }
     };
-}
+    ($(#[$enum_meta:meta])* enum $enum:ident; $($(#[$doc:meta])* $name:literal $row:ident $fields:tt,)*) => {
+        #[derive(Clone, Debug, PartialEq, serde::Serialize)]
+        $(#[$enum_meta])*
+        pub enum $enum { $($(#[$doc])* #[serde(rename = $name)] $row $fields,)* }
 
-macro_rules! released_frames {
-    ($($name:ident($type:ty),)*) => {$(
-        pub type $name = $type;
-        answer!($name, AnyFrame::Released(ServerFrame::$name(answer)) => answer);
-    )*};
-}
+        $(frames!(@type $enum $row $fields);)*
 
-macro_rules! account_frames {
-    ($($name:ident { $($field:ident: $type:ty),* },)*) => {$(
-        #[derive(Clone, Debug)]
-        pub struct $name { $(pub $field: $type),* }
-        answer!(
-            $name,
-            AnyFrame::Released(ServerFrame::Account(AccountAnswer::$name { re: _, $($field),* })) => $name { $($field),* }
-        );
-
-        impl $name {
-            pub fn into_released(self) -> AccountAnswer {
-                AccountAnswer::$name { re: None, $($field: self.$field),* }
+        impl $enum {
+            /// Parses a line whose type is `name`.
+            pub(crate) fn read(name: &str, line: &str) -> Result<$enum, serde_json::Error> {
+                match name {
+                    $($name => serde_json::from_str::<$row>(line).map($enum::from),)*
+                    _ => Err(serde::de::Error::custom(format_args!("unknown frame {name:?}"))),
+                }
             }
         }
-    )*};
-}
 
-macro_rules! extension_frames {
-    (@type $name:ident ($type:ty)) => {
-        pub type $name = $type;
-        extension_frames!(@convert $name, (answer), answer);
-    };
-    (@type $name:ident { $($(#[$meta:meta])* $field:ident: $type:ty),* $(,)? }) => {
-        #[derive(Clone, Debug)]
-        pub struct $name { $(pub $field: $type),* }
-        extension_frames!(@convert $name, { $($field),* }, $name { $($field),* });
-    };
-    (@convert $name:ident, $fields:tt, $($value:tt)*) => {
-        answer!($name, AnyFrame::Extension(ExtensionFrame { body: ExtensionBody::$name $fields, .. }) => $($value)*);
-
-        impl From<$name> for ExtensionBody {
-            fn from($($value)*: $name) -> ExtensionBody {
-                ExtensionBody::$name $fields
+        impl<A: Into<$enum>, B: Into<$enum>> From<$crate::requests::Either<A, B>> for $enum {
+            fn from(answer: $crate::requests::Either<A, B>) -> $enum {
+                match answer {
+                    $crate::requests::Either::First(first) => first.into(),
+                    $crate::requests::Either::Second(second) => second.into(),
+                }
             }
         }
-    };
-    ($($(#[$doc:meta])* $name:ident $fields:tt,)*) => {
-        /// The type and the fields of a frame that came after version 0.2.0. Older clients ignore it.
-        #[derive(Clone, Debug, PartialEq, serde::Serialize, serde::Deserialize)]
-        #[serde(tag = "type", rename_all = "snake_case")]
-        #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
-        pub enum ExtensionBody { $($(#[$doc])* $name $fields,)* }
-
-        $(extension_frames!(@type $name $fields);)*
     };
 }
 

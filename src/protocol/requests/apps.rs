@@ -52,7 +52,7 @@ pub struct AppEvent {
     /// For a reply, the author of its thread's first message.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub thread_uid: Option<Uid>,
-    /// Absent from a node of version 0.4.0.
+    /// The place of the event in the log, by which `app_turn` reports its deliveries.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub position: Option<EventPosition>,
     /// The deliveries of this event that `app_turn` has reported.

@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{ExtensionRequest, NamedUser};
+use super::NamedUser;
+use crate::ClientFrame;
 use crate::accounts::UserRef;
 use crate::typed_line::words_of;
 use crate::{MessageId, Refusal, Ts, Uid, request};
@@ -10,7 +11,7 @@ use crate::{MessageId, Refusal, Ts, Uid, request};
 /// The reaction by which a person whom an urgent message names acknowledges it.
 pub const ACKNOWLEDGED: &str = "✅";
 
-/// The reaction that shows older clients that a message is urgent. It does not make one so.
+/// The reaction that shows simple clients that a message is urgent. It does not make one so.
 pub const URGENT_SIGN: &str = "🚨";
 
 /// An urgent message is sent this often at most.
@@ -81,7 +82,7 @@ pub struct UrgentMessage {
     pub from: String,
     /// Its beginning, as plain text.
     pub text: String,
-    /// A shorter text that begins with the alert's name. Nodes up to version 0.6.0 do not tell it.
+    /// A shorter text that begins with the alert's name.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub headline: Option<String>,
     /// The people whom it names, also by a group.
@@ -92,7 +93,7 @@ pub struct UrgentMessage {
     pub round: u32,
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub acknowledged_by: Option<NamedUser>,
-    /// Nodes up to version 0.4.0 do not tell it.
+    /// How the user's client is to alert them.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub alert: Option<UrgentAlert>,
     /// Set if the user is in the rotation and so may acknowledge it, although it does not page them yet.
@@ -132,12 +133,12 @@ impl Urgency {
     }
 }
 
-impl ExtensionRequest {
+impl ClientFrame {
     /// Returns the request of the command `group [NAME PERSON…|NAME off]`. With a name alone, it lists all groups.
     ///
     /// # Errors
     /// If a person is no name.
-    pub fn of_group_command(arguments: &str) -> Result<ExtensionRequest, Refusal> {
+    pub fn of_group_command(arguments: &str) -> Result<ClientFrame, Refusal> {
         let (name, people) = match words_of(arguments).as_slice() {
             [] | [_] => return Ok(request::Groups {}.into()),
             [name, "off"] => ((*name).to_owned(), Vec::new()),
@@ -180,7 +181,7 @@ impl UrgentMessage {
         self.headline.as_deref().unwrap_or(&self.text)
     }
 
-    /// Returns the node's decision. At an older node, an open message alerts all whom it names.
+    /// Returns the node's decision. Without one, an open message alerts all whom it names.
     pub fn alert_for(&self, is_me: impl Fn(&Uid) -> bool) -> UrgentAlert {
         let is_named = self.people.iter().any(|person| is_me(&person.uid));
         self.alert.unwrap_or(match self.state {

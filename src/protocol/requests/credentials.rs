@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::accounts::{AccountAnswer, UnconfirmedNode};
+use crate::accounts::UnconfirmedNode;
+use crate::answer;
 use crate::{Ts, account_text};
 
 /// Something other than a device that acts as a member, or gets their messages.
@@ -60,10 +61,9 @@ impl WayIn {
 }
 
 impl Banned {
-    /// Returns the answer to the released request `remove`.
-    pub fn into_released(self, removed: bool) -> AccountAnswer {
-        AccountAnswer::Removed {
-            re: None,
+    /// Returns the answer to `remove`, which has fewer fields.
+    pub fn into_removed(self, removed: bool) -> answer::Removed {
+        answer::Removed {
             user: self.user,
             removed,
             open: self.open,
@@ -75,7 +75,7 @@ impl Banned {
     pub(super) fn lines(&self, time: impl Fn(Ts) -> String) -> Vec<String> {
         let user = &self.user;
         let stopped = self.stopped_apps.join(", ");
-        let mut lines = account_text::lines(&self.clone().into_released(true), time);
+        let mut lines = account_text::lines(&self.clone().into_removed(true).into(), time);
         if !stopped.is_empty() {
             lines.push(format!("apps of {user} that have stopped: {stopped}"));
         }

@@ -1,12 +1,11 @@
-//! A frame that came after version 0.2.0 as a line of JSON, and as text for people.
+//! The frames of a server as text for people.
 
 use serde::{Deserialize, Serialize};
 
-use super::{EndedInvitations, ExtensionBody, Group, PeopleList, UrgentMessage, devices_answer};
+use super::{EndedInvitations, Group, PeopleList, UrgentMessage, devices_answer};
 use crate::accounts::UnconfirmedNode;
 use crate::counted;
-use crate::limits::SERVER_LINE_BYTES_MAX;
-use crate::{Re, Ts, Uid, account_text};
+use crate::{ServerFrame, Ts, Uid, account_text};
 
 /// The result of erasing a person, or of the dry run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -61,72 +60,72 @@ impl Erased {
     }
 }
 
-impl ExtensionBody {
-    /// Returns the frame as lines for people to read. The lines are not sanitized.
+impl ServerFrame {
+    /// Returns the frame as lines for people to read. The lines are not sanitized. There are none for the frames that
+    /// clients show in views of their own.
     pub fn lines(&self, time: impl Fn(Ts) -> String) -> Vec<String> {
         match self {
-            ExtensionBody::RoomsPage { rooms, .. } => {
+            ServerFrame::RoomsPage { rooms, .. } => {
                 rooms.iter().map(|info| info.room.clone()).collect()
             }
-            ExtensionBody::RoomState(state) => state.lines(),
-            ExtensionBody::RoomArchived(archived) => archived.lines(),
-            ExtensionBody::ExternalInvitation(invitation) => invitation.lines(time),
-            ExtensionBody::ExternalSet(set) => set.lines(time),
-            ExtensionBody::ExternalMembers { people, .. } => {
+            ServerFrame::RoomState(state) => state.lines(),
+            ServerFrame::RoomArchived(archived) => archived.lines(),
+            ServerFrame::ExternalInvitation(invitation) => invitation.lines(time),
+            ServerFrame::ExternalSet(set) => set.lines(time),
+            ServerFrame::ExternalMembers { people, .. } => {
                 people.iter().map(|person| person.line(&time)).collect()
             }
-            ExtensionBody::NodeState { note, .. } => Vec::from_iter(note.clone()),
-            ExtensionBody::PeoplePage { people, access, .. } => {
+            ServerFrame::NodeState { note, .. } => Vec::from_iter(note.clone()),
+            ServerFrame::PeoplePage { people, access, .. } => {
                 account_text::lines(&PeopleList::Everybody.answer(people.clone(), *access), time)
             }
-            ExtensionBody::DevicesPage {
+            ServerFrame::DevicesPage {
                 devices,
                 undo_until,
                 ..
-            } => account_text::lines(&devices_answer(devices.clone(), *undo_until), time),
-            ExtensionBody::AuditLog { entries, more } => account_text::audit_lines(
+            } => account_text::lines(&devices_answer(devices.clone(), *undo_until).into(), time),
+            ServerFrame::AuditLog { entries, more } => account_text::audit_lines(
                 entries.iter().map(|entry| (entry.ts, entry.text.clone())),
                 *more,
                 &time,
             ),
-            ExtensionBody::Health(health) => health.lines(time),
-            ExtensionBody::Team(team) => team.lines(),
-            ExtensionBody::TeamInvitation(invitation) => invitation.lines(None, time),
-            ExtensionBody::Erased(erased) => erased.lines(),
-            ExtensionBody::Groups { groups, .. } if groups.is_empty() => {
+            ServerFrame::Health(health) => health.lines(time),
+            ServerFrame::Team(team) => team.lines(),
+            ServerFrame::TeamInvitation(invitation) => invitation.lines(None, time),
+            ServerFrame::Erased(erased) => erased.lines(),
+            ServerFrame::Groups { groups, .. } if groups.is_empty() => {
                 vec!["there are no groups".to_owned()]
             }
-            ExtensionBody::Groups { groups, warning } => groups
+            ServerFrame::Groups { groups, warning } => groups
                 .iter()
                 .map(Group::line)
                 .chain(warning.clone())
                 .collect(),
-            ExtensionBody::Uncalled { words, .. } => {
+            ServerFrame::Uncalled { words, .. } => {
                 words.iter().map(|word| word.text.clone()).collect()
             }
-            ExtensionBody::UrgentMessages { messages } => {
+            ServerFrame::UrgentMessages { messages } => {
                 messages.iter().map(UrgentMessage::line).collect()
             }
-            ExtensionBody::Banned(banned) => banned.lines(time),
-            ExtensionBody::WaysIn { ways, .. } => ways
+            ServerFrame::Banned(banned) => banned.lines(time),
+            ServerFrame::WaysIn { ways, .. } => ways
                 .iter()
                 .map(|credential| credential.line(&time))
                 .collect(),
-            ExtensionBody::AccessEnded { ended, more, nodes } => ended_lines(ended, *more, nodes),
-            ExtensionBody::SecondFactor(status) => status.lines(),
-            ExtensionBody::SecondFactorPolicy(policy) => policy.lines(),
-            ExtensionBody::Expired { room, before } => {
+            ServerFrame::AccessEnded { ended, more, nodes } => ended_lines(ended, *more, nodes),
+            ServerFrame::SecondFactor(status) => status.lines(),
+            ServerFrame::SecondFactorPolicy(policy) => policy.lines(),
+            ServerFrame::Expired { room, before } => {
                 let room = room.as_deref().unwrap_or("the chat");
                 vec![format!(
                     "messages in {room} from before {} have expired",
                     time(*before)
                 )]
             }
-            ExtensionBody::SignOnDue { until, url } => {
+            ServerFrame::SignOnDue { until, url } => {
                 Vec::from_iter(until.map(|until| sign_on_due(&time(until), url.as_deref())))
             }
-            // Clients show these frames in views of their own.
-            _ => Vec::new(),
+            other => account_text::lines(other, time),
         }
     }
 }
@@ -143,25 +142,4 @@ fn ended_lines(ended: &[String], more: u32, nodes: &[UnconfirmedNode]) -> Vec<St
 fn sign_on_due(date: &str, url: Option<&str>) -> String {
     let place = url.unwrap_or("open the web app");
     format!("your sign-on expires on {date}; to stay in the chat, sign on again: {place}")
-}
-
-/// A frame that came after version 0.2.0.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct ExtensionFrame {
-    #[serde(flatten)]
-    pub body: ExtensionBody,
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub re: Option<Re>,
-}
-
-impl ExtensionFrame {
-    /// Returns one line of JSON with its line end. If a client could not read so long a line, returns an error instead.
-    pub fn encode(&self) -> Vec<u8> {
-        let line = super::to_line(self);
-        if line.len() <= SERVER_LINE_BYTES_MAX {
-            line
-        } else {
-            super::answer_too_long(self.re.clone()).encode()
-        }
-    }
 }

@@ -1,22 +1,11 @@
-//! The released requests whose answers can outgrow a line, and how their pages make the same answers.
+//! The lists that can outgrow a line, and how their pages make the answer to the request for the whole list.
 
 use std::cmp::Reverse;
 
 use serde::{Deserialize, Serialize};
 
-use crate::accounts::{Access, AccountAnswer, AccountRequest, DeviceInfo, PersonInfo};
-use crate::limits::SERVER_LINE_BYTES_MAX;
-use crate::server::{ErrorFrame, RoomInfo};
-use crate::{ErrorCode, Re, Refusal, ServerFrame, Ts, answer, request};
-
-/// Returns whether an answer to `rooms` may lack rooms. Nodes of version 0.2.0 cut the list when this estimate of its
-/// bytes reaches the length of a line. The estimate is never too low, so it also covers nodes that count exactly.
-pub fn may_be_cut(rooms: &[RoomInfo]) -> bool {
-    let estimate = |info: &RoomInfo| {
-        170 + info.room.len() + info.user.as_ref().map_or(0, String::len) + 6 * info.topic.len()
-    };
-    rooms.iter().map(estimate).sum::<usize>() >= SERVER_LINE_BYTES_MAX * 98 / 100
-}
+use crate::accounts::{Access, DeviceInfo, PersonInfo};
+use crate::{ServerFrame, Ts, answer, request};
 
 /// The rooms in which `browse_rooms` counts unread messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,30 +29,18 @@ pub enum PeopleList {
 }
 
 impl PeopleList {
-    /// Returns the request for the whole list. The node refuses it with `line_too_long` if the list needs pages.
-    pub fn request(self) -> AccountRequest {
-        match self {
-            PeopleList::Everybody => AccountRequest::People,
-            PeopleList::Guests => AccountRequest::Access {
-                access: None,
-                keep: Vec::new(),
-            },
-        }
-    }
-
     /// Returns the request for a page.
     pub fn page(self, after: Option<String>) -> request::ListPeople {
         let guests = (self == PeopleList::Guests).then_some(true);
         request::ListPeople { after, guests }
     }
 
-    /// Returns the answer to [`PeopleList::request`], from the people of all pages.
-    pub fn answer(self, mut people: Vec<PersonInfo>, access: Access) -> AccountAnswer {
+    /// Returns the whole list, from the people of all pages.
+    pub fn answer(self, mut people: Vec<PersonInfo>, access: Access) -> ServerFrame {
         sort_people(&mut people);
         match self {
-            PeopleList::Everybody => AccountAnswer::People { re: None, people },
-            PeopleList::Guests => AccountAnswer::Access {
-                re: None,
+            PeopleList::Everybody => ServerFrame::People { people },
+            PeopleList::Guests => ServerFrame::Access {
                 room: None,
                 access,
                 keep: people,
@@ -80,66 +57,20 @@ pub fn sort_people(people: &mut [PersonInfo]) {
 
 /// Returns the answer to `devices`, from the devices of all pages. The device that asks comes first. The others follow,
 /// the most recently used one first.
-pub fn devices_answer(mut devices: Vec<DeviceInfo>, undo_until: Option<Ts>) -> AccountAnswer {
+pub fn devices_answer(mut devices: Vec<DeviceInfo>, undo_until: Option<Ts>) -> answer::Devices {
     devices.sort_by_key(|device| Reverse((device.this, device.seen)));
-    AccountAnswer::Devices {
-        re: None,
+    answer::Devices {
         devices,
         undo_until,
     }
 }
 
-/// Appends the frame as a line. If a client could not read so long a line, appends an error instead.
-pub fn encode_within_limit(frame: &ServerFrame, output: &mut Vec<u8>) {
-    let start = output.len();
-    frame.encode_into(output);
-    if output.len() - start > SERVER_LINE_BYTES_MAX {
-        output.truncate(start);
-        answer_too_long(frame.re().cloned()).encode_into(output);
-    }
-}
-
-/// Returns the frame that stands for an answer that does not fit into a line.
-pub fn answer_too_long(re: Option<Re>) -> ServerFrame {
-    let message =
-        "the answer does not fit into a line of 1 MiB; a newer client asks for it in pages";
-    ServerFrame::Error(ErrorFrame::new(
-        re,
-        Refusal::new(ErrorCode::LineTooLong, message),
-    ))
-}
-
-impl answer::Found {
-    /// Returns the same messages as an answer to `search`.
-    pub fn into_released(self) -> answer::Results {
+impl From<answer::Found> for answer::Results {
+    fn from(found: answer::Found) -> answer::Results {
         answer::Results {
-            re: None,
-            messages: self.messages,
-            more: self.more,
-            indexed: Some(self.indexed),
+            messages: found.messages,
+            more: found.more,
+            indexed: Some(found.indexed),
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::server::{CloseReason, Disconnect};
-
-    #[test]
-    fn a_frame_one_byte_past_a_line_becomes_an_error() {
-        let written = |bytes: usize| {
-            let reason = CloseReason::Quit;
-            let message = "x".repeat(bytes);
-            let mut output = Vec::new();
-            encode_within_limit(
-                &ServerFrame::Disconnect(Disconnect { reason, message }),
-                &mut output,
-            );
-            String::from_utf8(output).unwrap()
-        };
-        let longest = SERVER_LINE_BYTES_MAX - written(0).len();
-        assert_eq!(written(longest).len(), SERVER_LINE_BYTES_MAX);
-        assert!(written(longest + 1).contains("line_too_long"));
     }
 }

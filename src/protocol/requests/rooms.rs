@@ -5,7 +5,8 @@ use std::ops::Not;
 use serde::{Deserialize, Serialize};
 
 use super::EndedInvitations;
-use crate::accounts::{AccountAnswer, TicketInfo};
+use crate::ServerFrame;
+use crate::accounts::TicketInfo;
 use crate::{Ts, Uid, account_text};
 
 /// The names of a room as one user knows them, and whether it is archived.
@@ -117,7 +118,7 @@ impl ExternalInvitation {
         let until = self
             .until
             .map_or(String::new(), |until| format!(", until {}", time(until)));
-        let mut lines = account_text::lines(&AccountAnswer::Ticket(self.ticket.clone()), time);
+        let mut lines = account_text::lines(&ServerFrame::Ticket(self.ticket.clone()), time);
         let rooms = self.rooms.join(", ");
         lines.insert(
             1,

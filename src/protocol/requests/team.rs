@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::ExtensionRequest;
+use crate::ClientFrame;
 use crate::limits::TEAM_NAME_CHARS_MAX;
 use crate::text::parse_line;
 use crate::{Refusal, RoomRef, Ts, request};
@@ -123,7 +123,7 @@ pub fn parse_team_name(text: &str) -> Result<String, Refusal> {
 }
 
 /// Returns the request for the words behind `command`, which is `/team` or `chat team`.
-pub fn team_request(command: &str, words: &[&str]) -> Result<ExtensionRequest, String> {
+pub fn team_request(command: &str, words: &[&str]) -> Result<ClientFrame, String> {
     let set = |name, rooms, welcomed| {
         request::SetTeam {
             name,

@@ -1,16 +1,19 @@
 //! The traits by which a request knows its answer. The table of requests implements them.
 
-use super::{AnyFrame, AnyRequest, ExtensionBody, ExtensionRequest};
-use crate::accounts::AccountRequest;
-use crate::{ErrorCode, Refusal, ServerFrame};
+use crate::{ClientFrame, ErrorCode, Refusal, ServerFrame};
 
-pub trait TypedRequest: Into<AnyRequest> + Clone {
+pub trait TypedRequest: Into<ClientFrame> + Clone {
     type Answer: Answer;
 }
 
-pub trait Answer: Clone {
+pub trait Answer<Frame = ServerFrame>: Into<Frame> + Clone {
     /// Returns `None` for a frame of another type.
-    fn from_frame(frame: AnyFrame) -> Option<Self>;
+    fn from_frame(frame: Frame) -> Option<Self>;
+}
+
+/// Handles the requests of one row. [`ClientFrame::route`] needs it for every row.
+pub trait Route<Request, Output> {
+    fn route(self, request: Request) -> Output;
 }
 
 /// A request for one page of a list.
@@ -36,52 +39,43 @@ pub enum Either<A, B> {
     Second(B),
 }
 
-impl<A: Answer, B: Answer> Answer for Either<A, B> {
-    fn from_frame(frame: AnyFrame) -> Option<Self> {
+impl<Frame: Clone, A: Answer<Frame>, B: Answer<Frame>> Answer<Frame> for Either<A, B>
+where
+    Self: Into<Frame>,
+{
+    fn from_frame(frame: Frame) -> Option<Self> {
         let first = A::from_frame(frame.clone()).map(Either::First);
         first.or_else(|| B::from_frame(frame).map(Either::Second))
     }
 }
 
-impl<A: Into<ExtensionBody>, B: Into<ExtensionBody>> From<Either<A, B>> for ExtensionBody {
-    fn from(answer: Either<A, B>) -> ExtensionBody {
-        match answer {
-            Either::First(first) => first.into(),
-            Either::Second(second) => second.into(),
-        }
-    }
-}
-
 /// For a command that makes one of several requests, and prints whatever answers it.
-impl TypedRequest for ExtensionRequest {
-    type Answer = ExtensionBody;
-}
-
-/// Like the implementation for [`ExtensionRequest`].
-impl TypedRequest for AccountRequest {
+impl TypedRequest for ClientFrame {
     type Answer = ServerFrame;
 }
 
-impl AnyFrame {
+impl Answer for ServerFrame {
+    fn from_frame(frame: ServerFrame) -> Option<Self> {
+        Some(frame)
+    }
+}
+
+impl ServerFrame {
+    /// Returns the frame in the type that its request's row names.
+    ///
     /// # Errors
     /// The server's refusal, or `internal` if the frame has another type.
     pub fn into_answer<A: Answer>(self) -> Result<A, Refusal> {
         match self {
-            AnyFrame::Released(ServerFrame::Error(error)) => Err(Refusal {
-                code: error.code,
-                message: error.message,
-                retry_after_ms: error.retry_after_ms,
-                suggestion: error.suggestion,
-                member: error.member,
-            }),
+            ServerFrame::Error(error) => Err(error.into()),
             frame => A::from_frame(frame).ok_or_else(unexpected_answer),
         }
     }
 }
 
-/// Like [`AnyFrame::into_answer`], for a line from a server.
+/// Like [`ServerFrame::into_answer`], for a line from a server.
 pub fn decode_answer<A: Answer>(line: &str) -> Result<A, Refusal> {
-    AnyFrame::decode(line)
+    ServerFrame::decode(line)
         .map_err(|_| unexpected_answer())?
         .into_answer()
 }

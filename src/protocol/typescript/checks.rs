@@ -38,17 +38,15 @@ pub(super) fn generate(definitions: &BTreeMap<String, String>) -> String {
         of: Type::Named("Re".to_owned()),
     };
     let mut rows = String::new();
-    for (frames, more) in [("ServerFrame", None), ("ExtensionBody", Some(re))] {
-        for mut properties in generator.variants(&Type::Named(frames.to_owned())) {
-            let Type::Literal(name) = properties.remove(0).of else {
-                panic!("a frame of {frames} does not begin with its type");
-            };
-            properties.extend(more.clone());
-            rows += &format!(
-                "  {name}: {},\n",
-                generator.check(&Type::Object(properties))
-            );
-        }
+    for mut properties in generator.variants(&Type::Named("ServerFrame".to_owned())) {
+        let Type::Literal(name) = properties.remove(0).of else {
+            panic!("a frame does not begin with its type");
+        };
+        properties.push(re.clone());
+        rows += &format!(
+            "  {name}: {},\n",
+            generator.check(&Type::Object(properties))
+        );
     }
     let constants = generator.constants.iter();
     let constants: String = constants

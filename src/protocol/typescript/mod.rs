@@ -2,16 +2,16 @@
 //! The test in this module compares the result with the committed TypeScript file; with `CHAT_BLESS=1` it writes the file instead.
 
 mod checks;
+mod requests;
 
 use std::any::TypeId;
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, HashSet};
 use std::path::Path;
 
 use ts_rs::{Config, TS, TypeVisitor};
 
-use super::client::ClientFrame;
-use super::requests::{ExtensionBody, ExtensionRequest};
-use super::server::ServerFrame;
+pub(crate) use self::requests::RequestRows;
+use crate::{ClientFrame, Re, ServerFrame};
 
 const PATH: &str = "web/src/protocol/generated.ts";
 
@@ -55,41 +55,19 @@ fn generated() -> String {
         definitions: BTreeMap::new(),
     };
     all.visit::<ServerFrame>();
-    all.visit::<ClientFrame>();
-    all.visit::<ExtensionBody>();
-    all.visit::<ExtensionRequest>();
+    all.visit::<Re>();
+    let mut requests = RequestRows::new(all);
+    ClientFrame::describe(&mut requests);
+    let request_types = requests.request_types();
+    let answer_types = requests.answer_types();
+    let all = requests.all;
     let head = "// Made from src/protocol by `CHAT_BLESS=1 cargo test -p chat-protocol typescript`. Not to be edited.\n";
     let body: Vec<String> = all.by_name.into_values().collect();
     let imports = "import * as check from \"./checks\";\n";
     let checks = checks::generate(&all.definitions);
     format!(
-        "{head}\n{imports}\n{}\n{}\n{checks}",
-        body.join("\n"),
-        answer_types()
-    )
-}
-
-fn answer_types() -> String {
-    let mut frames: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
-    for (request, answer) in crate::request::ANSWERS {
-        let words = answer.chars().flat_map(|c| {
-            c.is_uppercase()
-                .then_some('_')
-                .into_iter()
-                .chain(c.to_lowercase())
-        });
-        frames
-            .entry(request)
-            .or_default()
-            .insert(format!("{:?}", String::from_iter(words.skip(1))));
-    }
-    let rows = frames
-        .into_iter()
-        .map(|(request, all)| format!("  {request}: {};\n", Vec::from_iter(all).join(" | ")));
-    let comment = "/** For each type of request, the types of the frames that answer it, apart from `error`. */";
-    format!(
-        "{comment}\nexport type AnswerTypes = {{\n{}}};\n",
-        String::from_iter(rows)
+        "{head}\n{imports}\n{}\n{request_types}\n{answer_types}\n{checks}",
+        body.join("\n")
     )
 }
 

@@ -1,10 +1,9 @@
 //! Commands with which members protect their own account: devices, all else that acts as them, and two-factor
 //! authentication.
 
-use chat_protocol::accounts::AccountRequest;
 use chat_protocol::admin::Action;
-use chat_protocol::request;
 use chat_protocol::requests::{FactorAction, WayIn, devices_answer};
+use chat_protocol::{ClientFrame, request};
 
 use super::administration::ask;
 use super::support::reject;
@@ -21,7 +20,9 @@ pub(super) fn devices(state: &mut State) -> Outcome {
     state
         .ask_node(request::ListDevices { after: None })
         .then_all_pages(|state, all| {
-            answers::account_answer(state, &devices_answer(all.devices, all.undo_until));
+            let list = devices_answer(all.devices, all.undo_until);
+            state.devices.clone_from(&list.devices);
+            answers::show(state, list);
             state
                 .ask_node(request::WaysIn { after: None })
                 .then_all_pages(|state, all| show_credentials(state, all.ways))
@@ -87,7 +88,7 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
                     "this removes the notification devices and addresses that you added on other devices. Enter again does it",
                 )?;
             }
-            let request = AccountRequest::SignOut {
+            let request = ClientFrame::SignOut {
                 device: None,
                 others: true,
             };
@@ -103,7 +104,7 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
                     ),
                 )?;
             }
-            let request = AccountRequest::SignOut {
+            let request = ClientFrame::SignOut {
                 device: Some(device.device),
                 others: false,
             };

@@ -1,12 +1,12 @@
 //! Commands about people: sign-in codes, invitations, ranks, bans, and access to the chat.
 
 use chat_client::Command;
-use chat_protocol::accounts::{AccountAnswer, AccountRequest, NewTicket, TicketCode, UserRef};
+use chat_protocol::accounts::{NewTicket, TicketCode, UserRef};
 use chat_protocol::admin::{Action, AppKind};
 use chat_protocol::fact::Rank;
-use chat_protocol::requests::{ExtensionBody, Page, PeopleList, team_request};
+use chat_protocol::requests::{Page, PeopleList, team_request};
 use chat_protocol::typed_line::words_of;
-use chat_protocol::{RoomRef, ServerFrame, UserName, request};
+use chat_protocol::{ClientFrame, RoomRef, ServerFrame, UserName, request};
 
 use super::support::{is_verb, reject, split_word};
 use crate::admin;
@@ -24,7 +24,12 @@ use crate::rooms::private_rooms;
 /// Repeating the command signs in.
 pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
     if arguments.is_empty() {
-        return ask(state, AccountRequest::Ticket(NewTicket::Device));
+        return ask(
+            state,
+            ClientFrame::CreateTicket {
+                purpose: NewTicket::Device,
+            },
+        );
     }
     let (code, is_same_person) = former_user::split_arguments(arguments);
     let ticket = TicketCode::parse(code).map_err(|refusal| refusal.message)?;
@@ -47,7 +52,7 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
     }
     // Signing in with the code would end the current session, so first only ask the node whether the code is valid. If
     // it is, the response sets `state.ticket`, so that a second `/code CODE` signs in.
-    let asking = state.ask_node(AccountRequest::TicketLookup {
+    let asking = state.ask_node(ClientFrame::TicketLookup {
         ticket: ticket.clone(),
     });
     asking
@@ -56,8 +61,7 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
 }
 
 fn code_found(state: &mut State, ticket: TicketCode, frame: ServerFrame) -> Vec<Effect> {
-    if matches!(&frame, ServerFrame::Account(AccountAnswer::Ticket(info)) if info.r#for == "owner")
-    {
+    if matches!(&frame, ServerFrame::Ticket(info) if info.r#for == "owner") {
         let outcome = password_prompt::use_owner_code(state, ticket);
         return state.flash_if_failed(outcome);
     }
@@ -86,17 +90,14 @@ pub(super) fn codes(state: &mut State, arguments: &str) -> Outcome {
         ["off", id] => Some((*id).to_owned()),
         _ => return reject("/codes lists them; /codes off ID revokes one"),
     };
-    ask(state, AccountRequest::Tickets { revoke })
+    ask(state, ClientFrame::Tickets { revoke })
 }
 
 pub(super) fn nick(state: &mut State, arguments: &str) -> Outcome {
     let proposed = team::accept_full_name(state, arguments);
     let name = UserName::parse(proposed.as_deref().unwrap_or(arguments))
         .map_err(|refusal| refusal.message)?;
-    let request = AccountRequest::Nick {
-        name: name.clone(),
-        user: None,
-    };
+    let request = ClientFrame::Nick { name: name.clone() };
     state
         .ask_node(request)
         .on_failure(move |state, failure| nick_failed(state, &name, failure))
@@ -174,7 +175,7 @@ pub(super) fn team(state: &mut State, arguments: &str) -> Outcome {
         _ => {
             let request = team_request("/team", &words_of(arguments))?;
             return state.ask_node(request).then(|state, answer| match answer {
-                ExtensionBody::Team(info) => team::show_settings(state, info),
+                ServerFrame::Team(info) => team::show_settings(state, info),
                 other => answers::show(state, other),
             });
         }
@@ -240,9 +241,7 @@ pub(super) fn people(state: &mut State) -> Outcome {
 fn ask_for_people(state: &mut State, list: PeopleList) -> Outcome {
     state
         .ask_node(list.page(None))
-        .then_all_pages(move |state, all| {
-            answers::account_answer(state, &list.answer(all.people, all.access))
-        })
+        .then_all_pages(move |state, all| answers::show(state, list.answer(all.people, all.access)))
 }
 
 /// Requests the audit log of administrative actions, such as rank changes and removals of users. In a private room,
@@ -354,7 +353,7 @@ pub(super) fn shown_private_room(state: &State) -> Option<RoomRef> {
     room.filter(|room| matches!(room, RoomRef::Private(_)))
 }
 
-pub(super) fn ask(state: &mut State, request: AccountRequest) -> Outcome {
+pub(super) fn ask(state: &mut State, request: ClientFrame) -> Outcome {
     state.ask_node(request).then(answered)
 }
 

@@ -1,11 +1,10 @@
 //! Commands for private rooms, and the command that forbids a user to write for some time.
 
-use chat_protocol::RoomRef;
-use chat_protocol::accounts::AccountRequest;
 use chat_protocol::admin::Action;
 use chat_protocol::request;
 use chat_protocol::times::split_minutes;
 use chat_protocol::typed_line::words_of;
+use chat_protocol::{ClientFrame, RoomRef};
 
 use super::administration::{ask, named_users, parse_user, parse_users, shown_private_room};
 use super::support::{reject, split_word};
@@ -102,7 +101,7 @@ fn change_members(state: &mut State, arguments: &str, on: bool, manager: bool) -
     }
     let mut effects = Vec::new();
     for user in parse_users(state, arguments)? {
-        let request = AccountRequest::Member {
+        let request = ClientFrame::Member {
             room: room.clone(),
             user,
             on,
@@ -122,7 +121,7 @@ pub(super) fn private(state: &mut State, arguments: &str) -> Outcome {
     };
     let close = !arguments.is_empty();
     let keep = parse_users(state, arguments)?;
-    ask(state, AccountRequest::CloseRoom { room, close, keep })
+    ask(state, ClientFrame::CloseRoom { room, close, keep })
 }
 
 /// Forbids a user to write for a given number of minutes. If a private room is shown, this applies to that room only;
@@ -135,7 +134,7 @@ pub(super) fn silence(state: &mut State, arguments: &str) -> Outcome {
     if let room @ Some(_) = shown_private_room(state) {
         return ask(
             state,
-            AccountRequest::Mute {
+            ClientFrame::Mute {
                 user,
                 minutes,
                 room,

@@ -1,6 +1,6 @@
 //! The command `/retain`, which shows or sets how long messages are kept.
 
-use chat_protocol::accounts::AccountRequest;
+use chat_protocol::ClientFrame;
 use chat_protocol::admin::Action;
 use chat_protocol::times::parse_days;
 
@@ -26,7 +26,7 @@ pub(super) fn retain(state: &mut State, arguments: &str) -> Outcome {
     let now = false;
     if days.is_empty() {
         let days = None;
-        let asking = state.ask_node(AccountRequest::Retention { room, days, now });
+        let asking = state.ask_node(ClientFrame::Retention { room, days, now });
         return asking.for_room(typed_in, RoomRequest::Retention { days });
     }
     if parse_days(&days).is_none() {

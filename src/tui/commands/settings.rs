@@ -1,8 +1,7 @@
 //! Commands about the user's own account, presence and display.
 
-use chat_protocol::accounts::AccountRequest;
-use chat_protocol::request;
 use chat_protocol::times::parse_minutes;
+use chat_protocol::{ClientFrame, request};
 
 use super::administration::ask;
 use super::private_rooms;
@@ -19,7 +18,7 @@ use crate::text::theme::Ground;
 
 pub(super) fn password(state: &mut State, arguments: &str) -> Outcome {
     if arguments == "undo" {
-        return ask(state, AccountRequest::UndoPassword { undo: true });
+        return ask(state, ClientFrame::UndoPassword { undo: true });
     }
     // The user may have typed the password itself after `/password`. Ignore it, and ask for the password in a prompt
     // that hides it. The caller keeps such a line out of the input history.

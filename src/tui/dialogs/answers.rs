@@ -1,29 +1,35 @@
 //! Shows the node's answers as notes in the current room.
 
-use chat_protocol::accounts::AccountAnswer;
-use chat_protocol::requests::ExtensionBody;
-use chat_protocol::{ServerFrame, account_text};
+use chat_protocol::accounts::TicketInfo;
+use chat_protocol::{ServerFrame, Ts, account_text};
 
 use super::former_user;
 use crate::model::state::{NewLink, Overlay, PasswordNotice, State};
 use crate::text::sanitize::sanitize_text;
 
-pub fn show(state: &mut State, answer: impl Into<ExtensionBody>) {
+pub fn show(state: &mut State, answer: impl Into<ServerFrame>) {
     show_with(state, answer, None);
 }
 
 /// Shows the answer above a hint at the next command.
-pub fn show_with(state: &mut State, answer: impl Into<ExtensionBody>, hint: Option<String>) {
+pub fn show_with(state: &mut State, answer: impl Into<ServerFrame>, hint: Option<String>) {
     let mut lines = lines(state, answer);
     lines.extend(hint);
     show_lines(state, &lines);
 }
 
-/// The lines are not sanitized.
-pub fn lines(state: &State, answer: impl Into<ExtensionBody>) -> Vec<String> {
-    answer
-        .into()
-        .lines(|ts| state.format_time(ts, "%Y-%m-%d %H:%M"))
+/// Returns an answer as lines of text, with times in the user's time zone. The lines are not sanitized.
+pub fn lines(state: &State, answer: impl Into<ServerFrame>) -> Vec<String> {
+    let answer = answer.into();
+    let time = |ts| state.format_time(ts, "%Y-%m-%d %H:%M");
+    let mut lines = match &answer {
+        ServerFrame::Ticket(_) => {
+            account_text::lines_in_team(&answer, state.directory.team.name.as_deref(), time)
+        }
+        _ => answer.lines(time),
+    };
+    account_text::mark_external(&mut lines, &answer, |uid| state.directory.is_external(uid));
+    lines
 }
 
 pub fn show_lines(state: &mut State, lines: &[String]) {
@@ -48,28 +54,19 @@ pub fn offer_link(state: &mut State, lines: &[String], url: Option<&String>) {
 /// Shows the answer to a request about accounts, or says that it is done.
 pub(crate) fn show_frame(state: &mut State, frame: ServerFrame) {
     match frame {
-        ServerFrame::Account(answer) => account_answer(state, &answer),
-        _ => state.show_flash("done"),
+        ServerFrame::Ok(_) => state.show_flash("done"),
+        ServerFrame::Ticket(ticket) => show_ticket(state, &ticket),
+        _ => show(state, frame),
     }
 }
 
-/// Handles the answer to a request about accounts, such as the list of devices.
-pub fn account_answer(state: &mut State, answer: &AccountAnswer) {
-    match answer {
-        AccountAnswer::PasswordReplaced { until } => {
-            let is_known = |known: &PasswordNotice| known.until == *until;
-            if !state.replaced_password.as_ref().is_some_and(is_known) {
-                let until = *until;
-                let is_shown = false;
-                state.replaced_password = Some(PasswordNotice { until, is_shown });
-            }
-            show_replaced_password(state);
-            return;
-        }
-        AccountAnswer::Devices { devices, .. } => state.devices.clone_from(devices),
-        _ => {}
+pub(crate) fn password_replaced(state: &mut State, until: Ts) {
+    let is_known = |known: &PasswordNotice| known.until == until;
+    if !state.replaced_password.as_ref().is_some_and(is_known) {
+        let is_shown = false;
+        state.replaced_password = Some(PasswordNotice { until, is_shown });
     }
-    show_account_answer(state, answer);
+    show_replaced_password(state);
 }
 
 /// Tells the user, only once, that the account's password was reset from another device. The node reports the reset
@@ -82,35 +79,21 @@ pub fn show_replaced_password(state: &mut State) {
         && !std::mem::replace(&mut notice.is_shown, true)
     {
         let until = notice.until;
-        show_account_answer(state, &AccountAnswer::PasswordReplaced { until });
+        show(state, ServerFrame::PasswordReplaced { until });
     }
 }
 
-/// Shows the node's answer to a request about accounts, such as a new sign-in code, as a note in the current room. If
-/// the answer has a link, also opens a panel with the link, unless a dialog is open or the composer contains text.
-fn show_account_answer(state: &mut State, answer: &AccountAnswer) {
-    let mut lines = account_lines(state, answer);
-    if let AccountAnswer::Ticket(ticket) = answer {
-        lines.extend(former_user::explain(state, ticket));
-        let is_looked_up = ticket.ticket.is_none() && ticket.r#for == "invite";
-        if let Some(me) = state.me.as_ref().filter(|me| me.member && is_looked_up) {
-            let name = &me.name;
-            lines = vec![format!(
-                "you are signed in as {name}, and need no invitation; /code with it once more creates a second account"
-            )];
-        }
+/// Shows a code as a note in the current room, and offers its link, if it has one.
+fn show_ticket(state: &mut State, ticket: &TicketInfo) {
+    let mut lines = lines(state, ServerFrame::Ticket(ticket.clone()));
+    lines.extend(former_user::explain(state, ticket));
+    let is_looked_up = ticket.ticket.is_none() && ticket.r#for == "invite";
+    if let Some(me) = state.me.as_ref().filter(|me| me.member && is_looked_up) {
+        let name = &me.name;
+        lines = vec![format!(
+            "you are signed in as {name}, and need no invitation; /code with it once more creates a second account"
+        )];
     }
-    if let AccountAnswer::Ticket(ticket) = answer {
-        offer_link(state, &lines, ticket.url.as_ref());
-    }
+    offer_link(state, &lines, ticket.url.as_ref());
     show_lines(state, &lines);
-}
-
-/// Returns an answer as lines of text, with times in the user's time zone. The lines are not sanitized.
-pub fn account_lines(state: &State, answer: &AccountAnswer) -> Vec<String> {
-    let team = state.directory.team.name.as_deref();
-    let mut lines =
-        account_text::lines_in_team(answer, team, |ts| state.format_time(ts, "%Y-%m-%d %H:%M"));
-    account_text::mark_external(&mut lines, answer, |uid| state.directory.is_external(uid));
-    lines
 }

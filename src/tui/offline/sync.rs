@@ -6,11 +6,10 @@ use std::sync::Arc;
 
 use chat_client::ClientEvent;
 use chat_client::Priority;
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::files::FileLink;
 use chat_protocol::health::Fitness;
+use chat_protocol::requests::PIN;
 use chat_protocol::requests::offline_copy::{CopyPage, ROOMS_MAX};
-use chat_protocol::requests::{ExtensionBody, PIN};
 use chat_protocol::time_units::DAY_US;
 use chat_protocol::{ServerFrame, Ts, Uid, request};
 
@@ -43,21 +42,18 @@ pub(crate) fn observe(state: &mut State, event: &ClientEvent) {
         ClientEvent::JoinRefused { room, .. } => {
             change(state, CopyChange::RoomLost(room.to_string()))
         }
-        ClientEvent::Frame(frame) => match &**frame {
+        ClientEvent::Frame(response) => match &response.frame {
             ServerFrame::NewMessage(message) => {
                 change(state, CopyChange::Message(Box::new(message.clone())))
             }
             ServerFrame::MessageUpdate(update) => {
                 change(state, CopyChange::Update(Box::new(update.clone())))
             }
-            ServerFrame::Account(AccountAnswer::Expelled { room, now }) => {
-                expelled(state, room, now.as_ref())
-            }
+            ServerFrame::Expelled { room, now } => expelled(state, room, now.as_ref()),
             ServerFrame::Session(session) => session_started(state, &session.uid),
             ServerFrame::Gap(_) => interrupt(state),
-            ServerFrame::Room(_) | ServerFrame::Account(AccountAnswer::Retention { .. }) => {
-                schedule(state, DELAY_US)
-            }
+            ServerFrame::Room(_) | ServerFrame::Retention { .. } => schedule(state, DELAY_US),
+            notice if response.re.is_none() => observe_notice(state, notice),
             _ => {}
         },
         _ => {}
@@ -79,35 +75,34 @@ fn expelled(state: &mut State, room: &str, new_name: Option<&String>) {
     }
 }
 
-/// Like [`observe`], for a notice among the extensions.
-pub(crate) fn observe_notice(state: &mut State, body: &ExtensionBody) {
-    match body {
-        ExtensionBody::Fitness { state: fitness } => {
+fn observe_notice(state: &mut State, notice: &ServerFrame) {
+    match notice {
+        ServerFrame::Fitness { state: fitness } => {
             let lacks_node = *fitness == Fitness::NoNode;
             if std::mem::replace(&mut state.offline.bridge_lacks_node, lacks_node) {
                 interrupt(state);
             }
         }
-        ExtensionBody::Expired { room, before } => change(
+        ServerFrame::Expired { room, before } => change(
             state,
             CopyChange::Expired {
                 room: room.clone(),
                 before: *before,
             },
         ),
-        ExtensionBody::ReplyBroadcast { room, id } => {
+        ServerFrame::ReplyBroadcast { room, id } => {
             let room = room.clone();
             let id = id.clone();
             change(state, CopyChange::Broadcast { room, id });
         }
-        ExtensionBody::Restored(restore) => lost_messages::on_restore(state, restore),
-        ExtensionBody::ServesBackup(coverage) => {
+        ServerFrame::Restored(restore) => lost_messages::on_restore(state, restore),
+        ServerFrame::ServesBackup(coverage) => {
             lost_messages::on_backup(state, coverage);
             schedule(state, RETRY_US);
         }
-        ExtensionBody::SavedChanged {}
-        | ExtensionBody::OfflineCopyChanged {}
-        | ExtensionBody::HistoryChanged {} => schedule(state, DELAY_US),
+        ServerFrame::SavedChanged {}
+        | ServerFrame::OfflineCopyChanged {}
+        | ServerFrame::HistoryChanged {} => schedule(state, DELAY_US),
         _ => {}
     }
 }

@@ -1,9 +1,9 @@
 //! Handles what nodes report about private rooms: the user was added to one, or has lost access to a room.
 
 use chat_client::Command;
-use chat_protocol::RoomRef;
 use chat_protocol::account_text::manager_text;
-use chat_protocol::accounts::{AccountRequest, UserRef};
+use chat_protocol::accounts::UserRef;
+use chat_protocol::{ClientFrame, RoomRef};
 
 use super::{membership, room_states};
 use crate::conversation;
@@ -22,7 +22,7 @@ pub fn created(state: &mut State, room: &str, people: Vec<UserRef>) -> Vec<Effec
     };
     let mut effects = membership::enter(state, &room);
     for user in people {
-        let request = AccountRequest::Member {
+        let request = ClientFrame::Member {
             room: room.clone(),
             user,
             on: true,

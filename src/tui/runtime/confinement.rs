@@ -154,7 +154,7 @@ impl KeyEvent {
 pub(super) fn session_of(event: &ClientEvent) -> Option<&Session> {
     match event {
         ClientEvent::Online { session, .. } => Some(session),
-        ClientEvent::Frame(frame) => match &**frame {
+        ClientEvent::Frame(response) => match &response.frame {
             ServerFrame::Session(session) => Some(session),
             _ => None,
         },

@@ -6,9 +6,8 @@
 
 use chat_client::{ClientEvent, Command};
 use chat_fake_node::{frame, kind};
-use chat_protocol::Re;
-use chat_protocol::requests::{AnyFrame, AnyRequest};
-use chat_protocol::server::ServerFrame;
+use chat_protocol::ServerFrame;
+use chat_protocol::{ClientFrame, Re, Response};
 use serde_json::{Value, json};
 
 use super::{TestClient, with};
@@ -110,20 +109,19 @@ impl TestClient {
     }
 
     pub fn hear(&mut self, json: Value) {
-        self.receive_any(frame(&json));
+        self.receive_frame(frame(&json));
     }
 
-    pub fn receive_frame(&mut self, frame: ServerFrame) {
-        self.receive_any(AnyFrame::Released(frame));
+    pub fn receive_answer(&mut self, re: Option<Re>, frame: ServerFrame) {
+        self.receive_frame(Response { frame, re });
     }
 
     /// Receives a frame that the test has written.
-    pub fn receive_any(&mut self, frame: AnyFrame) {
-        self.assert_unanswered(frame.re());
-        if let AnyFrame::Released(frame) = &frame {
-            self.node.adopt(frame);
-        }
-        let effects = self.deliver(frame);
+    pub fn receive_frame(&mut self, response: impl Into<Response>) {
+        let response = response.into();
+        self.assert_unanswered(response.re.as_ref());
+        self.node.adopt(&response.frame);
+        let effects = self.deliver(response);
         self.exchange(effects);
     }
 
@@ -147,11 +145,8 @@ impl TestClient {
         );
     }
 
-    fn deliver(&mut self, frame: AnyFrame) -> Vec<Effect> {
-        let event = match frame {
-            AnyFrame::Released(frame) => ClientEvent::Frame(Box::new(frame)),
-            AnyFrame::Extension(frame) => ClientEvent::Extension(Box::new(frame)),
-        };
+    fn deliver(&mut self, response: Response) -> Vec<Effect> {
+        let event = ClientEvent::Frame(Box::new(response));
         update(&mut self.state, TuiEvent::Net(event))
     }
 
@@ -182,7 +177,7 @@ impl TestClient {
         }
     }
 
-    fn send(&mut self, re: i64, request: &AnyRequest) {
+    fn send(&mut self, re: i64, request: &ClientFrame) {
         let request = with(json!(request), "re", json!(re));
         let is_held = self.traffic.held.iter().any(|held| held == kind(&request));
 

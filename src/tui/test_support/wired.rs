@@ -7,8 +7,7 @@ use chat_client::event::{Effect as NetEffect, Input, Moment, Reached};
 use chat_client::machine::Machine;
 use chat_fake_node::{FakeNode, MORNING, frame, kind};
 use chat_protocol::limits::SESSION_ROOMS_MAX;
-use chat_protocol::requests::{AnyFrame, ExtensionBody};
-use chat_protocol::{Origin, Ts, UserName};
+use chat_protocol::{Origin, ServerFrame, Ts, UserName};
 use serde_json::{Value, json};
 
 use super::{TestClient, with};
@@ -121,9 +120,7 @@ impl Wired {
             let Some(mut next) = self.node.outgoing.pop_front() else {
                 return;
             };
-            if let AnyFrame::Extension(it) = &mut next
-                && let ExtensionBody::Unread { origin, .. } = &mut it.body
-            {
+            if let ServerFrame::Unread { origin, .. } = &mut next.frame {
                 origin.clone_from(&self.origin);
             }
             self.feed(Input::Frame(Box::new(next)));

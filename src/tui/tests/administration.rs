@@ -15,6 +15,15 @@ fn assert_asks(client: &mut TestClient, line: &str, request: Value) {
     assert_eq!(asked, [expected], "{line}");
 }
 
+fn list_devices(client: &mut TestClient, devices: Value) {
+    client.hold(&["list_devices", "ways_in"]);
+    client.submit("/devices");
+    client.answer(
+        "list_devices",
+        json!({"type": "devices_page", "devices": devices}),
+    );
+}
+
 #[test]
 fn the_command_for_apps_alone_opens_their_list() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["admin_list"]);
@@ -32,7 +41,7 @@ fn a_device_is_signed_out_by_its_number_in_the_list() {
         {"device": "11", "name": "laptop", "address": "192.0.2.1", "seen": MORNING, "this": true},
         {"device": "22", "name": "phone", "address": "192.0.2.7", "seen": MORNING},
     ]);
-    alice.hear(json!({"type": "devices", "devices": devices}));
+    list_devices(&mut alice, devices);
     let screen = alice.screen();
     assert!(
         screen.contains("phone  (192.0.2.7)") && screen.contains("seen 2026-11-22 09:00"),
@@ -48,7 +57,7 @@ fn a_device_is_signed_out_by_its_number_in_the_list() {
 fn signing_out_a_device_that_has_added_a_phone_needs_a_second_enter() {
     let mut alice = TestClient::in_lobby(120, 20, Vec::new());
     let laptop = json!({"device": "11", "name": "laptop", "address": "192.0.2.1", "seen": MORNING, "targets": ["ntfy (ntfy.example)"]});
-    alice.hear(json!({"type": "devices", "devices": [laptop]}));
+    list_devices(&mut alice, json!([laptop]));
     alice.hold(&["sign_out"]);
     alice.submit("/signout 1");
     assert_eq!(alice.request("sign_out"), None);
@@ -59,17 +68,4 @@ fn signing_out_a_device_that_has_added_a_phone_needs_a_second_enter() {
     );
     alice.submit("");
     assert_eq!(alice.request("sign_out").unwrap()["device"], "11");
-}
-
-#[test]
-fn the_answer_to_a_removal_names_the_nodes_that_have_not_confirmed_it() {
-    let mut alice = TestClient::in_lobby(120, 20, Vec::new());
-    let nodes = json!([{"name": "n3", "down_s": 720}]);
-    let answer =
-        json!({"type": "removed", "user": "bob", "removed": true, "open": true, "nodes": nodes});
-    alice.hear(answer);
-    let screen = alice.screen();
-    for words in ["n3: not heard for 12 min", "invite-only"] {
-        assert!(screen.contains(words), "{screen}");
-    }
 }

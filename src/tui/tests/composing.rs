@@ -1,7 +1,7 @@
 //! Tests the input line: completion, input history and drafts. Also tests the list of rooms beside the messages.
 
-use chat_protocol::server::{RoomInfo, ServerFrame};
-use chat_protocol::{ClientFrame, Ts};
+use chat_protocol::server::RoomInfo;
+use chat_protocol::{ClientFrame, ServerFrame, Ts};
 use crossterm::event::KeyCode;
 
 use crate::model::event::{Effect, OutboxEntry};

@@ -2,9 +2,9 @@
 //! takes the partner's name.
 
 use chat_client::{ClientEvent, Command};
-use chat_protocol::server::{ErrorFrame, History, Message, Renamed, RoomInfo, ServerFrame, Typing};
+use chat_protocol::server::{ErrorFrame, History, Message, Renamed, RoomInfo, Typing};
 use chat_protocol::{
-    ClientFrame, ErrorCode, MessageId, Nonce, Re, RoomRef, Ts, Uid, VersionVector,
+    ClientFrame, ErrorCode, MessageId, Nonce, RoomRef, ServerFrame, Ts, Uid, VersionVector,
 };
 use crossterm::event::KeyCode;
 
@@ -27,10 +27,9 @@ fn other_bob() -> Uid {
     Uid::parse("anotherbob").unwrap()
 }
 
-fn page(re: Option<Re>, label: &str, messages: Vec<Message>) -> ServerFrame {
+fn page(label: &str, messages: Vec<Message>) -> ServerFrame {
     ServerFrame::History(History {
         with: None,
-        re,
         room: label.to_owned(),
         messages,
         updates: Vec::new(),
@@ -45,7 +44,6 @@ fn missed_frame(label: &str, messages: Vec<Message>) -> ServerFrame {
     let newest = messages.last().map_or(0, |message| message.seq);
     ServerFrame::History(History {
         with: None,
-        re: None,
         room: label.to_owned(),
         messages,
         updates: Vec::new(),
@@ -111,7 +109,7 @@ fn a_name_typed_in_another_case_leads_to_the_same_conversation() {
         assert!(re.is_some());
         for answer in answers {
             match answer {
-                0 => alice.receive_frame(page(re.clone(), "@dave", Vec::new())),
+                0 => alice.receive_answer(re.clone(), page("@dave", Vec::new())),
                 1 => alice.acknowledge_in("@dave", &nonce, 3),
                 _ => {
                     let mut own = direct_message("@dave", 3, "alice", &uid("alice"));
@@ -178,14 +176,16 @@ fn an_error_reaches_its_conversation_even_after_the_name_changed() {
     let nonce = alice.pending_messages(1)[0].nonce.clone();
     let re = alice.request_id(is_history);
     alice.acknowledge_in("@dave", &nonce, 3);
-    alice.receive_frame(ServerFrame::Error(ErrorFrame {
+    alice.receive_answer(
         re,
-        code: ErrorCode::Forbidden,
-        message: "not for you".to_owned(),
-        retry_after_ms: None,
-        suggestion: None,
-        member: false,
-    }));
+        ServerFrame::Error(ErrorFrame {
+            code: ErrorCode::Forbidden,
+            message: "not for you".to_owned(),
+            retry_after_ms: None,
+            suggestion: None,
+            member: false,
+        }),
+    );
     assert_eq!(alice.state.rooms[1].timeline.older, HistoryEdge::End);
     assert!(alice.screen().contains("not for you"));
 }
@@ -246,25 +246,29 @@ fn a_refused_history_is_requested_again_after_the_next_connection() {
     let mut alice = in_lobby();
     alice.submit("/msg dave");
     let re = alice.request_id(is_history);
-    alice.receive_frame(ServerFrame::Error(ErrorFrame {
+    alice.receive_answer(
         re,
-        code: ErrorCode::Unavailable,
-        message: "the disk is full".to_owned(),
-        retry_after_ms: None,
-        suggestion: None,
-        member: false,
-    }));
+        ServerFrame::Error(ErrorFrame {
+            code: ErrorCode::Unavailable,
+            message: "the disk is full".to_owned(),
+            retry_after_ms: None,
+            suggestion: None,
+            member: false,
+        }),
+    );
     alice.wait(2);
     assert_eq!(alice.request_id(is_history), None, "not in a loop");
     alice.offline();
     alice.online("n2");
     let re = alice.request_id(is_history);
     assert!(re.is_some());
-    alice.receive_frame(page(
+    alice.receive_answer(
         re,
-        "@dave",
-        vec![direct_message("@dave", 1, "dave", &uid("dave"))],
-    ));
+        page(
+            "@dave",
+            vec![direct_message("@dave", 1, "dave", &uid("dave"))],
+        ),
+    );
     assert!(alice.screen().contains("line 1"));
 }
 
@@ -326,11 +330,13 @@ fn the_client_requests_the_room_list_when_a_name_has_changed_owners() {
     alice.receive_message(direct_message("@dave", 1, "dave", &uid("dave")));
     alice.submit("/msg dave");
     let re = alice.request_id(is_history);
-    alice.receive_frame(page(
+    alice.receive_answer(
         re,
-        "@=uiddave",
-        vec![direct_message("@=uiddave", 1, "dave", &uid("dave"))],
-    ));
+        page(
+            "@=uiddave",
+            vec![direct_message("@=uiddave", 1, "dave", &uid("dave"))],
+        ),
+    );
     assert_eq!(names(&alice), ["lobby", "@=uiddave"]);
     alice.answer(
         "browse_rooms",
@@ -414,11 +420,13 @@ fn two_conversations_with_the_same_user_are_merged() {
     alice.type_text("two");
     let nonce = alice.pending_messages(2)[0].nonce.clone();
     let re = alice.request_id(is_history);
-    alice.receive_frame(page(
+    alice.receive_answer(
         re,
-        "@dave",
-        vec![direct_message("@dave", 1, "dave", &uid("dave"))],
-    ));
+        page(
+            "@dave",
+            vec![direct_message("@dave", 1, "dave", &uid("dave"))],
+        ),
+    );
     assert_eq!(names(&alice), ["lobby", "@dave"]);
     assert_eq!(alice.state.active, 1);
     let screen = alice.screen();

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use chat_protocol::server::{Message, ServerFrame, UserJoined, UserLeft};
+use chat_protocol::ServerFrame;
+use chat_protocol::server::{Message, UserJoined, UserLeft};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
 use ratatui::style::{Color, Modifier};

@@ -5,8 +5,8 @@
 use std::collections::VecDeque;
 
 use chat_fake_node::page;
-use chat_protocol::server::{History, Message, ServerFrame};
-use chat_protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Origin, Re};
+use chat_protocol::server::{History, Message};
+use chat_protocol::{ClientFrame, HistoryRange, MessageId, Nonce, Origin, Re, ServerFrame};
 use crossterm::event::KeyCode;
 use proptest::prelude::*;
 
@@ -127,15 +127,17 @@ impl Simulation {
             return;
         };
         let (messages, more) = page(&self.log[..asked.log], &asked.range, asked.limit);
-        self.alice.receive_frame(ServerFrame::History(History {
-            with: None,
-            re: Some(Re::Number(asked.re)),
-            room: "lobby".to_owned(),
-            messages,
-            updates: Vec::new(),
-            more,
-            since: None,
-        }));
+        self.alice.receive_answer(
+            Some(Re::Number(asked.re)),
+            ServerFrame::History(History {
+                with: None,
+                room: "lobby".to_owned(),
+                messages,
+                updates: Vec::new(),
+                more,
+                since: None,
+            }),
+        );
         self.collect_requests();
     }
 

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use chat_client::ClientEvent;
 use chat_protocol::server::{
-    History, Message, Results, Room, RoomInfo, ServerFrame, Typing, UserJoined, UserLeft,
+    History, Message, Results, Room, RoomInfo, Typing, UserJoined, UserLeft,
 };
-use chat_protocol::{ClientFrame, HistoryRange, Re, UserName};
+use chat_protocol::{ClientFrame, HistoryRange, Re, ServerFrame, UserName};
 use crossterm::event::KeyCode;
 use serde_json::json;
 
@@ -19,10 +19,9 @@ fn save_ignored(names: &[&str]) -> Effect {
     Effect::KeepIgnored(names.collect())
 }
 
-fn history(re: i64, messages: Vec<Message>) -> ServerFrame {
+fn history(messages: Vec<Message>) -> ServerFrame {
     ServerFrame::History(History {
         with: None,
-        re: Some(Re::Number(re)),
         room: "lobby".to_owned(),
         messages,
         updates: Vec::new(),
@@ -91,7 +90,7 @@ fn messages_of_an_ignored_user_are_hidden_until_the_user_is_unignored() {
         .iter()
         .zip(2..)
         .map(|(text, n)| message(n, "bob", text));
-    alice.receive_frame(history(re.unwrap(), messages.collect()));
+    alice.receive_answer(re.map(Re::Number), history(messages.collect()));
     let reading = alice.message_rows().join("\n");
     assert!(said.iter().all(|text| reading.contains(text)), "{reading}");
 }
@@ -240,7 +239,6 @@ fn the_client_loads_an_older_page_if_a_whole_page_is_ignored() {
     alice.take_effects();
     let said = (1..=80).map(|n| message(n, "bob", "boots")).collect();
     alice.receive_frame(ServerFrame::Room(Box::new(Room {
-        re: None,
         room: "lobby".to_owned(),
         topic: String::new(),
         private: false,
@@ -271,12 +269,14 @@ fn without_the_directory_whois_tells_where_a_person_is_and_when_they_last_wrote(
         re.unwrap()
     };
     let found = |alice: &mut TestClient, re: Re, messages: Vec<Message>| {
-        alice.receive_frame(ServerFrame::Results(Results {
-            re: Some(re),
-            messages,
-            more: true,
-            indexed: None,
-        }));
+        alice.receive_answer(
+            Some(re),
+            ServerFrame::Results(Results {
+                messages,
+                more: true,
+                indexed: None,
+            }),
+        );
     };
     let re = asks(&mut alice, "BOB");
     found(&mut alice, re, vec![message(2, "bob", "boots")]);

@@ -128,7 +128,7 @@ fn a_full_session_closes_no_room() {
         let why = "a session can be in 200 rooms at most; leave one first";
         alice.client_event(ClientEvent::JoinRefused {
             room: RoomRef::parse(room).unwrap(),
-            error: ErrorFrame::new(None, Refusal::new(ErrorCode::Forbidden, why)),
+            error: ErrorFrame::from(Refusal::new(ErrorCode::Forbidden, why)),
         });
     }
     assert_eq!(alice.state.rooms.len(), count);

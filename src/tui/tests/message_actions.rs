@@ -259,7 +259,6 @@ fn fail_message(alice: &mut TestClient, text: &str) -> Nonce {
     alice.client_event(ClientEvent::Failed {
         nonce: nonce.clone(),
         error: ErrorFrame {
-            re: None,
             code: ErrorCode::Forbidden,
             message: "not today".to_owned(),
             retry_after_ms: None,

@@ -3,11 +3,11 @@
 use chat_client::ClientEvent;
 use chat_protocol::fact::Rank;
 use chat_protocol::health::{Alarm, AlarmKind};
-use chat_protocol::server::{ErrorFrame, Role, ServerFrame, Session};
+use chat_protocol::server::{ErrorFrame, Role, Session};
 use chat_protocol::stats::{
     BridgeFigures, NodeFigures, NodeInfo, PeerFigures, Quantiles, RoomFigures, Stats,
 };
-use chat_protocol::{ClientFrame, ErrorCode, Re, Ts};
+use chat_protocol::{ClientFrame, ErrorCode, Re, ServerFrame, Ts};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
 
@@ -33,7 +33,6 @@ pub fn admin_story(columns: u16, rows: u16) -> TestClient {
 fn online_as(alice: &mut TestClient, node: &str, role: Role) {
     alice.client_event(ClientEvent::Online {
         session: Box::new(Session {
-            re: None,
             user: "alice".to_owned(),
             uid: uid("alice"),
             guest: true,
@@ -113,12 +112,10 @@ pub fn figures(name: &str, uptime_s: u64, peers: &[&str]) -> NodeFigures {
 
 pub fn stats(nodes: Vec<NodeInfo>, figures: Vec<NodeFigures>) -> Stats {
     Stats {
-        re: None,
         node: "n1".to_owned(),
         server: "chat/0.7.0".to_owned(),
         uptime_s: figures.first().map_or(0, |figures| figures.uptime_s),
         nodes,
-        without_tls: Vec::new(),
         figures,
     }
 }
@@ -339,7 +336,7 @@ fn the_pane_reports_events_found_by_comparing_successive_statistics() {
     for waiting in [4001, 4523] {
         receive_stats(&mut alice, two_nodes(102));
         let alarm = Alarm::new(
-            AlarmKind::LongQueue,
+            AlarmKind::StoreStalled,
             format!("{waiting} requests wait for the store"),
         );
         receive_alarms(&mut alice, vec![alarm.at("n1")]);
@@ -487,14 +484,16 @@ fn stats_request_ids(alice: &mut TestClient) -> Vec<i64> {
 }
 
 fn refuse(alice: &mut TestClient, re: i64, code: ErrorCode, retry_after_ms: Option<u64>) {
-    alice.receive_frame(ServerFrame::Error(ErrorFrame {
-        re: Some(Re::Number(re)),
-        code,
-        message: "not now".to_owned(),
-        retry_after_ms,
-        suggestion: None,
-        member: false,
-    }));
+    alice.receive_answer(
+        Some(Re::Number(re)),
+        ServerFrame::Error(ErrorFrame {
+            code,
+            message: "not now".to_owned(),
+            retry_after_ms,
+            suggestion: None,
+            member: false,
+        }),
+    );
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Tests how the user switches between rooms, and what the screen shows when the connection moves to another node.
 
 use chat_client::{ClientEvent, Command};
-use chat_protocol::server::{Renamed, ServerFrame};
-use chat_protocol::{ClientFrame, Re, RoomRef, Ts};
+use chat_protocol::server::Renamed;
+use chat_protocol::{ClientFrame, Re, RoomRef, ServerFrame, Ts};
 use crossterm::event::KeyCode;
 
 use crate::model::event::Effect;
@@ -202,16 +202,18 @@ fn whoami_shows_the_measured_round_trip_time() {
         .take_asked()
         .into_iter()
         .find_map(|asked| match asked {
-            (re, ClientFrame::Ping) => Some(re),
+            (re, ClientFrame::Ping {}) => Some(re),
             _ => None,
         });
     let then = Ts(alice.state.now.0 + 1_500);
     alice.handle_event(crate::model::event::TuiEvent::Tick(then));
-    alice.receive_frame(ServerFrame::Pong(chat_protocol::server::Pong {
-        re: re.map(Re::Number),
-        time: then,
-        stores: None,
-    }));
+    alice.receive_answer(
+        re.map(Re::Number),
+        ServerFrame::Pong(chat_protocol::server::Pong {
+            time: then,
+            stores: None,
+        }),
+    );
     alice.submit("/whoami");
     assert!(alice.screen().contains("1.5 ms"), "{}", alice.screen());
 }
@@ -243,7 +245,6 @@ fn a_refused_join_leads_back_to_the_room_from_which_the_user_came() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     alice.join("vault");
     let error = chat_protocol::server::ErrorFrame {
-        re: None,
         code: chat_protocol::ErrorCode::Forbidden,
         message: "members only".to_owned(),
         retry_after_ms: None,
@@ -266,7 +267,6 @@ fn a_refused_join_leads_back_to_the_room_from_which_the_user_came() {
 fn a_topic_change_that_arrives_twice_is_announced_once() {
     let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "bob", "x")]);
     let topic = chat_protocol::server::TopicChanged {
-        re: None,
         room: "lobby".to_owned(),
         topic: "tea only".to_owned(),
         user: "alice".to_owned(),
@@ -287,17 +287,17 @@ fn a_commands_answer_appears_in_the_room_where_it_was_typed() {
     alice.submit("/who");
     let re = alice.request_id(|frame| matches!(frame, ClientFrame::Who { .. }));
     alice.join("ops");
-    alice.receive_frame(ServerFrame::UserListUpdate(
-        chat_protocol::server::UserListUpdate {
+    alice.receive_answer(
+        re,
+        ServerFrame::UserListUpdate(chat_protocol::server::UserListUpdate {
             members: None,
-            re,
             room: "lobby".to_owned(),
             total: 2,
             joined: Vec::new(),
             left: Vec::new(),
             users: Some(vec![crate::test_support::user("bob")]),
-        },
-    ));
+        }),
+    );
     assert!(!alice.screen().contains("2 here: bob"));
     alice.alt(KeyCode::Char('1'));
     assert!(alice.screen().contains("2 here: bob"), "{}", alice.screen());

@@ -2,12 +2,10 @@
 //! Also tests sign-in codes, and the links that contain them.
 
 use chat_client::{ClientEvent, Command};
-use chat_protocol::accounts::{
-    AccountAnswer, AccountRequest, SessionToken, TicketCode, TicketInfo,
-};
+use chat_protocol::accounts::{SessionToken, TicketCode, TicketInfo};
 use chat_protocol::password::Password;
-use chat_protocol::server::{ErrorFrame, ServerFrame, Session};
-use chat_protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomRef, UserName};
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomRef, ServerFrame, UserName};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
 use qrcodegen::{QrCode, QrCodeEcc};
@@ -39,16 +37,14 @@ fn sent_password(client: &mut TestClient) -> Option<(i64, ClientFrame)> {
         .take_asked()
         .into_iter()
         .find_map(|asked| match asked {
-            (re, frame @ ClientFrame::Account(AccountRequest::Password { .. })) => {
-                Some((re, frame))
-            }
+            (re, frame @ ClientFrame::Password { .. }) => Some((re, frame)),
             _ => None,
         })
 }
 
 fn name_refused(client: &mut TestClient, refusal: Refusal) {
     let name = UserName::parse("alice").unwrap();
-    let error = ErrorFrame::new(None, refusal);
+    let error = ErrorFrame::from(refusal);
     client.client_event(ClientEvent::NameRefused { name, error });
 }
 
@@ -75,17 +71,14 @@ fn a_new_password_is_typed_into_a_field_that_shows_only_dots() {
     alice.submit(PASSWORD);
     let new = password(PASSWORD);
     let (re, frame) = sent_password(&mut alice).unwrap();
-    assert_eq!(
-        frame,
-        ClientFrame::Account(AccountRequest::Password { new, old: None })
-    );
+    assert_eq!(frame, ClientFrame::Password { new, old: None });
 
     let session = r#"{"type":"session","user":"alice","uid":"uidalice","guest":false,"rank":"member","role":"user","token":"T","node":"n1"}"#;
     let Ok(ServerFrame::Session(session)) = ServerFrame::decode(session) else {
         panic!("a session frame");
     };
     let re = Some(chat_protocol::Re::Number(re));
-    alice.receive_frame(ServerFrame::Session(Session { re, ..session }));
+    alice.receive_answer(re, ServerFrame::Session(session));
     assert!(
         alice.screen().contains("alice is yours now"),
         "{}",
@@ -110,10 +103,7 @@ fn a_new_password_is_typed_into_a_field_that_shows_only_dots() {
     let (_, frame) = sent_password(&mut alice).unwrap();
     let new = password("coffee at nine");
     let old = Some(password(PASSWORD));
-    assert_eq!(
-        frame,
-        ClientFrame::Account(AccountRequest::Password { new, old })
-    );
+    assert_eq!(frame, ClientFrame::Password { new, old });
 }
 
 #[test]
@@ -247,8 +237,8 @@ fn a_link_with_a_code_can_be_pasted_into_the_name_prompt() {
 }
 
 fn receive_link(alice: &mut TestClient) {
-    let answer = r#"{"type":"ticket","for":"device","ticket":"K7QF2M4Z","url":"https://chat.example/#code=K7QF2M4Z","user":"alice","expires":1795338600000000}"#;
-    alice.receive_frame(ServerFrame::decode(answer).unwrap());
+    let answer = serde_json::json!({"type": "ticket", "for": "device", "ticket": "K7QF2M4Z", "url": LINK, "user": "alice", "expires": 1_795_338_600_000_000_i64});
+    alice.answer("ticket", answer);
     alice.take_effects();
 }
 
@@ -291,6 +281,8 @@ fn the_panel_with_a_link_does_not_take_what_the_user_types() {
     assert_eq!(alice.state.composer().text(), "hi");
     // While the composer contains text, the client does not open the panel with the link. It only shows the link in the
     // room.
+    let effects = crate::commands::run(&mut alice.state, "code").unwrap();
+    alice.exchange(effects);
     receive_link(&mut alice);
     assert!(matches!(alice.state.overlay, Overlay::None));
 
@@ -300,11 +292,11 @@ fn the_panel_with_a_link_does_not_take_what_the_user_types() {
     assert_eq!(alice.take_effects(), [Effect::Copy(LINK.to_owned())]);
 }
 
-/// Returns the requests about accounts that the client has sent.
-fn sent_account_requests(client: &mut TestClient) -> Vec<AccountRequest> {
+/// Returns the `former_user` requests that the client has sent.
+fn sent_claims(client: &mut TestClient) -> Vec<ClientFrame> {
     let effects = client.take_asked().into_iter();
     let requests = effects.filter_map(|asked| match asked {
-        (_, ClientFrame::Account(request)) => Some(request),
+        (_, request @ ClientFrame::FormerUser { .. }) => Some(request),
         _ => None,
     });
     requests.collect()
@@ -318,17 +310,19 @@ fn a_code_takes_the_conversations_of_a_guest_along_and_the_guest_can_come_back()
     let ticket = TicketCode::parse(code).unwrap();
     let use_code = |phone: &mut TestClient, line: &str| {
         phone.submit(line);
-        let is_lookup = |frame: &ClientFrame| matches!(frame, ClientFrame::Account(_));
+        let is_lookup = |frame: &ClientFrame| matches!(frame, ClientFrame::TicketLookup { .. });
         let re = phone.request_id(is_lookup);
-        phone.receive_frame(ServerFrame::Account(AccountAnswer::Ticket(TicketInfo {
+        phone.receive_answer(
             re,
-            r#for: "device".to_owned(),
-            id: None,
-            ticket: None,
-            url: None,
-            user: Some("zoe".to_owned()),
-            expires: MORNING,
-        })));
+            ServerFrame::Ticket(TicketInfo {
+                r#for: "device".to_owned(),
+                id: None,
+                ticket: None,
+                url: None,
+                user: Some("zoe".to_owned()),
+                expires: MORNING,
+            }),
+        );
         assert!(phone.screen().contains("/former"), "{}", phone.screen());
         phone.submit(line);
         let name = UserName::parse("alice").unwrap();
@@ -345,17 +339,17 @@ fn a_code_takes_the_conversations_of_a_guest_along_and_the_guest_can_come_back()
     };
     use_code(&mut phone, &format!("/code {code}"));
     let token = SessionToken("token".to_owned());
-    let claim = AccountRequest::FormerUser {
+    let claim = ClientFrame::FormerUser {
         token: token.clone(),
     };
-    let is_claim = |frame: &ClientFrame| *frame == ClientFrame::Account(claim.clone());
+    let is_claim = |frame: &ClientFrame| *frame == claim.clone();
     let Some(Re::Number(re)) = phone.request_id(is_claim) else {
         panic!("the client has requested nothing");
     };
     phone.offline();
     phone.client_event(ClientEvent::Unanswered { re });
     phone.online_as("zoe", "n1");
-    assert_eq!(sent_account_requests(&mut phone), [claim]);
+    assert_eq!(sent_claims(&mut phone), [claim]);
 
     phone.submit("/former");
     let name = UserName::parse("alice").unwrap();
@@ -371,7 +365,7 @@ fn a_code_takes_the_conversations_of_a_guest_along_and_the_guest_can_come_back()
     );
 
     use_code(&mut phone, &format!("/code {code} apart"));
-    assert_eq!(sent_account_requests(&mut phone), []);
+    assert_eq!(sent_claims(&mut phone), []);
 }
 
 #[test]
@@ -392,7 +386,7 @@ fn the_user_learns_once_that_a_lost_password_was_replaced_and_can_undo_it() {
         "{screen}"
     );
     alice.submit("/password undo");
-    let undo = ClientFrame::Account(AccountRequest::UndoPassword { undo: true });
+    let undo = ClientFrame::UndoPassword { undo: true };
     assert!(alice.request_id(|frame| *frame == undo).is_some());
 }
 
@@ -421,10 +415,9 @@ fn a_person_signs_in_with_nick_if_the_name_belongs_to_a_member() {
     // A code that was looked up and not used makes no difference.
     alice.state.ticket = TicketCode::parse("K7QF2M4Z").ok();
     alice.submit("/nick bob");
-    let re = alice
-        .request_id(|frame| matches!(frame, ClientFrame::Account(AccountRequest::Nick { .. })));
+    let re = alice.request_id(|frame| matches!(frame, ClientFrame::Nick { .. }));
     let taken = member_refusal(ErrorCode::NameTaken, "taken");
-    alice.receive_frame(ServerFrame::Error(ErrorFrame::new(re, taken)));
+    alice.receive_answer(re, taken.into());
     let screen = alice.screen();
     assert!(screen.contains("bob belongs to somebody"), "{screen}");
     alice.type_text("sesame at five");
@@ -479,16 +472,18 @@ fn the_way_back_to_a_former_user_ends_after_30_days() {
             TestClient::in_lobby(80, 20, Vec::new()).holding(&["ticket", "former_user"]);
         let line = "/code K7QF2M4Z";
         phone.submit(line);
-        let re = phone.request_id(|frame| matches!(frame, ClientFrame::Account(_)));
-        phone.receive_frame(ServerFrame::Account(AccountAnswer::Ticket(TicketInfo {
+        let re = phone.request_id(|frame| matches!(frame, ClientFrame::TicketLookup { .. }));
+        phone.receive_answer(
             re,
-            r#for: "device".to_owned(),
-            id: None,
-            ticket: None,
-            url: None,
-            user: Some("zoe".to_owned()),
-            expires: MORNING,
-        })));
+            ServerFrame::Ticket(TicketInfo {
+                r#for: "device".to_owned(),
+                id: None,
+                ticket: None,
+                url: None,
+                user: Some("zoe".to_owned()),
+                expires: MORNING,
+            }),
+        );
         phone.submit(line);
         phone.online_as("zoe", "n1");
         phone.state.now.0 += days * 24 * 3_600_000_000;
@@ -512,7 +507,7 @@ fn a_room_that_was_refused_is_joined_again_after_signing_in_as_somebody_else() {
     let closed = Refusal::new(ErrorCode::Forbidden, "this chat is closed");
     guest.client_event(ClientEvent::JoinRefused {
         room: lobby.clone(),
-        error: ErrorFrame::new(None, closed),
+        error: ErrorFrame::from(closed),
     });
     guest.take_effects();
     guest.online_as("zoe", "n1");

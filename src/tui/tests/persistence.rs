@@ -2,8 +2,8 @@
 
 use chat_client::ClientEvent;
 use chat_common::private_file::OnDisk;
-use chat_protocol::server::{Renamed, ServerFrame};
-use chat_protocol::{ClientFrame, Nonce};
+use chat_protocol::server::Renamed;
+use chat_protocol::{ClientFrame, Nonce, ServerFrame};
 use crossterm::event::KeyCode;
 
 use crate::input::composer::Purpose;

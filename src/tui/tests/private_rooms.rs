@@ -2,11 +2,10 @@
 //! private.
 
 use chat_client::{ClientEvent, Command};
-use chat_protocol::accounts::{AccountAnswer, AccountRequest};
-use chat_protocol::server::{
-    ErrorFrame, MemberInfo, Room, ServerFrame, UserJoined, UserListUpdate,
+use chat_protocol::server::{ErrorFrame, MemberInfo, Room, UserJoined, UserListUpdate};
+use chat_protocol::{
+    ClientFrame, ErrorCode, Refusal, RoomRef, ServerFrame, UserName, VersionVector,
 };
-use chat_protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomRef, UserName, VersionVector};
 use crossterm::event::KeyCode;
 
 use crate::model::event::Effect;
@@ -14,7 +13,6 @@ use crate::test_support::{TestClient, user};
 
 fn room_frame(name: &str) -> ServerFrame {
     ServerFrame::Room(Box::new(Room {
-        re: None,
         room: name.to_owned(),
         topic: String::new(),
         private: true,
@@ -31,18 +29,18 @@ fn room_frame(name: &str) -> ServerFrame {
 }
 
 fn invited(room: &str) -> ServerFrame {
-    ServerFrame::Account(AccountAnswer::Invited {
+    ServerFrame::Invited {
         room: room.to_owned(),
         by: "bob".to_owned(),
         manager: false,
-    })
+    }
 }
 
 fn expelled(room: &str, now: Option<&str>) -> ServerFrame {
-    ServerFrame::Account(AccountAnswer::Expelled {
+    ServerFrame::Expelled {
         room: room.to_owned(),
         now: now.map(str::to_owned),
-    })
+    }
 }
 
 fn names(client: &TestClient) -> Vec<&str> {
@@ -110,16 +108,13 @@ fn an_unsent_message_goes_along_when_its_room_becomes_private() {
 fn people_are_added_to_a_private_room_only_once_it_was_created() {
     let mut alice = TestClient::in_lobby(100, 24, Vec::new()).holding(&["create", "member"]);
     alice.submit("/create &leads bob carol");
-    let creates =
-        |frame: &ClientFrame| matches!(frame, ClientFrame::Account(AccountRequest::Create { .. }));
+    let creates = |frame: &ClientFrame| matches!(frame, ClientFrame::Create { .. });
     let re = alice.request_id(creates);
     assert!(re.is_some());
     let added = |alice: &mut TestClient| {
         let effects = alice.take_asked().into_iter();
         let added = effects.filter_map(|asked| match asked {
-            (_, ClientFrame::Account(AccountRequest::Member { room, user, .. })) => {
-                Some(format!("{user} {room}"))
-            }
+            (_, ClientFrame::Member { room, user, .. }) => Some(format!("{user} {room}")),
             _ => None,
         });
         added.collect::<Vec<String>>()
@@ -131,7 +126,7 @@ fn people_are_added_to_a_private_room_only_once_it_was_created() {
     let ServerFrame::Room(created) = room_frame("&leads-2") else {
         unreachable!()
     };
-    alice.receive_frame(ServerFrame::Room(Box::new(Room { re, ..*created })));
+    alice.receive_answer(re, ServerFrame::Room(created));
     assert_eq!(
         added(&mut alice),
         ["=uidbob &leads-2", "=uidcarol &leads-2"]
@@ -146,12 +141,7 @@ fn leaving_a_private_room_for_good_needs_a_second_enter() {
     alice.submit("/join &leads");
     alice.receive_frame(room_frame("&leads"));
     alice.take_effects();
-    let leaves = |frame: &ClientFrame| {
-        matches!(
-            frame,
-            ClientFrame::Account(AccountRequest::Member { on: false, .. })
-        )
-    };
+    let leaves = |frame: &ClientFrame| matches!(frame, ClientFrame::Member { on: false, .. });
     alice.submit("/expel bob Alice");
     assert!(alice.request_id(leaves).is_none());
     insta::assert_snapshot!(alice.flash(), @"for good? If you are alone, nobody can read it any more: Enter again leaves");
@@ -166,7 +156,7 @@ fn whoever_is_removed_from_the_chat_keeps_no_private_room_on_the_screen() {
     let refusal = Refusal::new(ErrorCode::Forbidden, "an administrator has removed you");
     alice.client_event(ClientEvent::NameRefused {
         name: UserName::parse("alice").unwrap(),
-        error: ErrorFrame::new(None, refusal),
+        error: ErrorFrame::from(refusal),
     });
     assert_eq!(names(&alice), ["lobby"]);
     let screen = alice.screen();
@@ -177,17 +167,11 @@ fn whoever_is_removed_from_the_chat_keeps_no_private_room_on_the_screen() {
 fn the_new_room_tells_who_could_not_be_added_to_it() {
     let mut alice = TestClient::in_lobby(100, 24, Vec::new()).holding(&["create", "member"]);
     alice.submit("/create &leads bobb carol");
-    let re = alice
-        .request_id(|frame| matches!(frame, ClientFrame::Account(AccountRequest::Create { .. })));
-    let ServerFrame::Room(mut room) = room_frame("&leads") else {
-        unreachable!()
-    };
-    room.re = re;
-    alice.receive_frame(ServerFrame::Room(room));
-    let re = alice
-        .request_id(|frame| matches!(frame, ClientFrame::Account(AccountRequest::Member { .. })));
+    let re = alice.request_id(|frame| matches!(frame, ClientFrame::Create { .. }));
+    alice.receive_answer(re, room_frame("&leads"));
+    let re = alice.request_id(|frame| matches!(frame, ClientFrame::Member { .. }));
     let unknown = Refusal::new(ErrorCode::NoSuchUser, "there is no user bobb");
-    alice.receive_frame(ServerFrame::Error(ErrorFrame::new(re, unknown)));
+    alice.receive_answer(re, unknown.into());
     assert!(
         alice.screen().contains("there is no user bobb"),
         "{}",
@@ -204,7 +188,7 @@ fn in_private_room(mut alice: TestClient) -> TestClient {
     alice.receive_frame(room_frame("&leads"));
     let asks = |frame: &ClientFrame| *frame == ClientFrame::Who { room: leads() };
     let re = alice.request_id(asks);
-    alice.receive_frame(members(re, &["alice", "bob"]));
+    alice.receive_answer(re, members(&["alice", "bob"]));
     alice
 }
 
@@ -220,14 +204,13 @@ fn joined(room: &str, name: &str) -> ServerFrame {
     })
 }
 
-fn members(re: Option<Re>, names: &[&str]) -> ServerFrame {
+fn members(names: &[&str]) -> ServerFrame {
     let member = |name: &&str| MemberInfo {
         name: (*name).to_owned(),
         uid: user(name).uid,
         manager: false,
     };
     ServerFrame::UserListUpdate(UserListUpdate {
-        re,
         room: "&leads".to_owned(),
         total: 1,
         users: None,
@@ -243,10 +226,10 @@ fn a_private_room_shows_who_becomes_a_member_and_who_is_none_any_more() {
     let screen = alice.screen();
     assert!(!screen.contains("member now"), "{screen}");
     // The frames can arrive in either order: carol comes online after the member list that adds her, and dora before.
-    alice.receive_frame(members(None, &["alice", "carol"]));
+    alice.receive_frame(members(&["alice", "carol"]));
     alice.receive_frame(joined("&leads", "carol"));
     alice.receive_frame(joined("&leads", "dora"));
-    alice.receive_frame(members(None, &["alice", "carol", "dora"]));
+    alice.receive_frame(members(&["alice", "carol", "dora"]));
     let screen = alice.screen();
     for change in [
         "carol is a member now",
@@ -264,7 +247,7 @@ fn conversations_that_another_device_has_brought_along_open_behind_the_shown_roo
     alice.state.ignored = UserName::parse("mallory").into_iter().collect();
     for room in ["@bob", "@mallory"] {
         let room = room.to_owned();
-        alice.receive_frame(ServerFrame::Account(AccountAnswer::Joined { room }));
+        alice.receive_frame(ServerFrame::Joined { room });
     }
     assert_eq!(names(&alice), ["lobby", "@bob"]);
     assert_eq!(alice.state.room().unwrap().name, "lobby");

@@ -1,8 +1,8 @@
 //! Tests how the client reloads its messages after connecting to another node, because that node may have different
 //! edits and reactions. The reload must not change anything else on the screen.
 
-use chat_protocol::server::{History, Message, MessageUpdate, ServerFrame};
-use chat_protocol::{ClientFrame, HistoryRange, Re, Ts};
+use chat_protocol::server::{History, Message, MessageUpdate};
+use chat_protocol::{ClientFrame, HistoryRange, Re, ServerFrame, Ts};
 use crossterm::event::KeyCode;
 
 use crate::test_support::{TestClient, message, origin};
@@ -51,15 +51,17 @@ fn history_requests(alice: &mut TestClient) -> Vec<(i64, Ts, usize)> {
 }
 
 fn answer(alice: &mut TestClient, re: i64, messages: Vec<Message>, more: bool) {
-    alice.receive_frame(ServerFrame::History(History {
-        with: None,
-        re: Some(Re::Number(re)),
-        room: "lobby".to_owned(),
-        messages,
-        updates: Vec::new(),
-        more,
-        since: None,
-    }));
+    alice.receive_answer(
+        Some(Re::Number(re)),
+        ServerFrame::History(History {
+            with: None,
+            room: "lobby".to_owned(),
+            messages,
+            updates: Vec::new(),
+            more,
+            since: None,
+        }),
+    );
 }
 
 #[test]
@@ -181,7 +183,6 @@ fn the_new_nodes_updates_apply_to_messages_that_it_does_not_have() {
     };
     alice.receive_frame(ServerFrame::History(History {
         with: None,
-        re: None,
         room: "lobby".to_owned(),
         messages: Vec::new(),
         updates: vec![
@@ -226,7 +227,6 @@ fn another_node_change_restarts_the_rereading_and_an_error_ends_it() {
     change_node(&mut alice);
     let (re, ..) = history_requests(&mut alice)[0];
     let refusal = chat_protocol::Refusal::new(chat_protocol::ErrorCode::Internal, "no");
-    let error = chat_protocol::server::ErrorFrame::new(Some(Re::Number(re)), refusal);
-    alice.receive_frame(ServerFrame::Error(error));
+    alice.receive_answer(Some(Re::Number(re)), refusal.into());
     assert_eq!(history_requests(&mut alice), []);
 }

@@ -3,8 +3,8 @@
 
 use chat_client::Command;
 use chat_protocol::error::ErrorCode;
-use chat_protocol::server::{Done, ErrorFrame, Room, ServerFrame};
-use chat_protocol::{ClientFrame, Re, Refusal, RoomRef, VersionVector};
+use chat_protocol::server::{Done, Room};
+use chat_protocol::{ClientFrame, Re, Refusal, RoomRef, ServerFrame, VersionVector};
 use crossterm::event::KeyCode;
 
 use crate::model::event::Effect;
@@ -15,7 +15,6 @@ fn in_a_new_room() -> TestClient {
     let mut alice = TestClient::in_lobby(100, 24, Vec::new()).holding(&["remove_room"]);
     alice.join("opps");
     alice.receive_frame(ServerFrame::Room(Box::new(Room {
-        re: None,
         room: "opps".to_owned(),
         topic: String::new(),
         private: false,
@@ -45,10 +44,7 @@ fn a_room_made_by_mistake_is_gone_once_the_node_agrees() {
     let re = removal_request(&mut alice);
     assert!(re.is_some());
     assert_eq!(alice.state.rooms.len(), 2, "the node has not agreed yet");
-    alice.receive_frame(ServerFrame::Ok(Done {
-        re,
-        ..Done::default()
-    }));
+    alice.receive_answer(re, ServerFrame::Ok(Done::default()));
     assert_eq!(alice.state.room().unwrap().name, "lobby");
     assert!(alice.screen().contains("#opps is removed"));
     // The client must also leave the room. Otherwise it would join the room again on its next connection, and the node
@@ -64,10 +60,7 @@ fn text_typed_before_the_removal_is_confirmed_keeps_the_room() {
     alice.submit("/remove");
     let re = removal_request(&mut alice);
     alice.type_text("wait, this is the one");
-    alice.receive_frame(ServerFrame::Ok(Done {
-        re,
-        ..Done::default()
-    }));
+    alice.receive_answer(re, ServerFrame::Ok(Done::default()));
     assert!(alice.screen().contains("wait, this is the one"));
     assert!(alice.screen().contains("#opps is created again"));
     let is_join = |effect: &Effect| matches!(effect, Effect::Net(Command::Join { .. }));
@@ -80,7 +73,7 @@ fn a_room_whose_removal_is_refused_stays_and_the_reason_is_shown() {
     alice.submit("/remove #Opps");
     let re = removal_request(&mut alice);
     let refusal = Refusal::new(ErrorCode::Forbidden, "bob is in opps");
-    alice.receive_frame(ServerFrame::Error(ErrorFrame::new(re, refusal)));
+    alice.receive_answer(re, refusal.into());
     assert_eq!(alice.state.room().unwrap().name, "opps");
     assert!(alice.screen().contains("bob is in opps"));
 }

@@ -1,6 +1,6 @@
 //! Tests how the client shows how long a room keeps its messages, and the commands `/retain`, `/erase` and `/hook`.
 
-use chat_protocol::{ServerFrame, VersionVector};
+use chat_protocol::VersionVector;
 use crossterm::event::KeyCode;
 use serde_json::{Value, json};
 
@@ -15,7 +15,7 @@ fn in_lobby() -> TestClient {
 }
 
 fn receive(alice: &mut TestClient, frame: &Value) {
-    alice.receive_frame(ServerFrame::decode(&frame.to_string()).unwrap());
+    alice.hear(frame.clone());
 }
 
 /// Returns the notice that the lobby has a new limit.

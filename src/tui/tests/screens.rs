@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use chat_protocol::Ts;
-use chat_protocol::server::{ServerFrame, Typing, UserJoined, UserLeft};
+use chat_protocol::server::{Typing, UserJoined, UserLeft};
+use chat_protocol::{ServerFrame, Ts};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
 
@@ -113,7 +113,6 @@ fn a_message_written_without_a_connection_is_shown_as_waiting() {
 fn when_a_name_is_taken_the_prompt_contains_the_suggested_one() {
     let mut alice = TestClient::new(60, 14);
     let error = chat_protocol::server::ErrorFrame {
-        re: None,
         code: chat_protocol::ErrorCode::NameTaken,
         message: "the name alice is taken".to_owned(),
         retry_after_ms: None,

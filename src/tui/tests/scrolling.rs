@@ -1,8 +1,8 @@
 //! Tests scrolling, read markers, and messages that arrive twice.
 
 use chat_fake_node::page;
-use chat_protocol::server::{History, Message, ServerFrame};
-use chat_protocol::{ClientFrame, HistoryRange, Re};
+use chat_protocol::server::{History, Message};
+use chat_protocol::{ClientFrame, HistoryRange, Re, ServerFrame};
 use crossterm::event::{KeyCode, MouseEventKind};
 
 use crate::model::event::TuiEvent;
@@ -19,15 +19,17 @@ fn numbered(range: std::ops::Range<u64>) -> Vec<Message> {
 /// Answers a request for history as a node would. `all` is the room's complete history.
 fn answer(alice: &mut TestClient, all: &[Message], re: i64, range: &HistoryRange) {
     let (messages, more) = page(all, range, 150);
-    alice.receive_frame(ServerFrame::History(History {
-        with: None,
-        re: Some(Re::Number(re)),
-        room: "lobby".to_owned(),
-        messages,
-        updates: Vec::new(),
-        more,
-        since: None,
-    }));
+    alice.receive_answer(
+        Some(Re::Number(re)),
+        ServerFrame::History(History {
+            with: None,
+            room: "lobby".to_owned(),
+            messages,
+            updates: Vec::new(),
+            more,
+            since: None,
+        }),
+    );
 }
 
 /// Answers requests for history until the client sends no more.

@@ -1,7 +1,7 @@
 //! Tests how the user searches for messages and goes to a result.
 
-use chat_protocol::server::{ErrorFrame, History, Message, ServerFrame};
-use chat_protocol::{ErrorCode, HistoryRange, Re, Ts};
+use chat_protocol::server::{ErrorFrame, History, Message};
+use chat_protocol::{ErrorCode, HistoryRange, Re, ServerFrame, Ts};
 use crossterm::event::{KeyCode, MouseEventKind};
 use insta::assert_snapshot;
 use serde_json::json;
@@ -117,15 +117,17 @@ fn page_request(alice: &mut TestClient) -> (i64, HistoryRange) {
 }
 
 fn history(alice: &mut TestClient, re: i64, messages: Vec<Message>, more: bool) {
-    alice.receive_frame(ServerFrame::History(History {
-        with: None,
-        re: Some(Re::Number(re)),
-        room: "lobby".to_owned(),
-        messages,
-        updates: Vec::new(),
-        more,
-        since: None,
-    }));
+    alice.receive_answer(
+        Some(Re::Number(re)),
+        ServerFrame::History(History {
+            with: None,
+            room: "lobby".to_owned(),
+            messages,
+            updates: Vec::new(),
+            more,
+            since: None,
+        }),
+    );
 }
 
 fn lines(range: std::ops::Range<u64>) -> Vec<Message> {
@@ -241,14 +243,16 @@ fn search_errors_are_shown_in_plain_words() {
     let mut refused = |code, message: &str| {
         alice.submit("/search before:soon");
         let (re, ..) = search_request(&mut alice).unwrap();
-        alice.receive_frame(ServerFrame::Error(ErrorFrame {
-            re: Some(re),
-            code,
-            message: message.to_owned(),
-            retry_after_ms: None,
-            suggestion: None,
-            member: false,
-        }));
+        alice.receive_answer(
+            Some(re),
+            ServerFrame::Error(ErrorFrame {
+                code,
+                message: message.to_owned(),
+                retry_after_ms: None,
+                suggestion: None,
+                member: false,
+            }),
+        );
         let screen = alice.screen();
         alice.press(KeyCode::Esc);
         screen

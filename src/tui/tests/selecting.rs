@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use chat_protocol::server::{History, Message, MessageUpdate, ServerFrame};
-use chat_protocol::{HistoryRange, MessageId, Re};
+use chat_protocol::server::{History, Message, MessageUpdate};
+use chat_protocol::{HistoryRange, MessageId, Re, ServerFrame};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use insta::assert_snapshot;
 use ratatui::style::Modifier;
@@ -224,15 +224,17 @@ fn new_and_older_messages_do_not_move_the_selected_one() {
         .find(|(_, range)| matches!(range, HistoryRange::Before(_)))
         .expect("asks for what is before");
     let before = alice.message_rows();
-    alice.receive_frame(ServerFrame::History(History {
-        with: None,
-        re: Some(Re::Number(*re)),
-        room: "lobby".to_owned(),
-        messages: sample_messages(0..100),
-        updates: Vec::new(),
-        more: false,
-        since: None,
-    }));
+    alice.receive_answer(
+        Some(Re::Number(*re)),
+        ServerFrame::History(History {
+            with: None,
+            room: "lobby".to_owned(),
+            messages: sample_messages(0..100),
+            updates: Vec::new(),
+            more: false,
+            since: None,
+        }),
+    );
     has_row_starting(&alice, "line 100.");
     // Only one row changes: the date above message 100 disappears, because that message is no longer the oldest one
     // loaded.
@@ -279,18 +281,20 @@ fn the_client_loads_the_answered_message_of_a_reply_from_far_back() {
     let asked = alice.history_requests();
     let wanted = HistoryRange::UpTo(message(3, "carol", "").id);
     let (re, _) = asked.iter().find(|(_, range)| *range == wanted).unwrap();
-    alice.receive_frame(ServerFrame::History(History {
-        with: None,
-        re: Some(Re::Number(*re)),
-        room: "lobby".to_owned(),
-        messages: vec![
-            message(1, "bob", "before"),
-            message(3, "carol", "it may be"),
-        ],
-        updates: Vec::new(),
-        more: false,
-        since: None,
-    }));
+    alice.receive_answer(
+        Some(Re::Number(*re)),
+        ServerFrame::History(History {
+            with: None,
+            room: "lobby".to_owned(),
+            messages: vec![
+                message(1, "bob", "before"),
+                message(3, "carol", "it may be"),
+            ],
+            updates: Vec::new(),
+            more: false,
+            since: None,
+        }),
+    );
     has_row_starting(&alice, "it may be");
 }
 

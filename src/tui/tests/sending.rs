@@ -1,8 +1,8 @@
 //! Tests how the user writes, sends and edits messages.
 
 use chat_client::ClientEvent;
-use chat_protocol::server::{ErrorFrame, Message, ServerFrame, Typing};
-use chat_protocol::{ClientFrame, ErrorCode};
+use chat_protocol::server::{ErrorFrame, Message, Typing};
+use chat_protocol::{ClientFrame, ErrorCode, ServerFrame};
 use crossterm::event::KeyCode;
 
 use crate::model::event::{Effect, OutboxEntry, TuiEvent};
@@ -18,7 +18,6 @@ fn sent_texts(frames: &[ClientFrame]) -> Vec<&str> {
 
 fn refusal(code: ErrorCode, message: &str) -> ErrorFrame {
     ErrorFrame {
-        re: None,
         code,
         message: message.to_owned(),
         retry_after_ms: None,

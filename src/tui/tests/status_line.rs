@@ -1,7 +1,8 @@
 //! Tests the messages on the bottom line of the screen: how long they stay, and how they fit on small screens.
 
+use chat_protocol::Response;
+
 use chat_client::ClientEvent;
-use chat_protocol::requests::AnyFrame;
 use crossterm::event::KeyCode;
 
 use crate::model::event::TuiEvent;
@@ -164,7 +165,7 @@ fn a_server_that_is_not_fit_is_shown_until_it_recovers_or_is_left() {
             ("stalled", "save"),
         ] {
             let frame = format!(r#"{{"type":"fitness","state":"{state}"}}"#);
-            alice.receive_any(AnyFrame::decode(&frame).unwrap());
+            alice.receive_frame(Response::decode(&frame).unwrap());
             alice.wait(10);
             assert!(
                 status_line(&alice).contains(shown),

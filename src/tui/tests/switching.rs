@@ -1,8 +1,8 @@
 //! Tests the switcher (Ctrl+K), which finds rooms, people and commands from a few typed letters.
 
 use chat_client::Command;
-use chat_protocol::server::{RoomInfo, ServerFrame, UserJoined};
-use chat_protocol::{ClientFrame, RoomRef, Ts};
+use chat_protocol::server::{RoomInfo, UserJoined};
+use chat_protocol::{ClientFrame, RoomRef, ServerFrame, Ts};
 use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use insta::assert_snapshot;
 use ratatui::style::Modifier;

@@ -29,8 +29,9 @@ mod welcome;
 use chat_client::{ClientEvent, Command};
 use chat_fake_node::{FakeNode, Person};
 
-use chat_protocol::server::{Message, ServerFrame};
-use chat_protocol::{ClientFrame, RoomRef};
+use chat_protocol::RoomRef;
+use chat_protocol::server::Message;
+use chat_protocol::{ClientFrame, ServerFrame};
 use crossterm::event::KeyCode;
 use serde_json::{Value, json};
 

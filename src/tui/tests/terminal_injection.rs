@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use chat_client::ClientEvent;
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::fact::Rank;
-use chat_protocol::requests::{AnyFrame, ExtensionFrame, ExtensionRequest};
 use chat_protocol::server::{
-    AwayChanged, ErrorFrame, Renamed, Role, Room, RoomInfo, ServerFrame, Session, TopicChanged,
-    Typing, UserInfo, UserJoined, UserLeft,
+    AwayChanged, ErrorFrame, Renamed, Role, Room, RoomInfo, Session, TopicChanged, Typing,
+    UserInfo, UserJoined, UserLeft,
 };
 use chat_protocol::stats::{NodeInfo, Stats};
-use chat_protocol::{ClientFrame, ErrorCode, Re, RoomRef, Ts, VersionVector, request};
+use chat_protocol::{
+    ClientFrame, ErrorCode, Re, Response, RoomRef, ServerFrame, Ts, VersionVector,
+};
 use ratatui::buffer::CellWidth;
 use serde_json::json;
 
@@ -75,19 +75,22 @@ fn escape_sequences_in_any_text_of_any_frame_never_reach_the_screen() {
             let quoted = serde_json::to_string(&payload).unwrap();
             let before = parts[..at].join(r#"":""#);
             let after = parts[at..].join(r#"":""#);
-            let Ok(mut frame) = AnyFrame::decode(&format!(
+            let Ok(frame) = Response::decode(&format!(
                 "{before}\":{}{after}",
                 &quoted[..quoted.len() - 1]
             )) else {
                 continue;
             };
             let mut alice = in_lobby.clone();
-            if let AnyFrame::Extension(ExtensionFrame { re: Some(re), .. }) = &mut frame {
-                let any = ExtensionRequest::from(request::Health {});
-                alice.state.ask_node(any).then(answers::show).unwrap();
-                *re = Re::Number(*alice.state.requests.pending.keys().max().unwrap());
+            if frame.re.is_some() {
+                let mut asking = alice.clone();
+                let asked = asking.state.ask_node(ClientFrame::Health {});
+                asked.then(answers::show_frame).unwrap();
+                let re = asking.state.requests.pending.keys().max().copied();
+                asking.receive_answer(re.map(Re::Number), frame.frame.clone());
+                check_screen(&asking, &payload);
             }
-            alice.receive_any(frame);
+            alice.receive_frame(frame.frame);
             check_screen(&alice, &payload);
         }
     }
@@ -258,7 +261,6 @@ fn fill_all_fields(alice: &mut TestClient, payload: &str) {
     let text = || payload.to_owned();
     alice.client_event(ClientEvent::Online {
         session: Box::new(Session {
-            re: None,
             user: text(),
             uid: uid("alice"),
             guest: true,
@@ -293,7 +295,6 @@ fn fill_rooms(alice: &mut TestClient, payload: &str) {
             message
         };
         alice.receive_frame(ServerFrame::Room(Box::new(Room {
-            re: None,
             room: room.to_owned(),
             topic: text(),
             private: false,
@@ -309,7 +310,6 @@ fn fill_rooms(alice: &mut TestClient, payload: &str) {
         })));
     }
     alice.receive_frame(ServerFrame::Topic(TopicChanged {
-        re: None,
         room: "lobby".to_owned(),
         topic: text(),
         user: text(),
@@ -328,15 +328,17 @@ fn fill_rooms(alice: &mut TestClient, payload: &str) {
 
 fn fill_retention(alice: &mut TestClient, payload: &str) {
     alice.submit("/retain");
-    let re = alice.request_id(|frame| matches!(frame, ClientFrame::Account(_)));
+    let re = alice.request_id(|frame| matches!(frame, ClientFrame::Retention { .. }));
     assert!(re.is_some());
     for re in [re, None] {
-        alice.receive_frame(ServerFrame::Account(AccountAnswer::Retention {
+        alice.receive_answer(
             re,
-            room: Some(payload.to_owned()),
-            days: u32::MAX,
-            from: Some(Ts(i64::MAX)),
-        }));
+            ServerFrame::Retention {
+                room: Some(payload.to_owned()),
+                days: u32::MAX,
+                from: Some(Ts(i64::MAX)),
+            },
+        );
     }
 }
 
@@ -427,7 +429,6 @@ impl TestClient {
 
 fn error(payload: &str) -> ErrorFrame {
     ErrorFrame {
-        re: None,
         code: ErrorCode::Forbidden,
         message: payload.to_owned(),
         retry_after_ms: None,

@@ -2,8 +2,8 @@
 //! instead of the last one, send a command as a chat message, or mark unseen messages as read.
 
 use chat_client::{ClientEvent, Command};
-use chat_protocol::server::{ErrorFrame, History, Message, ServerFrame};
-use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, Re, RoomRef};
+use chat_protocol::server::{ErrorFrame, History, Message};
+use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, Re, RoomRef, ServerFrame};
 use crossterm::event::KeyCode;
 
 use super::selecting::{has_row_starting, keys, select};
@@ -19,15 +19,17 @@ fn lines(range: std::ops::Range<u64>) -> Vec<Message> {
 }
 
 fn page(alice: &mut TestClient, re: i64, messages: Vec<Message>, more: bool) {
-    alice.receive_frame(ServerFrame::History(History {
-        with: None,
-        re: Some(Re::Number(re)),
-        room: "lobby".to_owned(),
-        messages,
-        updates: Vec::new(),
-        more,
-        since: None,
-    }));
+    alice.receive_answer(
+        Some(Re::Number(re)),
+        ServerFrame::History(History {
+            with: None,
+            room: "lobby".to_owned(),
+            messages,
+            updates: Vec::new(),
+            more,
+            since: None,
+        }),
+    );
 }
 
 /// Returns a client that is scrolled so far back in the history that the newest messages are not loaded.
@@ -210,7 +212,6 @@ fn a_refused_edit_is_reported_even_while_reading_older_messages() {
     alice.client_event(ClientEvent::Failed {
         nonce: nonce.unwrap(),
         error: ErrorFrame {
-            re: None,
             code: ErrorCode::Forbidden,
             message: "not yours".to_owned(),
             retry_after_ms: None,
@@ -373,18 +374,20 @@ fn an_empty_conversation_already_belongs_to_one_user_id() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["history"]);
     alice.submit("/msg dave");
     let (re, _) = alice.history_requests()[0].clone();
-    alice.receive_frame(ServerFrame::History(History {
-        re: Some(Re::Number(re)),
-        room: "@dave".to_owned(),
-        with: Some(chat_protocol::server::OtherSide {
-            uid: crate::test_support::uid("dave"),
-            here: false,
+    alice.receive_answer(
+        Some(Re::Number(re)),
+        ServerFrame::History(History {
+            room: "@dave".to_owned(),
+            with: Some(chat_protocol::server::OtherSide {
+                uid: crate::test_support::uid("dave"),
+                here: false,
+            }),
+            messages: Vec::new(),
+            updates: Vec::new(),
+            more: false,
+            since: None,
         }),
-        messages: Vec::new(),
-        updates: Vec::new(),
-        more: false,
-        since: None,
-    }));
+    );
     assert!(
         alice.screen().contains("@dave is offline"),
         "{}",

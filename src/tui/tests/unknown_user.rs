@@ -1,14 +1,13 @@
 //! Tests what happens when the user writes to somebody who does not exist.
 
 use chat_client::ClientEvent;
-use chat_protocol::server::{ErrorFrame, ServerFrame};
-use chat_protocol::{ClientFrame, ErrorCode};
+use chat_protocol::server::ErrorFrame;
+use chat_protocol::{ClientFrame, ErrorCode, ServerFrame};
 
 use crate::test_support::{TestClient, message};
 
 fn unknown_user_error() -> ErrorFrame {
     ErrorFrame {
-        re: None,
         code: ErrorCode::NoSuchUser,
         message: "there is no user zoe; /who lists the users of a room".to_owned(),
         retry_after_ms: None,
@@ -28,11 +27,7 @@ fn refuse(alice: &mut TestClient, room: &str) {
 /// Simulates a node that refuses the request for the conversation's history, because there is no such user.
 fn refuse_history(alice: &mut TestClient) {
     let re = alice.request_id(|frame| matches!(frame, ClientFrame::History { .. }));
-    let error = ErrorFrame {
-        re,
-        ..unknown_user_error()
-    };
-    alice.receive_frame(ServerFrame::Error(error));
+    alice.receive_answer(re, ServerFrame::Error(unknown_user_error()));
 }
 
 fn rooms(alice: &TestClient) -> Vec<&str> {

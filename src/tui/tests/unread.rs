@@ -2,8 +2,8 @@
 
 mod not_loaded;
 
-use chat_protocol::server::{Gap, History, Message, MessageUpdate, ReadMoved, ServerFrame};
-use chat_protocol::{ClientFrame, MessageId, Origin, Ts, VersionVector};
+use chat_protocol::server::{Gap, History, Message, MessageUpdate, ReadMoved};
+use chat_protocol::{ClientFrame, MessageId, Origin, ServerFrame, Ts, VersionVector};
 use crossterm::event::KeyCode;
 
 use crate::model::event::TuiEvent;
@@ -93,7 +93,6 @@ fn missed_messages_that_were_deleted_meanwhile_do_not_count_as_unread() {
     };
     let page = History {
         with: None,
-        re: None,
         room: "lobby".to_owned(),
         messages: vec![gone(1), gone(2), message(3, "bob", "here")],
         updates: Vec::new(),
@@ -180,7 +179,6 @@ fn receive_missed(alice: &mut TestClient, messages: Vec<Message>) {
     let newest = messages.last().map_or(0, |message| message.seq);
     alice.receive_frame(ServerFrame::History(History {
         with: None,
-        re: None,
         room: "@dave".to_owned(),
         messages,
         updates: Vec::new(),
@@ -345,7 +343,6 @@ fn reading_a_live_message_does_not_mark_missed_earlier_ones_as_read() {
     alice.online("n1");
     let page = History {
         with: None,
-        re: None,
         room: "lobby".to_owned(),
         messages: (2..5).map(|n| message(n, "bob", "alice: missed")).collect(),
         updates: Vec::new(),

@@ -1,8 +1,8 @@
 //! Asks each session for followed threads, groups and urgent messages, and leads their notices to their handlers.
 
 use chat_client::Priority;
-use chat_protocol::request;
-use chat_protocol::requests::{ExtensionBody as Body, UncalledWord};
+use chat_protocol::requests::UncalledWord;
+use chat_protocol::{ServerFrame, request};
 
 use super::follow_ups;
 use crate::dialogs::thread_list;
@@ -44,9 +44,9 @@ pub(super) fn request(state: &mut State) {
 }
 
 /// Handles a frame that answers no request.
-pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {
-    match body {
-        Body::ThreadCalled {
+pub(super) fn notice(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
+    match frame {
+        ServerFrame::ThreadCalled {
             thread,
             message,
             state: told,
@@ -54,11 +54,11 @@ pub(super) fn notice(state: &mut State, body: Body) -> Vec<Effect> {
             following::changed(state, told.as_deref());
             return following::notify_of_reply(state, &thread, &message);
         }
-        Body::ThreadsChanged { state: told } => following::changed(state, told.as_deref()),
-        Body::Groups { groups, .. } => state.attention.groups = groups,
-        Body::Uncalled { room, words, .. } => show_uncalled(state, &room, &words),
-        Body::UrgentMessages { messages } => return alerts::apply(state, messages),
-        Body::Preferences(new) => return preferences::apply(state, new),
+        ServerFrame::ThreadsChanged { state: told } => following::changed(state, told.as_deref()),
+        ServerFrame::Groups { groups, .. } => state.attention.groups = groups,
+        ServerFrame::Uncalled { room, words, .. } => show_uncalled(state, &room, &words),
+        ServerFrame::UrgentMessages { messages } => return alerts::apply(state, messages),
+        ServerFrame::Preferences(new) => return preferences::apply(state, new),
         _ => {}
     }
     Vec::new()

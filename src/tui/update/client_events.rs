@@ -1,28 +1,24 @@
-//! Handles the events from the network client ([`chat_client`]): changes of the connection, and frames from the node.
-//! Each type of frame has its own handler.
+//! Handles the events from the network client ([`chat_client`]), such as changes of the connection.
 
 use std::sync::Arc;
 
 use chat_client::ClientEvent;
 use chat_client::says_too_old;
 use chat_protocol::Re;
-use chat_protocol::accounts::{Access, AccountAnswer};
 use chat_protocol::error::ErrorCode;
-use chat_protocol::requests::AnyFrame;
-use chat_protocol::server::{ErrorFrame, Role, ServerFrame, Session};
+use chat_protocol::server::{ErrorFrame, Role, Session};
 use chat_protocol::{FIRST_ROOM, RoomRef, Ts, UserName, VersionVector};
 
-use super::{incoming, node_frames, retention, user_activity};
-use crate::dialogs::{answers, former_user, password_prompt};
+use super::{incoming, node_frames};
+use crate::dialogs::{former_user, password_prompt};
 use crate::model::event::Effect;
 use crate::model::room::Membership;
 use crate::model::state::{ConnectionState, Me, Overlay, State};
 use crate::model::timeline::HistoryEdge;
 use crate::offline::{other_server, sync};
 use crate::people::notify;
-use crate::reading::{navigation, read_marker, refresh, unread};
+use crate::reading::{navigation, read_marker, refresh};
 use crate::rooms::departure::Departure;
-use crate::rooms::quotes;
 use crate::rooms::{membership, places, private_rooms, unknown_room};
 use crate::text::sanitize::sanitize_text;
 use crate::unread::counts;
@@ -69,8 +65,7 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
             disconnected(state, ConnectionState::Offline { reason, retry_at });
         }
         ClientEvent::Closed { reason } => disconnected(state, ConnectionState::Closed { reason }),
-        ClientEvent::Frame(frame) => return handle_frame(state, *frame),
-        ClientEvent::Extension(frame) => return node_frames::handle_frame(state, *frame),
+        ClientEvent::Frame(response) => return node_frames::handle(state, *response),
         ClientEvent::Token(uid, verdict) => return other_server::judged(state, &uid, verdict),
         ClientEvent::CaughtUp { room } => {
             if let Some(room) = state.find(&room.to_string()) {
@@ -201,7 +196,7 @@ fn announce_session(state: &mut State, session: &Session, is_first: bool) {
 }
 
 /// Handles the move of the session to another node by a web bridge, while the connection to the bridge stays open.
-fn moved(state: &mut State, to: String) {
+pub(super) fn moved(state: &mut State, to: String) {
     let ConnectionState::Online { node, .. } = &mut state.link else {
         return;
     };
@@ -344,80 +339,6 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Eff
         shown.timeline.add_note(now, text, true);
     }
     effects
-}
-
-fn account_answer(state: &mut State, answer: &AccountAnswer) -> Vec<Effect> {
-    match answer {
-        AccountAnswer::Invited { room, by, manager } => {
-            return private_rooms::invited(state, room, by, *manager);
-        }
-        AccountAnswer::Joined { room } => return private_rooms::joined_elsewhere(state, room),
-        AccountAnswer::Expelled { room, now } => {
-            quotes::forget(state, |message| message.room == *room);
-            return private_rooms::expelled(state, room, now.as_deref());
-        }
-        AccountAnswer::Retention { .. } => {
-            retention::handle_frame(state, answer, None);
-            return Vec::new();
-        }
-        AccountAnswer::Rank { rank } => state.rank = *rank,
-        _ => {}
-    }
-
-    answers::account_answer(state, answer);
-    Vec::new()
-}
-
-fn handle_frame(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
-    if let Some(pending) = state.take_pending(frame.re()) {
-        return node_frames::answer(state, pending, Some(AnyFrame::Released(frame)));
-    }
-    match frame {
-        ServerFrame::Room(room) => return incoming::room_entered(state, *room),
-        ServerFrame::NewMessage(message) => return incoming::new_message(state, message),
-        ServerFrame::MessageUpdate(update) => incoming::message_update(state, &update),
-        ServerFrame::History(history) => return incoming::history_page(state, history, None),
-        ServerFrame::UserJoin(joined) => user_activity::user_join(state, joined),
-        ServerFrame::UserLeave(left) => user_activity::user_leave(state, left),
-        ServerFrame::UserListUpdate(update) => user_activity::user_list(state, update, None),
-        ServerFrame::Away(away) => user_activity::away_changed(state, &away),
-        ServerFrame::Renamed(renamed) => return user_activity::user_renamed(state, &renamed),
-        ServerFrame::Topic(topic) => user_activity::topic_changed(state, topic),
-        ServerFrame::Typing(typing) => user_activity::user_typing(state, typing),
-        ServerFrame::Read(read) => unread::read_in_other_session(state, &read),
-        ServerFrame::Gap(gap) => {
-            state.threads_may_have_fallen(Some(&gap.room));
-            if let Some(room) = state.find(&gap.room) {
-                room.caught_up = false;
-                room.holes = true;
-                room.count.is_stale = true;
-            }
-        }
-        ServerFrame::Stats(stats) => monitor::update_stats(state, *stats),
-        ServerFrame::Error(error) if error.re.is_none() => state.flash_news(error.message),
-        // A subscription can still fail after its first answer.
-        ServerFrame::Error(error) if error.re == state.monitor.subscription.map(Re::Number) => {
-            monitor::stats_refused(state, &error);
-            state.flash_news(error.message);
-        }
-        ServerFrame::Connect(connect) => {
-            state.is_secure = connect.secure;
-            state.shell.is_chat_open = connect.access == Access::Open;
-        }
-        ServerFrame::Session(session) if session.re.is_none() => moved(state, session.node),
-
-        ServerFrame::Account(answer) => return account_answer(state, &answer),
-        // Nothing waits for these any more.
-        ServerFrame::Error(_)
-        | ServerFrame::Ok(_)
-        | ServerFrame::Results(_)
-        | ServerFrame::Rooms(_)
-        | ServerFrame::Pong(_)
-        | ServerFrame::Session(_)
-        | ServerFrame::Sent(_)
-        | ServerFrame::Disconnect(_) => {}
-    }
-    Vec::new()
 }
 
 /// If a one-time code was passed to the program at startup, asks the node what the code is for.

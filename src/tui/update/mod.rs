@@ -18,10 +18,10 @@ pub(super) mod user_activity;
 
 use chat_client::{ClientEvent, Command};
 use chat_common::private_file::OnDisk;
+use chat_protocol::ServerFrame;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::limits::NAME_CHARS_MAX;
 use chat_protocol::request;
-use chat_protocol::server::ServerFrame;
 use chat_protocol::{Ts, UserName};
 use crossterm::event::KeyCode;
 use crossterm::event::{KeyEvent, KeyEventKind, KeyModifiers};
@@ -214,7 +214,9 @@ fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
 fn is_frequent(event: &TuiEvent) -> bool {
     match event {
         TuiEvent::Tick(_) => true,
-        TuiEvent::Net(ClientEvent::Frame(frame)) => matches!(**frame, ServerFrame::NewMessage(_)),
+        TuiEvent::Net(ClientEvent::Frame(response)) => {
+            matches!(response.frame, ServerFrame::NewMessage(_))
+        }
         _ => false,
     }
 }

@@ -1,9 +1,12 @@
 //! Handles the answers to the requests of [`State::ask_node`], and the node's notices.
 
 use chat_client::fitness_text::fitness_notice;
-use chat_protocol::requests::{AnyFrame, ExtensionBody, ExtensionFrame};
+use chat_protocol::accounts::Access;
+use chat_protocol::{Re, Response, ServerFrame};
 
-use super::{attention_sync, responses, retention, room_answers};
+use super::{
+    attention_sync, client_events, incoming, responses, retention, room_answers, user_activity,
+};
 use crate::controls::switcher;
 use crate::dialogs::{answers, factor_prompt};
 use crate::model::event::Effect;
@@ -12,11 +15,11 @@ use crate::model::state::asking::{Handler, Pending};
 use crate::model::state::requests::ListPurpose;
 use crate::model::state::{Overlay, State};
 use crate::model::timeline::HistoryEdge;
+use crate::monitor;
 use crate::notifications::settings;
-use crate::offline::sync;
 use crate::people::{directory, members, notify, team};
-use crate::reading::refresh;
-use crate::rooms::room_states;
+use crate::reading::{refresh, unread};
+use crate::rooms::{private_rooms, quotes, room_states};
 use crate::threads::summaries;
 use crate::unread::counts;
 
@@ -24,48 +27,107 @@ use crate::unread::counts;
 /// many microseconds.
 const SIGN_ON_REMINDER_US: i64 = 12 * 3600 * 1_000_000;
 
-pub(super) fn handle_frame(state: &mut State, frame: ExtensionFrame) -> Vec<Effect> {
-    if let ExtensionBody::SecondFactorNeeded { setup } = frame.body {
-        factor_prompt::needed(state, setup.map(|setup| *setup));
-        return Vec::new();
+pub(super) fn handle(state: &mut State, Response { frame, re }: Response) -> Vec<Effect> {
+    if let Some(pending) = state.take_pending(re.as_ref()) {
+        return answer(state, pending, Some(frame));
     }
-    match state.take_pending(frame.re.as_ref()) {
-        Some(pending) => answer(state, pending, Some(AnyFrame::Extension(frame))),
-        None if frame.re.is_none() => notice(state, frame.body),
-        None => Vec::new(),
+    let is_subscription = re == state.monitor.subscription.map(Re::Number);
+    match frame {
+        frame if re.is_none() => return notice(state, frame),
+        // These answer the network client's own requests, or the monitor's subscription.
+        ServerFrame::Room(_)
+        | ServerFrame::History(_)
+        | ServerFrame::Topic(_)
+        | ServerFrame::Stats(_) => {
+            return notice(state, frame);
+        }
+        // A subscription can still fail after its first answer.
+        ServerFrame::Error(error) if is_subscription => {
+            monitor::stats_refused(state, &error);
+            state.flash_news(error.message);
+        }
+        // Nothing waits for this answer any more.
+        _ => {}
     }
+    Vec::new()
 }
 
-/// Handles a frame that answers no request.
-fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
-    use ExtensionBody as Body;
-    sync::observe_notice(state, &body);
-    match body {
-        Body::Fitness { state: fitness } => state.server_notice = fitness_notice(fitness),
-        Body::Expired { room, before } => {
+/// Handles a frame that no handler has asked for.
+fn notice(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
+    match frame {
+        ServerFrame::Connect(connect) => {
+            state.is_secure = connect.secure;
+            state.shell.is_chat_open = connect.access == Access::Open;
+        }
+        ServerFrame::Session(session) => client_events::moved(state, session.node),
+        ServerFrame::SecondFactorNeeded { setup } => {
+            factor_prompt::needed(state, setup.map(|setup| *setup));
+        }
+        ServerFrame::Error(error) => state.flash_news(error.message),
+        ServerFrame::Room(room) => return incoming::room_entered(state, *room),
+        ServerFrame::NewMessage(message) => return incoming::new_message(state, message),
+        ServerFrame::MessageUpdate(update) => incoming::message_update(state, &update),
+        ServerFrame::History(history) => return incoming::history_page(state, history, None),
+        ServerFrame::UserJoin(joined) => user_activity::user_join(state, joined),
+        ServerFrame::UserLeave(left) => user_activity::user_leave(state, left),
+        ServerFrame::UserListUpdate(update) => user_activity::user_list(state, update, None),
+        ServerFrame::Away(away) => user_activity::away_changed(state, &away),
+        ServerFrame::Renamed(renamed) => return user_activity::user_renamed(state, &renamed),
+        ServerFrame::Topic(topic) => user_activity::topic_changed(state, topic),
+        ServerFrame::Typing(typing) => user_activity::user_typing(state, typing),
+        ServerFrame::Read(read) => unread::read_in_other_session(state, &read),
+        ServerFrame::Gap(gap) => {
+            state.threads_may_have_fallen(Some(&gap.room));
+            if let Some(room) = state.find(&gap.room) {
+                room.caught_up = false;
+                room.holes = true;
+                room.count.is_stale = true;
+            }
+        }
+        ServerFrame::Stats(stats) => monitor::update_stats(state, *stats),
+        ServerFrame::Invited { room, by, manager } => {
+            return private_rooms::invited(state, &room, &by, manager);
+        }
+        ServerFrame::Joined { room } => return private_rooms::joined_elsewhere(state, &room),
+        ServerFrame::Expelled { room, now } => {
+            quotes::forget(state, |message| message.room == room);
+            return private_rooms::expelled(state, &room, now.as_deref());
+        }
+        ServerFrame::Retention { .. } => retention::handle_frame(state, &frame, None),
+        ServerFrame::Rank { rank } => {
+            state.rank = rank;
+            answers::show(state, frame);
+        }
+        ServerFrame::PasswordReplaced { until } => answers::password_replaced(state, until),
+        ServerFrame::SignedIn { .. }
+        | ServerFrame::Kept {}
+        | ServerFrame::Muted { .. }
+        | ServerFrame::Successor { .. } => answers::show(state, frame),
+        ServerFrame::Fitness { state: fitness } => state.server_notice = fitness_notice(fitness),
+        ServerFrame::Expired { room, before } => {
             state.threads_may_have_fallen(room.as_deref());
             retention::drop_expired(state, room.as_deref(), before);
         }
-        Body::SignOnDue { until, .. } => remind_of_sign_on(state, &body, until.is_some()),
-        Body::UnreadChanged {
+        ServerFrame::SignOnDue { until, .. } => remind_of_sign_on(state, &frame, until.is_some()),
+        ServerFrame::UnreadChanged {
             room: Some(room),
             reply: Some(id),
             ..
         } => counts::count_reply_as_mention(state, room, id),
-        Body::UnreadChanged {
+        ServerFrame::UnreadChanged {
             room: Some(room),
             only_read: Some(true),
             ..
         } => counts::fallen(state, room),
-        Body::UnreadChanged { room, .. } => {
+        ServerFrame::UnreadChanged { room, .. } => {
             state.threads_may_have_fallen(room.as_deref());
             counts::changed(state, room);
         }
-        Body::ReplyBroadcast { room, id } => {
+        ServerFrame::ReplyBroadcast { room, id } => {
             summaries::broadcast(state, &room, id);
             counts::changed(state, Some(room));
         }
-        Body::HistoryChanged {} => {
+        ServerFrame::HistoryChanged {} => {
             (0..state.rooms.len()).for_each(|at| refresh::reload(state, at));
             if let Some(pane) = &mut state.thread {
                 pane.reload_at = Some(state.now);
@@ -74,31 +136,35 @@ fn notice(state: &mut State, body: ExtensionBody) -> Vec<Effect> {
             state.threads_may_have_fallen(None);
             counts::changed(state, None);
         }
-        Body::Mentioned { message } => return counts::mentioned(state, *message),
-        Body::Called { message } if !state.is_in_room(&message.room) => {
+        ServerFrame::Mentioned { message } => return counts::mentioned(state, *message),
+        ServerFrame::Called { message } if !state.is_in_room(&message.room) => {
             return counts::mentioned(state, *message);
         }
         // The switcher asks anew whenever it opens.
-        Body::RoomsChanged {} if matches!(state.overlay, Overlay::Switcher(_)) => {
+        ServerFrame::RoomsChanged {} if matches!(state.overlay, Overlay::Switcher(_)) => {
             state.ask_rooms(ListPurpose::Switcher);
         }
-        Body::RoomState(told) => return room_states::apply(state, &told),
-        Body::Team(info) => team::apply(state, info),
-        Body::Notify(node) => return notify::apply_settings(state, node),
-        Body::Directory { people, apps, .. } => {
+        ServerFrame::RoomState(told) => return room_states::apply(state, &told),
+        ServerFrame::Team(info) => team::apply(state, info),
+        ServerFrame::Notify(node) => return notify::apply_settings(state, node),
+        ServerFrame::Directory { people, apps, .. } => {
             state.directory.apps.extend(apps);
             return directory::update(state, people);
         }
-        Body::MemberChanged { room, user, member } => {
+        ServerFrame::MemberChanged { room, user, member } => {
             return members::changed(state, &room, user, member);
         }
-        body => return attention_sync::notice(state, body),
+        frame => return attention_sync::notice(state, frame),
     }
     Vec::new()
 }
 
 /// `frame` is `None` if the answer was lost with the connection.
-pub(super) fn answer(state: &mut State, pending: Pending, frame: Option<AnyFrame>) -> Vec<Effect> {
+pub(super) fn answer(
+    state: &mut State,
+    pending: Pending,
+    frame: Option<ServerFrame>,
+) -> Vec<Effect> {
     let effects = match pending.handler {
         Handler::Function(finish) => finish(state, frame),
         Handler::Room(room, about) => room_answers::handle(state, &room, about, frame),
@@ -119,7 +185,7 @@ pub(super) fn answer(state: &mut State, pending: Pending, frame: Option<AnyFrame
     effects
 }
 
-fn remind_of_sign_on(state: &mut State, body: &ExtensionBody, is_due: bool) {
+fn remind_of_sign_on(state: &mut State, frame: &ServerFrame, is_due: bool) {
     let now = state.now;
     let reminded = &mut state.account.sign_on_reminded;
     if !is_due {
@@ -129,7 +195,7 @@ fn remind_of_sign_on(state: &mut State, body: &ExtensionBody, is_due: bool) {
         }
     } else if reminded.is_none_or(|at| now.0 - at.0 >= SIGN_ON_REMINDER_US) {
         *reminded = Some(now);
-        state.account.sign_on_reminder = Some(body.clone());
+        state.account.sign_on_reminder = Some(frame.clone());
         show_sign_on_reminder(state);
     }
 }
@@ -139,7 +205,7 @@ pub(super) fn show_sign_on_reminder(state: &mut State) {
     let is_loaded = state.room().is_some_and(|room| {
         room.membership == Membership::Joined && room.timeline.newer == HistoryEdge::End
     });
-    if let Some(body) = state.account.sign_on_reminder.take_if(|_| is_loaded) {
-        answers::show(state, body);
+    if let Some(frame) = state.account.sign_on_reminder.take_if(|_| is_loaded) {
+        answers::show(state, frame);
     }
 }

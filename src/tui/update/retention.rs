@@ -1,22 +1,21 @@
 //! Handles what nodes report about how long messages are kept: the answer to `/retain`, and the notices that a room's
 //! limit has changed and that messages have expired.
 
-use chat_protocol::Ts;
-use chat_protocol::accounts::AccountAnswer;
+use chat_protocol::{ServerFrame, Ts};
 
-use crate::dialogs::answers::account_lines;
+use crate::dialogs::answers;
 use crate::model::state::State;
 use crate::reading::unread;
 use crate::rooms::quotes;
 use crate::text::sanitize::sanitize_text;
 
 /// Handles a `retention` frame. Ignores all other frames. `typed_in` is the room in which `/retain` was typed.
-pub fn handle_frame(state: &mut State, frame: &AccountAnswer, typed_in: Option<&str>) {
-    let AccountAnswer::Retention { re, room, days, .. } = frame else {
+pub fn handle_frame(state: &mut State, frame: &ServerFrame, typed_in: Option<&str>) {
+    let ServerFrame::Retention { room, days, .. } = frame else {
         return;
     };
-    let text = sanitize_text(&account_lines(state, frame).concat(), false);
-    if let (None, Some(room)) = (re, room) {
+    let text = sanitize_text(&answers::lines(state, frame.clone()).concat(), false);
+    if let (None, Some(room)) = (typed_in, room) {
         limit_changed(state, room, *days, text);
     } else if let Some(room) = typed_in {
         state.add_note(room, text);

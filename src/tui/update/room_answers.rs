@@ -1,7 +1,6 @@
 //! Handles the answers and failures of the requests that belong to an open room.
 
 use chat_client::Command;
-use chat_protocol::requests::AnyFrame;
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ErrorCode, RoomRef, ServerFrame};
 
@@ -20,9 +19,9 @@ pub(super) fn handle(
     state: &mut State,
     room: &str,
     about: RoomRequest,
-    frame: Option<AnyFrame>,
+    frame: Option<ServerFrame>,
 ) -> Vec<Effect> {
-    let Some(AnyFrame::Released(frame)) = frame else {
+    let Some(frame) = frame else {
         lost(state, room, &about);
         return Vec::new();
     };
@@ -39,7 +38,7 @@ pub(super) fn handle(
         (ServerFrame::Results(found), RoomRequest::Whois(name)) => {
             people::show_whois(state, room, &name, found.messages.first())
         }
-        (ServerFrame::Account(answer), RoomRequest::Retention { .. }) => {
+        (answer, RoomRequest::Retention { .. }) => {
             retention::handle_frame(state, &answer, Some(room))
         }
         (ServerFrame::Ok(_), RoomRequest::Removing) => return room_removed(state, room),

@@ -1,9 +1,9 @@
 //! Bytes on the client port: telnet's commands, the division into lines, and each line as a frame and as typed text.
 
 use chat_node::text_mode::TextMode;
-use chat_protocol::Ts;
+use chat_protocol::decode::decode;
 use chat_protocol::line::{Line, LineBuffer};
-use chat_protocol::requests::AnyRequest;
+use chat_protocol::{Response, Ts};
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 
@@ -17,12 +17,12 @@ pub fn run(input: &[u8]) {
     let mut screen = Vec::new();
     for line in lines {
         let Line::Text(line) = line else { continue };
-        let _ = AnyRequest::decode(&line);
+        let _ = decode(&line);
         mode.typed(&line, &mut screen);
         while let Some(request) = mode.next_request() {
             let mut frame = answer(&json!(request.frame));
             frame["re"] = json!(request.re);
-            mode.frame(&serde_json::from_value(frame).unwrap(), &mut screen);
+            mode.frame(&Response::decode(&frame.to_string()).unwrap(), &mut screen);
         }
     }
     mode.pause_is_over(&mut screen);

@@ -195,7 +195,7 @@ export class TestNode {
       delete this.message(id).reactions;
       return this.change(id, () => ({ deleted: true }));
     },
-    react: ({ id, emoji, on }) => {
+    react: ({ id, emoji, on = true }) => {
       const { [emoji]: before = [], ...others } = this.message(id).reactions ?? {};
       const names = toggled(before, ME.name, on);
       return this.change(id, () => ({

@@ -5,8 +5,6 @@
 import type {
   AnswerTypes,
   ClientFrame as GeneratedClientFrame,
-  ExtensionBody,
-  ExtensionRequest,
   Message,
   MessageUpdate,
   Re,
@@ -17,7 +15,7 @@ import type {
 
 export type { ErrorCode, Limits, RoomInfo } from "./generated";
 /** A frame from the server. The web bridge (the web server) sends `no_node` when it reaches no chat node. */
-export type ServerFrame = GeneratedServerFrame | (ExtensionBody & { re?: Re }) | { type: "no_node" };
+export type ServerFrame = (GeneratedServerFrame & { re?: Re }) | { type: "no_node" };
 export type Vector = VersionVector;
 export type UserRef = UserInfo;
 /** A message as the server sends it, with its edits and reactions applied. */
@@ -29,7 +27,7 @@ export type FrameType = ServerFrame["type"];
 export type Frame<T extends FrameType> = Extract<ServerFrame, { type: T }>;
 
 /** A frame to the server. `re` is a request id, which the server echoes in its response. */
-export type ClientFrame = (GeneratedClientFrame | ExtensionRequest) & { re?: Re; short_read?: boolean };
+export type ClientFrame = GeneratedClientFrame & { re?: Re };
 /** The types of the frames that answer a request, unless the server rejects it. */
 export type AnswerType<R extends ClientFrame> = AnswerTypes[R["type"]];
 export type AnswerTo<R extends ClientFrame> = Frame<AnswerType<R> | "error">;

@@ -7,135 +7,6 @@ import * as check from "./checks";
  */
 export type Access = "open" | "closed";
 
-/**
- * An answer to a request about people, or a notice about the user's account or rooms.
- */
-export type AccountAnswer = { "type": "ticket" } & TicketInfo | { "type": "rank", rank: Rank, } | { "type": "signed_in", 
-/**
- * The client and the machine, such as `Firefox on Linux`.
- */
-device: string, address: string, } | { "type": "invited", room: string, 
-/**
- * The name of the user who has added them, or made them a manager.
- */
-by: string, 
-/**
- * Whether the user was in the room already, and is one of its managers from now on.
- */
-manager?: boolean, } | { "type": "joined", room: string, } | { "type": "kept" } | { "type": "muted", 
-/**
- * `None` if the user is muted in the whole chat.
- */
-room?: string, 
-/**
- * `None` if the user may write again.
- */
-until?: Ts, why?: string, } | { "type": "expelled", room: string, 
-/**
- * The room's new name, if the user can still see the room under another name. The client then joins it again.
- */
-now?: string, } | { "type": "successor", 
-/**
- * The conversation with the guest.
- */
-room: string, 
-/**
- * The conversation in which the user should write from now on.
- */
-write_to: string, } | { "type": "password_replaced", until: Ts, } | { "type": "retention", re?: Re, 
-/**
- * `None` for the whole chat.
- */
-room?: string, 
-/**
- * For a room, the shorter of its own limit and the chat's. 0 if messages are kept for good.
- */
-days: number, 
-/**
- * If deleting has not begun yet, the earliest time at which it begins.
- */
-from?: Ts, } | { "type": "tickets", re?: Re, tickets: Array<TicketInfo>, } | { "type": "devices", re?: Re, devices: Array<DeviceInfo>, 
-/**
- * If another device has reset the password as lost, the deadline for undoing the reset from this device.
- */
-undo_until?: Ts, } | { "type": "app", re?: Re, name: string, token: string, 
-/**
- * The webhook URL through which other tools, such as Alertmanager, can post messages as this app. Absent if
- * the node does not know the public URL of the web app.
- */
-url?: string, } | { "type": "people", re?: Re, people: Array<PersonInfo>, } | { "type": "removed", re?: Re, user: string, 
-/**
- * `false` if the ban was lifted.
- */
-removed: boolean, 
-/**
- * Whether the chat is open to everybody. If so, the removed user can come back under another name.
- */
-open: boolean, 
-/**
- * The user's apps (bots or scripts) that can still send messages. The removal revokes only the tokens of apps
- * that can also read rooms.
- */
-apps?: Array<string>, 
-/**
- * The nodes that have not confirmed the removal yet. On such a node, the user may still be connected.
- */
-nodes: Array<UnconfirmedNode>, } | { "type": "access", re?: Re, 
-/**
- * The room, if the answer is about a single room and not about the whole chat.
- */
-room?: string, access: Access, 
-/**
- * For an open chat: the guests who were online in the last 30 days. For a closed chat: the guests who may stay
- * signed in. For a room: the people in it.
- */
-keep: Array<PersonInfo>, nodes: Array<UnconfirmedNode>, } | { "type": "audit", re?: Re, entries: Array<AuditEntry>, 
-/**
- * Whether there are older entries.
- */
-more: boolean, };
-
-/**
- * A request about people.
- */
-export type AccountRequest = { "type": "password", new: string, old?: string, } | { "type": "password", 
-/**
- * Always true. The field distinguishes this request from the one that sets a password.
- */
-undo: boolean, } | { "type": "nick", name: UserName, user?: UserRef, } | { "type": "ticket" } & NewTicket | { "type": "tickets", 
-/**
- * The id of a ticket to revoke. The answer lists the remaining tickets.
- */
-revoke?: string, } | { "type": "ticket", ticket: string, } | { "type": "devices" } | { "type": "sign_out", 
-/**
- * The device's id from the list of devices; `None` for this device.
- */
-device?: string, others?: boolean, } | { "type": "former_user", token: string, } | { "type": "app", name: UserName, rooms: Array<string>, read?: boolean, 
-/**
- * `false` revokes the token.
- */
-on: boolean, } | { "type": "people" } | { "type": "rank", user: UserRef, rank: Rank, } | { "type": "remove", user: UserRef, 
-/**
- * `false` lets the user in again.
- */
-on: boolean, why?: string, } | { "type": "access", access?: Access, 
-/**
- * Guests who stay signed in when the chat is closed.
- */
-keep?: Array<UserRef>, } | { "type": "create", room: string, } | { "type": "member", room: string, user: UserRef, 
-/**
- * `false` removes the user from the room. Every member may remove themselves.
- */
-on: boolean, manager?: boolean, } | { "type": "access", room: string, access?: Access, keep?: Array<UserRef>, } | { "type": "mute", user: UserRef, minutes: number, room?: string, why?: string, } | { "type": "forget", node: string, } | { "type": "retention", room?: string, days?: number, 
-/**
- * Begins deleting without the usual hour's delay. Only an operator on a node's machine may set this.
- */
-now?: boolean, } | { "type": "audit", before?: Ts, limit?: number, 
-/**
- * If set, lists the decisions made by the managers of this private room.
- */
-room?: string, };
-
 export type Alarm = { kind: string, 
 /**
  * It travels with the alarm, because the reader may not know the kind.
@@ -389,13 +260,9 @@ credentials: Array<Credential>,
 actions: Array<Form>, };
 
 /**
- * A client's request, one line of JSON. [`decode`](crate::decode::decode) creates it and checks every value.
+ * The identity with which a client opens its session.
  */
-export type ClientFrame = { "type": "user_join", admin?: string, brief?: boolean, } & ({ name: UserName, password?: string, } | { token: string, name?: UserName, } | { ticket: string, name?: UserName, password?: string, }) | { "type": "user_join", admin?: string, brief?: boolean, 
-/**
- * A description such as `Firefox on Linux`, for the user's list of devices.
- */
-device: string, } & ({ name: UserName, password?: string, } | { token: string, name?: UserName, } | { ticket: string, name?: UserName, password?: string, }) | { "type": "join", room: RoomRef, since?: VersionVector, limit?: number, } | { "type": "leave", room: RoomRef, } | { "type": "remove_room", room: RoomRef, } | { "type": "send", room: RoomRef, text: Text, nonce?: Nonce, reply_to?: MessageId, after?: Ts, } | { "type": "edit", room: RoomRef, id: MessageId, text: Text, nonce?: Nonce, after?: Ts, } | { "type": "delete", room: RoomRef, id: MessageId, nonce?: Nonce, after?: Ts, } | { "type": "react", room: RoomRef, id: MessageId, emoji: string, on: boolean, nonce?: Nonce, after?: Ts, } | { "type": "topic", room: RoomRef, topic: string, nonce?: Nonce, after?: Ts, } | { "type": "history", room: RoomRef, limit?: number, } & ({} | { "before": Ts } | { "after": Ts } | { "id": MessageId } | { "since": VersionVector }) | { "type": "typing", room: RoomRef, on: boolean, } | { "type": "read", room: RoomRef, since: VersionVector, } | { "type": "search", query: string, room?: RoomRef, before?: Ts, limit?: number, } | { "type": "rooms" } | { "type": "who", room: RoomRef, } | { "type": "away", on: boolean, } | { "type": "ping" } | { "type": "stats", every?: number, node?: string, } | { "type": "quit" } | AccountRequest;
+export type Claim = { name: UserName, password?: string, } | { token: string, name?: UserName, } | { ticket: string, name?: UserName, password?: string, };
 
 export type ClientZone = { 
 /**
@@ -420,7 +287,7 @@ key: string, title: string, };
 
 export type Connect = { protocol: number, 
 /**
- * Program and version, such as `chat/0.1.0`.
+ * Program and version, such as `chat/0.8.0`.
  */
 server: string, 
 /**
@@ -571,7 +438,7 @@ export type Disconnect = { reason: CloseReason,
  */
 message: string, };
 
-export type Done = { re?: Re, 
+export type Done = { 
 /**
  * The position of the event that the request wrote: `ts`, `origin` and `seq`. All three are absent if it wrote
  * none.
@@ -605,7 +472,7 @@ nodes: Array<UnconfirmedNode>, invitations?: EndedInvitations, };
  */
 export type ErrorCode = "bad_json" | "bad_frame" | "unknown_type" | "line_too_long" | "not_utf8" | "not_joined" | "bad_name" | "name_taken" | "bad_password" | "bad_token" | "bad_room" | "no_such_room" | "not_in_room" | "forbidden" | "no_such_message" | "no_such_user" | "empty_text" | "text_too_long" | "bad_nonce" | "rate_limited" | "too_many_connections" | "unavailable" | "internal";
 
-export type ErrorFrame = { re?: Re, code: ErrorCode, 
+export type ErrorFrame = { code: ErrorCode, 
 /**
  * A human-readable explanation.
  */
@@ -620,188 +487,6 @@ suggestion?: string,
 member?: boolean, };
 
 export type EventPosition = { origin: Origin, seq: number, };
-
-/**
- * The type and the fields of a frame that came after version 0.2.0. Older clients ignore it.
- */
-export type ExtensionBody = { "type": "rooms_page", rooms: Array<RoomInfo>, 
-/**
- * The `after` of the next page; absent on the last page.
- */
-next?: string, 
-/**
- * True if `bounded` or `prefix` has left some out.
- */
-partial?: boolean, } | { "type": "rooms_changed", } | { "type": "room_state" } & RoomState | { "type": "room_archived" } & RoomArchived | { "type": "external_invitation" } & ExternalInvitation | { "type": "external_members", people: Array<ExternalMember>, next?: string, } | { "type": "external_set" } & ExternalSet | { "type": "people_page", people: Array<PersonInfo>, access: Access, 
-/**
- * The `after` of the next page; absent on the last page.
- */
-next?: string, } | { "type": "devices_page", devices: Array<DeviceInfo>, 
-/**
- * If another device has reset the password as lost, the deadline for undoing the reset from this device.
- */
-undo_until?: Ts, 
-/**
- * The `after` of the next page; absent on the last page.
- */
-next?: string, } | { "type": "node_state", node: string, 
-/**
- * False while the node lets nobody in, because it lacks the other nodes' decisions.
- */
-serves: boolean, 
-/**
- * Why the node lets nobody in, serves only what a backup knew, or cannot use NATS.
- */
-note?: string, 
-/**
- * The linked nodes that lack many of this node's events.
- */
-behind: Array<string>, } | { "type": "fitness", state: Fitness, } | { "type": "erased" } & Erased | { "type": "expired", 
-/**
- * Absent for all rooms and conversations.
- */
-room?: string, before: Ts, } | { "type": "sign_on_due", 
-/**
- * Absent if an earlier notice no longer holds.
- */
-until?: Ts, url?: string, } | { "type": "done", } | { "type": "unread", rooms: Array<RoomUnread>, 
-/**
- * The events that the counts include.
- */
-since: VersionVector, 
-/**
- * The log that the node writes. While that is the same, the node has lost no event.
- */
-origin?: Origin, next?: string, } | { "type": "unread_changed", 
-/**
- * Absent for all rooms.
- */
-room?: string, 
-/**
- * The only change is that this reply, which `thread_called` has brought, is a mention.
- */
-reply?: MessageId, 
-/**
- * True if the counts can only have fallen, and any change of a thread comes as `threads_changed`.
- */
-only_read?: boolean, } | { "type": "mentioned", message: Message, } | { "type": "called", message: Message, } | { "type": "mentions", messages: Array<Message>, 
-/**
- * The ids of those messages that are unread.
- */
-unread: Array<MessageId>, 
-/**
- * The `before` of the next page; absent on the last page.
- */
-next?: Ts, } | { "type": "unread_messages", entries: Array<UnreadMessage>, 
-/**
- * The number of unread messages in each room that has an entry.
- */
-rooms: { [key in string]: number }, 
-/**
- * In these rooms, the node has stopped counting at its limit. Of the newer messages, it lists only the mentions.
- */
-incomplete: Array<string>, 
-/**
- * The unread messages in all pages, and the mentions among them.
- */
-count: number, mentions: number, } | { "type": "notify" } & NotifySettings | { "type": "team" } & TeamInfo | { "type": "team_invitation" } & TeamInvitation | { "type": "directory", people: Array<Person>, 
-/**
- * The ids of the apps that send, or once sent, to rooms that the user may see.
- */
-apps: Array<Uid>, next?: string, 
-/**
- * True if `bounded` or `prefix` has left some out.
- */
-partial?: boolean, } | { "type": "room_members", room: string, members: Array<MemberInfo>, next?: string, 
-/**
- * True if `bounded` has left some out.
- */
-partial?: boolean, } | { "type": "member_changed", room: string, user: NamedUser, member: boolean, } | { "type": "conversation", room: string, 
-/**
- * The other people.
- */
-people: Array<NamedUser>, } | { "type": "threads", room: string, threads: Array<ThreadSummary>, 
-/**
- * For each reply among the messages that were asked for, the first message of its thread.
- */
-roots: { [key in string]: MessageId }, 
-/**
- * Those of the replies that were also sent to the room.
- */
-broadcasts?: Array<MessageId>, } | { "type": "reply_broadcast", room: string, id: MessageId, } | { "type": "thread", room: string, 
-/**
- * The first message of the thread.
- */
-id: MessageId, messages: Array<Message>, more: boolean, } | { "type": "thread_state" } & ThreadState | { "type": "followed_threads", threads: Array<ThreadState>, 
-/**
- * The `before` of the next page; absent on the last page.
- */
-next?: Ts, } | { "type": "thread_called", 
-/**
- * The thread's first message.
- */
-thread: MessageId, message: Message, 
-/**
- * The thread with this reply; absent if the client has to ask.
- */
-state?: ThreadState, } | { "type": "threads_changed", 
-/**
- * The only thread that has changed; absent if the client has to ask.
- */
-state?: ThreadState, } | { "type": "groups", groups: Array<Group>, 
-/**
- * Names the banned people whom `set_group` has left out.
- */
-warning?: string, } | { "type": "uncalled", room: string, id: MessageId, words: Array<UncalledWord>, } | { "type": "urgent_messages", messages: Array<UrgentMessage>, } | { "type": "unpageable", names: Array<string>, } | { "type": "open_alerts", messages: Array<AlertMessage>, } | { "type": "found", messages: Array<Message>, more: boolean, 
-/**
- * False while the search index lacks a part of the log.
- */
-indexed: boolean, 
-/**
- * Sentences that say what the query leaves out, and how its authors were understood.
- */
-notes?: Array<string>, } | { "type": "preferences" } & UserPreferences | { "type": "saved", entries: Array<SavedMessage>, 
-/**
- * The `before` of the next page; absent on the last page.
- */
-next?: Ts, } | { "type": "saved_changed", } | { "type": "picture", uid: Uid, 
-/**
- * A JPEG in base64; absent without a picture.
- */
-data?: string, } | { "type": "pins", room: string, messages: Array<Message>, more: boolean, } | { "type": "room_files", room: string, messages: Array<Message>, more: boolean, 
-/**
- * False while the search index lacks a part of the log, so that files may be missing.
- */
-indexed: boolean, } | { "type": "extra_figures", nodes: Array<ExtraFigures>, } | { "type": "receipts", rooms: { [key in string]: VersionVector }, } | { "type": "health" } & Health | { "type": "load_history", node: string, 
-/**
- * The time of the answering node.
- */
-time: Ts, samples: Array<LoadSample>, } | { "type": "alarm_counts", node: string, 
-/**
- * Of the whole chat.
- */
-alarms: Array<AlarmCount>, 
-/**
- * The kinds of this node's own alarms.
- */
-own: Array<string>, } | { "type": "audit_log", entries: Array<AuditRecord>, more: boolean, } | { "type": "admin_table" } & Table | { "type": "admin_details" } & RowDetails | { "type": "admin_report" } & ChangeReport | { "type": "banned" } & Banned | { "type": "ways_in", ways: Array<WayIn>, next?: string, } | { "type": "access_ended", ended: Array<string>, more: number, nodes: Array<UnconfirmedNode>, } | { "type": "second_factor" } & FactorStatus | { "type": "second_factor_policy" } & FactorPolicy | { "type": "second_factor_needed", 
-/**
- * Present if the chat requires a second factor, and the person has none yet.
- */
-setup?: FactorSetup, } | { "type": "users", people: Array<Person>, apps: Array<NamedUser>, } | { "type": "app_rooms", rooms: Array<AppRoom>, read: boolean, } | { "type": "app_events", events: Array<AppEvent>, 
-/**
- * Older events are left out.
- */
-after: Ts, since: VersionVector, more: boolean, } | { "type": "app_turn", state: TurnState, } | { "type": "app_conversations", users: Array<Uid>, next?: string, } | { "type": "roles", administrators: Array<Uid>, owners: Array<Uid>, } | { "type": "bots", names: Array<string>, } | { "type": "linked_message", message: Message, } | { "type": "reactions", reactions: Array<Reaction>, } | { "type": "writers", people: Array<NamedUser>, } | { "type": "offline_copy" } & CopyPage | { "type": "offline_copy_changed", } | { "type": "history_changed", } | { "type": "restored" } & Restore | { "type": "serves_backup" } & BackupCoverage | { "type": "located", room: string, id: MessageId, 
-/**
- * The link to the message; absent if no bridge has told the nodes the web app's address.
- */
-url?: string, };
-
-/**
- * A request that came after version 0.2.0. An older node answers it with `unknown_type`.
- */
-export type ExtensionRequest = { "type": "list_rooms", after?: string, } | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string, } | { "type": "unsubscribe", room: RoomRef, } | { "type": "list_people", after?: string, guests?: boolean, } | { "type": "list_devices", after?: string, } | { "type": "keep_alive", } | { "type": "fitness", } | { "type": "node_state", } | { "type": "erase", user: UserRef, confirm?: boolean, } | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, folded?: boolean, } | { "type": "unread_messages", room?: RoomRef, only_public?: boolean, skip?: number, } | { "type": "mark_unread", room: RoomRef, id: MessageId, } | { "type": "mark_read", room?: RoomRef, } | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef>, } | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string, } | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, only_urgent?: boolean, } | { "type": "seen", room: RoomRef, since: VersionVector, } | { "type": "team", } | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean, } | { "type": "team_invitation", action?: InvitationAction, } | { "type": "become_owner", ticket: Hidden, } | { "type": "trial", step: TrialStep, node?: string, } | { "type": "directory", after?: string, bounded?: boolean, prefix?: string, } | { "type": "profile", full_name?: string, status?: string, status_until?: Ts, } | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean, } | { "type": "add_member", room: RoomRef, user?: UserRef, } | { "type": "conversation", users: Array<UserRef>, } | { "type": "rename_room", room: RoomRef, name: string, } | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean, } | { "type": "archived_rooms", after?: string, } | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts, } | { "type": "external_members", after?: string, } | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef>, } | { "type": "threads", room: RoomRef, ids: Array<MessageId>, } | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts, } | { "type": "broadcast_reply", id: MessageId, } | { "type": "thread_state", id: MessageId, } | { "type": "follow_thread", id: MessageId, on: boolean, } | { "type": "read_thread", id: MessageId, } | { "type": "followed_threads", before?: Ts, unread?: boolean, } | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean, } | { "type": "read_message", id: MessageId, } | { "type": "groups", } | { "type": "set_group", name: string, users: Array<UserRef>, } | { "type": "uncalled", id: MessageId, } | { "type": "urgent", id: MessageId, on?: boolean, continued?: boolean, } | { "type": "unreached", id: MessageId, } | { "type": "unpageable", room: RoomRef, names: Array<string>, } | { "type": "open_alerts", room: RoomRef, group: AlertKey, } | { "type": "record_alerts", room: RoomRef, group: AlertKey, message: Nonce, alerts: Array<Firing>, on: boolean, } | { "type": "end_alerts", room: RoomRef, group: AlertKey, message: Nonce, text: string, nonce: Nonce, continued: boolean, replace?: Replacement, } | { "type": "alive", } | { "type": "urgent_messages", } | { "type": "acknowledge", id?: MessageId, } | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, exclude?: boolean, } | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean, } | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts, } | { "type": "saved", before?: Ts, } | { "type": "set_picture", data?: string, } | { "type": "picture", user: UserRef, } | { "type": "pins", room: RoomRef, before?: Ts, } | { "type": "unpin", room: RoomRef, id: MessageId, } | { "type": "locate", id: MessageId, } | { "type": "linked_message", id: MessageId, } | { "type": "reactions", id: MessageId, users: Array<UserRef>, } | { "type": "find_writers", room: RoomRef, users: Array<UserRef>, } | { "type": "sync_nodes", id: MessageId, } | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, threads?: boolean, } | { "type": "message_at", room: RoomRef, ts: Ts, deleted?: boolean, } | { "type": "find_users", users: Array<UserRef>, watch?: boolean, } | { "type": "app_rooms", } | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector, } | { "type": "app_turn", connection: Nonce, state: TurnState, done: VersionVector, deliveries: Array<AppDelivery>, } | { "type": "app_conversations", after?: string, } | { "type": "find_roles", users: Array<UserRef>, } | { "type": "bots", } | { "type": "room_files", room: RoomRef, before?: Ts, } | { "type": "extra_figures", } | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector }, } | { "type": "health", } | { "type": "load_history", node: string, } | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number, } | { "type": "alarm_counts", } | { "type": "ban", user: UserRef, why?: string, } | { "type": "rename", user: UserRef, name: string, keep_former: boolean, } | { "type": "ways_in", after?: string, } | { "type": "end_access", id?: string, } | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden, } | { "type": "one_time_code", code: Hidden, setup?: string, } | { "type": "second_factor_policy", required?: boolean, reset?: UserRef, } | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone, } | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone, } | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone, };
 
 export type ExternalInvitation = { ticket: TicketInfo, rooms: Array<string>, until?: Ts, };
 
@@ -973,7 +658,7 @@ export type HealthEvent = { at: Ts, node: string, level: AlarmLevel, text: strin
  */
 export type Hidden = string;
 
-export type History = { re?: Re, room: string, 
+export type History = { room: string, 
 /**
  * The other user, if this is a direct conversation.
  */
@@ -992,6 +677,11 @@ updates?: Array<MessageUpdate>, more: boolean,
  * Present only if the request had a `since`.
  */
 since?: VersionVector, };
+
+/**
+ * The part of a room's history that the client requests.
+ */
+export type HistoryRange = {} | { "before": Ts } | { "after": Ts } | { "id": MessageId } | { "since": VersionVector };
 
 /**
  * Somebody whose messages a user does not want to see.
@@ -1142,7 +832,7 @@ events: number, peers: Array<PeerFigures>,
  */
 links_refused: number, 
 /**
- * Always 0 in this version. Only nodes of version 0.1.0 count rejected datagrams here.
+ * Always 0, because nodes use no datagrams.
  */
 datagrams_refused: number, 
 /**
@@ -1317,6 +1007,11 @@ export type OtherSide = { uid: Uid,
 here: boolean, };
 
 /**
+ * A password. `Debug` hides the text, so that no log contains it.
+ */
+export type Password = string;
+
+/**
  * Statistics of the connection to another node.
  */
 export type PeerFigures = { name: string, address: string, up: boolean, rtt_us: number, 
@@ -1329,7 +1024,7 @@ lag_events: number,
  */
 clock_offset_us: number, 
 /**
- * Equal to `up` in this version. In version 0.1.0, it says whether UDP datagrams from the other node arrive.
+ * Equal to `up`.
  */
 heard: boolean, 
 /**
@@ -1390,7 +1085,7 @@ seen: Ts, };
 
 export type PersonPresence = "online" | "away" | "offline" | "removed";
 
-export type Pong = { re?: Re, time: Ts, 
+export type Pong = { time: Ts, 
 /**
  * `false` while the node cannot write to its disk. It shows no new messages then, so the client should
  * use another node.
@@ -1462,7 +1157,7 @@ from: Ts,
  */
 kept: VersionVector, };
 
-export type Results = { re?: Re, 
+export type Results = { 
 /**
  * The messages that match, newest first.
  */
@@ -1478,7 +1173,7 @@ indexed?: boolean, };
 
 export type Role = "user" | "admin";
 
-export type Room = { re?: Re, room: string, topic: string, private: boolean, 
+export type Room = { room: string, topic: string, private: boolean, 
 /**
  * Whether this request created the room. If the user expected an existing room, the name is misspelt.
  */
@@ -1583,7 +1278,7 @@ own?: boolean,
  */
 user?: string, };
 
-export type RoomList = { re?: Re, rooms: Array<RoomInfo>, };
+export type RoomList = { rooms: Array<RoomInfo>, };
 
 /**
  * A room, as a client names it in a request.
@@ -1647,7 +1342,7 @@ export type SavedMessage = { message: Message, saved_at: Ts,
  */
 remind_at?: Ts, };
 
-export type Sent = { re?: Re, nonce: Nonce, room: string, id: MessageId, ts: Ts, origin: Origin, seq: number, 
+export type Sent = { nonce: Nonce, room: string, id: MessageId, ts: Ts, origin: Origin, seq: number, 
 /**
  * Number of nodes that have the message on stable storage.
  */
@@ -1656,9 +1351,264 @@ copies: number, };
 /**
  * A frame from a server, one line of JSON. The field `type` names the variant.
  */
-export type ServerFrame = { "type": "connect" } & Connect | { "type": "session" } & Session | { "type": "room" } & Room | { "type": "ok" } & Done | { "type": "user_join" } & UserJoined | { "type": "user_leave" } & UserLeft | { "type": "user_list_update" } & UserListUpdate | { "type": "away" } & AwayChanged | { "type": "renamed" } & Renamed | { "type": "rooms" } & RoomList | { "type": "topic" } & TopicChanged | { "type": "sent" } & Sent | { "type": "new_message" } & Message | { "type": "message_update" } & MessageUpdate | { "type": "history" } & History | { "type": "gap" } & Gap | { "type": "typing" } & Typing | { "type": "read" } & ReadMoved | { "type": "results" } & Results | { "type": "pong" } & Pong | { "type": "stats" } & Stats | { "type": "disconnect" } & Disconnect | { "type": "error" } & ErrorFrame | AccountAnswer;
+export type ServerFrame = { "type": "connect" } & Connect | { "type": "session" } & Session | { "type": "room" } & Room | { "type": "ok" } & Done | { "type": "user_join" } & UserJoined | { "type": "user_leave" } & UserLeft | { "type": "user_list_update" } & UserListUpdate | { "type": "away" } & AwayChanged | { "type": "renamed" } & Renamed | { "type": "rooms" } & RoomList | { "type": "topic" } & TopicChanged | { "type": "sent" } & Sent | { "type": "new_message" } & Message | { "type": "message_update" } & MessageUpdate | { "type": "history" } & History | { "type": "gap" } & Gap | { "type": "typing" } & Typing | { "type": "read" } & ReadMoved | { "type": "results" } & Results | { "type": "pong" } & Pong | { "type": "stats" } & Stats | { "type": "disconnect" } & Disconnect | { "type": "error" } & ErrorFrame | { "type": "ticket" } & TicketInfo | { "type": "rank", rank: Rank, } | { "type": "signed_in", 
+/**
+ * The client and the machine, such as `Firefox on Linux`.
+ */
+device: string, address: string, } | { "type": "invited", room: string, 
+/**
+ * The name of the user who has added them, or made them a manager.
+ */
+by: string, 
+/**
+ * Whether the user was in the room already, and is one of its managers from now on.
+ */
+manager?: boolean, } | { "type": "joined", room: string, } | { "type": "kept", } | { "type": "muted", 
+/**
+ * `None` if the user is muted in the whole chat.
+ */
+room?: string, 
+/**
+ * `None` if the user may write again.
+ */
+until?: Ts, why?: string, } | { "type": "expelled", room: string, 
+/**
+ * The room's new name, if the user can still see the room under another name. The client then joins it again.
+ */
+now?: string, } | { "type": "successor", 
+/**
+ * The conversation with the guest.
+ */
+room: string, 
+/**
+ * The conversation in which the user should write from now on.
+ */
+write_to: string, } | { "type": "password_replaced", until: Ts, } | { "type": "retention", 
+/**
+ * `None` for the whole chat.
+ */
+room?: string, 
+/**
+ * For a room, the shorter of its own limit and the chat's. 0 if messages are kept for good.
+ */
+days: number, 
+/**
+ * If deleting has not begun yet, the earliest time at which it begins.
+ */
+from?: Ts, } | { "type": "tickets", tickets: Array<TicketInfo>, } | { "type": "devices", devices: Array<DeviceInfo>, 
+/**
+ * If another device has reset the password as lost, the deadline for undoing the reset from this device.
+ */
+undo_until?: Ts, } | { "type": "app", name: string, token: string, 
+/**
+ * The webhook URL through which other tools, such as Alertmanager, can post messages as this app. Absent if
+ * the node does not know the public URL of the web app.
+ */
+url?: string, } | { "type": "people", people: Array<PersonInfo>, } | { "type": "removed", user: string, 
+/**
+ * `false` if the ban was lifted.
+ */
+removed: boolean, 
+/**
+ * Whether the chat is open to everybody. If so, the removed user can come back under another name.
+ */
+open: boolean, 
+/**
+ * The user's apps (bots or scripts) that can still send messages. The removal revokes only the tokens of apps
+ * that can also read rooms.
+ */
+apps?: Array<string>, 
+/**
+ * The nodes that have not confirmed the removal yet. On such a node, the user may still be connected.
+ */
+nodes: Array<UnconfirmedNode>, } | { "type": "access", 
+/**
+ * The room, if the answer is about a single room and not about the whole chat.
+ */
+room?: string, access: Access, 
+/**
+ * For an open chat: the guests who were online in the last 30 days. For a closed chat: the guests who may stay
+ * signed in. For a room: the people in it.
+ */
+keep: Array<PersonInfo>, nodes: Array<UnconfirmedNode>, } | { "type": "audit", entries: Array<AuditEntry>, 
+/**
+ * Whether there are older entries.
+ */
+more: boolean, } | { "type": "rooms_page", rooms: Array<RoomInfo>, 
+/**
+ * The `after` of the next page; absent on the last page.
+ */
+next?: string, 
+/**
+ * True if `bounded` or `prefix` has left some out.
+ */
+partial?: boolean, } | { "type": "rooms_changed", } | { "type": "room_state" } & RoomState | { "type": "room_archived" } & RoomArchived | { "type": "external_invitation" } & ExternalInvitation | { "type": "external_members", people: Array<ExternalMember>, next?: string, } | { "type": "external_set" } & ExternalSet | { "type": "people_page", people: Array<PersonInfo>, access: Access, 
+/**
+ * The `after` of the next page; absent on the last page.
+ */
+next?: string, } | { "type": "devices_page", devices: Array<DeviceInfo>, 
+/**
+ * If another device has reset the password as lost, the deadline for undoing the reset from this device.
+ */
+undo_until?: Ts, 
+/**
+ * The `after` of the next page; absent on the last page.
+ */
+next?: string, } | { "type": "node_state", node: string, 
+/**
+ * False while the node lets nobody in, because it lacks the other nodes' decisions.
+ */
+serves: boolean, 
+/**
+ * Why the node lets nobody in, serves only what a backup knew, or cannot use NATS.
+ */
+note?: string, 
+/**
+ * The linked nodes that lack many of this node's events.
+ */
+behind: Array<string>, } | { "type": "fitness", state: Fitness, } | { "type": "erased" } & Erased | { "type": "expired", 
+/**
+ * Absent for all rooms and conversations.
+ */
+room?: string, before: Ts, } | { "type": "sign_on_due", 
+/**
+ * Absent if an earlier notice no longer holds.
+ */
+until?: Ts, url?: string, } | { "type": "done", } | { "type": "unread", rooms: Array<RoomUnread>, 
+/**
+ * The events that the counts include.
+ */
+since: VersionVector, 
+/**
+ * The log that the node writes. While that is the same, the node has lost no event.
+ */
+origin?: Origin, next?: string, } | { "type": "unread_changed", 
+/**
+ * Absent for all rooms.
+ */
+room?: string, 
+/**
+ * The only change is that this reply, which `thread_called` has brought, is a mention.
+ */
+reply?: MessageId, 
+/**
+ * True if the counts can only have fallen, and any change of a thread comes as `threads_changed`.
+ */
+only_read?: boolean, } | { "type": "mentioned", message: Message, } | { "type": "called", message: Message, } | { "type": "mentions", messages: Array<Message>, 
+/**
+ * The ids of those messages that are unread.
+ */
+unread: Array<MessageId>, 
+/**
+ * The `before` of the next page; absent on the last page.
+ */
+next?: Ts, } | { "type": "unread_messages", entries: Array<UnreadMessage>, 
+/**
+ * The number of unread messages in each room that has an entry.
+ */
+rooms: { [key in string]: number }, 
+/**
+ * In these rooms, the node has stopped counting at its limit. Of the newer messages, it lists only the mentions.
+ */
+incomplete: Array<string>, 
+/**
+ * The unread messages in all pages, and the mentions among them.
+ */
+count: number, mentions: number, } | { "type": "notify" } & NotifySettings | { "type": "team" } & TeamInfo | { "type": "team_invitation" } & TeamInvitation | { "type": "directory", people: Array<Person>, 
+/**
+ * The ids of the apps that send, or once sent, to rooms that the user may see.
+ */
+apps: Array<Uid>, next?: string, 
+/**
+ * True if `bounded` or `prefix` has left some out.
+ */
+partial?: boolean, } | { "type": "room_members", room: string, members: Array<MemberInfo>, next?: string, 
+/**
+ * True if `bounded` has left some out.
+ */
+partial?: boolean, } | { "type": "member_changed", room: string, user: NamedUser, member: boolean, } | { "type": "conversation", room: string, 
+/**
+ * The other people.
+ */
+people: Array<NamedUser>, } | { "type": "threads", room: string, threads: Array<ThreadSummary>, 
+/**
+ * For each reply among the messages that were asked for, the first message of its thread.
+ */
+roots: { [key in string]: MessageId }, 
+/**
+ * Those of the replies that were also sent to the room.
+ */
+broadcasts?: Array<MessageId>, } | { "type": "reply_broadcast", room: string, id: MessageId, } | { "type": "thread", room: string, 
+/**
+ * The first message of the thread.
+ */
+id: MessageId, messages: Array<Message>, more: boolean, } | { "type": "thread_state" } & ThreadState | { "type": "followed_threads", threads: Array<ThreadState>, 
+/**
+ * The `before` of the next page; absent on the last page.
+ */
+next?: Ts, } | { "type": "thread_called", 
+/**
+ * The thread's first message.
+ */
+thread: MessageId, message: Message, 
+/**
+ * The thread with this reply; absent if the client has to ask.
+ */
+state?: ThreadState, } | { "type": "threads_changed", 
+/**
+ * The only thread that has changed; absent if the client has to ask.
+ */
+state?: ThreadState, } | { "type": "groups", groups: Array<Group>, 
+/**
+ * Names the banned people whom `set_group` has left out.
+ */
+warning?: string, } | { "type": "uncalled", room: string, id: MessageId, words: Array<UncalledWord>, } | { "type": "urgent_messages", messages: Array<UrgentMessage>, } | { "type": "unpageable", names: Array<string>, } | { "type": "open_alerts", messages: Array<AlertMessage>, } | { "type": "found", messages: Array<Message>, more: boolean, 
+/**
+ * False while the search index lacks a part of the log.
+ */
+indexed: boolean, 
+/**
+ * Sentences that say what the query leaves out, and how its authors were understood.
+ */
+notes?: Array<string>, } | { "type": "preferences" } & UserPreferences | { "type": "saved", entries: Array<SavedMessage>, 
+/**
+ * The `before` of the next page; absent on the last page.
+ */
+next?: Ts, } | { "type": "saved_changed", } | { "type": "picture", uid: Uid, 
+/**
+ * A JPEG in base64; absent without a picture.
+ */
+data?: string, } | { "type": "pins", room: string, messages: Array<Message>, more: boolean, } | { "type": "room_files", room: string, messages: Array<Message>, more: boolean, 
+/**
+ * False while the search index lacks a part of the log, so that files may be missing.
+ */
+indexed: boolean, } | { "type": "extra_figures", nodes: Array<ExtraFigures>, } | { "type": "receipts", rooms: { [key in string]: VersionVector }, } | { "type": "health" } & Health | { "type": "load_history", node: string, 
+/**
+ * The time of the answering node.
+ */
+time: Ts, samples: Array<LoadSample>, } | { "type": "alarm_counts", node: string, 
+/**
+ * Of the whole chat.
+ */
+alarms: Array<AlarmCount>, 
+/**
+ * The kinds of this node's own alarms.
+ */
+own: Array<string>, } | { "type": "audit_log", entries: Array<AuditRecord>, more: boolean, } | { "type": "admin_table" } & Table | { "type": "admin_details" } & RowDetails | { "type": "admin_report" } & ChangeReport | { "type": "banned" } & Banned | { "type": "ways_in", ways: Array<WayIn>, next?: string, } | { "type": "access_ended", ended: Array<string>, more: number, nodes: Array<UnconfirmedNode>, } | { "type": "second_factor" } & FactorStatus | { "type": "second_factor_policy" } & FactorPolicy | { "type": "second_factor_needed", 
+/**
+ * Present if the chat requires a second factor, and the person has none yet.
+ */
+setup?: FactorSetup, } | { "type": "users", people: Array<Person>, apps: Array<NamedUser>, } | { "type": "app_rooms", rooms: Array<AppRoom>, read: boolean, } | { "type": "app_events", events: Array<AppEvent>, 
+/**
+ * Older events are left out.
+ */
+after: Ts, since: VersionVector, more: boolean, } | { "type": "app_turn", state: TurnState, } | { "type": "app_conversations", users: Array<Uid>, next?: string, } | { "type": "roles", administrators: Array<Uid>, owners: Array<Uid>, } | { "type": "bots", names: Array<string>, } | { "type": "linked_message", message: Message, } | { "type": "reactions", reactions: Array<Reaction>, } | { "type": "writers", people: Array<NamedUser>, } | { "type": "offline_copy" } & CopyPage | { "type": "offline_copy_changed", } | { "type": "history_changed", } | { "type": "restored" } & Restore | { "type": "serves_backup" } & BackupCoverage | { "type": "located", room: string, id: MessageId, 
+/**
+ * The link to the message; absent if no bridge has told the nodes the web app's address.
+ */
+url?: string, };
 
-export type Session = { re?: Re, 
+export type Session = { 
 /**
  * The user's visible name.
  */
@@ -1689,7 +1639,12 @@ former?: string,
  */
 poll?: string, };
 
-export type Stats = { re?: Re, 
+/**
+ * The token of a session. `Debug` hides the token, so that no log contains it.
+ */
+export type SessionToken = string;
+
+export type Stats = { 
 /**
  * The node that answers.
  */
@@ -1844,10 +1799,16 @@ people: Array<NamedUser>,
 last: Ts, };
 
 /**
+ * The secret text of a ticket, which is a code for signing in or an invitation. Codes that a person may have to type
+ * have 8 characters; the others are longer. `Debug` hides the secret, so that no log contains it.
+ */
+export type TicketCode = string;
+
+/**
  * A ticket: a code for signing in, or an invitation. The fields `ticket` and `url` are set only in the answer that
  * reports a newly created ticket.
  */
-export type TicketInfo = { re?: Re, 
+export type TicketInfo = { 
 /**
  * The purpose of the ticket: `device` signs in another device, `invite` lets new members in, and `password` lets
  * the user choose a new password.
@@ -1866,11 +1827,7 @@ url?: string,
  */
 user?: string, expires: Ts, };
 
-export type TopicChanged = { 
-/**
- * Present only in the answer to the session that set the topic.
- */
-re?: Re, room: string, topic: string, 
+export type TopicChanged = { room: string, topic: string, 
 /**
  * The user who set the topic.
  */
@@ -2002,7 +1959,7 @@ user: string, uid: Uid,
  */
 reason: string, total: number, };
 
-export type UserListUpdate = { re?: Re, room: string, total: number, 
+export type UserListUpdate = { room: string, total: number, 
 /**
  * Users who have entered the room, or changed their name or away state, since the last `user_list_update`.
  */
@@ -2075,6 +2032,143 @@ text: string, until?: Ts,
  * Whether `end_access` takes its id.
  */
 can_end: boolean, };
+
+/** A client's request. */
+export type ClientFrame =
+  | { "type": "user_join", admin?: string, brief?: boolean, device?: string, no_token?: boolean } & Claim
+  | { "type": "one_time_code", code: Hidden, setup?: string }
+  | { "type": "ping" }
+  | { "type": "keep_alive" }
+  | { "type": "away", on: boolean }
+  | { "type": "quit" }
+  | { "type": "send", room: RoomRef, text: Text, nonce?: Nonce, reply_to?: MessageId, after?: Ts }
+  | { "type": "edit", room: RoomRef, id: MessageId, text: Text, nonce?: Nonce, after?: Ts }
+  | { "type": "delete", room: RoomRef, id: MessageId, nonce?: Nonce, after?: Ts }
+  | { "type": "react", room: RoomRef, id: MessageId, emoji: string, on?: boolean, nonce?: Nonce, after?: Ts }
+  | { "type": "typing", room: RoomRef, on?: boolean }
+  | { "type": "history", room: RoomRef, limit?: number } & HistoryRange
+  | { "type": "pins", room: RoomRef, before?: Ts }
+  | { "type": "unpin", room: RoomRef, id: MessageId }
+  | { "type": "save", id: MessageId, on?: boolean, remind_at?: Ts }
+  | { "type": "saved", before?: Ts }
+  | { "type": "locate", id: MessageId }
+  | { "type": "linked_message", id: MessageId }
+  | { "type": "message_at", room: RoomRef, ts: Ts, deleted?: boolean }
+  | { "type": "reactions", id: MessageId, users: Array<UserRef> }
+  | { "type": "find_writers", room: RoomRef, users: Array<UserRef> }
+  | { "type": "sync_nodes", id: MessageId }
+  | { "type": "offline_copy", rooms: Array<string>, have?: Array<string>, since?: VersionVector, after?: string, threads?: boolean }
+  | { "type": "search", query: string, room?: RoomRef, before?: Ts, limit?: number }
+  | { "type": "find", query: string, room?: RoomRef, before?: Ts, limit?: number, exclude?: boolean }
+  | { "type": "room_files", room: RoomRef, before?: Ts }
+  | { "type": "join", room: RoomRef, since?: VersionVector, limit?: number, short_read?: boolean }
+  | { "type": "create", room: RoomRef }
+  | { "type": "leave", room: RoomRef }
+  | { "type": "unsubscribe", room: RoomRef }
+  | { "type": "topic", room: RoomRef, topic: string, nonce?: Nonce, after?: Ts }
+  | { "type": "who", room: RoomRef }
+  | { "type": "rooms" }
+  | { "type": "list_rooms", after?: string }
+  | { "type": "browse_rooms", counts: RoomCounts, after?: string, bounded?: boolean, prefix?: string }
+  | { "type": "archived_rooms", after?: string }
+  | { "type": "room_members", room: RoomRef, after?: string, bounded?: boolean }
+  | { "type": "add_member", room: RoomRef, user?: UserRef }
+  | { "type": "member", room: RoomRef, user: UserRef, on?: boolean, manager?: boolean }
+  | { "type": "conversation", users: Array<UserRef> }
+  | { "type": "access", room: RoomRef, access?: Access, keep?: Array<UserRef> }
+  | { "type": "rename_room", room: RoomRef, name: string }
+  | { "type": "archive_room", room: RoomRef, on?: boolean, confirm?: boolean }
+  | { "type": "remove_room", room: RoomRef }
+  | { "type": "retention", room?: RoomRef, days?: number, now?: boolean }
+  | { "type": "read", room: RoomRef, since: VersionVector }
+  | { "type": "unread", room?: RoomRef, after?: string, words?: Array<string>, ignore?: Array<UserRef>, folded?: boolean }
+  | { "type": "unread_messages", room?: RoomRef, only_public?: boolean, skip?: number }
+  | { "type": "mentions", before?: Ts, words?: Array<string>, ignore?: Array<UserRef> }
+  | { "type": "mark_unread", room: RoomRef, id: MessageId }
+  | { "type": "mark_read", room?: RoomRef }
+  | { "type": "read_up_to", room: RoomRef, id: MessageId, folded?: boolean }
+  | { "type": "read_message", id: MessageId }
+  | { "type": "receipts", client: string, rooms?: { [key in string]: VersionVector } }
+  | { "type": "threads", room: RoomRef, ids: Array<MessageId> }
+  | { "type": "thread", room: RoomRef, id: MessageId, after?: Ts }
+  | { "type": "broadcast_reply", id: MessageId }
+  | { "type": "thread_state", id: MessageId }
+  | { "type": "follow_thread", id: MessageId, on: boolean }
+  | { "type": "read_thread", id: MessageId }
+  | { "type": "followed_threads", before?: Ts, unread?: boolean }
+  | { "type": "notify", words?: Array<string>, ignore?: Array<UserRef>, room?: RoomRef, level?: NotifyLevel, pause?: number, quiet?: string, zone?: string }
+  | { "type": "notify_target", kind?: TargetKind, url?: string, p256dh?: string, auth?: string, key?: string, page?: string, token?: string, to?: string, text?: TargetText, id?: string, code?: string, on?: boolean, test?: boolean, only_urgent?: boolean }
+  | { "type": "seen", room: RoomRef, since: VersionVector }
+  | { "type": "preferences", room?: RoomRef, favourite?: boolean, muted?: boolean, bare_names?: boolean, urgent_when_quiet?: boolean, alarms_when_quiet?: boolean }
+  | { "type": "groups" }
+  | { "type": "set_group", name: string, users: Array<UserRef> }
+  | { "type": "uncalled", id: MessageId }
+  | { "type": "urgent", id: MessageId, on?: boolean, continued?: boolean }
+  | { "type": "unreached", id: MessageId }
+  | { "type": "urgent_messages" }
+  | { "type": "acknowledge", id?: MessageId }
+  | { "type": "unpageable", room: RoomRef, names: Array<string> }
+  | { "type": "open_alerts", room: RoomRef, group: AlertKey }
+  | { "type": "record_alerts", room: RoomRef, group: AlertKey, message: Nonce, alerts: Array<Firing>, on: boolean }
+  | { "type": "end_alerts", room: RoomRef, group: AlertKey, message: Nonce, text: string, nonce: Nonce, continued: boolean, replace?: Replacement }
+  | { "type": "alive" }
+  | { "type": "password", undo: boolean }
+  | { "type": "password", new: Password, old?: Password }
+  | { "type": "nick", name: UserName, user: UserRef }
+  | { "type": "nick", name: UserName }
+  | { "type": "profile", full_name?: string, status?: string, status_until?: Ts }
+  | { "type": "set_picture", data?: string }
+  | { "type": "devices" }
+  | { "type": "list_devices", after?: string }
+  | { "type": "sign_out", device?: string, others?: boolean }
+  | { "type": "former_user", token: SessionToken }
+  | { "type": "ways_in", after?: string }
+  | { "type": "end_access", id?: string }
+  | { "type": "second_factor", action?: FactorAction, setup?: string, code?: Hidden, password?: Hidden }
+  | { "type": "ticket", ticket: TicketCode }
+  | { "type": "ticket" } & NewTicket
+  | { "type": "tickets", revoke?: string }
+  | { "type": "become_owner", ticket: Hidden }
+  | { "type": "directory", after?: string, bounded?: boolean, prefix?: string }
+  | { "type": "find_users", users: Array<UserRef>, watch?: boolean }
+  | { "type": "picture", user: UserRef }
+  | { "type": "people" }
+  | { "type": "list_people", after?: string, guests?: boolean }
+  | { "type": "team" }
+  | { "type": "set_team", name?: string, rooms?: Array<RoomRef>, welcomed?: boolean }
+  | { "type": "team_invitation", action?: InvitationAction }
+  | { "type": "access", access?: Access, keep?: Array<UserRef> }
+  | { "type": "second_factor_policy", required?: boolean, reset?: UserRef }
+  | { "type": "invite_external", rooms: Array<RoomRef>, days?: number, uses?: number, until?: Ts }
+  | { "type": "external_members", after?: string }
+  | { "type": "set_external", user: UserRef, on?: boolean, until?: Ts, add?: Array<RoomRef>, remove?: Array<RoomRef> }
+  | { "type": "rank", user: UserRef, rank: Rank }
+  | { "type": "mute", user: UserRef, minutes: number, room?: RoomRef, why?: string }
+  | { "type": "remove", user: UserRef, on?: boolean, why?: string }
+  | { "type": "ban", user: UserRef, why?: string }
+  | { "type": "erase", user: UserRef, confirm?: boolean }
+  | { "type": "rename", user: UserRef, name: string, keep_former: boolean }
+  | { "type": "audit", before?: Ts, limit?: number, room?: RoomRef }
+  | { "type": "audit_log", room?: RoomRef, before?: Ts, limit?: number }
+  | { "type": "admin_list", list: ListName, filter?: string, after?: string, limit?: number, zone?: ClientZone }
+  | { "type": "admin_item", list: ListName, id: string, zone?: ClientZone }
+  | { "type": "admin_change", change: FormValues, confirm?: boolean, zone?: ClientZone }
+  | { "type": "trial", step: TrialStep, node?: string }
+  | { "type": "app", name: UserName, rooms?: Array<RoomRef>, read?: boolean, on?: boolean }
+  | { "type": "app_rooms" }
+  | { "type": "app_events", after?: Ts, since?: VersionVector, done?: VersionVector }
+  | { "type": "app_turn", connection: Nonce, state: TurnState, done: VersionVector, deliveries: Array<AppDelivery> }
+  | { "type": "app_conversations", after?: string }
+  | { "type": "find_roles", users: Array<UserRef> }
+  | { "type": "bots" }
+  | { "type": "stats", every?: number, node?: string }
+  | { "type": "fitness" }
+  | { "type": "node_state" }
+  | { "type": "alarm_counts" }
+  | { "type": "health" }
+  | { "type": "extra_figures" }
+  | { "type": "load_history", node: string }
+  | { "type": "forget", node: string };
 
 /** For each type of request, the types of the frames that answer it, apart from `error`. */
 export type AnswerTypes = {
@@ -2220,7 +2314,7 @@ const isMemberInfo = check.objectOf({ name: check.text, uid: check.text, manager
 const isRoomInfo = check.objectOf({ room: check.text, topic: check.text, total: check.number, private: check.boolean, joined: check.boolean, last: check.number, unread: check.number, visited: check.optional(check.boolean), own: check.optional(check.boolean), user: check.optional(check.text) });
 const isOtherSide = check.objectOf({ uid: check.text, here: check.boolean });
 const isNodeInfo = check.objectOf({ name: check.text, address: check.text, up: check.boolean, rtt_us: check.optional(check.number), down_s: check.optional(check.number) });
-const isTicketInfo = check.objectOf({ re: check.optional(isRe), for: check.text, id: check.optional(check.text), ticket: check.optional(check.text), url: check.optional(check.text), user: check.optional(check.text), expires: check.number });
+const isTicketInfo = check.objectOf({ for: check.text, id: check.optional(check.text), ticket: check.optional(check.text), url: check.optional(check.text), user: check.optional(check.text), expires: check.number });
 const isDeviceInfo = check.objectOf({ device: check.text, name: check.text, address: check.text, seen: check.number, since: check.number, this: check.optional(check.boolean), targets: check.optional(check.arrayOf(check.text)) });
 const isPersonInfo = check.objectOf({ name: check.text, uid: check.text, rank: check.optional(check.text), removed: check.optional(check.boolean), app: check.optional(check.boolean), script: check.optional(check.boolean), muted: check.optional(check.number), seen: check.number });
 const isUnconfirmedNode = check.objectOf({ name: check.text, down_s: check.number });
@@ -2280,47 +2374,47 @@ const isRestore = check.objectOf({ backup_at: check.number, restored_at: check.n
 
 /** The check of each frame from a node, by its type. */
 export const FRAME_CHECKS = {
-  connect: check.objectOf({ protocol: check.number, server: check.text, node: check.text, time: check.number, limits: isLimits, secure: check.optional(check.boolean), access: check.optional(check.text), tls: check.optional(check.text), hint: check.optional(check.text) }),
-  session: check.objectOf({ re: check.optional(isRe), user: check.text, uid: check.text, guest: check.boolean, rank: check.optional(check.text), role: check.text, token: check.text, node: check.text, rooms: check.optional(check.arrayOf(check.text)), former: check.optional(check.text), poll: check.optional(check.text) }),
-  room: check.objectOf({ re: check.optional(isRe), room: check.text, topic: check.text, private: check.boolean, created: check.optional(check.boolean), retention: check.optional(check.number), total: check.number, users: check.arrayOf(isUserInfo), messages: check.arrayOf(isMessage), updates: check.optional(check.arrayOf(isMessageUpdate)), more: check.boolean, since: isVersionVector, read: isVersionVector }),
-  ok: check.objectOf({ re: check.optional(isRe), ts: check.optional(check.number), origin: check.optional(check.text), seq: check.optional(check.number) }),
-  user_join: check.objectOf({ room: check.text, user: isUserInfo, total: check.number }),
-  user_leave: check.objectOf({ room: check.text, user: check.text, uid: check.text, reason: check.text, total: check.number }),
-  user_list_update: check.objectOf({ re: check.optional(isRe), room: check.text, total: check.number, joined: check.optional(check.arrayOf(isUserInfo)), left: check.optional(check.arrayOf(check.text)), users: check.optional(check.arrayOf(isUserInfo)), members: check.optional(check.arrayOf(isMemberInfo)) }),
-  away: check.objectOf({ room: check.text, user: check.text, uid: check.text, on: check.boolean }),
-  renamed: check.objectOf({ uid: check.text, from: check.text, to: check.text }),
-  rooms: check.objectOf({ re: check.optional(isRe), rooms: check.arrayOf(isRoomInfo) }),
-  topic: check.objectOf({ re: check.optional(isRe), room: check.text, topic: check.text, user: check.text, ts: check.number, origin: check.text, seq: check.number }),
-  sent: check.objectOf({ re: check.optional(isRe), nonce: check.text, room: check.text, id: check.text, ts: check.number, origin: check.text, seq: check.number, copies: check.number }),
-  new_message: check.objectOf({ room: check.text, id: check.text, from: check.text, uid: check.text, ts: check.number, origin: check.text, seq: check.number, text: check.optional(check.text), nonce: check.text, reply_to: check.optional(check.text), edited: check.optional(check.number), deleted: check.optional(check.boolean), reactions: check.optional(check.recordOf(check.arrayOf(check.text))), late: check.optional(check.boolean) }),
-  message_update: check.objectOf({ room: check.text, id: check.text, ts: check.number, origin: check.text, seq: check.number, text: check.optional(check.text), edited: check.optional(check.number), deleted: check.optional(check.boolean), reactions: check.optional(check.recordOf(check.arrayOf(check.text))) }),
-  history: check.objectOf({ re: check.optional(isRe), room: check.text, with: check.optional(isOtherSide), messages: check.arrayOf(isMessage), updates: check.optional(check.arrayOf(isMessageUpdate)), more: check.boolean, since: check.optional(isVersionVector) }),
-  gap: check.objectOf({ room: check.text, since: isVersionVector }),
-  typing: check.objectOf({ room: check.text, user: check.text, uid: check.text, on: check.boolean }),
-  read: check.objectOf({ room: check.text, since: isVersionVector }),
-  results: check.objectOf({ re: check.optional(isRe), messages: check.arrayOf(isMessage), more: check.boolean, indexed: check.optional(check.boolean) }),
-  pong: check.objectOf({ re: check.optional(isRe), time: check.number, stores: check.optional(check.boolean) }),
-  stats: check.objectOf({ re: check.optional(isRe), node: check.text, server: check.text, uptime_s: check.number, nodes: check.arrayOf(isNodeInfo), without_tls: check.optional(check.arrayOf(check.text)), figures: check.anything }),
-  disconnect: check.objectOf({ reason: check.text, message: check.text }),
-  error: check.objectOf({ re: check.optional(isRe), code: check.text, message: check.text, retry_after_ms: check.optional(check.number), suggestion: check.optional(check.text), member: check.optional(check.boolean) }),
-  ticket: check.objectOf({ re: check.optional(isRe), for: check.text, id: check.optional(check.text), ticket: check.optional(check.text), url: check.optional(check.text), user: check.optional(check.text), expires: check.number }),
-  rank: check.objectOf({ rank: check.text }),
-  signed_in: check.objectOf({ device: check.text, address: check.text }),
-  invited: check.objectOf({ room: check.text, by: check.text, manager: check.optional(check.boolean) }),
-  joined: check.objectOf({ room: check.text }),
-  kept: check.objectOf({  }),
-  muted: check.objectOf({ room: check.optional(check.text), until: check.optional(check.number), why: check.optional(check.text) }),
-  expelled: check.objectOf({ room: check.text, now: check.optional(check.text) }),
-  successor: check.objectOf({ room: check.text, write_to: check.text }),
-  password_replaced: check.objectOf({ until: check.number }),
-  retention: check.objectOf({ re: check.optional(isRe), room: check.optional(check.text), days: check.number, from: check.optional(check.number) }),
-  tickets: check.objectOf({ re: check.optional(isRe), tickets: check.arrayOf(isTicketInfo) }),
-  devices: check.objectOf({ re: check.optional(isRe), devices: check.arrayOf(isDeviceInfo), undo_until: check.optional(check.number) }),
-  app: check.objectOf({ re: check.optional(isRe), name: check.text, token: check.text, url: check.optional(check.text) }),
-  people: check.objectOf({ re: check.optional(isRe), people: check.arrayOf(isPersonInfo) }),
-  removed: check.objectOf({ re: check.optional(isRe), user: check.text, removed: check.boolean, open: check.boolean, apps: check.optional(check.arrayOf(check.text)), nodes: check.arrayOf(isUnconfirmedNode) }),
-  access: check.objectOf({ re: check.optional(isRe), room: check.optional(check.text), access: check.text, keep: check.arrayOf(isPersonInfo), nodes: check.arrayOf(isUnconfirmedNode) }),
-  audit: check.objectOf({ re: check.optional(isRe), entries: check.arrayOf(isAuditEntry), more: check.boolean }),
+  connect: check.objectOf({ protocol: check.number, server: check.text, node: check.text, time: check.number, limits: isLimits, secure: check.optional(check.boolean), access: check.optional(check.text), tls: check.optional(check.text), hint: check.optional(check.text), re: check.optional(isRe) }),
+  session: check.objectOf({ user: check.text, uid: check.text, guest: check.boolean, rank: check.optional(check.text), role: check.text, token: check.text, node: check.text, rooms: check.optional(check.arrayOf(check.text)), former: check.optional(check.text), poll: check.optional(check.text), re: check.optional(isRe) }),
+  room: check.objectOf({ room: check.text, topic: check.text, private: check.boolean, created: check.optional(check.boolean), retention: check.optional(check.number), total: check.number, users: check.arrayOf(isUserInfo), messages: check.arrayOf(isMessage), updates: check.optional(check.arrayOf(isMessageUpdate)), more: check.boolean, since: isVersionVector, read: isVersionVector, re: check.optional(isRe) }),
+  ok: check.objectOf({ ts: check.optional(check.number), origin: check.optional(check.text), seq: check.optional(check.number), re: check.optional(isRe) }),
+  user_join: check.objectOf({ room: check.text, user: isUserInfo, total: check.number, re: check.optional(isRe) }),
+  user_leave: check.objectOf({ room: check.text, user: check.text, uid: check.text, reason: check.text, total: check.number, re: check.optional(isRe) }),
+  user_list_update: check.objectOf({ room: check.text, total: check.number, joined: check.optional(check.arrayOf(isUserInfo)), left: check.optional(check.arrayOf(check.text)), users: check.optional(check.arrayOf(isUserInfo)), members: check.optional(check.arrayOf(isMemberInfo)), re: check.optional(isRe) }),
+  away: check.objectOf({ room: check.text, user: check.text, uid: check.text, on: check.boolean, re: check.optional(isRe) }),
+  renamed: check.objectOf({ uid: check.text, from: check.text, to: check.text, re: check.optional(isRe) }),
+  rooms: check.objectOf({ rooms: check.arrayOf(isRoomInfo), re: check.optional(isRe) }),
+  topic: check.objectOf({ room: check.text, topic: check.text, user: check.text, ts: check.number, origin: check.text, seq: check.number, re: check.optional(isRe) }),
+  sent: check.objectOf({ nonce: check.text, room: check.text, id: check.text, ts: check.number, origin: check.text, seq: check.number, copies: check.number, re: check.optional(isRe) }),
+  new_message: check.objectOf({ room: check.text, id: check.text, from: check.text, uid: check.text, ts: check.number, origin: check.text, seq: check.number, text: check.optional(check.text), nonce: check.text, reply_to: check.optional(check.text), edited: check.optional(check.number), deleted: check.optional(check.boolean), reactions: check.optional(check.recordOf(check.arrayOf(check.text))), late: check.optional(check.boolean), re: check.optional(isRe) }),
+  message_update: check.objectOf({ room: check.text, id: check.text, ts: check.number, origin: check.text, seq: check.number, text: check.optional(check.text), edited: check.optional(check.number), deleted: check.optional(check.boolean), reactions: check.optional(check.recordOf(check.arrayOf(check.text))), re: check.optional(isRe) }),
+  history: check.objectOf({ room: check.text, with: check.optional(isOtherSide), messages: check.arrayOf(isMessage), updates: check.optional(check.arrayOf(isMessageUpdate)), more: check.boolean, since: check.optional(isVersionVector), re: check.optional(isRe) }),
+  gap: check.objectOf({ room: check.text, since: isVersionVector, re: check.optional(isRe) }),
+  typing: check.objectOf({ room: check.text, user: check.text, uid: check.text, on: check.boolean, re: check.optional(isRe) }),
+  read: check.objectOf({ room: check.text, since: isVersionVector, re: check.optional(isRe) }),
+  results: check.objectOf({ messages: check.arrayOf(isMessage), more: check.boolean, indexed: check.optional(check.boolean), re: check.optional(isRe) }),
+  pong: check.objectOf({ time: check.number, stores: check.optional(check.boolean), re: check.optional(isRe) }),
+  stats: check.objectOf({ node: check.text, server: check.text, uptime_s: check.number, nodes: check.arrayOf(isNodeInfo), without_tls: check.optional(check.arrayOf(check.text)), figures: check.anything, re: check.optional(isRe) }),
+  disconnect: check.objectOf({ reason: check.text, message: check.text, re: check.optional(isRe) }),
+  error: check.objectOf({ code: check.text, message: check.text, retry_after_ms: check.optional(check.number), suggestion: check.optional(check.text), member: check.optional(check.boolean), re: check.optional(isRe) }),
+  ticket: check.objectOf({ for: check.text, id: check.optional(check.text), ticket: check.optional(check.text), url: check.optional(check.text), user: check.optional(check.text), expires: check.number, re: check.optional(isRe) }),
+  rank: check.objectOf({ rank: check.text, re: check.optional(isRe) }),
+  signed_in: check.objectOf({ device: check.text, address: check.text, re: check.optional(isRe) }),
+  invited: check.objectOf({ room: check.text, by: check.text, manager: check.optional(check.boolean), re: check.optional(isRe) }),
+  joined: check.objectOf({ room: check.text, re: check.optional(isRe) }),
+  kept: check.objectOf({ re: check.optional(isRe) }),
+  muted: check.objectOf({ room: check.optional(check.text), until: check.optional(check.number), why: check.optional(check.text), re: check.optional(isRe) }),
+  expelled: check.objectOf({ room: check.text, now: check.optional(check.text), re: check.optional(isRe) }),
+  successor: check.objectOf({ room: check.text, write_to: check.text, re: check.optional(isRe) }),
+  password_replaced: check.objectOf({ until: check.number, re: check.optional(isRe) }),
+  retention: check.objectOf({ room: check.optional(check.text), days: check.number, from: check.optional(check.number), re: check.optional(isRe) }),
+  tickets: check.objectOf({ tickets: check.arrayOf(isTicketInfo), re: check.optional(isRe) }),
+  devices: check.objectOf({ devices: check.arrayOf(isDeviceInfo), undo_until: check.optional(check.number), re: check.optional(isRe) }),
+  app: check.objectOf({ name: check.text, token: check.text, url: check.optional(check.text), re: check.optional(isRe) }),
+  people: check.objectOf({ people: check.arrayOf(isPersonInfo), re: check.optional(isRe) }),
+  removed: check.objectOf({ user: check.text, removed: check.boolean, open: check.boolean, apps: check.optional(check.arrayOf(check.text)), nodes: check.arrayOf(isUnconfirmedNode), re: check.optional(isRe) }),
+  access: check.objectOf({ room: check.optional(check.text), access: check.text, keep: check.arrayOf(isPersonInfo), nodes: check.arrayOf(isUnconfirmedNode), re: check.optional(isRe) }),
+  audit: check.objectOf({ entries: check.arrayOf(isAuditEntry), more: check.boolean, re: check.optional(isRe) }),
   rooms_page: check.objectOf({ rooms: check.arrayOf(isRoomInfo), next: check.optional(check.text), partial: check.optional(check.boolean), re: check.optional(isRe) }),
   rooms_changed: check.objectOf({ re: check.optional(isRe) }),
   room_state: check.objectOf({ room: check.text, former: check.arrayOf(check.text), archived: check.boolean, re: check.optional(isRe) }),

@@ -1,20 +1,15 @@
 //! Tests that the client stays in a room that gets a new name.
 
-use chat_protocol::ServerFrame;
-use chat_protocol::accounts::AccountAnswer;
-
 use super::*;
 
 /// Returns the room's old name and its new name, if any, from each `expelled` frame that the client has reported.
 fn told_names(harness: &ClientHarness) -> Vec<(String, Option<String>)> {
     let frames = harness.events.iter().filter_map(|event| match event {
-        ClientEvent::Frame(frame) => Some(&**frame),
+        ClientEvent::Frame(response) => Some(&response.frame),
         _ => None,
     });
     let expelled = frames.filter_map(|frame| match frame {
-        ServerFrame::Account(AccountAnswer::Expelled { room, now }) => {
-            Some((room.clone(), now.clone()))
-        }
+        ServerFrame::Expelled { room, now } => Some((room.clone(), now.clone())),
         _ => None,
     });
     expelled.collect()

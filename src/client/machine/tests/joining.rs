@@ -32,7 +32,7 @@ fn a_room_left_before_the_join_answer_arrives_stays_left() {
     let leave = harness.take_written("leave");
     harness.respond(&join, room("tea", json!({"n1-a": 5}), false));
     let led_in = |event: &ClientEvent| match event {
-        ClientEvent::Frame(frame) => matches!(**frame, ServerFrame::Room(_)),
+        ClientEvent::Frame(response) => matches!(response.frame, ServerFrame::Room(_)),
         ClientEvent::CaughtUp { .. } => true,
         _ => false,
     };

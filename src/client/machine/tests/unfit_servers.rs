@@ -28,7 +28,11 @@ impl ClientHarness {
             Effect::Scout(Scouting::Look) => Some("look"),
             Effect::Scout(Scouting::Confirm) => Some("confirm"),
             Effect::Move => Some("move"),
-            Effect::Tell(ClientEvent::Extension(_)) => Some("tell"),
+            Effect::Tell(ClientEvent::Frame(told))
+                if matches!(told.frame, ServerFrame::Fitness { .. }) =>
+            {
+                Some("tell")
+            }
             Effect::HangUp => Some("hang up"),
             _ => None,
         };
@@ -36,7 +40,7 @@ impl ClientHarness {
     }
 
     fn hears(&mut self, frame: Value) -> Vec<&'static str> {
-        let frame = AnyFrame::decode(&frame.to_string()).unwrap();
+        let frame = Response::decode(&frame.to_string()).unwrap();
         self.step(Input::Frame(Box::new(frame)))
     }
 

@@ -4,7 +4,7 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, TicketId, TicketPurpose};
 use chat_protocol::requests::{EndedInvitations, WayIn};
 use chat_protocol::time_units::MINUTE_US;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, Uid, answer};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, Uid, answer, request};
 
 use super::moderation::wait_for_confirmations;
 use super::tickets::short_id;
@@ -37,9 +37,9 @@ impl Entry {
 }
 
 /// Answers `ways_in`.
-pub(in crate::dispatch) fn page(
+pub(in crate::dispatch) async fn page(
     context: &RequestContext,
-    after: Option<String>,
+    request::WaysIn { after }: request::WaysIn,
 ) -> Result<answer::WaysIn, Refusal> {
     let all = entries(context)?
         .into_iter()
@@ -51,7 +51,7 @@ pub(in crate::dispatch) fn page(
 /// Answers `end_access`.
 pub(in crate::dispatch) async fn end(
     context: &RequestContext,
-    id: Option<String>,
+    request::EndAccess { id }: request::EndAccess,
 ) -> Result<answer::AccessEnded, Refusal> {
     let shared = &context.shared;
     let uid = &context.user.uid;

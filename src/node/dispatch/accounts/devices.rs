@@ -8,16 +8,16 @@ use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US, DEVICES_MAX};
 use chat_protocol::requests::devices_answer;
 use chat_protocol::soft::DeviceRecord;
-use chat_protocol::{ErrorCode, Refusal, Ts, Uid, answer};
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid, answer, request};
 
 use super::moderation::end_access;
 use super::password::undo_until;
-use super::{AccountOutcome, ssh_keys};
+use super::ssh_keys;
 use crate::accounts::facts::{Accounts, Occasion};
 use crate::dispatch::actor::forbidden;
 use crate::dispatch::pages::{self, Page};
-use crate::dispatch::{RequestContext, RequestError};
-use crate::session::{Answer, Effect};
+use crate::dispatch::{Reply, RequestContext, RequestError};
+use crate::session::Effect;
 use crate::shared::Shared;
 
 /// Pause before a user signs out all other devices again, if the last time was as recent as this. No limit refuses that
@@ -75,16 +75,19 @@ pub(crate) fn is_signed_in(shared: &Shared, device: &DeviceRecord) -> bool {
 }
 
 /// Answers `devices`.
-pub(super) async fn list(context: &RequestContext) -> Result<AccountOutcome, Refusal> {
+pub(in crate::dispatch) async fn list(
+    context: &RequestContext,
+    _: request::Devices,
+) -> Result<answer::Devices, Refusal> {
     let devices = listed(context).await?;
     let undo_until = undo_until(&context.shared, &context.user);
-    Ok(AccountOutcome::Answer(devices_answer(devices, undo_until)))
+    Ok(devices_answer(devices, undo_until))
 }
 
 /// Answers `list_devices`.
-pub(in crate::dispatch) async fn devices_page(
+pub(in crate::dispatch) async fn page(
     context: &RequestContext,
-    after: Option<String>,
+    request::ListDevices { after }: request::ListDevices,
 ) -> Result<answer::DevicesPage, Refusal> {
     let all = listed(context).await?;
     let Page { items, next } = pages::page(all, after, |device| device.device.as_str());
@@ -140,12 +143,11 @@ async fn signed_in(context: &RequestContext) -> Result<Vec<DeviceRecord>, Refusa
 
 /// Signs out one device of the user, or all devices except the one that sent the request. The tokens of the signed-out
 /// devices become invalid.
-pub(super) async fn sign_out(
-    context: RequestContext,
-    device: Option<String>,
-    others: bool,
-) -> Result<Answer, RequestError> {
-    require_password(&context)?;
+pub(in crate::dispatch) async fn sign_out(
+    context: &RequestContext,
+    request::SignOut { device, others }: request::SignOut,
+) -> Result<Reply<answer::Ok>, RequestError> {
+    require_password(context)?;
     let shared = &context.shared;
     let user = &context.user;
     let uid = user.uid.clone();
@@ -161,7 +163,7 @@ pub(super) async fn sign_out(
         Some(device) => Ts(device.parse().map_err(|_| unknown())?),
         None => this,
     };
-    let done = Answer::frame(context.ok_frame());
+    let done = context.reply(answer::Ok::default());
     if others {
         let last = shared
             .accounts
@@ -174,7 +176,7 @@ pub(super) async fn sign_out(
         tell_of_team_link(shared, &uid, &changes).await;
         return Ok(done);
     }
-    let known = signed_in(&context).await?;
+    let known = signed_in(context).await?;
     if !known.iter().any(|known| known.signed_in_at == signed_in_at) {
         return Err(unknown().into());
     }

@@ -3,7 +3,7 @@
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::{Change, Rank};
 use chat_protocol::requests::{ACKNOWLEDGED, EndedInvitations, Erased, PIN};
-use chat_protocol::{ErrorCode, Refusal, Uid, answer};
+use chat_protocol::{ErrorCode, Refusal, Uid, answer, request};
 
 use super::credentials::removal_endings;
 use super::find_person;
@@ -18,14 +18,14 @@ use crate::shared::catching_up::Need;
 pub(in crate::dispatch) async fn erase(
     shared: &Shared,
     actor: &Actor,
-    user: &UserRef,
-    is_confirmed: bool,
+    request::Erase { user, confirm }: request::Erase,
 ) -> Result<answer::Erased, Refusal> {
+    let is_confirmed = confirm == Some(true);
     actor.require(Rank::Owner, "erase people")?;
     // The name of an imported person leads nowhere until they are claimed.
-    let imported = || find_person(shared, &UserRef::Uid(find_imported(shared, user)?.uid));
+    let imported = || find_person(shared, &UserRef::Uid(find_imported(shared, &user)?.uid));
     let (uid, name) =
-        find_person(shared, user).or_else(|unknown| imported().map_err(|_| unknown))?;
+        find_person(shared, &user).or_else(|unknown| imported().map_err(|_| unknown))?;
     let (rank, former) = shared.accounts.look(|accounts| {
         let former = accounts.former_users().former(&uid, |_| false);
         (
@@ -79,7 +79,7 @@ pub(in crate::dispatch) async fn erase(
     })
 }
 
-/// Pins and acknowledgements are reactions, which every version withdraws with their author. So the chat adds them under
+/// Pins and acknowledgements are reactions, which an erasure withdraws with their author. So the chat adds them under
 /// its own name first. Resolving the pages instead would let an alert that still fires page again.
 async fn keep_pins_and_acknowledgements(shared: &Shared, people: &[Uid]) -> Result<(), Refusal> {
     let marked_with = |emoji: &'static str| {

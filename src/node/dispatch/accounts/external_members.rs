@@ -22,10 +22,12 @@ use crate::shared::Shared;
 pub(in crate::dispatch) async fn invite(
     shared: &Arc<Shared>,
     actor: &Actor,
-    rooms: &[RoomRef],
-    days: Option<u32>,
-    uses: Option<u32>,
-    until: Option<Ts>,
+    request::InviteExternal {
+        rooms,
+        days,
+        uses,
+        until,
+    }: request::InviteExternal,
 ) -> Result<answer::ExternalInvitation, Refusal> {
     actor.require(Rank::Administrator, "invite people")?;
     shared.check_external_possible()?;
@@ -36,7 +38,7 @@ pub(in crate::dispatch) async fn invite(
             "is empty: name the rooms that the external member may see",
         ));
     }
-    let rooms = find_rooms(shared, actor, rooms).await?;
+    let rooms = find_rooms(shared, actor, &rooms).await?;
     let names = rooms
         .iter()
         .map(|room| room_states::state(shared, actor, room).room)
@@ -69,10 +71,10 @@ pub(in crate::dispatch) async fn invite(
     }))
 }
 
-pub(in crate::dispatch) fn page(
+pub(in crate::dispatch) async fn page(
     shared: &Shared,
     actor: &Actor,
-    after: Option<String>,
+    request::ExternalMembers { after }: request::ExternalMembers,
 ) -> Result<answer::ExternalMembers, Refusal> {
     actor.require(Rank::Administrator, "list the external members")?;
     let users = shared

@@ -1,14 +1,14 @@
 //! `become_owner`: somebody who is in the chat already uses the owner's link, and keeps their account.
 
 use chat_protocol::accounts::TicketCode;
-use chat_protocol::{ErrorCode, Refusal, answer};
+use chat_protocol::{ErrorCode, Refusal, answer, request};
 
 use super::tickets::{find, grant};
 use crate::dispatch::RequestContext;
 
 pub(in crate::dispatch) async fn become_owner(
     context: &RequestContext,
-    code: &str,
+    request::BecomeOwner { ticket }: request::BecomeOwner,
 ) -> Result<answer::Done, Refusal> {
     let shared = &context.shared;
     let uid = &context.user.uid;
@@ -20,7 +20,7 @@ pub(in crate::dispatch) async fn become_owner(
     }
     let _alone = shared.redeeming.lock().await;
     // Short codes get the same answer whether they exist or not, because nothing limits the guesses here.
-    let found = find(shared, &TicketCode::parse(code)?)
+    let found = find(shared, &TicketCode::parse(&ticket.0)?)
         .ok()
         .filter(|(id, _)| id.is_of_owner_link());
     let (id, _) = found.ok_or_else(|| {

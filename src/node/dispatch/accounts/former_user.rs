@@ -2,11 +2,9 @@
 //! also read the guest account's direct conversations, and people who write to the guest account are told the claiming
 //! user's name. A claimed guest account is called a former user.
 
-use chat_protocol::accounts::SessionToken;
 use chat_protocol::fact::{Author, Change};
-use chat_protocol::{Refusal, Uid};
+use chat_protocol::{Refusal, Uid, answer, request};
 
-use super::AccountOutcome;
 use crate::accounts::facts::Accounts;
 use crate::accounts::tokens::TokenUser;
 use crate::dispatch::RequestContext;
@@ -21,10 +19,10 @@ use crate::shared::Shared;
 /// # Errors
 /// `bad_token`; `forbidden`, if the token's user is not a guest; `unavailable`, if a node runs a version that cannot
 /// store account facts.
-pub(super) async fn claim(
+pub(in crate::dispatch) async fn claim(
     context: &RequestContext,
-    token: &SessionToken,
-) -> Result<AccountOutcome, Refusal> {
+    request::FormerUser { token }: request::FormerUser,
+) -> Result<answer::Ok, Refusal> {
     let shared = &context.shared;
     let user = &context.user.uid;
     let former = token_user(shared, &token.0)?.uid;
@@ -57,7 +55,7 @@ pub(super) async fn claim(
         let by = Author::Self_ { uid: former };
         shared.decide(by, "", vec![change]).await?;
     }
-    Ok(AccountOutcome::Done)
+    Ok(answer::Ok::default())
 }
 
 /// Returns the id of the guest account to which `identity` signs in, if another user has claimed that account. The

@@ -4,16 +4,14 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use chat_protocol::accounts::{
-    Access, AccountAnswer, NewTicket, PersonInfo, UnconfirmedNode, UserRef,
-};
+use chat_protocol::accounts::{Access, NewTicket, PersonInfo, UnconfirmedNode, UserRef};
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
-use chat_protocol::requests::{Banned, sort_people};
-use chat_protocol::{Refusal, Ts, Uid, UserName, answer};
+use chat_protocol::requests::{Banned, Either, sort_people};
+use chat_protocol::{Refusal, Ts, Uid, UserName, answer, request};
 
 use super::credentials::removal_endings;
-use super::{AccountOutcome, external_members, find_person, find_user, tickets};
+use super::{external_members, find_person, find_user, tickets};
 use crate::accounts::facts::{Accounts, DeviceSignIn, Occasion};
 use crate::dispatch::actor::{Actor, forbidden};
 use crate::dispatch::pages::{self, PAGE_ITEMS_MAX, Page};
@@ -31,21 +29,25 @@ const CONFIRMATION_MAX: Duration = Duration::from_secs(2);
 const CONFIRMATION_POLL: Duration = Duration::from_millis(20);
 
 /// Lists all members and apps, and the guests of the last 30 days.
-pub(super) fn people(shared: &Shared, actor: &Actor) -> Result<AccountOutcome, Refusal> {
+pub(in crate::dispatch) async fn people(
+    shared: &Shared,
+    actor: &Actor,
+    _: request::People,
+) -> Result<answer::People, Refusal> {
     actor.require(Rank::Administrator, "list the people")?;
-    Ok(AccountOutcome::Answer(AccountAnswer::People {
-        re: None,
+    Ok(answer::People {
         people: listed(shared, |_| true),
-    }))
+    })
 }
 
 /// Answers `list_people`.
-pub(in crate::dispatch) fn people_page(
+pub(in crate::dispatch) async fn people_page(
     shared: &Shared,
     actor: &Actor,
-    after: Option<String>,
-    only_guests: bool,
+    request: request::ListPeople,
 ) -> Result<answer::PeoplePage, Refusal> {
+    let after = request.after;
+    let only_guests = request.guests == Some(true);
     actor.require(Rank::Administrator, "list the people")?;
     let (all, end) = if only_guests {
         (guests(shared), None)
@@ -139,10 +141,9 @@ fn listed_with(
 pub(crate) async fn set_rank(
     shared: &Arc<Shared>,
     actor: &Actor,
-    user: &UserRef,
-    rank: Rank,
-) -> Result<AccountOutcome, Refusal> {
-    let (uid, name) = find_user(shared, user).map_err(|mut unknown| {
+    request::Rank { user, rank }: request::Rank,
+) -> Result<Either<answer::Ok, answer::Ticket>, Refusal> {
+    let (uid, name) = find_user(shared, &user).map_err(|mut unknown| {
         if rank == Rank::Owner && actor.user.is_none() {
             unknown.message += if shared.accounts.look(Accounts::has_owner) {
 ": `chat user list` lists the names, and `chat invitation create` lets somebody in"
@@ -173,7 +174,9 @@ pub(crate) async fn set_rank(
         // Only a user with a password can have a rank. So the answer contains a ticket with which the guest first
         // chooses a password.
         let user = UserRef::Uid(uid);
-        return tickets::make(shared, actor, NewTicket::Password { user }).await;
+        let ticket =
+            tickets::make_with_terms(shared, actor, NewTicket::Password { user }, None).await?;
+        return Ok(Either::Second(ticket));
     }
     if current == Rank::Guest {
         return Err(forbidden(format!(
@@ -188,7 +191,7 @@ pub(crate) async fn set_rank(
             wait_for_confirmations(shared).await;
         }
     }
-    Ok(AccountOutcome::Done)
+    Ok(Either::First(answer::Ok::default()))
 }
 
 /// Checks that the user was not removed from the chat, before a decision that would be of no use to a removed person.
@@ -204,7 +207,25 @@ pub(crate) fn check_not_removed(
     }
 }
 
+pub(in crate::dispatch) async fn ban(
+    shared: &Arc<Shared>,
+    actor: &Actor,
+    request: request::Ban,
+) -> Result<Banned, Refusal> {
+    set_ban(shared, actor, &request.user, true, &request.why).await
+}
+
+/// Like [`ban`], with a shorter answer. This request also lifts a ban.
 pub(in crate::dispatch) async fn remove(
+    shared: &Arc<Shared>,
+    actor: &Actor,
+    request::Remove { user, on, why }: request::Remove,
+) -> Result<answer::Removed, Refusal> {
+    let banned = set_ban(shared, actor, &user, on, &why).await?;
+    Ok(banned.into_removed(on))
+}
+
+pub(in crate::dispatch) async fn set_ban(
     shared: &Arc<Shared>,
     actor: &Actor,
     user: &UserRef,
@@ -272,7 +293,18 @@ pub(in crate::dispatch) async fn remove(
     })
 }
 
-pub(super) fn access(shared: &Shared, actor: &Actor) -> Result<AccountOutcome, Refusal> {
+pub(in crate::dispatch) async fn access(
+    shared: &Arc<Shared>,
+    actor: &Actor,
+    request: request::Access,
+) -> Result<Either<answer::Access, answer::Ok>, Refusal> {
+    match request.access {
+        Some(access) => set_access(shared, actor, access, &request.keep).await,
+        None => show_access(shared, actor).map(Either::First),
+    }
+}
+
+fn show_access(shared: &Shared, actor: &Actor) -> Result<answer::Access, Refusal> {
     actor.require(Rank::Administrator, "see who would be kept")?;
     Ok(access_answer(shared, guests(shared), Vec::new()))
 }
@@ -282,7 +314,7 @@ pub(crate) async fn set_access(
     actor: &Actor,
     access: Access,
     keep: &[UserRef],
-) -> Result<AccountOutcome, Refusal> {
+) -> Result<Either<answer::Access, answer::Ok>, Refusal> {
     actor.require(Rank::Owner, "make the chat invite-only or open")?;
     if access != Access::Closed {
         external_members::check_none(shared)?;
@@ -314,9 +346,9 @@ pub(crate) async fn set_access(
     let keep = guests(shared);
     Ok(
         if pages::fitting(&keep, SERVER_LINE_BYTES_MAX * 7 / 8) == keep.len() {
-            access_answer(shared, keep, nodes)
+            Either::First(access_answer(shared, keep, nodes))
         } else {
-            AccountOutcome::Done
+            Either::Second(answer::Ok::default())
         },
     )
 }
@@ -345,15 +377,14 @@ fn access_answer(
     shared: &Shared,
     keep: Vec<PersonInfo>,
     nodes: Vec<UnconfirmedNode>,
-) -> AccountOutcome {
+) -> answer::Access {
     let access = shared.accounts.look(|accounts| accounts.access());
-    AccountOutcome::Answer(AccountAnswer::Access {
-        re: None,
+    answer::Access {
         room: None,
         access,
         keep,
         nodes,
-    })
+    }
 }
 
 /// Stores a decision that ends somebody's access. It must outlast the loss of this node, so the other nodes get it first.

@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
-use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::MUTE_MINUTES_MAX;
 use chat_protocol::time_units::MINUTE_US;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid, answer, request};
 
-use super::{AccountOutcome, find_person, find_user};
+use super::{find_person, find_user};
 use crate::accounts::facts::Accounts;
 use crate::dispatch::actor::{Actor, forbidden};
 use crate::shared::Shared;
@@ -16,11 +15,14 @@ use crate::shared::Shared;
 pub(crate) async fn mute(
     shared: &Arc<Shared>,
     actor: &Actor,
-    user: &UserRef,
-    minutes: u32,
-    room: Option<&RoomRef>,
-    why: &str,
-) -> Result<AccountOutcome, Refusal> {
+    request::Mute {
+        user,
+        minutes,
+        room,
+        why,
+    }: request::Mute,
+) -> Result<answer::Ok, Refusal> {
+    let room = room.as_ref();
     if minutes > MUTE_MINUTES_MAX {
         return Err(Refusal::new(
             ErrorCode::BadFrame,
@@ -28,8 +30,8 @@ pub(crate) async fn mute(
         ));
     }
     let (uid, name) = match minutes {
-        0 => find_user(shared, user)?,
-        _ => find_person(shared, user)?,
+        0 => find_user(shared, &user)?,
+        _ => find_person(shared, &user)?,
     };
     let room = match room {
         None => None,
@@ -69,9 +71,9 @@ pub(crate) async fn mute(
         minutes => Ts(now.0 + i64::from(minutes) * MINUTE_US),
     };
     shared
-        .decide(by, why, vec![Change::Muted { uid, until, room }])
+        .decide(by, &why, vec![Change::Muted { uid, until, room }])
         .await?;
-    Ok(AccountOutcome::Done)
+    Ok(answer::Ok::default())
 }
 
 pub(crate) fn room_of(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomName, Refusal> {

@@ -6,11 +6,53 @@ use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::soft::SoftRow;
-use chat_protocol::{ErrorCode, Refusal, UserName};
+use chat_protocol::{ErrorCode, Refusal, UserName, answer, request};
 
-use super::{AccountOutcome, find_user};
+use super::find_user;
+use crate::dispatch::RequestContext;
 use crate::dispatch::actor::Actor;
 use crate::shared::Shared;
+
+pub(in crate::dispatch) async fn rename_self(
+    context: &RequestContext,
+    request: request::Nick,
+) -> Result<answer::Ok, Refusal> {
+    rename(
+        &context.shared,
+        &Actor::of(context),
+        request.name,
+        None,
+        false,
+    )
+    .await?;
+    Ok(answer::Ok::default())
+}
+
+pub(in crate::dispatch) async fn rename_other(
+    shared: &Arc<Shared>,
+    actor: &Actor,
+    request: request::NickOf,
+) -> Result<answer::Ok, Refusal> {
+    rename(shared, actor, request.name, Some(&request.user), false).await?;
+    Ok(answer::Ok::default())
+}
+
+pub(in crate::dispatch) async fn rename_keeping_former(
+    shared: &Arc<Shared>,
+    actor: &Actor,
+    request: request::Rename,
+) -> Result<answer::Done, Refusal> {
+    let name = UserName::parse(&request.name)?;
+    rename(
+        shared,
+        actor,
+        name,
+        Some(&request.user),
+        request.keep_former,
+    )
+    .await?;
+    Ok(answer::Done {})
+}
 
 /// Gives a user another name. If `user` is `None`, renames the person who sent the request. A member who renames
 /// themselves always keeps the former name for a while; otherwise `keeps_former` decides.
@@ -20,7 +62,7 @@ pub(in crate::dispatch) async fn rename(
     name: UserName,
     user: Option<&UserRef>,
     keeps_former: bool,
-) -> Result<AccountOutcome, Refusal> {
+) -> Result<(), Refusal> {
     let own = actor.user.as_ref().map(|(uid, _)| uid.clone());
     let (uid, current) = match (user, &own) {
         (Some(user), _) => find_user(shared, user)?,
@@ -65,5 +107,5 @@ pub(in crate::dispatch) async fn rename(
     shared
         .remember_rows(Vec::from_iter(record.map(SoftRow::User)))
         .await;
-    Ok(AccountOutcome::Done)
+    Ok(())
 }

@@ -1,14 +1,12 @@
 //! `password`: a user chooses a password. A guest becomes a member by choosing one.
 
 use std::net::IpAddr;
-use std::sync::Arc;
 use std::time::Duration;
 
 use super::credentials::tell_of_team_link;
 use chat_protocol::fact::{Author, Change, PasswordHash};
 use chat_protocol::password::Password;
-use chat_protocol::server;
-use chat_protocol::{ErrorCode, Refusal, ServerFrame, Ts, UserName};
+use chat_protocol::{ErrorCode, Re, Refusal, Ts, UserName, answer, request};
 use tokio::time::{Instant, sleep};
 
 use super::moderation::{end_access, wait_for_confirmations};
@@ -16,8 +14,8 @@ use super::second_factor;
 use crate::accounts::facts::{NotReplaced, Occasion};
 use crate::accounts::failed_sign_ins::password_change_key;
 use crate::dispatch::login::session_frame;
-use crate::dispatch::{RequestContext, RequestError};
-use crate::session::{Answer, CodeExchange, NodeSession, User};
+use crate::dispatch::{RequestContext, RequestError, Started};
+use crate::session::{CodeExchange, NodeSession, User};
 use crate::shared::Shared;
 
 /// How long a request waits for a place in the queue of password checks. Clients give a sign-in five seconds.
@@ -42,14 +40,6 @@ where
         }
         sleep(PLACE_POLL).await;
     }
-}
-
-/// Checks that the session's connection is secure enough for a secret, such as a password or an app's token.
-///
-/// # Errors
-/// `forbidden`.
-pub(in crate::dispatch) fn check_secure(session: &NodeSession) -> Result<(), Refusal> {
-    session.is_secure().then_some(()).ok_or_else(not_secure)
 }
 
 pub(in crate::dispatch) fn not_secure() -> Refusal {
@@ -85,7 +75,10 @@ pub(super) fn unchanged_password() -> Refusal {
 
 /// Undoes a password reset that another device of the user has made without entering the old password. The old password
 /// becomes valid again.
-pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError> {
+pub(in crate::dispatch) async fn undo(
+    context: &RequestContext,
+    _: request::UndoPassword,
+) -> Result<answer::Ok, RequestError> {
     let shared = &context.shared;
     let uid = &context.user.uid;
     let now = context.shared.now();
@@ -123,7 +116,7 @@ pub(super) async fn undo(context: RequestContext) -> Result<Answer, RequestError
             return Err(Refusal::new(ErrorCode::Forbidden, message).into());
         }
     }
-    Ok(Answer::frame(context.ok_frame()))
+    Ok(answer::Ok::default())
 }
 
 /// If another device of the user has reset the password without entering the old one, returns the deadline by which
@@ -137,14 +130,33 @@ pub(in crate::dispatch) fn undo_until(shared: &Shared, user: &User) -> Option<Ts
     replacement.map(|replacement| replacement.until)
 }
 
+/// If the node needs the code of a second factor, its question precedes the error.
+pub(in crate::dispatch) fn set(
+    session: &mut NodeSession,
+    re: Option<Re>,
+    request: request::Password,
+) -> Started<answer::Session> {
+    let context = match RequestContext::of(session, re) {
+        Ok(context) => context,
+        Err(re) => return Started::refused(re, Refusal::not_joined()),
+    };
+    let exchange = session.code_exchange.take().unwrap_or_default();
+    Started::alone(async move {
+        let reply = match context.set_password(request, &exchange).await {
+            Ok(session) => context.reply(session),
+            Err(error) => context.error_reply(error).await,
+        };
+        reply.preceded_by(exchange.take_question())
+    })
+}
+
 impl RequestContext {
-    pub(super) async fn set_password(
-        self,
-        new: Password,
-        old: Option<Password>,
-        from: IpAddr,
-        exchange: Arc<CodeExchange>,
-    ) -> Result<Answer, RequestError> {
+    async fn set_password(
+        &self,
+        request::Password { new, old }: request::Password,
+        exchange: &CodeExchange,
+    ) -> Result<answer::Session, RequestError> {
+        let from = self.address;
         let shared = &self.shared;
         let uid = &self.user.uid;
         let current = shared.accounts.look(|accounts| {
@@ -162,7 +174,7 @@ impl RequestContext {
         if current.is_none() {
             shared.count_first_password(from)?;
         } else if has_lost_old {
-            second_factor::check(shared, uid, &exchange).await?;
+            second_factor::check(shared, uid, exchange).await?;
         }
         let hash = when_queue_has_room(|| shared.passwords.hash(new.clone(), from)).await?;
         let mut changes = vec![Change::Password {
@@ -374,16 +386,12 @@ impl RequestContext {
     }
 
     /// Returns the response: a `session` frame with this device's new token.
-    fn member_session(&self) -> Result<Answer, RequestError> {
+    fn member_session(&self) -> Result<answer::Session, RequestError> {
         let shared = &self.shared;
         let uid = &self.user.uid;
         let record = shared.people().names.record(uid).cloned();
         let record = record
             .ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "this account no longer exists"))?;
-        let re = self.re.clone();
-        Ok(Answer::frame(ServerFrame::Session(server::Session {
-            re,
-            ..session_frame(shared, &record, &self.user)
-        })))
+        Ok(session_frame(shared, &record, &self.user))
     }
 }

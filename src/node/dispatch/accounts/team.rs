@@ -7,7 +7,7 @@ use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::{INVITATION_USES_MAX, TEAM_ROOMS_MAX};
 use chat_protocol::requests::{InvitationAction, TeamInvitation, parse_team_name};
 use chat_protocol::time_units::DAY_US;
-use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomName, RoomRef, Ts, answer};
+use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomName, RoomRef, Ts, answer, request};
 
 use super::moderation::wait_for_confirmations;
 use super::tickets::{CLICKED_CHARS, check_invitation_rooms, describe, hash, hash_of, random_code};
@@ -19,7 +19,19 @@ use crate::shared::Shared;
 /// Days for which the invitation for the whole team is valid.
 pub(crate) const TEAM_INVITATION_DAYS: i64 = 30;
 
-pub(in crate::dispatch) fn show(shared: &Shared, actor: &Actor) -> answer::Team {
+/// Only a person or a shell gets more than the team's name.
+pub(in crate::dispatch) fn show(
+    shared: &Shared,
+    actor: Option<&Actor>,
+    _: request::Team,
+) -> answer::Team {
+    match actor {
+        Some(actor) => settings(shared, actor),
+        None => shared.team_info(None),
+    }
+}
+
+pub(in crate::dispatch) fn settings(shared: &Shared, actor: &Actor) -> answer::Team {
     let mut team = shared.team_info(Some(actor.rank()));
     team.welcome &= actor.user.is_some();
     team
@@ -28,9 +40,11 @@ pub(in crate::dispatch) fn show(shared: &Shared, actor: &Actor) -> answer::Team 
 pub(in crate::dispatch) async fn set(
     shared: &Shared,
     actor: &Actor,
-    name: Option<String>,
-    rooms: Option<Vec<RoomRef>>,
-    welcomed: Option<bool>,
+    request::SetTeam {
+        name,
+        rooms,
+        welcomed,
+    }: request::SetTeam,
 ) -> Result<answer::Team, Refusal> {
     actor.require(Rank::Administrator, "set up the team")?;
     let name = name.as_deref().map(parse_team_name).transpose()?;
@@ -40,7 +54,7 @@ pub(in crate::dispatch) async fn set(
     let rooms = rooms.filter(|rooms| *rooms != before.rooms);
     let welcomed = welcomed.filter(|new| actor.rank() == Rank::Owner && *new != before.is_welcomed);
     if name.is_none() && rooms.is_none() && welcomed.is_none() {
-        return Ok(show(shared, actor));
+        return Ok(settings(shared, actor));
     }
     let mut added = rooms.clone().unwrap_or_default();
     added.retain(|room| !before.rooms.contains(room));
@@ -57,7 +71,7 @@ pub(in crate::dispatch) async fn set(
     if let Some((uid, _)) = &actor.user {
         shared.land(uid, &added).await;
     }
-    Ok(show(shared, actor))
+    Ok(settings(shared, actor))
 }
 
 /// Checks that everybody can enter the rooms. Leaves out repeats and the lobby, in which everybody lands anyway.
@@ -85,7 +99,7 @@ fn open_rooms(shared: &Shared, rooms: Vec<RoomRef>) -> Result<Vec<RoomName>, Ref
 pub(in crate::dispatch) async fn invitation(
     shared: &Shared,
     actor: &Actor,
-    action: Option<InvitationAction>,
+    request::TeamInvitation { action }: request::TeamInvitation,
 ) -> Result<answer::TeamInvitation, Refusal> {
     actor.require(Rank::Administrator, "invite people")?;
     let alone = shared.redeeming.lock().await;

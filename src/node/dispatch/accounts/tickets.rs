@@ -4,14 +4,14 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use chat_protocol::accounts::{AccountAnswer, NewTicket, TicketCode, TicketInfo};
+use chat_protocol::accounts::{NewTicket, TicketCode, TicketInfo};
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
 use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::{INVITATION_DAYS_MAX, INVITATION_ROOMS_MAX, INVITATION_USES_MAX};
 use chat_protocol::password::Password;
 use chat_protocol::time_units::{DAY_US, MINUTE_US};
-use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName};
+use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName, answer, request};
 
 use super::credentials::tell_of_team_link;
 use super::devices::make_room_for_device;
@@ -20,7 +20,7 @@ use super::imported_people::first_channel;
 use super::moderation::{check_not_removed, end_access, wait_for_confirmations};
 use super::password::when_queue_has_room;
 use super::password::{is_password_of, unchanged_password};
-use super::{AccountOutcome, find_user, second_factor};
+use super::{find_user, second_factor};
 use crate::accounts::facts::{Accounts, Occasion, Ticket};
 use crate::dispatch::actor::{Actor, forbidden};
 use crate::online::names::new_uid;
@@ -42,13 +42,12 @@ pub(crate) const INVITATION_DAYS: u32 = 7;
 /// Number of characters of a ticket's id in the lists that people see. The id is not the secret code.
 const SHORT_ID_CHARS: usize = 8;
 
-pub(super) async fn make(
+pub(in crate::dispatch) async fn create(
     shared: &Arc<Shared>,
     actor: &Actor,
-    ticket: NewTicket,
-) -> Result<AccountOutcome, Refusal> {
-    let info = make_with_terms(shared, actor, ticket, None).await?;
-    Ok(AccountOutcome::Answer(AccountAnswer::Ticket(info)))
+    request: request::CreateTicket,
+) -> Result<answer::Ticket, Refusal> {
+    make_with_terms(shared, actor, request.purpose, None).await
 }
 
 /// With `external`, the ticket is an invitation for external members, which ends at their end date at the latest.
@@ -192,8 +191,8 @@ pub(super) fn check_invitation_rooms(shared: &Shared, rooms: &[RoomName]) -> Res
 pub(crate) async fn list(
     shared: &Arc<Shared>,
     actor: &Actor,
-    revoke: Option<String>,
-) -> Result<AccountOutcome, Refusal> {
+    request::Tickets { revoke }: request::Tickets,
+) -> Result<answer::Tickets, Refusal> {
     if let Some(id) = revoke {
         let (id, ticket) = revocable_ticket(shared, actor, &id).ok_or_else(|| {
             Refusal::new(
@@ -224,11 +223,7 @@ pub(crate) async fn list(
         .map(info)
         .collect();
     tickets.sort_by_key(|ticket| ticket.expires);
-    let re = None;
-    Ok(AccountOutcome::Answer(AccountAnswer::Tickets {
-        re,
-        tickets,
-    }))
+    Ok(answer::Tickets { tickets })
 }
 
 /// Finds a ticket by its id in the list, or by its code or link.
@@ -280,7 +275,7 @@ pub(crate) fn short_id(id: &TicketId) -> &str {
 }
 
 /// Returns what a ticket is for, without redeeming the ticket.
-pub fn look_up(shared: &Shared, code: &TicketCode) -> Result<AccountOutcome, Refusal> {
+pub fn look_up(shared: &Shared, code: &TicketCode) -> Result<answer::Ticket, Refusal> {
     let (id, ticket) = find(shared, code)?;
     let info = describe(
         shared,
@@ -289,7 +284,7 @@ pub fn look_up(shared: &Shared, code: &TicketCode) -> Result<AccountOutcome, Ref
         ticket.by.as_ref(),
         ticket.expires,
     );
-    Ok(AccountOutcome::Answer(AccountAnswer::Ticket(info)))
+    Ok(info)
 }
 
 pub(super) fn describe(
@@ -308,7 +303,6 @@ pub(super) fn describe(
     let people = shared.people();
     let name = user.and_then(|uid| people.name(uid));
     TicketInfo {
-        re: None,
         r#for: kind.to_owned(),
         id: None,
         ticket: None,

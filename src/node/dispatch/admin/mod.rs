@@ -11,6 +11,7 @@ mod on_call;
 use std::sync::Arc;
 
 use chat_protocol::accounts::UserRef;
+use chat_protocol::admin::ClientZone;
 use chat_protocol::fact::Rank;
 use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName};
 use jiff::tz::TimeZone;
@@ -18,6 +19,7 @@ use jiff::tz::TimeZone;
 use super::accounts::find_user;
 use super::accounts::imported_people::find_imported;
 use super::actor::Actor;
+use super::call::Acting;
 use super::incoming::external_member_refusal;
 use crate::dispatch::RequestContext;
 use crate::shared::Shared;
@@ -28,11 +30,19 @@ pub(in crate::dispatch) struct Admin<'a> {
     pub actor: &'a Actor,
     /// `None` for a shell on the node's machine.
     pub session: Option<&'a RequestContext>,
-    pub is_secure: bool,
     pub zone: TimeZone,
 }
 
 impl Admin<'_> {
+    pub fn new(by: &Acting, zone: Option<ClientZone>) -> Admin<'_> {
+        Admin {
+            shared: &by.shared,
+            actor: &by.actor,
+            session: by.session.as_ref(),
+            zone: zone.unwrap_or_default().resolve(),
+        }
+    }
+
     fn is_operator(&self) -> bool {
         self.actor.uid().is_none()
     }

@@ -5,16 +5,14 @@ mod on_call;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::audit::{self, AuditRecord, Decision};
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::AUDIT_PAGE_MAX;
 use chat_protocol::names::PRIVATE_PREFIX;
-use chat_protocol::{FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid};
+use chat_protocol::{FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Ts, Uid, answer, request};
 use jiff::tz::TimeZone;
 
-use super::accounts::AccountOutcome;
 use super::accounts::tickets::short_id;
 use super::actor::{Actor, forbidden};
 use crate::accounts::ALARMS_APP;
@@ -33,30 +31,40 @@ const INVITATION: &str = "an invitation";
 type Tickets<'a> = HashMap<&'a TicketId, (&'a TicketPurpose, &'a Author)>;
 
 /// Answers `audit`.
-pub(super) fn entries(
+pub(super) async fn entries(
     shared: &Shared,
     actor: &Actor,
-    before: Option<Ts>,
-    limit: Option<usize>,
-    room: Option<&RoomRef>,
-) -> Result<AccountOutcome, Refusal> {
+    request::Audit {
+        before,
+        limit,
+        room,
+    }: request::Audit,
+) -> Result<answer::Audit, Refusal> {
+    let room = room.as_ref();
     // Programs read this answer, and have never got the use of a code in it.
-    let is_released = |record: &AuditRecord| {
+    let is_listed = |record: &AuditRecord| {
         !matches!(
             record.decision,
             Decision::Joined { .. } | Decision::PasswordCodeUsed { .. }
         )
     };
-    let (records, more) = page(shared, actor, before, limit, room, is_released)?;
-    let entries = records
-        .into_iter()
-        .map(AuditRecord::into_released)
-        .collect();
-    Ok(AccountOutcome::Answer(AccountAnswer::Audit {
-        re: None,
-        entries,
-        more,
-    }))
+    let (records, more) = page(shared, actor, before, limit, room, is_listed)?;
+    let entries = records.into_iter().map(AuditRecord::into_entry).collect();
+    Ok(answer::Audit { entries, more })
+}
+
+pub(super) async fn log(
+    shared: &Shared,
+    actor: &Actor,
+    request::AuditLog {
+        room,
+        before,
+        limit,
+    }: request::AuditLog,
+) -> Result<answer::AuditLog, Refusal> {
+    let limit = limit.map(|limit| limit as usize);
+    let (entries, more) = page(shared, actor, before, limit, room.as_ref(), |_| true)?;
+    Ok(answer::AuditLog { entries, more })
 }
 
 /// Returns a page of the audit log, the newest entry first, and whether older ones follow.

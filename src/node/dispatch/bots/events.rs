@@ -35,7 +35,7 @@ const EVENT_ID_CHARS: usize = 20;
 
 const DELIVERY_ID_BYTES_MAX: usize = 32;
 
-pub(in crate::dispatch) fn turn(
+pub(in crate::dispatch) async fn turn(
     context: &RequestContext,
     asked: request::AppTurn,
 ) -> Result<answer::AppTurn, Refusal> {
@@ -57,10 +57,9 @@ pub(in crate::dispatch) fn turn(
 
 pub(in crate::dispatch) async fn events(
     context: &RequestContext,
-    after: Option<Ts>,
-    since: VersionVector,
-    done: Option<VersionVector>,
+    request::AppEvents { after, since, done }: request::AppEvents,
 ) -> Result<answer::AppEvents, RequestError> {
+    let since = since.unwrap_or_default();
     let shared = &context.shared;
     let uid = &context.user.uid;
     let token_made_at = shared

@@ -2,10 +2,9 @@
 
 mod events;
 
-use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::AppRoom;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, answer};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, answer, request};
 
 pub(super) use self::events::{events, turn};
 use super::team::directory;
@@ -15,7 +14,10 @@ use crate::store::StoreError;
 
 const ROOM_ID_CHARS: usize = 12;
 
-pub(super) async fn rooms(context: &RequestContext) -> Result<answer::AppRooms, RequestError> {
+pub(super) async fn rooms(
+    context: &RequestContext,
+    _: request::AppRooms,
+) -> Result<answer::AppRooms, RequestError> {
     let shared = &context.shared;
     let uid = &context.user.uid;
     let Rights::App { rooms, read } = shared
@@ -56,7 +58,7 @@ pub(super) async fn rooms(context: &RequestContext) -> Result<answer::AppRooms, 
 
 pub(super) async fn conversations(
     context: &RequestContext,
-    after: Option<String>,
+    request::AppConversations { after }: request::AppConversations,
 ) -> Result<answer::AppConversations, RequestError> {
     let app = &context.user.uid;
     let asked = context.user.uid.clone();
@@ -78,8 +80,13 @@ pub(super) async fn conversations(
     })
 }
 
-pub(super) fn roles(context: &RequestContext, users: &[UserRef]) -> Result<answer::Roles, Refusal> {
-    let people = directory::find(context, users, false)?.people;
+pub(super) async fn roles(
+    context: &RequestContext,
+    request::FindRoles { users }: request::FindRoles,
+) -> Result<answer::Roles, Refusal> {
+    let people = directory::find(context, request::FindUsers { users, watch: None })
+        .await?
+        .people;
     Ok(context.shared.accounts.look(|accounts| {
         let at_least = |rank| {
             let users = people.iter().map(|person| person.uid.clone());
@@ -94,7 +101,10 @@ pub(super) fn roles(context: &RequestContext, users: &[UserRef]) -> Result<answe
     }))
 }
 
-pub(super) fn names(context: &RequestContext) -> answer::Bots {
+pub(super) async fn names(
+    context: &RequestContext,
+    _: request::Bots,
+) -> Result<answer::Bots, Refusal> {
     let names = context.shared.accounts.look(|accounts| {
         let apps = accounts.apps_seen_by(&context.user.uid);
         apps.iter()
@@ -102,7 +112,7 @@ pub(super) fn names(context: &RequestContext) -> answer::Bots {
             .map(|app| accounts.name_of(app))
             .collect()
     });
-    answer::Bots { names }
+    Ok(answer::Bots { names })
 }
 
 fn check_is_app(context: &RequestContext) -> Result<(), Refusal> {

@@ -152,7 +152,7 @@ fn refused(refusal: Refusal) -> FileResponse {
         _ => StatusCode::BAD_REQUEST,
     };
     let retry_after_ms = refusal.retry_after_ms;
-    let frame = ServerFrame::Error(ErrorFrame::new(None, refusal));
+    let frame = ServerFrame::Error(ErrorFrame::from(refusal));
     let mut response = json_response(status, frame.encode());
     if let Some(ms) = retry_after_ms {
         let seconds = ms.div_ceil(1000).max(1).to_string();

@@ -7,18 +7,17 @@ use std::cmp::Reverse;
 use chat_protocol::limits::{SERVER_LINE_BYTES_MAX, UNREAD_MAX};
 use chat_protocol::requests::RoomCounts;
 use chat_protocol::server::{RoomInfo, RoomList};
-use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, ServerFrame, Ts, Uid, answer, request};
+use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, Ts, answer, request};
 
 use self::selection::{Selection, Wanted};
 use super::pages::{self, Page};
 use super::unread::{Counter, MessageFilter, with_counter};
-use super::{RequestContext, RequestError};
-use crate::session::Answer;
+use super::{Actor, RequestContext, RequestError};
 use crate::shared::Shared;
 use crate::store::{Reader, RoomSummary, StoreError};
 
 /// The list of rooms counts the unread messages of this many rooms, those with the newest messages. Beyond them, it counts
-/// only in the rooms that concern the user, because older clients ask for the list again and again.
+/// only in the rooms that concern the user, because simple clients ask for the list again and again.
 const COUNTED_ROOMS_MAX: usize = 200;
 
 /// Maximum bytes of the rooms in the answer to `rooms`. The rest of the line is for the frame's other fields.
@@ -33,16 +32,18 @@ struct ListedRoom {
 }
 
 /// Answers `rooms`, with as many rooms as fit into one line.
-pub(super) async fn rooms(context: RequestContext) -> Result<Answer, RequestError> {
-    let rooms = truncate_to_line(describe(&context, Wanted::All, None).await?.0);
-    let re = context.re;
-    Ok(Answer::frame(ServerFrame::Rooms(RoomList { re, rooms })))
+pub(super) async fn rooms(
+    context: &RequestContext,
+    _: request::Rooms,
+) -> Result<answer::Rooms, RequestError> {
+    let rooms = truncate_to_line(describe(context, Wanted::All, None).await?.0);
+    Ok(RoomList { rooms })
 }
 
 /// Answers `list_rooms`.
 pub(super) async fn list(
     context: &RequestContext,
-    after: Option<String>,
+    request::ListRooms { after }: request::ListRooms,
 ) -> Result<answer::RoomsPage, RequestError> {
     let (rooms, end) = describe(context, Wanted::After(after.clone()), None).await?;
     Ok(page(rooms, after, end))
@@ -93,9 +94,10 @@ fn page(rooms: Vec<RoomInfo>, after: Option<String>, end: Option<String>) -> ans
 /// Answers `archived_rooms`. Without a user, lists the open ones.
 pub(super) async fn archived(
     shared: &Shared,
-    uid: Option<&Uid>,
-    after: Option<String>,
-) -> Result<answer::RoomsPage, StoreError> {
+    actor: &Actor,
+    request::ArchivedRooms { after }: request::ArchivedRooms,
+) -> Result<answer::RoomsPage, RequestError> {
+    let uid = actor.uid();
     let names = shared
         .accounts
         .look(|accounts| Vec::from_iter(accounts.room_names.archived().cloned()));
@@ -282,7 +284,7 @@ fn online_count(people: &crate::online::people::People, room: &RoomKey) -> u32 {
 
 #[cfg(test)]
 mod tests {
-    use chat_protocol::requests::may_be_cut;
+    use chat_protocol::ServerFrame;
 
     use super::*;
 
@@ -301,7 +303,7 @@ mod tests {
             user: None,
         };
         let rooms = truncate_to_line((0..10_000).map(room).collect());
-        assert!(rooms.len() < 10_000 && may_be_cut(&rooms));
+        assert!(rooms.len() < 10_000);
         let names: Vec<&str> = rooms.iter().map(|room| room.room.as_str()).collect();
         assert_eq!(
             names[..5],
@@ -315,7 +317,7 @@ mod tests {
         );
         assert_eq!(names.last(), Some(&"room-009999"));
         assert!(names.is_sorted());
-        let frame = ServerFrame::Rooms(RoomList { re: None, rooms });
+        let frame = ServerFrame::Rooms(RoomList { rooms });
         assert!(frame.encode().len() <= SERVER_LINE_BYTES_MAX);
     }
 }

@@ -1,7 +1,7 @@
 //! Gives a private room a manager if none of its managers can get in.
 //!
 //! The facts alone let the longest member follow a manager who has left or was removed. They do not say that a guest is
-//! shut out, and nodes of all versions must judge them alike. So here the node stores a fact that names the new manager,
+//! shut out, and all nodes must judge them alike. So here the node stores a fact that names the new manager,
 //! and the guest stays a manager too, in case they come back.
 
 use std::collections::BTreeSet;

@@ -8,22 +8,22 @@ pub(super) mod room_states;
 
 use std::sync::Arc;
 
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::limits::{
     HISTORY_DEFAULT, HISTORY_MAX, ROOM_USERS_LISTED, SERVER_LINE_BYTES_MAX, SESSION_ROOMS_MAX,
 };
 use chat_protocol::register::{Register, Switch};
 use chat_protocol::server::{self, MemberInfo, Message, MessageUpdate, UserInfo, UserListUpdate};
 use chat_protocol::{
-    ErrorCode, Refusal, RoomKey, RoomName, RoomRef, ServerFrame, Uid, VersionVector,
+    ErrorCode, Refusal, RoomKey, RoomName, RoomRef, ServerFrame, Uid, VersionVector, answer,
+    request,
 };
 
 use self::managers::appoint_manager;
 use super::published_changes::PublishedChanges;
-use super::{RequestContext, RequestError};
+use super::{Reply, RequestContext, RequestError, Started};
 use crate::online::names::Stay;
 use crate::rooms::{ChannelKey, SubscriptionStart};
-use crate::session::{Answer, Effect, Handling, User};
+use crate::session::{Effect, User};
 use crate::shared::Shared;
 use crate::shared::replicator_trait::Typist;
 use crate::store::{HeldLogs, Reader, SincePage, SoftRow, StoreError};
@@ -43,16 +43,29 @@ pub(super) struct Wanted {
 }
 
 /// Joins a room, and creates it if it does not exist.
-pub(super) fn join(
-    context: &RequestContext,
-    room: RoomRef,
-    wanted: Wanted,
-) -> Result<Handling, RequestError> {
-    let name = find_room_to_join(context, &room)?;
+pub(super) fn join(context: RequestContext, request: request::Join) -> Started<answer::Room> {
+    let request::Join {
+        room,
+        since,
+        limit,
+        short_read,
+    } = request;
+    let name = match find_room_to_join(&context, &room) {
+        Ok(name) => name,
+        Err(refusal) => return context.refuse(refusal),
+    };
     if context.user.rights.only_sends() {
-        return enter_to_send(context, &name, &room);
+        return match enter_to_send(&context, &name, &room) {
+            Ok(room) => Started::now(context.reply(room)),
+            Err(refusal) => context.refuse(refusal),
+        };
     }
-    Ok(context.run_alone(|context| enter(context, name, room, wanted)))
+    let wanted = Wanted {
+        since,
+        limit,
+        short_read,
+    };
+    context.run_alone(|context| enter(context, name, room, wanted))
 }
 
 fn find_room_to_join(context: &RequestContext, room: &RoomRef) -> Result<RoomName, Refusal> {
@@ -83,7 +96,7 @@ fn enter_to_send(
     context: &RequestContext,
     name: &RoomName,
     asked: &RoomRef,
-) -> Result<Handling, RequestError> {
+) -> Result<answer::Room, Refusal> {
     let named = || {
         context
             .shared
@@ -92,8 +105,7 @@ fn enter_to_send(
     };
     let channel = context.user.channel(name).unwrap_or_else(named);
     enter_within_limit(&context.user, &channel)?;
-    let frame = ServerFrame::Room(Box::new(server::Room {
-        re: context.re.clone(),
+    Ok(Box::new(server::Room {
         room: channel.room_label().unwrap_or_default(),
         topic: String::new(),
         private: channel.is_of_private_room(),
@@ -106,8 +118,7 @@ fn enter_to_send(
         more: false,
         since: VersionVector::new(),
         read: VersionVector::new(),
-    }));
-    Ok(Handling::frame(frame))
+    }))
 }
 
 fn enter_within_limit(user: &User, channel: &ChannelKey) -> Result<(), Refusal> {
@@ -138,7 +149,7 @@ pub(super) async fn enter(
     name: RoomName,
     asked: RoomRef,
     mut wanted: Wanted,
-) -> Result<Answer, RequestError> {
+) -> Result<Reply<answer::Room>, RequestError> {
     check_may_create(&context, &name).await?;
     if context.shared.access().is_private(&name) {
         appoint_manager(&context.shared, &name).await;
@@ -182,8 +193,7 @@ pub(super) async fn enter(
         .shared
         .access()
         .named_view(channel.room_label().unwrap_or_default());
-    let frame = ServerFrame::Room(Box::new(server::Room {
-        re: context.re.clone(),
+    let frame = Box::new(server::Room {
         topic: room.topic,
         private: channel.is_of_private_room(),
         created: room.created,
@@ -196,18 +206,15 @@ pub(super) async fn enter(
         since: room.since,
         read: with_imports(room.read, &entry.cursor.held),
         room: view.label,
-    }));
+    });
     context
         .shared
         .show_state_on_entry(&channel, &context.user.uid);
-    let mut answer = Answer::frame(frame);
+    let mut answer = context.reply(frame);
     if let Some(given_up) = given_up {
         let room = given_up.room_label().unwrap_or_default();
         let now = channel.room_label();
-        answer.frames.insert(
-            0,
-            ServerFrame::Account(AccountAnswer::Expelled { room, now }),
-        );
+        answer = answer.preceded_by(Some(ServerFrame::Expelled { room, now }));
         if before.as_ref() == Some(&given_up) {
             context.user.drop_channel(&given_up);
             answer = answer.and(Effect::Leave(given_up));
@@ -403,33 +410,38 @@ fn read_room(
     })
 }
 
-pub(super) fn leave(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {
-    let RoomKey::Room(room) = context.authorize_room(&room)? else {
+pub(super) async fn leave(
+    context: &RequestContext,
+    request: request::Leave,
+) -> Result<Reply<answer::Ok>, RequestError> {
+    let RoomKey::Room(room) = context.authorize_room(&request.room)? else {
         let message = "a direct conversation cannot be left";
         return Err(Refusal::new(ErrorCode::BadRoom, message).into());
     };
     let answer = end_subscription(context, &room);
-    Ok(context.run_alone(|context| async move {
-        own_rooms::remove(&context, &room).await;
-        Ok(answer)
-    }))
+    own_rooms::remove(context, &room).await;
+    Ok(answer)
 }
 
-pub(super) fn unsubscribe(context: RequestContext, room: &RoomRef) -> Handling {
-    match context.shared.access().find_room(room, &context.user.uid) {
-        Ok(RoomKey::Room(room)) => {
-            context.run_alone(|context| async move { Ok(end_subscription(&context, &room)) })
-        }
-        Ok(RoomKey::Direct(..)) => context.refuse(Refusal::new(
+pub(super) async fn unsubscribe(
+    context: &RequestContext,
+    request: request::Unsubscribe,
+) -> Result<Reply<answer::Ok>, Refusal> {
+    match context
+        .shared
+        .access()
+        .find_room(&request.room, &context.user.uid)?
+    {
+        RoomKey::Room(room) => Ok(end_subscription(context, &room)),
+        RoomKey::Direct(..) => Err(Refusal::new(
             ErrorCode::BadRoom,
             "a direct conversation needs no subscription",
         )),
-        Err(refusal) => context.refuse(refusal),
     }
 }
 
-fn end_subscription(context: &RequestContext, room: &RoomName) -> Answer {
-    let answer = Answer::frame(context.ok_frame());
+fn end_subscription(context: &RequestContext, room: &RoomName) -> Reply<answer::Ok> {
+    let answer = context.reply(answer::Ok::default());
     match leave_room(&context.shared, &context.user, room) {
         Some(channel) => answer.and(Effect::Leave(channel)),
         None => answer,
@@ -443,28 +455,27 @@ pub(crate) fn leave_room(shared: &Shared, user: &User, room: &RoomName) -> Optio
     channel
 }
 
-pub(super) fn who(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {
+pub(super) async fn who(
+    context: &RequestContext,
+    request::Who { room }: request::Who,
+) -> Result<UserListUpdate, RequestError> {
     let room = match context.authorize_room(&room)? {
         RoomKey::Room(room) => room,
         direct @ RoomKey::Direct(..) => return Ok(who_direct(context, &direct)),
     };
-    // With `Handling::Alone`, the session's next request waits for this response, so that long lists for a slow client
-    // do not pile up in memory.
-    Ok(context.run_alone(|context| async move {
-        let people = context.shared.people();
-        let total = people.presence.total(&room);
-        let users = people.presence.users(&room, WHO_USERS_MAX);
-        drop(people);
-        let room = RoomKey::Room(room);
-        let label = context.room_label(&room);
-        let members = context.shared.access().readers_of(&room);
-        context.check_still_visible(&room)?;
-        Ok(user_list(&context, label, total, users, members))
-    }))
+    let people = context.shared.people();
+    let total = people.presence.total(&room);
+    let users = people.presence.users(&room, WHO_USERS_MAX);
+    drop(people);
+    let room = RoomKey::Room(room);
+    let label = context.room_label(&room);
+    let members = context.shared.access().readers_of(&room);
+    context.check_still_visible(&room)?;
+    Ok(user_list(label, total, users, members))
 }
 
 /// Returns which of the two users of a direct conversation are online.
-fn who_direct(context: &RequestContext, room: &RoomKey) -> Handling {
+fn who_direct(context: &RequestContext, room: &RoomKey) -> UserListUpdate {
     let label = context.room_label(room);
     let people = context.shared.people();
     let mut uids = vec![&context.user.uid];
@@ -482,46 +493,49 @@ fn who_direct(context: &RequestContext, room: &RoomKey) -> Handling {
         .collect();
     drop(people);
     let total = u32::try_from(users.len()).unwrap_or(u32::MAX);
-    Handling::Now(user_list(context, label, total, users, None))
+    user_list(label, total, users, None)
 }
 
 fn user_list(
-    context: &RequestContext,
     room: String,
     total: u32,
     users: Vec<UserInfo>,
     members: Option<Vec<MemberInfo>>,
-) -> Answer {
-    Answer::frame(ServerFrame::UserListUpdate(UserListUpdate {
-        re: context.re.clone(),
+) -> UserListUpdate {
+    UserListUpdate {
         room,
         total,
         joined: Vec::new(),
         left: Vec::new(),
         users: Some(users),
         members,
-    }))
+    }
 }
 
-pub(super) fn away(context: &RequestContext, on: bool) -> Handling {
+pub(super) fn away(
+    context: RequestContext,
+    request::Away { on }: request::Away,
+) -> Started<answer::Ok> {
     let now = context.shared.now();
     let session = context.user.session;
     context
         .shared
         .change_people(|people| ((), people.presence.away(session, on, now)));
-    Handling::frame(context.ok_frame())
+    Started::now(context.reply(answer::Ok::default()))
 }
 
 /// Shows the others in the room that the user is typing. The request has no response.
 pub(super) fn typing(
-    context: &RequestContext,
-    room: RoomRef,
-    on: bool,
-) -> Result<Handling, RequestError> {
-    let room = context.authorize_room(&room)?;
+    context: RequestContext,
+    request::Typing { room, on }: request::Typing,
+) -> Started<answer::Error> {
+    let room = match context.authorize_room(&room) {
+        Ok(room) => room,
+        Err(denied) => return context.deny(denied),
+    };
     let uid = context.user.uid.clone();
     let Some(name) = context.shared.people().name(&uid).cloned() else {
-        return Ok(Handling::Now(Answer::none()));
+        return Started::now(Reply::none());
     };
     if context.user.stay == Stay::Brief
         || context
@@ -530,7 +544,7 @@ pub(super) fn typing(
             .check_may_write(&uid, &room)
             .is_err()
     {
-        return Ok(Handling::Now(Answer::none()));
+        return Started::now(Reply::none());
     }
     let typist = Typist {
         room,
@@ -540,5 +554,5 @@ pub(super) fn typing(
     };
     context.shared.show_typing(&typist);
     context.shared.replicator().typing(typist);
-    Ok(Handling::Now(Answer::none()))
+    Started::now(Reply::none())
 }

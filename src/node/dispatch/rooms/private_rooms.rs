@@ -2,39 +2,34 @@
 
 use std::sync::Arc;
 
-use chat_protocol::accounts::{Access, AccountAnswer, PersonInfo, UserRef};
+use chat_protocol::accounts::{Access, PersonInfo, UserRef};
 use chat_protocol::fact::{Author, Change, Rank, RoomRole};
-use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Uid, request};
+use chat_protocol::{
+    ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Uid, answer, request,
+};
 
 use super::managers::{appoint_manager, is_shut_out};
 use crate::dispatch::accounts::moderation::{listed, wait_for_confirmations};
 use crate::dispatch::accounts::tickets::random_uid;
-use crate::dispatch::accounts::{
-    AccountOutcome, check_internal, external_members, find_person, find_user,
-};
+use crate::dispatch::accounts::{check_internal, external_members, find_person, find_user};
 use crate::dispatch::actor::{Actor, forbidden};
-use crate::dispatch::{RequestContext, RequestError, rooms};
-use crate::session::Handling;
+use crate::dispatch::{Reply, RequestContext, RequestError, rooms};
 use crate::shared::Shared;
 
 /// Creates a private room, and lets the session enter it.
-pub(crate) fn create(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {
-    let RoomRef::Private(label) = room else {
+pub(in crate::dispatch) async fn create(
+    context: &RequestContext,
+    request: request::Create,
+) -> Result<Reply<answer::Room>, RequestError> {
+    let RoomRef::Private(label) = request.room else {
         let message =
             "a private room's name begins with &, such as &leads; to create a public room, join it";
         return Err(Refusal::new(ErrorCode::BadRoom, message).into());
     };
-    Ok(context.run_alone(|context| async move {
-        let room = make(&context, &label).await?;
-        let given = context.shared.access().room_ref(&room, &context.user.uid);
-        rooms::enter(
-            context,
-            room,
-            given.unwrap_or(RoomRef::Private(label)),
-            rooms::Wanted::default(),
-        )
-        .await
-    }))
+    let room = make(context, &label).await?;
+    let given = context.shared.access().room_ref(&room, &context.user.uid);
+    let asked = given.unwrap_or(RoomRef::Private(label));
+    rooms::enter(context.clone(), room, asked, rooms::Wanted::default()).await
 }
 
 pub(crate) async fn make(context: &RequestContext, label: &RoomName) -> Result<RoomName, Refusal> {
@@ -67,16 +62,18 @@ pub(crate) async fn make(context: &RequestContext, label: &RoomName) -> Result<R
 /// this, but every member may leave. In an open room, an administrator adds and removes external members.
 pub(in crate::dispatch) async fn set_member(
     context: &RequestContext,
-    room: &RoomRef,
-    user: &UserRef,
-    on: bool,
-    manager: bool,
-) -> Result<AccountOutcome, Refusal> {
+    request::Member {
+        room,
+        user,
+        on,
+        manager,
+    }: request::Member,
+) -> Result<answer::Ok, Refusal> {
     let shared = &context.shared;
     let own = &context.user.uid;
     let (other, _) = context
-        .find_known_user(user)
-        .or_else(|unknown| shared.access().find_room(room, own).and(Err(unknown)))?;
+        .find_known_user(&user)
+        .or_else(|unknown| shared.access().find_room(&room, own).and(Err(unknown)))?;
     if other != *own || on {
         check_internal(shared, own)?;
     }
@@ -86,7 +83,7 @@ pub(in crate::dispatch) async fn set_member(
                 "{user} is an external member, and cannot be a moderator"
             )));
         }
-        if matches!(shared.access().find_room(room, own)?, RoomKey::Room(name) if !shared.access().is_private(&name))
+        if matches!(shared.access().find_room(&room, own)?, RoomKey::Room(name) if !shared.access().is_private(&name))
         {
             let change = request::SetExternal {
                 user: user.clone(),
@@ -96,10 +93,10 @@ pub(in crate::dispatch) async fn set_member(
                 remove: (!on).then(|| vec![room.clone()]),
             };
             external_members::set(shared, &Actor::of(context), change).await?;
-            return Ok(AccountOutcome::Done);
+            return Ok(answer::Ok::default());
         }
     }
-    set_role(context, room, user, on, manager).await
+    set_role(context, &room, &user, on, manager).await
 }
 
 async fn set_role(
@@ -108,7 +105,7 @@ async fn set_role(
     user: &UserRef,
     on: bool,
     manager: bool,
-) -> Result<AccountOutcome, Refusal> {
+) -> Result<answer::Ok, Refusal> {
     let shared = &context.shared;
     let own = &context.user.uid;
     let name = private_room(shared, room, own)?;
@@ -154,7 +151,7 @@ async fn set_role(
     })?;
     if current == RoomRole::Manager && uid != *own && !is_shut_out(shared, &name, &uid) {
         return match wanted {
-            RoomRole::Manager => Ok(AccountOutcome::Done),
+            RoomRole::Manager => Ok(answer::Ok::default()),
             RoomRole::None | RoomRole::Member => Err(forbidden(format!(
                 "{user_name} is a moderator of {room} too: only {user_name} can change that"
             ))),
@@ -179,7 +176,7 @@ async fn set_role(
             wait_for_confirmations(shared).await;
         }
     }
-    Ok(AccountOutcome::Done)
+    Ok(answer::Ok::default())
 }
 
 /// Returns the internal name of the private room that the user `uid` calls `room`.
@@ -205,19 +202,17 @@ fn private_room(shared: &Shared, room: &RoomRef, uid: &Uid) -> Result<RoomName, 
 pub(crate) async fn close(
     shared: &Arc<Shared>,
     actor: &Actor,
-    room: &RoomRef,
-    close: bool,
-    keep: &[UserRef],
-) -> Result<AccountOutcome, Refusal> {
+    request::CloseRoom { room, close, keep }: request::CloseRoom,
+) -> Result<answer::Access, Refusal> {
     actor.require(Rank::Administrator, "make rooms private")?;
-    let name = match room {
+    let name = match &room {
         RoomRef::Room(name) if name.as_str() == FIRST_ROOM => {
             return Err(forbidden(format!(
                 "{room} must stay public: everybody enters it first"
             )));
         }
-        RoomRef::Room(name) if !shared.access().is_private(&shared.access().log_name(name)) => {
-            &shared.access().log_name(name)
+        RoomRef::Room(name) if !shared.access().is_private(&shared.access().log_name(&name)) => {
+            &shared.access().log_name(&name)
         }
         _ => {
             let message = format!("{room} is not a public room");
@@ -227,13 +222,12 @@ pub(crate) async fn close(
     if !close {
         let here = shared.people().presence.users(name, usize::MAX);
         let is_here = |person: &PersonInfo| here.iter().any(|user| user.uid == person.uid);
-        return Ok(AccountOutcome::Answer(AccountAnswer::Access {
-            re: None,
+        return Ok(answer::Access {
             room: Some(shared.access().open_name(name).to_string()),
             access: Access::Open,
             keep: listed(shared, is_here),
             nodes: Vec::new(),
-        }));
+        });
     }
     let kept = keep.iter().map(|user| Ok(find_person(shared, user)?.0));
     let mut kept = kept.collect::<Result<Vec<Uid>, Refusal>>()?;
@@ -264,11 +258,10 @@ pub(crate) async fn close(
             .may_see(&RoomKey::Room(name.clone()), &person.uid)
     };
     let nodes = wait_for_confirmations(shared).await;
-    Ok(AccountOutcome::Answer(AccountAnswer::Access {
-        re: None,
+    Ok(answer::Access {
         room: Some(shared.access().open_name(name).to_string()),
         access: Access::Closed,
         keep: listed(shared, is_member),
         nodes,
-    }))
+    })
 }

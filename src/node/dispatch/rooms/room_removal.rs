@@ -1,17 +1,20 @@
 //! `remove_room`: removes a room that nobody needs.
 
 use chat_protocol::register::Register;
-use chat_protocol::{Body, ErrorCode, Refusal, RoomKey, RoomName, RoomRef};
+use chat_protocol::{Body, ErrorCode, Refusal, RoomKey, RoomName, answer, request};
 
 use super::leave_room;
 use crate::dispatch::writes::new_nonce;
-use crate::dispatch::{RequestContext, RequestError};
+use crate::dispatch::{Reply, RequestContext, RequestError};
 use crate::rooms::ChannelKey;
-use crate::session::{Answer, Effect, Handling};
+use crate::session::Effect;
 use crate::store::{NewEvent, Reader, StoreError};
 
 /// Removes the room from the room list, if nobody else is in it and it has no messages.
-pub(crate) fn remove(context: &RequestContext, room: RoomRef) -> Result<Handling, RequestError> {
+pub(in crate::dispatch) async fn remove(
+    context: &RequestContext,
+    request::RemoveRoom { room }: request::RemoveRoom,
+) -> Result<Reply<answer::Ok>, RequestError> {
     let shared = &context.shared;
     let uid = &context.user.uid;
     let message = match shared.access().find_room(&room, uid)? {
@@ -19,7 +22,7 @@ pub(crate) fn remove(context: &RequestContext, room: RoomRef) -> Result<Handling
             shared
                 .access()
                 .check_may_write(uid, &RoomKey::Room(name.clone()))?;
-            return Ok(context.run_alone(|context| remove_room(context, name)));
+            return remove_room(context, name).await;
         }
         RoomKey::Room(_) => "a private room cannot be removed: leave it for good",
         RoomKey::Direct(..) => "a direct conversation cannot be removed",
@@ -27,7 +30,10 @@ pub(crate) fn remove(context: &RequestContext, room: RoomRef) -> Result<Handling
     Err(Refusal::new(ErrorCode::BadRoom, message).into())
 }
 
-async fn remove_room(context: RequestContext, name: RoomName) -> Result<Answer, RequestError> {
+async fn remove_room(
+    context: &RequestContext,
+    name: RoomName,
+) -> Result<Reply<answer::Ok>, RequestError> {
     let label = context.shared.access().open_name(&name);
     if context.shared.landing_rooms().contains(&name) {
         let message = format!(
@@ -47,7 +53,7 @@ async fn remove_room(context: RequestContext, name: RoomName) -> Result<Answer, 
         );
         return Err(Refusal::new(ErrorCode::Forbidden, message).into());
     }
-    if let Some(other) = other_user_in(&context, &name) {
+    if let Some(other) = other_user_in(context, &name) {
         let message =
             format!("{other} is in {label}: a room can be removed only when nobody else is in it");
         return Err(Refusal::new(ErrorCode::Forbidden, message).into());
@@ -76,13 +82,15 @@ async fn remove_room(context: RequestContext, name: RoomName) -> Result<Answer, 
     }
     // A room that is created again under this name must start without a topic.
     if has_topic {
-        clear_topic(&context, key.clone()).await?;
+        clear_topic(context, key.clone()).await?;
     }
     let removed = Register::room_removed(key).row(removed.turned(true));
     context.shared.store_rows(vec![removed]).await?;
     let left = leave_room(&context.shared, &context.user, &name);
     let channel = left.unwrap_or(ChannelKey::Room(name));
-    Ok(Answer::frame(context.ok_frame()).and(Effect::Leave(channel)))
+    Ok(context
+        .reply(answer::Ok::default())
+        .and(Effect::Leave(channel)))
 }
 
 /// Returns the name of another user who is in the room on any node, if there is one.

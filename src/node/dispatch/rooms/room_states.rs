@@ -5,7 +5,9 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Rank};
 use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::requests::{RoomArchived, RoomState};
-use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Uid, answer};
+use chat_protocol::{
+    ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, Uid, answer, request,
+};
 
 use crate::dispatch::accounts::moderation::wait_for_confirmations;
 use crate::dispatch::actor::{Actor, forbidden};
@@ -17,10 +19,9 @@ const NAMES_MAX: usize = 20;
 pub(in crate::dispatch) async fn rename(
     shared: &Shared,
     actor: &Actor,
-    asked: &RoomRef,
-    name: &str,
+    request::RenameRoom { room: asked, name }: request::RenameRoom,
 ) -> Result<answer::RoomState, Refusal> {
-    let (room, by) = room_to_change(shared, actor, asked, "rename").await?;
+    let (room, by) = room_to_change(shared, actor, &asked, "rename").await?;
     let private = shared.access().is_private(&room);
     if !private && name.starts_with(PRIVATE_PREFIX) {
         return Err(Refusal::new(
@@ -28,7 +29,7 @@ pub(in crate::dispatch) async fn rename(
             format!("{asked} is public, and renaming does not make it private"),
         ));
     }
-    let name = RoomName::parse(name.strip_prefix(['#', PRIVATE_PREFIX]).unwrap_or(name))?;
+    let name = RoomName::parse(name.strip_prefix(['#', PRIVATE_PREFIX]).unwrap_or(&name))?;
     // Without this lock, two requests could give one name to two rooms.
     let _alone = shared.redeeming.lock().await;
     let before = state(shared, actor, &room);
@@ -50,14 +51,18 @@ pub(in crate::dispatch) async fn rename(
 pub(in crate::dispatch) async fn archive(
     shared: &Shared,
     actor: &Actor,
-    asked: &RoomRef,
-    on: bool,
-    is_confirmed: bool,
+    request::ArchiveRoom {
+        room: asked,
+        on,
+        confirm,
+    }: request::ArchiveRoom,
 ) -> Result<answer::RoomArchived, Refusal> {
+    let on = on != Some(false);
+    let is_confirmed = confirm == Some(true);
     let (room, by) = room_to_change(
         shared,
         actor,
-        asked,
+        &asked,
         if on { "archive" } else { "unarchive" },
     )
     .await?;

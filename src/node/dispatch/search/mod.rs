@@ -4,36 +4,34 @@ mod authors;
 
 use chat_protocol::limits::{HISTORY_DEFAULT, SEARCH_DEFAULT};
 use chat_protocol::server::{Message, Results};
-use chat_protocol::{RoomKey, RoomRef, ServerFrame, Ts, answer, request};
+use chat_protocol::{RoomKey, RoomRef, answer, request};
 
 use self::authors::{Authors, add_other_names};
 use super::unread::existing_room;
 use super::{RequestContext, RequestError};
-use crate::session::{Answer, Handling};
 use crate::store::{Query, Scope, SearchHits, StoreError, WideSyntax};
 
-pub(super) fn search(
+pub(super) async fn search(
     context: &RequestContext,
-    query: &str,
-    room: Option<RoomRef>,
-    before: Option<Ts>,
-    limit: Option<usize>,
-) -> Result<Handling, RequestError> {
-    let mut query = Query::parse(query)?;
+    request::Search {
+        query,
+        room,
+        before,
+        limit,
+    }: request::Search,
+) -> Result<answer::Results, RequestError> {
+    let mut query = Query::parse(&query)?;
     add_other_names(context, &mut query);
     query.before = [query.before, before].into_iter().flatten().min();
     let scope = scope(context, room.as_ref(), &query.rooms)?;
     let limit = limit.unwrap_or(SEARCH_DEFAULT);
-    Ok(context.run_alone(move |context| async move {
-        let found = find(&context, query, scope, limit).await?;
-        let messages = shown(&context, found.messages);
-        Ok(Answer::frame(ServerFrame::Results(Results {
-            re: context.re,
-            messages,
-            more: found.more,
-            indexed: (!found.indexed).then_some(false),
-        })))
-    }))
+    let found = find(context, query, scope, limit).await?;
+    let messages = shown(context, found.messages);
+    Ok(Results {
+        messages,
+        more: found.more,
+        indexed: (!found.indexed).then_some(false),
+    })
 }
 
 /// Answers `find`.
@@ -130,10 +128,9 @@ fn shown(context: &RequestContext, mut messages: Vec<Message>) -> Vec<Message> {
 
 pub(super) async fn files(
     context: &RequestContext,
-    room: &RoomRef,
-    before: Option<Ts>,
+    request::RoomFiles { room, before }: request::RoomFiles,
 ) -> Result<answer::RoomFiles, RequestError> {
-    let room = context.authorize_room(room)?;
+    let room = context.authorize_room(&room)?;
     let scope = Scope {
         rooms: context.stored_rooms(&room),
         directs_of: None,

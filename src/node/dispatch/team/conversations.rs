@@ -3,10 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::{Author, Change, RoomRole};
 use chat_protocol::limits::{CONVERSATION_PEOPLE_MAX, ROOM_CHARS_MAX};
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, Uid, answer};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, Uid, answer, request};
 
 use super::{check_may_add, find_recipient};
 use crate::dispatch::RequestContext;
@@ -18,7 +17,7 @@ const FALLBACK_LABEL: &str = "conversation";
 
 pub(in crate::dispatch) async fn open(
     context: &RequestContext,
-    users: &[UserRef],
+    request::Conversation { users }: request::Conversation,
 ) -> Result<answer::Conversation, Refusal> {
     let shared = &context.shared;
     let own = &context.user.uid;
@@ -29,9 +28,9 @@ pub(in crate::dispatch) async fn open(
         Refusal::new(ErrorCode::BadFrame, why)
     };
     let mut people = BTreeSet::from([own.clone()]);
-    for user in users {
-        context.find_known_user(user)?;
-        people.insert(find_person(shared, user)?.0);
+    for user in &users {
+        context.find_known_user(&user)?;
+        people.insert(find_person(shared, &user)?.0);
         if people.len() > CONVERSATION_PEOPLE_MAX {
             return Err(too_many());
         }

@@ -4,7 +4,6 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
-use chat_protocol::accounts::UserRef;
 use chat_protocol::presence::UserRecord;
 use chat_protocol::requests::FOUND_USERS_MAX;
 use chat_protocol::requests::on_demand::{MATCHES_MAX, WHOLE_LIST_MAX};
@@ -169,11 +168,11 @@ fn externals(accounts: &Accounts) -> impl Iterator<Item = &Uid> {
     })
 }
 
-pub(in crate::dispatch) fn find(
+pub(in crate::dispatch) async fn find(
     context: &RequestContext,
-    users: &[UserRef],
-    watches: bool,
+    request::FindUsers { users, watch }: request::FindUsers,
 ) -> Result<answer::Users, Refusal> {
+    let watches = watch == Some(true);
     if users.len() > FOUND_USERS_MAX {
         return Err(Refusal::field(
             "users",

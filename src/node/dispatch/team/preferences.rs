@@ -2,7 +2,6 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::register::{Preference, RoomFlag};
 use chat_protocol::{Refusal, answer, request};
@@ -65,7 +64,7 @@ pub(in crate::dispatch) async fn change(
 /// The node decodes no picture: clients do, as they do with any file.
 pub(in crate::dispatch) async fn set_picture(
     context: &RequestContext,
-    data: Option<String>,
+    request::SetPicture { data }: request::SetPicture,
 ) -> Result<answer::Directory, Refusal> {
     let shared = &context.shared;
     let uid = &context.user.uid;
@@ -103,11 +102,11 @@ pub(in crate::dispatch) async fn set_picture(
     })
 }
 
-pub(in crate::dispatch) fn picture(
+pub(in crate::dispatch) async fn picture(
     context: &RequestContext,
-    user: &UserRef,
+    request::Picture { user }: request::Picture,
 ) -> Result<answer::Picture, Refusal> {
-    let (uid, _) = context.find_known_user(user)?;
+    let (uid, _) = context.find_known_user(&user)?;
     let picture = context.shared.accounts.look(|accounts| {
         accounts
             .settings(&uid)

@@ -3,15 +3,14 @@
 use chat_common::lock::lock;
 use chat_protocol::health::NodeFrame;
 use chat_protocol::limits::RECEIPTS_BYTES_MAX;
-use chat_protocol::requests::{Either, RoomReceipts};
-use chat_protocol::{ErrorCode, Refusal, answer};
+use chat_protocol::requests::Either;
+use chat_protocol::{ErrorCode, Refusal, answer, request};
 
 use crate::dispatch::RequestContext;
 
-pub(in crate::dispatch) fn save_or_show(
+pub(in crate::dispatch) async fn save_or_show(
     context: &RequestContext,
-    client: String,
-    rooms: Option<RoomReceipts>,
+    request::Receipts { client, rooms }: request::Receipts,
 ) -> Result<Either<answer::Receipts, answer::Done>, Refusal> {
     let shared = &context.shared;
     let uid = context.user.uid.clone();

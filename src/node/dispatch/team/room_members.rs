@@ -71,12 +71,11 @@ pub(in crate::dispatch) async fn page(
 
 pub(in crate::dispatch) async fn add(
     context: &RequestContext,
-    room: &RoomRef,
-    user: Option<UserRef>,
+    request::AddMember { room, user }: request::AddMember,
 ) -> Result<answer::Done, RequestError> {
     let shared = &context.shared;
     let own = &context.user.uid;
-    let RoomKey::Room(name) = context.authorize_room(room)? else {
+    let RoomKey::Room(name) = context.authorize_room(&room)? else {
         let message = "a direct conversation has two people: begin a new one with all of them";
         return Err(Refusal::new(ErrorCode::BadRoom, message).into());
     };
@@ -87,7 +86,7 @@ pub(in crate::dispatch) async fn add(
         .map(|user| find_recipient(&context.shared, &user))
         .transpose()?;
     match other.filter(|other| other != own) {
-        Some(other) => add_other(context, room, &name, other).await?,
+        Some(other) => add_other(context, &room, &name, other).await?,
         // Clients ask for this whenever somebody opens a room, and an archived one keeps the members that it had.
         None if shared.access().is_archived(&name) => {}
         None if own_rooms::has_own_rooms(context) => {
@@ -120,7 +119,13 @@ async fn add_other(
         .access()
         .may_see(&RoomKey::Room(name.clone()), &other)
     {
-        set_member(context, room, &UserRef::Uid(other), true, false).await?;
+        let member = request::Member {
+            room: room.clone(),
+            user: UserRef::Uid(other),
+            on: true,
+            manager: false,
+        };
+        set_member(context, member).await?;
         return Ok(());
     }
     check_may_add(context, &other)?;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use chat_protocol::register::{MarkKind, MessageKey, Register};
 use chat_protocol::requests::SavedMessage;
-use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid, answer};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, Ts, Uid, answer, request};
 
 use crate::dispatch::message_links::readable_message;
 use crate::dispatch::{RequestContext, RequestError};
@@ -19,10 +19,9 @@ const PAGE_MESSAGES: usize = 20;
 
 pub(in crate::dispatch) async fn save(
     context: &RequestContext,
-    id: MessageId,
-    on: bool,
-    remind_at: Option<Ts>,
+    request::Save { id, on, remind_at }: request::Save,
 ) -> Result<answer::Done, RequestError> {
+    let on = on != Some(false);
     let shared = Arc::clone(&context.shared);
     let uid = context.user.uid.clone();
     if remind_at.is_some_and(|at| !(0..=REMINDER_AHEAD_MAX_US).contains(&(at.0 - shared.now().0))) {
@@ -63,7 +62,7 @@ fn is_full(shared: &Shared, reader: &Reader, uid: &Uid) -> Result<bool, StoreErr
 
 pub(in crate::dispatch) async fn page(
     context: &RequestContext,
-    before: Option<Ts>,
+    request::Saved { before }: request::Saved,
 ) -> Result<answer::Saved, RequestError> {
     let shared = Arc::clone(&context.shared);
     let uid = context.user.uid.clone();

@@ -66,7 +66,6 @@ pub(in crate::dispatch) async fn profile(
 pub(in crate::dispatch) async fn notify(
     context: &RequestContext,
     mut change: request::Notify,
-    is_secure: bool,
 ) -> Result<answer::Notify, RequestError> {
     let shared = &context.shared;
     let uid = &context.user.uid;
@@ -76,7 +75,7 @@ pub(in crate::dispatch) async fn notify(
     ];
     if let Some(change) = changed_settings(context, change)? {
         let what = "keywords, ignored people and quiet hours";
-        check_secure(is_secure, what)?;
+        check_secure(context, what)?;
         decide(context, change, &format!("{what} on all devices")).await?;
     }
     store_preferences(context, &Vec::from_iter(preferences.into_iter().flatten())).await?;
@@ -104,8 +103,7 @@ pub(super) async fn store_preferences(
 /// Records that the user has seen the alerts of these messages, so that no target gets them.
 pub(in crate::dispatch) async fn seen(
     context: &RequestContext,
-    room: RoomRef,
-    since: VersionVector,
+    request::Seen { room, since }: request::Seen,
 ) -> Result<answer::Done, RequestError> {
     let shared = &context.shared;
     let uid = &context.user.uid;
@@ -292,9 +290,9 @@ pub(super) fn check_member(context: &RequestContext, what: &str) -> Result<(), R
     Ok(())
 }
 
-pub(super) fn check_secure(is_secure: bool, what: &str) -> Result<(), Refusal> {
+pub(super) fn check_secure(context: &RequestContext, what: &str) -> Result<(), Refusal> {
     let message = || format!("{what} are saved only over an encrypted connection");
-    if is_secure {
+    if context.is_secure {
         Ok(())
     } else {
         Err(Refusal::new(ErrorCode::Forbidden, message()))

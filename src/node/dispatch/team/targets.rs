@@ -28,13 +28,12 @@ const WHAT: &str = "notification devices and addresses";
 pub(in crate::dispatch) async fn change(
     context: &RequestContext,
     change: request::NotifyTarget,
-    is_secure: bool,
 ) -> Result<answer::Notify, Refusal> {
     let is_removal = change.on == Some(false);
     let is_test = change.test == Some(true);
     if !is_removal {
         check_member(context, WHAT)?;
-        check_secure(is_secure, WHAT)?;
+        check_secure(context, WHAT)?;
     }
     let id = match (change.id.as_deref(), change.kind) {
         (Some(id), _) if is_removal => remove(context, id).await?,

@@ -48,7 +48,7 @@ async fn of_folded_replies_only_mentions_and_broadcasts_count_for_the_room() {
     assert_eq!(
         counts(&mut team, "bob", "").await,
         json!([3, 3, null]),
-        "released clients count as before"
+        "clients without threads count every reply"
     );
     team.stop().await;
 }
@@ -121,7 +121,7 @@ async fn a_busy_thread_displaces_neither_the_room_nor_the_replies_to_a_pin() {
     assert_eq!(
         texts(&copy(&mut team, "").await["rooms"][0])[..2],
         ["runbook", "guess 10"],
-        "released clients get no gaps"
+        "clients without threads get no gaps"
     );
     team.stop().await;
 }

@@ -11,9 +11,9 @@ use chat_protocol::{MessageId, Ts};
 use serde_json::Value;
 
 use super::grown_chat::{grow, ops};
-use super::{ask, start, text, user};
-use crate::dispatch::{handle_line, reply_effect};
-use crate::session::{Handling, NodeSession, PendingReply, Reply};
+use super::{ask, start, user};
+use crate::dispatch::reply_effect;
+use crate::session::NodeSession;
 use crate::shared::Shared;
 use crate::store::work_meter::WorkMeter;
 
@@ -54,19 +54,6 @@ fn cases() -> Vec<Case> {
         .collect()
 }
 
-pub(super) async fn answer(session: &mut NodeSession, line: &str) -> String {
-    match handle_line(session, line) {
-        PendingReply::Released(Handling::Now(answer)) => text(&answer),
-        PendingReply::Released(Handling::Stored(answer) | Handling::Alone(answer)) => {
-            text(&answer.await)
-        }
-        PendingReply::Extension(reply) => match reply.await {
-            Reply::Released(answer) | Reply::Explained(_, answer) => text(&answer),
-            Reply::Extension(frame) => String::from_utf8(frame.encode()).unwrap(),
-        },
-    }
-}
-
 /// Also does what the node's jobs do after a reply or an edit.
 async fn answer_and_follow_up(
     shared: &Arc<Shared>,
@@ -74,7 +61,7 @@ async fn answer_and_follow_up(
     line: &str,
 ) -> String {
     let request = first_frame(line);
-    let answer = answer(session, line).await;
+    let answer = ask(session, line).await;
     if request["type"] == "edit" {
         shared.store.erase_next(Vec::new()).await.unwrap();
     } else if request["reply_to"].is_string() {
@@ -112,7 +99,7 @@ fn measure(factor: usize, faults: &mut Vec<String>) -> Vec<[u64; 3]> {
         )
         .await;
         grow(&node.shared, &uid, factor).await;
-        while answer(&mut ann, r#"{"type":"find","query":"jobs"}"#)
+        while ask(&mut ann, r#"{"type":"find","query":"jobs"}"#)
             .await
             .contains(r#""indexed":false"#)
         {}

@@ -8,17 +8,15 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use chat_protocol::accounts::UnconfirmedNode;
 use chat_protocol::presence::PresenceChanges;
-use chat_protocol::requests::{AnyRequest, ExtensionFrame};
 use chat_protocol::stats::NodeInfo;
-use chat_protocol::{ClientFrame, Ts, Uid, UserName, VersionVector};
+use chat_protocol::{Ts, Uid, UserName, VersionVector};
 use data_encoding::BASE32_NOPAD;
 use ring::hmac;
 use serde_json::{Value, json};
 
-use super::config;
 use super::grown_chat::decide;
-use super::request_work::answer;
-use crate::dispatch::{Actor, administrate, administrate_extension, sign_in};
+use super::{ask, config, text};
+use crate::dispatch::{handle_at_shell, sign_in};
 use crate::online::names::Stay;
 use crate::replicator::{Alone, Engine, EngineError, Later, NodeHandle, Replicator, Typist};
 use crate::session::{Identity, NodeSession, SignIn, VerifiedUser};
@@ -111,8 +109,8 @@ impl SmallTeam {
             line = line.replace(name, value);
         }
         let frames = match who {
-            "shell" => self.ask_at_shell(&line).await,
-            _ => answer(self.session(who, is_secure), &line).await,
+            "shell" => text(&handle_at_shell(&self.node.shared, &line).await),
+            _ => ask(self.session(who, is_secure), &line).await,
         };
         let frame: Value = serde_json::from_str(frames.lines().last().unwrap_or("{}")).unwrap();
         for (name, path) in [
@@ -128,26 +126,6 @@ impl SmallTeam {
                 .insert("$TOTP", next_totp(key, self.node.shared.now()));
         }
         frame
-    }
-
-    async fn ask_at_shell(&self, line: &str) -> String {
-        let shared = &self.node.shared;
-        let shell = Actor::at_machine();
-        let frame = match AnyRequest::decode(line).unwrap().1 {
-            AnyRequest::Extension(request) => {
-                let body = administrate_extension(shared, &shell, request).await;
-                body.map(|body| ExtensionFrame { body, re: None }.encode())
-            }
-            AnyRequest::Released(ClientFrame::Account(request)) => {
-                let outcome = administrate(shared, &shell, request).await;
-                outcome.map(|it| it.into_frame(None).encode())
-            }
-            AnyRequest::Released(_) => panic!("a shell cannot send {line}"),
-        };
-        match frame {
-            Ok(frame) => String::from_utf8(frame).unwrap(),
-            Err(it) => json!({"type": "error", "code": it.code, "message": it.message}).to_string(),
-        }
     }
 
     /// The session of `visitor` never signs in.

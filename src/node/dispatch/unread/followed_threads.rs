@@ -4,8 +4,8 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use chat_markup::excerpt;
-use chat_protocol::requests::{ExtensionBody, ReplyExcerpt, ThreadState};
-use chat_protocol::{MessageId, RoomKey, Ts, Uid, answer};
+use chat_protocol::requests::{ReplyExcerpt, ThreadState};
+use chat_protocol::{MessageId, RoomKey, ServerFrame, Ts, Uid, answer, request};
 
 use super::counter::{Cache, NEVER, ReadState};
 use super::following::{ReplyEffect, UserThread};
@@ -22,14 +22,35 @@ use crate::store::{HeldLogs, Reader, SoftRow, StoreError, ThreadMessage};
 const PAGE_THREADS: usize = 50;
 
 #[derive(Clone, Copy)]
-pub(in crate::dispatch) enum ThreadAction {
+enum ThreadAction {
     Look,
     Follow(bool),
     Read,
 }
 
+pub(in crate::dispatch) async fn thread_state(
+    context: &RequestContext,
+    request: request::ThreadState,
+) -> Result<answer::ThreadState, RequestError> {
+    change_thread(context, request.id, ThreadAction::Look).await
+}
+
+pub(in crate::dispatch) async fn follow_thread(
+    context: &RequestContext,
+    request: request::FollowThread,
+) -> Result<answer::ThreadState, RequestError> {
+    change_thread(context, request.id, ThreadAction::Follow(request.on)).await
+}
+
+pub(in crate::dispatch) async fn read_thread(
+    context: &RequestContext,
+    request: request::ReadThread,
+) -> Result<answer::ThreadState, RequestError> {
+    change_thread(context, request.id, ThreadAction::Read).await
+}
+
 /// Answers `thread_state`, `follow_thread` and `read_thread`.
-pub(in crate::dispatch) async fn change_thread(
+async fn change_thread(
     context: &RequestContext,
     id: MessageId,
     action: ThreadAction,
@@ -72,7 +93,7 @@ pub(in crate::dispatch) async fn change_thread(
     context.check_still_visible(&room)?;
     if !changed.is_empty() {
         shared.tell_thread_state(uid, state.clone().ok(), read_at, |state| {
-            ExtensionBody::ThreadsChanged { state }
+            ServerFrame::ThreadsChanged { state }
         });
         shared.show_count_change(uid, Some(&room), change);
     }
@@ -120,9 +141,9 @@ pub(crate) fn states_for_followers(
 /// Answers `followed_threads`.
 pub(in crate::dispatch) async fn followed_threads(
     context: &RequestContext,
-    before: Option<Ts>,
-    only_unread: bool,
+    request::FollowedThreads { before, unread }: request::FollowedThreads,
 ) -> Result<answer::FollowedThreads, RequestError> {
+    let only_unread = unread == Some(true);
     context.shared.watchers.add(&context.user.uid);
     let list = move |counter: &Counter<'_>| {
         let mut threads = Vec::new();

@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 
 use chat_protocol::register::{MessageKey, Register};
 use chat_protocol::requests::Membership;
-use chat_protocol::{MessageId, RoomKey, RoomRef, Ts, Uid, answer};
+use chat_protocol::{RoomKey, Ts, Uid, answer, request};
 
 use super::counter::NEVER;
 use super::{Counter, MessageFilter, existing_room, with_counter};
@@ -16,10 +16,9 @@ use crate::store::{Reader, SoftRow, StoreError};
 
 pub(in crate::dispatch) async fn mark_unread(
     context: &RequestContext,
-    room: &RoomRef,
-    id: MessageId,
+    request::MarkUnread { room, id }: request::MarkUnread,
 ) -> Result<answer::Done, RequestError> {
-    let room = context.authorize_room(room)?;
+    let room = context.authorize_room(&room)?;
     let shared = &context.shared;
     let uid = &context.user.uid;
     let rooms = context.stored_rooms(&room);
@@ -51,7 +50,7 @@ pub(in crate::dispatch) fn clear_mark(
 
 pub(in crate::dispatch) async fn mark_read(
     context: &RequestContext,
-    room: Option<RoomRef>,
+    request::MarkRead { room }: request::MarkRead,
 ) -> Result<answer::Done, RequestError> {
     let shared = &context.shared;
     let uid = &context.user.uid;
@@ -99,13 +98,12 @@ pub(in crate::dispatch) async fn mark_read(
 
 pub(in crate::dispatch) async fn read_up_to(
     context: &RequestContext,
-    room: &RoomRef,
-    id: MessageId,
-    is_folded: bool,
+    request::ReadUpTo { room, id, folded }: request::ReadUpTo,
 ) -> Result<answer::Done, RequestError> {
+    let is_folded = folded == Some(true);
     let shared = &context.shared;
     let uid = &context.user.uid;
-    let room = context.authorize_room(room)?;
+    let room = context.authorize_room(&room)?;
     let rooms = context.stored_rooms(&room);
     let key = room.clone();
     let find_rows = move |counter: &Counter<'_>| {
@@ -153,7 +151,7 @@ pub(in crate::dispatch) async fn read_up_to(
 
 pub(in crate::dispatch) async fn read_message(
     context: &RequestContext,
-    id: MessageId,
+    request::ReadMessage { id }: request::ReadMessage,
 ) -> Result<answer::Done, RequestError> {
     let (room, message) = readable_message(context, &id).await?;
     let find_row = move |counter: &Counter<'_>| {

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::ops::{ControlFlow, Range};
 
-use chat_protocol::{MessageId, RoomKey, Ts, answer};
+use chat_protocol::{MessageId, RoomKey, Ts, answer, request};
 
 use super::counter::{NEVER, ReadState};
 use super::{Counter, MessageFilter, with_counter};
@@ -40,9 +40,13 @@ struct Search<'a> {
 
 pub(in crate::dispatch) async fn mentions(
     context: &RequestContext,
-    before: Option<Ts>,
-    filter: MessageFilter,
+    request::Mentions {
+        before,
+        words,
+        ignore,
+    }: request::Mentions,
 ) -> Result<answer::Mentions, RequestError> {
+    let filter = MessageFilter::of(context).with(words, ignore)?;
     let find = move |counter: &Counter<'_>| {
         let (found, searched_from) = search(counter, before.unwrap_or(NEVER))?;
         let messages = found

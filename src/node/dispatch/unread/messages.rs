@@ -19,8 +19,8 @@ type ByRoom = BTreeMap<RoomKey, Vec<Listed>>;
 pub(in crate::dispatch) async fn messages(
     context: &RequestContext,
     asked: request::UnreadMessages,
-    filter: MessageFilter,
 ) -> Result<answer::UnreadMessages, RequestError> {
+    let filter = MessageFilter::of(context).with(None, None)?;
     let room = existing_room(context, asked.room).await?;
     let only_public = asked.only_public == Some(true);
     let skip = asked.skip.unwrap_or(0) as usize;

@@ -23,13 +23,15 @@ use std::sync::Arc;
 use chat_protocol::register::{MessageKey, Register};
 use chat_protocol::requests::RoomUnread;
 use chat_protocol::server::Message;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Uid, VersionVector, answer};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Uid, VersionVector, answer, request};
 
 use self::counter::Cache;
 pub(super) use self::counter::Counter;
 pub(super) use self::filter::{MessageFilter, check_ignored, check_keywords};
 pub(crate) use self::followed_threads::states_for_followers;
-pub(super) use self::followed_threads::{ThreadAction, change_thread, followed_threads};
+pub(super) use self::followed_threads::{
+    follow_thread, followed_threads, read_thread, thread_state,
+};
 pub(crate) use self::following::{ReplyEffect, reply_effect};
 pub(super) use self::marks::{clear_mark, mark_read, mark_unread, read_message, read_up_to};
 pub(super) use self::mentions::mentions;
@@ -42,11 +44,15 @@ use crate::store::{Reader, StoreError};
 /// Answers `unread`.
 pub(super) async fn counts(
     context: &RequestContext,
-    room: Option<RoomRef>,
-    after: Option<String>,
-    folded: Option<bool>,
-    mut filter: MessageFilter,
+    request::Unread {
+        room,
+        after,
+        words,
+        ignore,
+        folded,
+    }: request::Unread,
 ) -> Result<answer::Unread, RequestError> {
+    let mut filter = MessageFilter::of(context).with(words, ignore)?;
     filter.folds_replies = folded == Some(true);
     let shared = &context.shared;
     let uid = &context.user.uid;

@@ -7,7 +7,7 @@ use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::health::{NodeFrame, PagingNews};
 use chat_protocol::requests::{ACKNOWLEDGED, Urgency};
-use chat_protocol::{ErrorCode, MessageId, Refusal, Uid, answer};
+use chat_protocol::{ErrorCode, Refusal, Uid, answer, request};
 use futures_util::future::join_all;
 
 use super::messages::{answer, react};
@@ -17,7 +17,7 @@ use crate::shared::Shared;
 
 pub(in crate::dispatch) async fn acknowledge(
     context: &RequestContext,
-    id: Option<MessageId>,
+    request::Acknowledge { id }: request::Acknowledge,
 ) -> Result<answer::UrgentMessages, RequestError> {
     let mut own = context.shared.recent_urgent();
     own.retain(|urgent| match &id {

@@ -191,7 +191,7 @@ async fn check_limits(shared: &Arc<Shared>, uid: &Uid) -> Result<(), Refusal> {
 /// Answers `unreached`. It leaves out the people who cannot read the page, whom `uncalled` names.
 pub(in crate::dispatch) async fn unreached(
     context: &RequestContext,
-    id: MessageId,
+    request::Unreached { id }: request::Unreached,
 ) -> Result<answer::Unpageable, RequestError> {
     let shared = &context.shared;
     let author = &context.user.uid;
@@ -216,6 +216,7 @@ pub(in crate::dispatch) async fn unreached(
 /// Answers `urgent_messages`.
 pub(in crate::dispatch) async fn list(
     context: &RequestContext,
+    _: request::UrgentMessages,
 ) -> Result<answer::UrgentMessages, RequestError> {
     context.shared.watchers.add(&context.user.uid);
     answer(context, context.shared.recent_urgent()).await

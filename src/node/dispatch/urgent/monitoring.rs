@@ -146,7 +146,7 @@ pub(in crate::dispatch) async fn end_alerts(
     Ok(answer::Done {})
 }
 
-pub(in crate::dispatch) fn unpageable(
+pub(in crate::dispatch) async fn unpageable(
     context: &RequestContext,
     asked: request::Unpageable,
 ) -> Result<answer::Unpageable, RequestError> {
@@ -167,6 +167,7 @@ pub(in crate::dispatch) fn unpageable(
 
 pub(in crate::dispatch) async fn alive(
     context: &RequestContext,
+    _: request::Alive,
 ) -> Result<answer::Done, RequestError> {
     check_is_app(context)?;
     let shared = &context.shared;

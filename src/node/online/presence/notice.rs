@@ -1,11 +1,9 @@
 //! The notices that users in a room get about each other, for example that somebody has joined.
 
-use chat_protocol::Uid;
 use chat_protocol::names::{RoomName, UserName};
 use chat_protocol::presence::LeaveReason;
-use chat_protocol::server::{
-    AwayChanged, Renamed, ServerFrame, UserInfo, UserJoined, UserLeft, UserListUpdate,
-};
+use chat_protocol::server::{AwayChanged, Renamed, UserInfo, UserJoined, UserLeft, UserListUpdate};
+use chat_protocol::{ServerFrame, Uid};
 
 /// A change of presence. It goes to every local session in [`Notice::rooms`], except the sessions of the user that
 /// [`Notice::except`] returns.
@@ -110,7 +108,6 @@ impl Notice {
                 left,
                 ..
             } => ServerFrame::UserListUpdate(UserListUpdate {
-                re: None,
                 room: label,
                 total,
                 joined,

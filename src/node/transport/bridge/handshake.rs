@@ -56,7 +56,7 @@ pub async fn authenticate(
     };
     if let Err(error) = &proved {
         let refusal = Refusal::new(ErrorCode::Forbidden, format!("not a bridge: {error}"));
-        let line = ServerFrame::Error(ErrorFrame::new(None, refusal)).encode();
+        let line = ServerFrame::Error(ErrorFrame::from(refusal)).encode();
         // Ignores errors: the connection ends in any case.
         let _ = timeout(PROOF_TIMEOUT, socket.write_all(&line)).await;
         socket.close_output();

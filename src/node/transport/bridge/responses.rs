@@ -32,8 +32,8 @@ impl BridgeLink {
                 return;
             }
         }
-        for frame in &answer.frames {
-            self.send_frame(id, frame);
+        for response in &answer.frames {
+            self.send_line(id, &response.encode());
         }
         self.record_user(id);
         for effect in answer.effects {

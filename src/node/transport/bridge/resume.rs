@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::bridge::{SessionId, ToBridge};
 use chat_protocol::server::Gap;
 use chat_protocol::{RoomName, RoomRef, ServerFrame, VersionVector};
@@ -44,7 +43,7 @@ impl BridgeLink {
                 let visible = self.shared.access().visible_channel(&room, &user.uid);
                 let room = label.to_owned();
                 let now = visible.and_then(|channel| channel.room_label());
-                let expelled = ServerFrame::Account(AccountAnswer::Expelled { room, now });
+                let expelled = ServerFrame::Expelled { room, now };
                 self.send_frame(*id, &expelled);
                 continue;
             };

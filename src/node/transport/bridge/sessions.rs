@@ -12,7 +12,6 @@ use chat_protocol::bridge::entrances::read_entrances;
 use chat_protocol::bridge::{LINK_SESSIONS_MAX, SessionId, ToBridge, ToNode};
 use chat_protocol::presence::LeaveReason;
 use chat_protocol::public_url::PublicUrl;
-use chat_protocol::requests::encode_within_limit;
 use chat_protocol::{RoomName, ServerFrame, Ts, Uid, VersionVector};
 use tokio::time::Instant;
 
@@ -20,9 +19,7 @@ use super::link::BridgeLink;
 use super::wake_queue::WakeHandle;
 use crate::accounts::facts::SignedOut;
 use crate::dispatch;
-use crate::session::{
-    Answer, AnswerQueue, Effect, LostRoom, NodeSession, Reply, too_many_connections,
-};
+use crate::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession, too_many_connections};
 
 /// Maximum frames of one session that wait to be handled. A correct bridge never reaches this limit, because it stops
 /// sending a session's frames while 64 of them are unanswered.
@@ -220,14 +217,9 @@ impl BridgeLink {
             }
             match bridged
                 .responses
-                .poll_reply(&mut Context::from_waker(&waker))
+                .poll_next(&mut Context::from_waker(&waker))
             {
-                Poll::Ready(Reply::Released(answer)) => self.send_response(id, answer),
-                Poll::Ready(Reply::Extension(frame)) => self.send_line(id, &frame.encode()),
-                Poll::Ready(Reply::Explained(frame, answer)) => {
-                    self.send_line(id, &frame.encode());
-                    self.send_response(id, answer);
-                }
+                Poll::Ready(answer) => self.send_response(id, answer),
                 Poll::Pending => {
                     if !bridged.responses.has_room() {
                         let waiting = bridged.queued_frames.iter().map(|json| &**json);
@@ -243,8 +235,8 @@ impl BridgeLink {
                     let Some(json) = bridged.queued_frames.pop_front() else {
                         return;
                     };
-                    let reply = dispatch::handle_line(&mut bridged.session, &json);
-                    bridged.responses.push_reply(reply);
+                    let handling = dispatch::handle_line(&mut bridged.session, &json);
+                    bridged.responses.push(handling);
                 }
             }
         }
@@ -267,13 +259,11 @@ impl BridgeLink {
         self.stalled.remove(&id);
     }
 
-    pub(super) fn send_frame(&mut self, id: SessionId, frame: &ServerFrame) {
-        let mut line = Vec::with_capacity(256);
-        encode_within_limit(frame, &mut line);
-        self.send_line(id, &line);
+    pub(super) fn send_frame(&mut self, id: SessionId, notice: &ServerFrame) {
+        self.send_line(id, &notice.encode());
     }
 
-    fn send_line(&mut self, id: SessionId, line: &[u8]) {
+    pub(super) fn send_line(&mut self, id: SessionId, line: &[u8]) {
         let json = std::str::from_utf8(line).expect("JSON is UTF-8");
         ToBridge::Direct {
             ids: vec![id],

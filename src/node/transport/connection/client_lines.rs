@@ -5,8 +5,7 @@ use std::sync::Arc;
 
 use chat_protocol::fact::Rank;
 use chat_protocol::line::{Line, TIMING_MARK_ANSWER, is_http_request};
-use chat_protocol::requests::encode_within_limit;
-use chat_protocol::{Refusal, ServerFrame, Uid};
+use chat_protocol::{Refusal, Response, Uid};
 use jiff::tz::TimeZone;
 
 use super::{Connection, ConnectionPhase, Handover, Mode};
@@ -23,11 +22,6 @@ impl Connection {
                 if let Some(request) = text.next_request() {
                     let handling = dispatch::handle_request(&mut self.session, request);
                     self.responses.push(handling);
-                    continue;
-                }
-                if let Some(line) = text.next_extension_line() {
-                    self.responses
-                        .push_reply(dispatch::handle_line(&mut self.session, &line));
                     continue;
                 }
                 if text.is_waiting() {
@@ -101,8 +95,8 @@ impl Connection {
         match &mut self.mode {
             Mode::Text(text) => text.typed(line, self.output.buffer()),
             Mode::Json | Mode::Unknown => {
-                let reply = dispatch::handle_line(&mut self.session, line);
-                self.responses.push_reply(reply);
+                let handling = dispatch::handle_line(&mut self.session, line);
+                self.responses.push(handling);
             }
         }
     }
@@ -130,16 +124,15 @@ impl Mode {
         let accounts = Arc::clone(shared);
         let mode = mode
             .with_external_check(move |uid| accounts.access().is_external(uid))
-            .with_access(shared.announced_access(), team)
-            .with_extensions();
+            .with_access(shared.announced_access(), team);
         Mode::Text(Box::new(mode))
     }
 
     /// Appends a frame in the client's format.
-    pub(super) fn write_frame(&mut self, frame: &ServerFrame, output: &mut Vec<u8>) {
+    pub(super) fn write_frame(&mut self, frame: &Response, output: &mut Vec<u8>) {
         match self {
             Mode::Text(text) => text.frame(frame, output),
-            Mode::Json | Mode::Unknown => encode_within_limit(frame, output),
+            Mode::Json | Mode::Unknown => frame.encode_into(output),
         }
     }
 

@@ -6,14 +6,15 @@
 
 use std::time::Duration;
 
-use chat_protocol::{ErrorCode, Refusal};
+use chat_protocol::requests::Lane;
+use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use tokio::time::Instant;
 
 use super::{Connection, ConnectionPhase, Mode};
 use crate::dispatch;
 use crate::session::Answer;
 
-/// How often a client that has sent `keep_alive` gets a `pong` while it waits for a count. Clients allow three seconds
+/// How often a client that has sent `keep_alive` gets a `pong` while it waits for an answer. Clients allow three seconds
 /// of silence. A write gets that help only if the client has asked for `fitness`: other clients notice a hung disk by
 /// the silence.
 const BUSY_PONG_EVERY: Duration = Duration::from_secs(1);
@@ -48,7 +49,7 @@ impl Connection {
         let stats = self.repeated_stats.as_ref().map(|every| every.1);
         let is_busy = match self.session.told_fitness {
             Some(_) => !self.responses.is_empty(),
-            None => self.responses.runs_extension(),
+            None => self.responses.runs_alone() && self.session.lane != Lane::Write,
         };
         if self.session.wants_pongs && is_busy && self.has_capacity() {
             self.pong_at
@@ -102,7 +103,9 @@ impl Connection {
             text.show_rested_edits(now.into_std(), self.output.buffer());
         }
         if self.pong_at.take_if(|at| *at <= now).is_some() {
-            self.send_response(Answer::frame(dispatch::pong_frame(&self.shared, None)));
+            self.send_response(Answer::frame(ServerFrame::Pong(dispatch::pong(
+                &self.shared,
+            ))));
         }
         let is_keeping_up = self.responses.has_room() && self.has_capacity();
         if let Some((every, at)) = &mut self.repeated_stats

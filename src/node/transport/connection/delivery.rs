@@ -7,7 +7,7 @@ use tokio::time::Instant;
 use super::{Connection, ConnectionPhase, OUTPUT_BYTES_HIGH};
 use crate::dispatch;
 use crate::rooms::{ChannelKey, Drained, RingLine};
-use crate::session::{Answer, Effect, Reply};
+use crate::session::{Answer, Effect};
 use crate::transport::output::Output;
 use crate::transport::replay::{LogReplay, ReplayPage};
 
@@ -85,30 +85,14 @@ impl Connection {
 
     /// Writes a response, and the following responses that are ready, so that one system call sends
     /// them all.
-    pub(super) fn send_ready_responses(&mut self, first: Reply) {
+    pub(super) fn send_ready_responses(&mut self, first: Answer) {
         self.pong_at = None;
-        self.send_reply(first);
+        self.send_response(first);
         while self.has_capacity()
             && self.phase != ConnectionPhase::Closing
-            && let Some(reply) = self.responses.next_reply().now_or_never()
+            && let Some(answer) = self.responses.next().now_or_never()
         {
-            self.send_reply(reply);
-        }
-    }
-
-    pub(super) fn send_reply(&mut self, reply: Reply) {
-        match reply {
-            Reply::Released(answer) => self.send_response(answer),
-            Reply::Explained(frame, answer) => {
-                self.send_reply(Reply::Extension(frame));
-                self.send_response(answer);
-            }
-            Reply::Extension(frame) => {
-                let output = self.output.buffer();
-                let start = output.len();
-                output.extend_from_slice(&frame.encode());
-                self.mode.convert_lines(output, start, &self.shared);
-            }
+            self.send_response(answer);
         }
     }
 

@@ -1,10 +1,10 @@
 //! Tells a client of each change of the node's fitness. The notice does not queue behind answers that wait for the disk.
 
+use chat_protocol::ServerFrame;
 use chat_protocol::health::Fitness;
-use chat_protocol::requests::{ExtensionBody, ExtensionFrame};
 
 use super::Connection;
-use crate::session::Reply;
+use crate::session::Answer;
 use crate::shared::Shared;
 
 impl Connection {
@@ -16,9 +16,7 @@ impl Connection {
     pub(super) fn tell_fitness(&mut self) {
         if let Some(state) = self.untold_fitness() {
             self.session.told_fitness = Some(state);
-            let body = ExtensionBody::Fitness { state };
-            let re = None;
-            self.send_reply(Reply::Extension(Box::new(ExtensionFrame { body, re })));
+            self.send_response(Answer::frame(ServerFrame::Fitness { state }));
         }
     }
 }

@@ -19,7 +19,7 @@ use super::{Connection, ConnectionPhase, Mode, OUTPUT_BYTES_HIGH};
 use crate::accounts::facts::SignedOut;
 use crate::dispatch;
 use crate::rooms::{Drained, Subscriptions};
-use crate::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession, Reply};
+use crate::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession};
 use crate::shared::{SERVER, Shared};
 use crate::transport::client_socket::{ClientSocket, ReceiveOutcome};
 use crate::transport::output::Output;
@@ -29,7 +29,7 @@ use crate::transport::text_mode::greeting::{hint, write_connect};
 /// The event that woke the loop.
 enum Wakeup {
     Stop,
-    Response(Reply),
+    Response(Answer),
     Page(ReplayPage),
     Rooms,
     Writable,
@@ -294,7 +294,7 @@ impl Connection {
             biased;
             // Work that has begun goes on while the output is full, because it may hold a lock or a place among the store's
             // readers. Only new work waits for room, so the output stays bounded.
-            answer = self.responses.next_reply() => Wakeup::Response(answer),
+            answer = self.responses.next() => Wakeup::Response(answer),
             () = self.subscriptions.woken(), if room && !gone => Wakeup::Rooms,
             page = next_page(&mut self.replay, room) => Wakeup::Page(page),
             _ = poll_fn(|context| stream.poll_write_ready(context)), if !self.output.is_empty() => Wakeup::Writable,

@@ -18,7 +18,7 @@ impl TextMode {
             Some(update)
         };
         if let Some(update) = shown {
-            self.frame(&ServerFrame::MessageUpdate(update), out);
+            self.frame(&ServerFrame::MessageUpdate(update).into(), out);
         }
     }
 
@@ -28,7 +28,7 @@ impl TextMode {
 
     pub(crate) fn show_rested_edits(&mut self, now: Instant, out: &mut Vec<u8>) {
         for update in self.held_edits.take_due(now) {
-            self.frame(&ServerFrame::MessageUpdate(update), out);
+            self.frame(&ServerFrame::MessageUpdate(update).into(), out);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Handles the lines that a person types: a user name, a chat message or a command.
 
-use chat_protocol::accounts::{AccountRequest, NewTicket, UserRef};
+use chat_protocol::accounts::{NewTicket, UserRef};
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::names::{RoomRef, UserName};
 use chat_protocol::text::{act, parse_topic};
@@ -141,12 +141,13 @@ fn run_command(
     let rest = rest.trim();
     match verb.to_lowercase().as_str() {
         "help" | "?" => show_help(mode, out),
-        "quit" | "exit" | "bye" => mode.send(ClientFrame::Quit),
+        "quit" | "exit" | "bye" => mode.send(ClientFrame::Quit {}),
         "code" if mode.user.is_none() => name_claim::sign_in(mode, rest, out),
         _ if mode.user.is_none() => name_claim::handle_line(mode, line, out),
         "code" if rest.is_empty() => {
-            let request = AccountRequest::Ticket(NewTicket::Device);
-            mode.send(ClientFrame::Account(request));
+            mode.send(ClientFrame::CreateTicket {
+                purpose: NewTicket::Device,
+            });
         }
         "code" => {
             return Err("you are signed in; /quit, and type the code after connecting".into());
@@ -171,24 +172,29 @@ fn run_command(
         "back" => mode.send_and_wait(AwaitedRequest::Away(false), ClientFrame::Away { on: false }),
         "nick" => {
             let name = UserName::parse(rest)?;
-            let request = AccountRequest::Nick { name, user: None };
-            mode.send(ClientFrame::Account(request));
+            mode.send(ClientFrame::Nick { name });
         }
-        "rooms" | "list" => mode.send_and_wait(AwaitedRequest::Rooms, ClientFrame::Rooms),
+        "rooms" | "list" => mode.send_and_wait(AwaitedRequest::Rooms, ClientFrame::Rooms {}),
         "topic" => topic(mode, rest, out)?,
         "msg" => direct_message(mode, rest)?,
         "me" if rest.is_empty() => return Err(usage("me")),
         "me" => send_text(mode, &act(rest))?,
         "urgent" if rest.is_empty() => return Err(usage("urgent")),
-        "urgent" if mode.has_extensions => {
+        "urgent" => {
             send_text(mode, rest)?;
             mode.make_urgent()?;
         }
-        "ack" if mode.has_extensions => mode.acknowledge(rest, out),
-        "resolve" if mode.has_extensions => mode.resolve(rest, out),
-        "group" if mode.has_extensions => mode.group(rest)?,
+        "ack" => mode.acknowledge(rest, out),
+        "resolve" => mode.resolve(rest, out),
+        "group" => mode.group(rest)?,
         "pins" if !rest.is_empty() => return Err(usage("pins")),
-        "pins" if mode.has_extensions => mode.pins(room_or_current(mode, "")?),
+        "pins" => {
+            let room = room_or_current(mode, "")?;
+            mode.send_and_wait(
+                AwaitedRequest::Pins,
+                ClientFrame::Pins { room, before: None },
+            );
+        }
         "history" => history(mode, rest)?,
         "search" | "find" if rest.is_empty() => return Err(usage("search")),
         "search" | "find" => search(mode, rest),
@@ -216,6 +222,7 @@ fn join(mode: &mut TextMode, name: &str) -> Result<(), InputError> {
                 room,
                 since: None,
                 limit,
+                short_read: false,
             },
         ),
         // Direct conversations have no join request, so `/join @bob` shows the latest messages instead.
@@ -236,7 +243,7 @@ fn create(mode: &mut TextMode, name: &str) -> Result<(), InputError> {
     let room @ RoomRef::Private(_) = RoomRef::parse(name)? else {
         return Err(usage("create"));
     };
-    let request = ClientFrame::Account(AccountRequest::Create { room });
+    let request = ClientFrame::Create { room };
     mode.send_and_wait(AwaitedRequest::Join, request);
     Ok(())
 }
@@ -252,12 +259,12 @@ fn set_members(mode: &mut TextMode, names: &str, on: bool) -> Result<(), InputEr
         return Err(usage("create"));
     }
     for user in people {
-        mode.send(ClientFrame::Account(AccountRequest::Member {
+        mode.send(ClientFrame::Member {
             room: room.clone(),
             user,
             on,
             manager: false,
-        }));
+        });
     }
     Ok(())
 }
@@ -350,13 +357,11 @@ fn history(mode: &mut TextMode, rest: &str) -> Result<(), InputError> {
 
 fn search(mode: &mut TextMode, query: &str) {
     let query = dates::in_microseconds(query, &mode.zone, mode.now);
-    if mode.has_extensions {
-        return mode.find(query);
-    }
     mode.send_and_wait(
         AwaitedRequest::Search,
-        ClientFrame::Search {
+        ClientFrame::Find {
             query,
+            exclude: None,
             room: None,
             before: None,
             limit: None,

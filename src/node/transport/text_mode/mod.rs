@@ -15,13 +15,13 @@
 //!
 //! So `printf 'bob\n/join ops\nhello\n' | nc` says hello in `ops`, and only after joining it.
 
-mod extensions;
 pub(crate) mod greeting;
 mod held_edits;
 mod input;
 mod line_editing;
 mod line_parts;
 mod name_claim;
+mod paging;
 mod presence;
 mod recent_messages;
 mod render;
@@ -38,9 +38,9 @@ use chat_protocol::MessageId;
 use chat_protocol::accounts::Access;
 use chat_protocol::names::RoomRef;
 use chat_protocol::paging::PrintedUrgent;
-use chat_protocol::requests::{AnyFrame, TeamInfo};
+use chat_protocol::requests::TeamInfo;
 use chat_protocol::server::MessageUpdate;
-use chat_protocol::{ClientFrame, Re, Refusal, Request, ServerFrame, Ts, Uid};
+use chat_protocol::{ClientFrame, Re, Refusal, Request, Response, ServerFrame, Ts, Uid};
 pub use greeting::HINT;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
@@ -77,9 +77,6 @@ pub struct TextMode {
     rooms: BTreeMap<String, String>,
     /// Requests that the connection has to handle.
     requests: VecDeque<Request>,
-    /// Whether the connection also takes `extension_lines`.
-    has_extensions: bool,
-    extension_lines: VecDeque<String>,
     printed_urgent: PrintedUrgent,
     /// The request whose response must arrive before the next line is handled.
     awaited: Option<AwaitedRequest>,
@@ -149,8 +146,6 @@ impl TextMode {
             current: None,
             rooms: BTreeMap::new(),
             requests: VecDeque::new(),
-            has_extensions: false,
-            extension_lines: VecDeque::new(),
             printed_urgent: PrintedUrgent::default(),
             awaited: None,
             unanswered: UnansweredTexts::default(),
@@ -168,13 +163,6 @@ impl TextMode {
         TextMode {
             access,
             team,
-            ..self
-        }
-    }
-
-    pub(crate) fn with_extensions(self) -> TextMode {
-        TextMode {
-            has_extensions: true,
             ..self
         }
     }
@@ -214,7 +202,7 @@ impl TextMode {
     }
 
     pub fn has_requests(&self) -> bool {
-        !self.requests.is_empty() || !self.extension_lines.is_empty()
+        !self.requests.is_empty()
     }
 
     /// Returns whether the next line must wait for the response to a request.
@@ -234,8 +222,8 @@ impl TextMode {
     }
 
     /// Writes a frame from the server to `out` as plain text. Leaves out frames that are of no interest to a person.
-    pub fn frame(&mut self, frame: &ServerFrame, out: &mut Vec<u8>) {
-        render::frame(self, frame, out);
+    pub fn frame(&mut self, response: &Response, out: &mut Vec<u8>) {
+        render::frame(self, response, out);
     }
 
     /// Writes a frame to `out` as plain text, like [`TextMode::frame`]. The frame is already encoded as a line of JSON.
@@ -252,19 +240,13 @@ impl TextMode {
         out: &mut Vec<u8>,
     ) {
         let lines = std::str::from_utf8(lines).unwrap_or_default().lines();
-        for frame in lines.filter_map(|line| AnyFrame::decode(line).ok()) {
-            match frame {
-                AnyFrame::Released(ServerFrame::MessageUpdate(update))
-                    if is_app(&update.id.uid()) =>
-                {
+        for Response { frame, re } in lines.filter_map(|line| Response::decode(line).ok()) {
+            match presence::of_guests_only(frame, &is_guest) {
+                Some(ServerFrame::MessageUpdate(update)) if is_app(&update.id.uid()) => {
                     self.update_of_app(update, tokio::time::Instant::now().into_std(), out);
                 }
-                AnyFrame::Released(frame) => {
-                    if let Some(frame) = presence::of_guests_only(frame, &is_guest) {
-                        self.frame(&frame, out);
-                    }
-                }
-                AnyFrame::Extension(frame) => self.extension_frame(frame, out),
+                Some(frame) => self.frame(&Response { frame, re }, out),
+                None => {}
             }
         }
     }
@@ -277,10 +259,7 @@ impl TextMode {
     /// Queues a request whose response must arrive before the next line is handled.
     fn send_and_wait(&mut self, asked: AwaitedRequest, frame: ClientFrame) {
         self.awaited = Some(asked);
-        self.requests.push_back(Request {
-            re: Some(Re::Text(AWAITED_RE.to_owned())),
-            frame,
-        });
+        self.queue(AWAITED_RE, frame);
     }
 
     /// Queues a request. The next line need not wait for its response.
@@ -289,6 +268,10 @@ impl TextMode {
             ClientFrame::Send { .. } => TEXT_RE,
             _ => COMMAND_RE,
         };
+        self.queue(re, frame);
+    }
+
+    fn queue(&mut self, re: &str, frame: ClientFrame) {
         let re = Some(Re::Text(re.to_owned()));
         self.requests.push_back(Request { re, frame });
     }

@@ -145,6 +145,8 @@ pub(super) fn sign_in(mode: &mut TextMode, arguments: &str, out: &mut Vec<u8>) {
                 },
                 admin: None,
                 brief: false,
+                device: None,
+                no_token: false,
             },
         ),
         Err(refusal) => write_notice(out, &refusal.message),
@@ -198,6 +200,8 @@ fn send_claim(mode: &mut TextMode, name: UserName) {
         claim,
         admin: None,
         brief: false,
+        device: None,
+        no_token: false,
     };
     mode.send_and_wait(AwaitedRequest::ClaimName, join);
 }

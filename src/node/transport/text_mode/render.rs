@@ -1,29 +1,32 @@
 //! Shows the server's frames to a person, as text.
 
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::OPEN_WARNING;
 use chat_protocol::server::{
-    CloseReason, Disconnect, ErrorFrame, History, Message, MessageUpdate, Renamed, Results, Room,
-    RoomInfo, Session, TopicChanged, UserLeft, UserListUpdate,
+    CloseReason, Disconnect, ErrorFrame, History, Message, MessageUpdate, Renamed, Room, RoomInfo,
+    Session, TopicChanged, UserLeft, UserListUpdate,
 };
-use chat_protocol::{ClientFrame, ErrorCode, Re, ServerFrame, account_text, counted};
+use chat_protocol::{ClientFrame, ErrorCode, Re, Response, ServerFrame, account_text, counted};
 use unicode_width::UnicodeWidthStr;
 
 use super::line_parts::{self, write_notice};
 use super::room_states::MOVING_RE;
 use super::{
-    AWAITED_RE, AwaitedRequest, CurrentUser, FIRST_ROOM, TEXT_RE, TextMode, WHO_USERS_MAX, input,
-    name_claim,
+    AWAITED_RE, AwaitedRequest, COMMAND_RE, CurrentUser, FIRST_ROOM, TEXT_RE, TextMode,
+    WHO_USERS_MAX, input, name_claim,
 };
 
 /// Columns for a room's name in the list of rooms.
 const ROOM_COLUMNS: usize = 16;
 
-pub(super) fn frame(mode: &mut TextMode, frame: &ServerFrame, out: &mut Vec<u8>) {
-    match frame {
+pub(super) fn frame(mode: &mut TextMode, response: &Response, out: &mut Vec<u8>) {
+    let re = match &response.re {
+        Some(Re::Text(re)) => Some(re.as_str()),
+        _ => None,
+    };
+    match &response.frame {
         ServerFrame::Session(session) => session_opened(mode, session, out),
-        ServerFrame::Room(room) if room.re == Some(Re::Text(MOVING_RE.to_owned())) => {
+        ServerFrame::Room(room) if re == Some(MOVING_RE) => {
             mode.moved(room, out);
         }
         ServerFrame::Room(room) => room_entered(mode, room, out),
@@ -44,41 +47,76 @@ pub(super) fn frame(mode: &mut TextMode, frame: &ServerFrame, out: &mut Vec<u8>)
         }
         ServerFrame::Renamed(renamed) => self::renamed(mode, renamed, out),
         ServerFrame::Rooms(list) => rooms(mode, &list.rooms, out),
-        ServerFrame::Topic(topic) => topic_changed(mode, topic, out),
+        ServerFrame::Topic(topic) => topic_changed(mode, topic, re, out),
         ServerFrame::NewMessage(message) => new_message(mode, message, out),
         ServerFrame::MessageUpdate(update) => message_updated(mode, update, out),
         ServerFrame::History(history) => self::history(mode, history, out),
-        ServerFrame::Results(results) => self::results(mode, results, out),
+        ServerFrame::Found {
+            messages,
+            more,
+            indexed,
+            notes,
+        } => {
+            notes
+                .iter()
+                .flatten()
+                .for_each(|note| write_notice(out, note));
+            results(mode, messages, *more, *indexed, out);
+        }
+        ServerFrame::Pins { messages, more, .. } => pins(mode, messages, *more, out),
         ServerFrame::Gap(gap) => {
             mode.recent.forget_texts(Some(&gap.room), None);
             let text = "some messages are missing here; /history shows the newest";
             room_notice(mode, &gap.room, text, out);
         }
-        ServerFrame::Account(answer) => {
-            if let AccountAnswer::Expelled { room, now } = answer
-                && lose_room(mode, room, now.as_deref(), out)
-            {
-                return;
+        ServerFrame::RoomState(told) => mode.take_room_state(told.clone(), out),
+        ServerFrame::Expired { room, before } => {
+            mode.recent.forget_texts(room.as_deref(), Some(*before))
+        }
+        // An import was undone, for example.
+        ServerFrame::HistoryChanged {} => mode.recent.forget_texts(None, None),
+        ServerFrame::UrgentMessages { messages } => {
+            if re == Some(COMMAND_RE) {
+                write_lines(mode, &response.frame, out);
             }
-            let time = |ts| line_parts::date_time(ts, &mode.zone);
-            let mut lines = account_text::lines(answer, time);
-            account_text::mark_external(&mut lines, answer, |uid| mode.is_external(uid));
-            for line in lines {
-                write_notice(out, &line);
+            mode.show_urgent(messages, out);
+        }
+        ServerFrame::Expelled { room, now } => {
+            if !lose_room(mode, room, now.as_deref(), out) {
+                write_lines(mode, &response.frame, out);
+            }
+        }
+        ServerFrame::SignOnDue { until, .. } => {
+            // The node repeats a limit whenever one of the user's devices connects.
+            if std::mem::replace(&mut mode.sign_on_until, *until) != *until {
+                write_lines(mode, &response.frame, out);
             }
         }
         ServerFrame::Disconnect(disconnect) => disconnected(disconnect, out),
-        ServerFrame::Error(error) => self::error(mode, error, out),
+        ServerFrame::Error(error) => self::error(mode, error, re, out),
         // Shows nothing, because the sender also gets the message itself, like everybody in the room.
         ServerFrame::Sent(_) => {
             mode.unanswered.pop_answered();
         }
-        // Text mode does not request some of these frames, and the others would only clutter the screen.
-        ServerFrame::Connect(_)
-        | ServerFrame::Typing(_)
-        | ServerFrame::Read(_)
-        | ServerFrame::Pong(_)
-        | ServerFrame::Stats(_) => {}
+        notice @ (ServerFrame::Rank { .. }
+        | ServerFrame::SignedIn { .. }
+        | ServerFrame::Invited { .. }
+        | ServerFrame::Joined { .. }
+        | ServerFrame::Kept {}
+        | ServerFrame::Muted { .. }
+        | ServerFrame::Successor { .. }
+        | ServerFrame::PasswordReplaced { .. }
+        | ServerFrame::Retention { .. }
+        | ServerFrame::Uncalled { .. }) => write_lines(mode, notice, out),
+        answer if re == Some(COMMAND_RE) => write_lines(mode, answer, out),
+        // The other notices would only clutter the screen.
+        _ => {}
+    }
+}
+
+fn write_lines(mode: &TextMode, frame: &ServerFrame, out: &mut Vec<u8>) {
+    for line in frame.lines(|ts| line_parts::date_time(ts, &mode.zone)) {
+        write_notice(out, &line);
     }
 }
 
@@ -103,7 +141,7 @@ fn session_opened(mode: &mut TextMode, session: &Session, out: &mut Vec<u8>) {
         write_notice(out, OPEN_WARNING);
     }
     if mode.is_external(&session.uid) {
-        mode.send_and_wait(AwaitedRequest::FirstRoom, ClientFrame::Rooms);
+        mode.send_and_wait(AwaitedRequest::FirstRoom, ClientFrame::Rooms {});
     } else {
         input::auto_join(mode, FIRST_ROOM, out);
     }
@@ -295,8 +333,8 @@ fn rooms(mode: &mut TextMode, rooms: &[RoomInfo], out: &mut Vec<u8>) {
     }
 }
 
-fn topic_changed(mode: &mut TextMode, topic: &TopicChanged, out: &mut Vec<u8>) {
-    if mode.awaited == Some(AwaitedRequest::Topic) && topic.re.is_some() {
+fn topic_changed(mode: &mut TextMode, topic: &TopicChanged, re: Option<&str>, out: &mut Vec<u8>) {
+    if mode.awaited == Some(AwaitedRequest::Topic) && re.is_some() {
         mode.awaited = None;
     }
     let known = mode.rooms.get_mut(&topic.room);
@@ -403,35 +441,38 @@ fn message_block(
 }
 
 /// Shows search results from the oldest to the newest, like everything on the screen.
-fn results(mode: &mut TextMode, results: &Results, out: &mut Vec<u8>) {
+fn results(
+    mode: &mut TextMode,
+    messages: &[Message],
+    more: bool,
+    is_indexed: bool,
+    out: &mut Vec<u8>,
+) {
     if mode.awaited == Some(AwaitedRequest::Search) {
         mode.awaited = None;
     }
-    if results.indexed == Some(false) {
+    if !is_indexed {
         write_notice(
             out,
             "the search does not cover all messages yet; try again later",
         );
     }
-    if results.messages.is_empty() {
+    if messages.is_empty() {
         return write_notice(out, "nothing was found");
     }
-    let newest = if results.more { ", the newest" } else { "" };
+    let newest = if more { ", the newest" } else { "" };
     write_notice(
         out,
-        &format!(
-            "{} found{newest}:",
-            counted(results.messages.len(), "message")
-        ),
+        &format!("{} found{newest}:", counted(messages.len(), "message")),
     );
-    for message in results.messages.iter().rev() {
+    for message in messages.iter().rev() {
         self::message(mode, message, out);
     }
     write_notice(out, "end");
 }
 
 /// Shows pinned messages, which arrive with the newest first.
-pub(super) fn pins(mode: &mut TextMode, messages: &[Message], more: bool, out: &mut Vec<u8>) {
+fn pins(mode: &mut TextMode, messages: &[Message], more: bool, out: &mut Vec<u8>) {
     mode.awaited
         .take_if(|awaited| *awaited == AwaitedRequest::Pins);
     if messages.is_empty() {
@@ -509,12 +550,9 @@ fn disconnected(disconnect: &Disconnect, out: &mut Vec<u8>) {
     }
 }
 
-fn error(mode: &mut TextMode, error: &ErrorFrame, out: &mut Vec<u8>) {
-    let asked = match &error.re {
-        Some(Re::Text(mark)) if mark == AWAITED_RE => mode.awaited.take(),
-        _ => None,
-    };
-    let is_text = matches!(&error.re, Some(Re::Text(mark)) if mark == TEXT_RE);
+fn error(mode: &mut TextMode, error: &ErrorFrame, re: Option<&str>, out: &mut Vec<u8>) {
+    let asked = mode.awaited.take_if(|_| re == Some(AWAITED_RE));
+    let is_text = re == Some(TEXT_RE);
     match (&error.code, &error.suggestion) {
         (ErrorCode::NameTaken, Some(free)) if asked == Some(AwaitedRequest::ClaimName) => {
             name_claim::handle_taken(mode, free);

@@ -73,7 +73,12 @@ impl TextMode {
                 let limit = Some(JOIN_MESSAGES);
                 self.requests.push_back(Request {
                     re: Some(Re::Text(MOVING_RE.to_owned())),
-                    frame: ClientFrame::Join { room, since, limit },
+                    frame: ClientFrame::Join {
+                        room,
+                        since,
+                        limit,
+                        short_read: false,
+                    },
                 });
             }
         }

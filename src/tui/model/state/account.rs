@@ -1,8 +1,7 @@
 //! The state that the account's commands and dialogs keep between two steps, and that of an SSH session.
 
 use chat_protocol::accounts::TicketCode;
-use chat_protocol::requests::ExtensionBody;
-use chat_protocol::{RoomRef, Ts, Uid};
+use chat_protocol::{RoomRef, ServerFrame, Ts, Uid};
 
 use crate::model::factor_prompt::FactorExchange;
 
@@ -18,7 +17,7 @@ pub(crate) struct Account {
     /// When the client last reminded the user to sign on again, while that is due.
     pub sign_on_reminded: Option<Ts>,
     /// A reminder that waits until a room is loaded and can show it.
-    pub sign_on_reminder: Option<ExtensionBody>,
+    pub sign_on_reminder: Option<ServerFrame>,
     pub factor: FactorExchange,
     /// The ids of what `/devices` has numbered after the devices.
     pub credential_ids: Vec<String>,

@@ -4,9 +4,9 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use chat_client::{Command, Priority};
-use chat_protocol::requests::{Answer, AnyFrame, AnyRequest, Page, Paged, TypedRequest};
+use chat_protocol::requests::{Answer, Page, Paged, TypedRequest};
 use chat_protocol::server::ErrorFrame;
-use chat_protocol::{ErrorCode, Re, RoomRef, ServerFrame};
+use chat_protocol::{ClientFrame, ErrorCode, Re, RoomRef, ServerFrame};
 
 use super::requests::RoomList;
 use super::{RoomRequest, State};
@@ -84,7 +84,7 @@ pub(crate) struct Pending {
 #[derive(Clone)]
 pub(crate) enum Handler {
     /// Takes the frame that answers, or `None` if that was lost.
-    Function(Stored<Option<AnyFrame>>),
+    Function(Stored<Option<ServerFrame>>),
     /// See [`Asking::for_room`].
     Room(String, RoomRequest),
 }
@@ -119,12 +119,12 @@ impl State {
     }
 
     /// Sends a request whose answer does not matter, such as `typing`.
-    pub(crate) fn tell_node(&mut self, request: impl Into<AnyRequest>) {
+    pub(crate) fn tell_node(&mut self, request: impl Into<ClientFrame>) {
         self.push_request(request.into(), None);
     }
 
     /// Returns the request's id.
-    fn push_request(&mut self, request: AnyRequest, priority: Option<Priority>) -> i64 {
+    fn push_request(&mut self, request: ClientFrame, priority: Option<Priority>) -> i64 {
         let re = self.next_request_id;
         self.next_request_id += 1;
         self.requests.outgoing.push(Command::Ask {
@@ -197,7 +197,7 @@ impl<R: TypedRequest> Asking<'_, R> {
     ) -> Outcome {
         let on_failure = Arc::clone(&self.on_failure);
         let finish = store(
-            move |state, frame: Option<AnyFrame>| match answer_in(frame) {
+            move |state, frame: Option<ServerFrame>| match answer_in(frame) {
                 Ok(answer) => handle(state, answer).into_effects(state),
                 Err(failure) => on_failure(state, failure),
             },
@@ -261,9 +261,9 @@ fn store<T, H: Handled>(handle: impl FnOnce(&mut State, T) -> H + Keepable) -> S
     Arc::new(move |state, input| handle.clone()(state, input).into_effects(state))
 }
 
-fn answer_in<A: Answer>(frame: Option<AnyFrame>) -> Result<A, Failure> {
+fn answer_in<A: Answer>(frame: Option<ServerFrame>) -> Result<A, Failure> {
     let error = match &frame {
-        Some(AnyFrame::Released(ServerFrame::Error(error))) => Some(Box::new(error.clone())),
+        Some(ServerFrame::Error(error)) => Some(Box::new(error.clone())),
         _ => None,
     };
     let failure = |code, why: &str| Failure {
@@ -273,9 +273,7 @@ fn answer_in<A: Answer>(frame: Option<AnyFrame>) -> Result<A, Failure> {
     };
     match frame {
         None => Err(failure(None, CONNECTION_LOST)),
-        Some(AnyFrame::Released(ServerFrame::Error(error)))
-            if error.code != ErrorCode::UnknownType =>
-        {
+        Some(ServerFrame::Error(error)) if error.code != ErrorCode::UnknownType => {
             Err(failure(Some(error.code), &error.message))
         }
         // A node that answers with another frame does not know the request either, so a retry would not help.

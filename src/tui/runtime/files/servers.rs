@@ -43,8 +43,8 @@ impl KnownServers {
                     token: session.token.clone(),
                 });
             }
-            (ClientEvent::Frame(frame), Some(known)) => {
-                if let ServerFrame::Session(session) = &**frame {
+            (ClientEvent::Frame(response), Some(known)) => {
+                if let ServerFrame::Session(session) = &response.frame {
                     known.token.clone_from(&session.token);
                 }
             }

@@ -125,15 +125,17 @@ fn a_first_unread_message_that_is_far_back_is_loaded() {
     assert_eq!(range, HistoryRange::UpTo(all[100].id.clone()));
     let messages = all[..=100].to_vec();
     let re = Some(Re::Number(re));
-    alice.receive_frame(ServerFrame::History(History {
+    alice.receive_answer(
         re,
-        room: "lobby".to_owned(),
-        messages,
-        updates: Vec::new(),
-        more: false,
-        since: None,
-        with: None,
-    }));
+        ServerFrame::History(History {
+            room: "lobby".to_owned(),
+            messages,
+            updates: Vec::new(),
+            more: false,
+            since: None,
+            with: None,
+        }),
+    );
     alice.sees("─ new ─");
     alice.sees("line 101.");
     alice.sees("399 new ↓");

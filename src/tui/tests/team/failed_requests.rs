@@ -83,7 +83,8 @@ fn a_lost_answer_that_nobody_waits_for_is_not_reported() {
 
 #[test]
 fn a_node_that_answers_with_another_frame_counts_as_too_old() {
-    for (command, kind) in AWAITED {
+    // `/team` makes one of several requests, and shows whatever answers it.
+    for (command, kind) in AWAITED.iter().filter(|(_, kind)| *kind != "team") {
         let mut alice = after(command, &[kind]);
         alice.answer(kind, json!({"type": "ok"}));
         alice.sees("too old");

@@ -160,7 +160,7 @@ fn a_failed_sign_in_at_another_server_leads_back_to_the_copy() {
     let refusal = chat_protocol::Refusal::new(chat_protocol::ErrorCode::Forbidden, "no");
     alice.client_event(chat_client::ClientEvent::NameRefused {
         name: chat_protocol::UserName::parse("ann").unwrap(),
-        error: chat_protocol::server::ErrorFrame::new(None, refusal),
+        error: chat_protocol::server::ErrorFrame::from(refusal),
     });
     alice.ctrl('c');
     let retry = Effect::Net(chat_client::Command::Retry);

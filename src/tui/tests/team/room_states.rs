@@ -81,7 +81,7 @@ fn an_external_member_begins_in_their_room_without_an_error() {
     let refusal = Refusal::new(ErrorCode::NoSuchRoom, "there is no room lobby");
     alice.client_event(ClientEvent::JoinRefused {
         room: RoomRef::parse("lobby").unwrap(),
-        error: ErrorFrame::new(None, refusal),
+        error: ErrorFrame::from(refusal),
     });
     alice.counted(json!([entry("design", 0, 0, None)]), 0);
     alice.joined("design", Vec::new(), false);

@@ -127,7 +127,7 @@ fn open_threads(alice: &mut TestClient) {
 }
 
 fn hear_code(alice: &mut TestClient) {
-    let re = alice.request_id(|frame| matches!(frame, ClientFrame::Account(_)));
+    let re = alice.request_id(|frame| matches!(frame, ClientFrame::CreateTicket { .. }));
     alice.hear(json!({"type": "ticket", "re": re, "for": "device", "ticket": "K7QF2M4Z", "url": "https://chat.example/#code=K7QF2M4Z", "expires": 0}));
     assert!(matches!(alice.state.overlay, Overlay::Link(_)));
 }

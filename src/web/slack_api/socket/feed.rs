@@ -108,7 +108,11 @@ impl Feed {
                         return;
                     }
                     // The session has lost a room, or the room has become private.
-                    Ok(ServerFrame::Account(_)) => {
+                    Ok(
+                        ServerFrame::Expelled { .. }
+                        | ServerFrame::Invited { .. }
+                        | ServerFrame::Joined { .. },
+                    ) => {
                         self.joined = Vec::new();
                         self.refresh_at = Instant::now();
                     }

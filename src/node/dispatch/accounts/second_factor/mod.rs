@@ -8,8 +8,6 @@ mod checking;
 mod tokens;
 mod totp;
 
-use std::net::IpAddr;
-
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank};
@@ -44,7 +42,6 @@ const NAMES_MAX: usize = 200;
 pub(in crate::dispatch) async fn change(
     context: &RequestContext,
     request: request::SecondFactor,
-    from: IpAddr,
 ) -> Result<answer::SecondFactor, Refusal> {
     let shared = &context.shared;
     let uid = &context.user.uid;
@@ -57,7 +54,7 @@ pub(in crate::dispatch) async fn change(
             let name = shared.accounts.look(|accounts| accounts.name_of(uid));
             setup = Some(checking::new_setup(shared, &name)?);
         }
-        Some(FactorAction::On) => turn_on(context, request, from).await?,
+        Some(FactorAction::On) => turn_on(context, request).await?,
         Some(FactorAction::Off)
             if shared
                 .accounts
@@ -88,11 +85,8 @@ pub(in crate::dispatch) async fn change(
 }
 
 /// It needs the password, or a thief with a device could lock the member out.
-async fn turn_on(
-    context: &RequestContext,
-    request: request::SecondFactor,
-    from: IpAddr,
-) -> Result<(), Refusal> {
+async fn turn_on(context: &RequestContext, request: request::SecondFactor) -> Result<(), Refusal> {
+    let from = context.address;
     let shared = &context.shared;
     let uid = &context.user.uid;
     let id = request.setup.ok_or_else(|| missing("setup"))?;
@@ -157,8 +151,7 @@ fn check_lacks_factor(shared: &Shared, uid: &Uid) -> Result<(), Refusal> {
 pub(in crate::dispatch) async fn policy(
     shared: &Shared,
     actor: &Actor,
-    required: Option<bool>,
-    reset: Option<UserRef>,
+    request::SecondFactorPolicy { required, reset }: request::SecondFactorPolicy,
 ) -> Result<answer::SecondFactorPolicy, Refusal> {
     actor.require(
         Rank::Administrator,

@@ -1,4 +1,4 @@
-//! A node that does not know a member's second factor lets the password alone in: one that is cut off, or too old. So
+//! A node that does not know a member's second factor lets the password alone in, for example one that is cut off. So
 //! a token says whether its node knew the factor, and other nodes refuse the devices that came past it.
 
 use chat_protocol::presence::UserRecord;

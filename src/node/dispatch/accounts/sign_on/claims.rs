@@ -30,7 +30,7 @@ pub(super) enum Claim {
         uid: Uid,
         password_at: Ts,
     },
-    /// A new user or a guest. For older nodes only a password makes a member, so `hash` is that of a random one.
+    /// A new user or a guest. In the facts, only a password makes a member, so `hash` is that of a random one.
     NewMember {
         uid: Uid,
         name: UserName,

@@ -159,7 +159,7 @@ async fn store(
 fn issue_token(shared: &Shared, request: &SignOn, uid: &Uid) -> Result<String, Refusal> {
     let now = shared.now();
     let (name, sign_in) = shared.accounts.look(|accounts| {
-        // A first sign-on on both sides of a partition sets two random passwords, and nodes of all versions sign out the
+        // A first sign-on on both sides of a partition sets two random passwords, and the nodes sign out the
         // devices of the later one. This device has used neither, so it names a time just after its own.
         let after = i64::from(accounts.has_random_password(uid));
         let sign_in = DeviceSignIn {

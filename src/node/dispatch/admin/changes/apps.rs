@@ -1,15 +1,14 @@
 //! Creates and revokes an app, replaces its token, and changes its rooms.
 
-use chat_protocol::accounts::AccountAnswer;
 use chat_protocol::admin::{AppKind, Credential};
 use chat_protocol::limits::APP_ROOMS_MAX;
-use chat_protocol::{Refusal, RoomName, Uid, UserName};
+use chat_protocol::{Refusal, RoomName, Uid, UserName, answer};
 
 use super::{
     Admin, Attempt, Outcome, invalid, line_with, parse_rooms, report, unchanged, unconfirmed_line,
 };
 use crate::accounts::facts::AppAccount;
-use crate::dispatch::accounts::{AccountOutcome, moderation};
+use crate::dispatch::accounts::moderation;
 use crate::dispatch::apps;
 
 /// Returns `None` also for a revoked app.
@@ -83,7 +82,8 @@ pub(super) async fn create(
             ),
         )?;
     }
-    let made = apps::make(shared, actor, name.clone(), parse_rooms(rooms)?, read).await?;
+    let answer::App { token, url, .. } =
+        apps::make(shared, actor, name.clone(), parse_rooms(rooms)?, read).await?;
     let verb = if before.is_some() {
         "Replaced"
     } else {
@@ -92,25 +92,23 @@ pub(super) async fn create(
     let mut report = report(format!(
         "{verb} {name}, which can {rights} {listed}. Copy its URL or token now, because they are not shown again."
     ));
-    if let AccountOutcome::Answer(AccountAnswer::App { token, url, .. }) = made {
-        let webhook = Credential {
-            label: "Webhook URL".to_owned(),
-            path: Some(format!("hook/{token}")),
-            value: token.clone(),
-            url,
-        };
-        let token = Credential {
-            label: "Token".to_owned(),
-            value: token,
-            path: None,
-            url: None,
-        };
-        report.credentials = if kind == AppKind::Webhook {
-            vec![webhook, token]
-        } else {
-            vec![token, webhook]
-        };
-    }
+    let webhook = Credential {
+        label: "Webhook URL".to_owned(),
+        path: Some(format!("hook/{token}")),
+        value: token.clone(),
+        url,
+    };
+    let token = Credential {
+        label: "Token".to_owned(),
+        value: token,
+        path: None,
+        url: None,
+    };
+    report.credentials = if kind == AppKind::Webhook {
+        vec![webhook, token]
+    } else {
+        vec![token, webhook]
+    };
     Ok(report)
 }
 

@@ -1,8 +1,8 @@
 //! Sets the members of a group, or deletes it.
 
-use chat_protocol::Uid;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::requests::Group;
+use chat_protocol::{Uid, request};
 
 use super::{Attempt, Outcome, invalid, report};
 use crate::dispatch::admin::lists::find_group;
@@ -68,7 +68,11 @@ pub(super) async fn delete(attempt: &Attempt<'_>, name: &str) -> Outcome {
             names(&group)
         ),
     )?;
-    groups::set(attempt.admin.shared, attempt.admin.actor, &group.name, &[]).await?;
+    let emptied = request::SetGroup {
+        name: group.name.clone(),
+        users: Vec::new(),
+    };
+    groups::set(attempt.admin.shared, attempt.admin.actor, emptied).await?;
     Ok(report(format!("Deleted the group @{}.", group.name)))
 }
 
@@ -80,13 +84,11 @@ async fn store(attempt: &Attempt<'_>, name: &str, mut members: Vec<Uid>) -> Outc
     }
     members.sort_unstable();
     members.dedup();
-    let stored = groups::set(
-        attempt.admin.shared,
-        attempt.admin.actor,
-        name.trim(),
-        &Vec::from_iter(members.into_iter().map(UserRef::Uid)),
-    )
-    .await?;
+    let change = request::SetGroup {
+        name: name.trim().to_owned(),
+        users: members.into_iter().map(UserRef::Uid).collect(),
+    };
+    let stored = groups::set(attempt.admin.shared, attempt.admin.actor, change).await?;
     let group = find_group(attempt.admin, name)?;
     Ok(report(format!(
         "@{} notifies {}.\n{}",

@@ -5,7 +5,7 @@ use chat_protocol::admin::ChangeReport;
 use chat_protocol::limits::{INVITATION_DAYS_MAX, INVITATION_USES_MAX};
 use chat_protocol::requests::InvitationAction;
 use chat_protocol::times::parse_days;
-use chat_protocol::{Refusal, RoomRef, counted};
+use chat_protocol::{Refusal, RoomRef, counted, request};
 
 use super::{Admin, Attempt, Outcome, invalid, parse_number, parse_rooms, report, with_link};
 use crate::dispatch::accounts::{external_members, team, tickets};
@@ -127,9 +127,18 @@ pub(super) async fn invite_external(
     )?;
     Ok(created(
         attempt,
-        external_members::invite(shared, actor, &rooms, Some(days), Some(uses), until)
-            .await?
-            .ticket,
+        external_members::invite(
+            shared,
+            actor,
+            request::InviteExternal {
+                rooms: rooms.clone(),
+                days: Some(days),
+                uses: Some(uses),
+                until,
+            },
+        )
+        .await?
+        .ticket,
     ))
 }
 
@@ -150,16 +159,12 @@ pub(super) async fn team_link(attempt: &Attempt<'_>, replaces: bool) -> Outcome 
             "The current link will stop working. People who have joined stay.",
         )?;
     }
-    let link = team::invitation(
-        shared,
-        actor,
-        Some(if replaces {
-            InvitationAction::Replace
-        } else {
-            InvitationAction::Create
-        }),
-    )
-    .await?;
+    let action = Some(if replaces {
+        InvitationAction::Replace
+    } else {
+        InvitationAction::Create
+    });
+    let link = team::invitation(shared, actor, request::TeamInvitation { action }).await?;
     let expires = link
         .expires
         .map(|time| attempt.admin.format_time(time))
@@ -177,6 +182,7 @@ pub(super) async fn revoke(attempt: &Attempt<'_>, id: String) -> Outcome {
         "Revoke invitation",
         &format!("The invitation {described} will stop working. People who have used it stay."),
     )?;
-    tickets::list(attempt.admin.shared, attempt.admin.actor, Some(id)).await?;
+    let revoke = request::Tickets { revoke: Some(id) };
+    tickets::list(attempt.admin.shared, attempt.admin.actor, revoke).await?;
     Ok(report(format!("Revoked the invitation {described}.")))
 }

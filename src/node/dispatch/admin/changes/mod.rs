@@ -236,7 +236,8 @@ impl Attempt<'_> {
 
     /// Call it before a change that answers with a credential.
     fn require_secure(&self) -> Result<(), Refusal> {
-        self.admin.is_secure.then_some(()).ok_or_else(not_secure)
+        let is_secure = self.admin.session.is_none_or(|session| session.is_secure);
+        is_secure.then_some(()).ok_or_else(not_secure)
     }
 
     /// Returns `None` for an empty text, and the time 0 for `never`.

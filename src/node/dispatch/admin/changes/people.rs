@@ -7,7 +7,7 @@ use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::requests::EndedInvitations;
 use chat_protocol::text::parse_reason;
 use chat_protocol::times::parse_minutes;
-use chat_protocol::{Uid, UserName, counted};
+use chat_protocol::{Uid, UserName, counted, request};
 
 use super::{
     Admin, Attempt, Outcome, Target, invalid, line_with, report, unchanged, unconfirmed_line,
@@ -71,7 +71,7 @@ pub(super) async fn ban(attempt: &Attempt<'_>, target: Target, reason: &str) -> 
         )
     };
     attempt.confirm(&format!("Ban {name}"), &effect)?;
-    let banned = moderation::remove(shared, actor, &target.user(), true, &reason).await?;
+    let banned = moderation::set_ban(shared, actor, &target.user(), true, &reason).await?;
     let mut text = format!("Banned {name}.");
     if banned.open {
         text += "\nThe chat is open, so they can come back under another name. Make it invite-only to prevent that.";
@@ -165,7 +165,7 @@ pub(super) async fn unban(attempt: &Attempt<'_>, target: Target) -> Outcome {
         &format!("Unban {name}"),
         &format!("{name} will get their access back, with their role, devices and apps."),
     )?;
-    let lifted = moderation::remove(shared, actor, &target.user(), false, "").await?;
+    let lifted = moderation::set_ban(shared, actor, &target.user(), false, "").await?;
     Ok(report(format!(
         "Unbanned {name}.{}{}",
         line_with(
@@ -179,7 +179,11 @@ pub(super) async fn unban(attempt: &Attempt<'_>, target: Target) -> Outcome {
 pub(super) async fn erase(attempt: &Attempt<'_>, target: Target) -> Outcome {
     let Admin { shared, actor, .. } = attempt.admin;
     let name = &target.name;
-    let erased = erasing::erase(shared, actor, &target.user(), attempt.is_confirmed).await?;
+    let erase = request::Erase {
+        user: target.user(),
+        confirm: Some(attempt.is_confirmed),
+    };
+    let erased = erasing::erase(shared, actor, erase).await?;
     let what = format!(
         "{}, {} and {}",
         counted(erased.messages, "message"),
@@ -224,15 +228,13 @@ pub(super) async fn silence(
             &format!("{name} will be able to write again."),
         )?;
     }
-    muting::mute(
-        shared,
-        actor,
-        &target.user(),
+    let mute = request::Mute {
+        user: target.user(),
         minutes,
-        None,
-        &parse_reason(reason)?,
-    )
-    .await?;
+        room: None,
+        why: parse_reason(reason)?,
+    };
+    muting::mute(shared, actor, mute).await?;
     Ok(report(match minutes {
         0 => format!("{name} can write again."),
         _ => format!(
@@ -281,7 +283,11 @@ pub(super) async fn reset_two_factor(attempt: &Attempt<'_>, target: Target) -> O
         }
         attempt.confirm("Reset two-factor authentication", &format!("The authenticator app and the recovery codes of {name} will stop working. Their password alone will let them in."))?;
     }
-    second_factor::policy(shared, actor, None, Some(target.user())).await?;
+    let reset = request::SecondFactorPolicy {
+        required: None,
+        reset: Some(target.user()),
+    };
+    second_factor::policy(shared, actor, reset).await?;
     Ok(report(format!(
         "Removed the two-factor authentication of {name}."
     )))

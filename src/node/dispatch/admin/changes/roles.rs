@@ -1,6 +1,7 @@
 //! Changes a person's role, and the rooms and the last day of an external member.
 
 use chat_protocol::fact::Rank;
+use chat_protocol::request;
 use chat_protocol::request::SetExternal;
 
 use super::people::{last_owner_line, with_revoked};
@@ -57,7 +58,15 @@ pub(super) async fn set_role(attempt: &Attempt<'_>, target: Target, role: Rank) 
             &format!("{name} will be {title}. {effect}"),
         )?;
     }
-    moderation::set_rank(shared, actor, &target.user(), role).await?;
+    moderation::set_rank(
+        shared,
+        actor,
+        request::Rank {
+            user: target.user(),
+            rank: role,
+        },
+    )
+    .await?;
     Ok(report(format!(
         "{name} is {title} now.{}",
         last_owner_line(attempt, &target)

@@ -3,7 +3,7 @@
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::request::SetExternal;
-use chat_protocol::{Refusal, RoomName, RoomRef, Uid};
+use chat_protocol::{Refusal, RoomName, RoomRef, Uid, request};
 
 use super::{Admin, Attempt, Outcome, invalid, line_with, report, unchanged};
 use crate::dispatch::accounts::external_members;
@@ -65,8 +65,15 @@ pub(super) async fn create(attempt: &Attempt<'_>, room: RoomRef) -> Outcome {
 }
 
 pub(super) async fn rename(attempt: &Attempt<'_>, room: &RoomRef, name: &str) -> Outcome {
-    let state =
-        room_states::rename(attempt.admin.shared, attempt.admin.actor, room, name.trim()).await?;
+    let state = room_states::rename(
+        attempt.admin.shared,
+        attempt.admin.actor,
+        request::RenameRoom {
+            room: room.clone(),
+            name: name.trim().to_owned(),
+        },
+    )
+    .await?;
     Ok(report(format!(
         "The room is named {} now.{}",
         state.room,
@@ -89,7 +96,12 @@ pub(super) async fn archive(attempt: &Attempt<'_>, room: &RoomRef) -> Outcome {
         line_with("These apps and webhooks will stop there", &webhooks)
     );
     attempt.ask(&format!("Archive {room}"), &effects, !webhooks.is_empty())?;
-    room_states::archive(shared, actor, room, true, true).await?;
+    let change = request::ArchiveRoom {
+        room: room.clone(),
+        on: Some(true),
+        confirm: Some(true),
+    };
+    room_states::archive(shared, actor, change).await?;
     Ok(report(format!(
         "Archived {room}.{}",
         line_with("These apps and webhooks have stopped there", &webhooks)
@@ -110,7 +122,12 @@ pub(super) async fn unarchive(attempt: &Attempt<'_>, room: &RoomRef) -> Outcome 
         &format!("Unarchive {room}"),
         &format!("People will be able to write in {room} again.{webhooks}"),
     )?;
-    room_states::archive(shared, actor, room, false, true).await?;
+    let change = request::ArchiveRoom {
+        room: room.clone(),
+        on: Some(false),
+        confirm: Some(true),
+    };
+    room_states::archive(shared, actor, change).await?;
     Ok(report(format!("{room} is active.")))
 }
 
@@ -202,7 +219,13 @@ async fn set_member(
         }
         room_members::join_for(shared, name, uid).await
     } else if shared.access().is_private(name) {
-        private_rooms::set_member(session.ok_or_else(needs_account)?, room, &user, on, false)
+        let change = request::Member {
+            room: room.clone(),
+            user,
+            on,
+            manager: false,
+        };
+        private_rooms::set_member(session.ok_or_else(needs_account)?, change)
             .await
             .map(drop)
     } else {

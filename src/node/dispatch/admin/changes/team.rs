@@ -6,7 +6,7 @@ use chat_protocol::fact::Rank;
 use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::time_units::{DAY_US, HOUR_US};
 use chat_protocol::times::parse_days;
-use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, RoomRef, Ts, counted};
+use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, RoomRef, Ts, counted, request};
 
 use super::{
     Admin, Attempt, Outcome, invalid, line_with, parse_rooms, report, unchanged, unconfirmed_line,
@@ -19,14 +19,12 @@ use crate::shared::Shared;
 const GUESTS_NAMED_MAX: usize = 20;
 
 pub(super) async fn set_name(attempt: &Attempt<'_>, name: String) -> Outcome {
-    let team = team::set(
-        attempt.admin.shared,
-        attempt.admin.actor,
-        Some(name),
-        None,
-        None,
-    )
-    .await?;
+    let change = request::SetTeam {
+        name: Some(name),
+        rooms: None,
+        welcomed: None,
+    };
+    let team = team::set(attempt.admin.shared, attempt.admin.actor, change).await?;
     Ok(report(
         team.name
             .map_or("The team has no name.".to_owned(), |name| {
@@ -36,15 +34,14 @@ pub(super) async fn set_name(attempt: &Attempt<'_>, name: String) -> Outcome {
 }
 
 pub(super) async fn set_rooms(attempt: &Attempt<'_>, rooms: &[String]) -> Outcome {
-    let mut rooms = team::set(
-        attempt.admin.shared,
-        attempt.admin.actor,
-        None,
-        Some(parse_rooms(rooms)?),
-        None,
-    )
-    .await?
-    .rooms;
+    let change = request::SetTeam {
+        name: None,
+        rooms: Some(parse_rooms(rooms)?),
+        welcomed: None,
+    };
+    let mut rooms = team::set(attempt.admin.shared, attempt.admin.actor, change)
+        .await?
+        .rooms;
     rooms.push(FIRST_ROOM.to_owned());
     Ok(report(format!("New members join {}.", rooms.join(", "))))
 }
@@ -115,7 +112,12 @@ pub(super) async fn set_retention(
         );
         attempt.ask("Set retention", &effects, deletes || now)?;
     }
-    retention::set(shared, actor, room, Some(days), now).await?;
+    let change = request::Retention {
+        room: room.cloned(),
+        days: Some(days),
+        now,
+    };
+    retention::set(shared, actor, change).await?;
     Ok(report(format!("Messages {state}.{start}")))
 }
 
@@ -265,7 +267,11 @@ pub(super) async fn allow_offline_copies(attempt: &Attempt<'_>, on: bool) -> Out
 pub(super) async fn require_two_factor(attempt: &Attempt<'_>, on: bool) -> Outcome {
     let Admin { shared, actor, .. } = attempt.admin;
     actor.require(Rank::Owner, "require two-factor authentication")?;
-    let before = second_factor::policy(shared, actor, None, None).await?;
+    let policy = |required| request::SecondFactorPolicy {
+        required,
+        reset: None,
+    };
+    let before = second_factor::policy(shared, actor, policy(None)).await?;
     let rule = if on { "required" } else { "optional" };
     if before.required == on {
         return Ok(unchanged(format!(
@@ -277,6 +283,6 @@ format!("Nobody will be able to sign in or join with a password alone. {} withou
 } else {
 "Members will be able to turn two-factor authentication off, and sign in with a password alone.".to_owned()
 })?;
-    second_factor::policy(shared, actor, Some(on), None).await?;
+    second_factor::policy(shared, actor, policy(Some(on))).await?;
     Ok(report(format!("Two-factor authentication is {rule}.")))
 }

@@ -111,7 +111,7 @@ fn concerns(entry: &AuditRecord, name: &String) -> bool {
 fn row(entry: &AuditRecord) -> Row {
     let by = entry.by.as_deref();
     let user = entry.user.as_deref().unwrap_or("somebody");
-    // Released commands print `Decision::words`, so those keep their wording.
+    // The answers to `audit_log` have `Decision::words`, which scripts may match, so those keep their wording.
     let words = match &entry.decision {
         Decision::Banned => format!("banned {user}"),
         Decision::SecondFactorAdded if by == Some(user) => {

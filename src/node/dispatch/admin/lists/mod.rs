@@ -52,18 +52,17 @@ impl Admin<'_> {
 
     pub(in crate::dispatch) async fn item(
         &self,
-        list: ListName,
-        id: &str,
+        request::AdminItem { list, id, .. }: request::AdminItem,
     ) -> Result<RowDetails, Refusal> {
         self.check_may_read(list)?;
         match list {
-            ListName::People => people::item(self, id).await,
-            ListName::Invitations => invitations::item(self, id),
-            ListName::Rooms => rooms::item(self, id).await,
-            ListName::Groups => groups::item(self, id),
-            ListName::Shifts => shifts::item(self, id),
-            ListName::Apps => apps::item(self, id).await,
-            ListName::Settings => team::setting(self, id),
+            ListName::People => people::item(self, &id).await,
+            ListName::Invitations => invitations::item(self, &id),
+            ListName::Rooms => rooms::item(self, &id).await,
+            ListName::Groups => groups::item(self, &id),
+            ListName::Shifts => shifts::item(self, &id),
+            ListName::Apps => apps::item(self, &id).await,
+            ListName::Settings => team::setting(self, &id),
             ListName::AuditLog | ListName::Status => {
                 Err(invalid("the rows of this list have no details"))
             }

@@ -80,7 +80,7 @@ fn offline_copies_setting(admin: &Admin<'_>) -> Setting {
 }
 
 fn all_settings(admin: &Admin<'_>) -> [Setting; 6] {
-    let team = team::show(admin.shared, admin.actor);
+    let team = team::settings(admin.shared, admin.actor);
     let is_open = admin.shared.announced_access().is_open();
     let (is_required, days) = admin.shared.accounts.look(|accounts| {
         (

@@ -7,7 +7,6 @@ mod threads;
 
 use std::collections::BTreeMap;
 
-use chat_protocol::requests::ExtensionBody;
 use chat_protocol::requests::offline_copy::{
     CopiedRoom, CopyPage, CopyScope, EXPIRY_DAYS, NEWEST_MAX, PINS_MAX, ROOMS_MAX, SAVED_MAX,
     SavedMark,
@@ -16,7 +15,9 @@ use chat_protocol::requests::restore::{BackupCoverage, Restore};
 use chat_protocol::retired::EpochDay;
 use chat_protocol::server::Message;
 use chat_protocol::time_units::DAY_US;
-use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomRef, Ts, Uid, VersionVector, request};
+use chat_protocol::{
+    ErrorCode, Refusal, RoomKey, RoomRef, ServerFrame, Ts, Uid, VersionVector, request,
+};
 
 use super::saved;
 use crate::dispatch::{RequestContext, RequestError};
@@ -75,7 +76,7 @@ pub(in crate::dispatch) async fn page(
             .look(|accounts| accounts.team.forbids_offline_copies);
     let is_alone = |restored: RestoredFrom| !restored.had_survivor;
     if has_copy && (shared.serves_backup() || shared.unrecorded_restore().is_some_and(is_alone)) {
-        shared.tell_watchers([uid], ExtensionBody::ServesBackup(backup_coverage(shared)));
+        shared.tell_watchers([uid], ServerFrame::ServesBackup(backup_coverage(shared)));
         // The answer would replace messages that the device cannot yet recognise as lost.
         let why = "this node was restored, and does not know yet which messages are lost";
         return Err(Refusal::new(ErrorCode::Unavailable, why).into());
@@ -116,9 +117,9 @@ pub(in crate::dispatch) async fn page(
     let (mut rooms, next) = shared.store.read(read).await?;
     rooms.retain(|(room, _)| shared.access().may_see(room, uid));
     if let Some(restore) = &restore {
-        // Clients of 0.5.0 understand only the second notice.
-        shared.tell_watchers([uid], ExtensionBody::Restored(restore.clone()));
-        shared.tell_watchers([uid], ExtensionBody::HistoryChanged {});
+        // The first notice tells what was lost, and the second makes clients reload their rooms.
+        shared.tell_watchers([uid], ServerFrame::Restored(restore.clone()));
+        shared.tell_watchers([uid], ServerFrame::HistoryChanged {});
     }
     Ok(CopyPage {
         persist: shared

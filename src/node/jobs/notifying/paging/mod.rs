@@ -12,9 +12,9 @@ use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_common::ticks;
 use chat_protocol::health::{NodeFrame, PagingNews};
-use chat_protocol::requests::{ExtensionBody, Urgency};
+use chat_protocol::requests::Urgency;
 use chat_protocol::time_units::DAY_US;
-use chat_protocol::{MessageId, Ts, Uid};
+use chat_protocol::{MessageId, ServerFrame, Ts, Uid};
 use tokio::time::{sleep_until, timeout_at};
 
 use self::rounds::Rounds;
@@ -213,7 +213,7 @@ fn tell_watchers(shared: &Shared, changed: &[UrgentState]) {
                 .filter_map(|urgent_state| shared.show_urgent(urgent_state, &uid)),
         );
         if !messages.is_empty() {
-            shared.tell_watchers([&uid], ExtensionBody::UrgentMessages { messages });
+            shared.tell_watchers([&uid], ServerFrame::UrgentMessages { messages });
         }
     }
 }

@@ -17,6 +17,8 @@ fn typing_a_name_signs_in_and_joins_the_lobby() {
             claim,
             admin,
             brief: false,
+            device: None,
+            no_token: false,
         }]
     );
     assert!(
@@ -28,8 +30,9 @@ fn typing_a_name_signs_in_and_joins_the_lobby() {
         room: room_ref("lobby"),
         since: None,
         limit: Some(20),
+        short_read: false,
     };
-    assert_eq!(person.requests(), [join]);
+    assert_eq!(person.requests(), [join, ClientFrame::UrgentMessages {}]);
     assert!(person.mode.is_waiting());
     person.receive(&room(
         "lobby",
@@ -143,7 +146,7 @@ fn a_user_who_types_a_command_before_a_name_gets_two_lines_of_help() {
     assert!(told[0].contains("can't have spaces"), "{told:?}");
     let mut person = TestTerminal::new();
     person.type_line("/quit");
-    assert_eq!(person.requests(), [ClientFrame::Quit]);
+    assert_eq!(person.requests(), [ClientFrame::Quit {}]);
     person.type_line("/help");
     assert_eq!(person.screen().len(), 23);
 }
@@ -174,7 +177,7 @@ fn each_text_command_sends_its_request() {
         limit,
     };
     for (typed, expected) in [
-        ("/rooms", ClientFrame::Rooms),
+        ("/rooms", ClientFrame::Rooms {}),
         (
             "/who",
             ClientFrame::Who {
@@ -213,7 +216,7 @@ fn each_text_command_sends_its_request() {
                 room: room_ref("romo"),
             },
         ),
-        ("/quit", ClientFrame::Quit),
+        ("/quit", ClientFrame::Quit {}),
     ] {
         person.type_line(typed);
         assert_eq!(person.requests(), [expected], "{typed}");
@@ -309,7 +312,6 @@ fn joining_a_user_by_name_opens_a_direct_conversation() {
     assert_eq!(person.requests(), [history]);
     person.receive(&ServerFrame::History(History {
         with: None,
-        re: None,
         room: "@bob".into(),
         messages: vec![message("@bob", "1", "psst")],
         updates: Vec::new(),
@@ -353,7 +355,7 @@ fn the_search_command_shows_results_with_the_oldest_first() {
     assert!(person.screen()[0].starts_with("-- /search WORDS: "));
     person.type_line("/search \"load balancer\" from:bob ");
     let asked = person.requests();
-    let ClientFrame::Search {
+    let ClientFrame::Find {
         query, room: None, ..
     } = &asked[0]
     else {
@@ -361,16 +363,14 @@ fn the_search_command_shows_results_with_the_oldest_first() {
     };
     assert_eq!(query, "\"load balancer\" from:bob");
     assert!(person.mode.is_waiting());
-    let found = |messages, more, indexed| {
-        ServerFrame::Results(Results {
-            re: Some(Re::Text(AWAITED_RE.into())),
-            messages,
-            more,
-            indexed,
-        })
+    let found = |messages, more, indexed| ServerFrame::Found {
+        messages,
+        more,
+        indexed,
+        notes: None,
     };
     let messages = vec![message("ops", "b", "newer"), message("lobby", "a", "older")];
-    person.receive(&found(messages, true, None));
+    person.receive(&found(messages, true, true));
     assert!(!person.mode.is_waiting());
     assert_eq!(
         person.screen(),
@@ -382,13 +382,13 @@ fn the_search_command_shows_results_with_the_oldest_first() {
         ]
     );
     person.type_line("/search x after:yesterday");
-    let [ClientFrame::Search { query, .. }] = &person.requests()[..] else {
+    let [ClientFrame::Find { query, .. }] = &person.requests()[..] else {
         panic!("no search")
     };
     // It is 12:04 now, and `yesterday` began 24 hours before the last midnight.
     let yesterday = NOON - (36 * 60 + 4) * MINUTE;
     assert_eq!(*query, format!("x after:{}", yesterday - 1));
-    person.receive(&found(Vec::new(), false, Some(false)));
+    person.receive(&found(Vec::new(), false, false));
     assert_eq!(
         person.screen(),
         [

@@ -48,7 +48,12 @@ impl TestTerminal {
     }
 
     fn receive(&mut self, frame: &ServerFrame) {
-        self.mode.frame(frame, &mut self.out);
+        self.mode.frame(&frame.clone().into(), &mut self.out);
+    }
+
+    fn receive_answer(&mut self, re: &str, frame: ServerFrame) {
+        let re = Some(Re::Text(re.to_owned()));
+        self.mode.frame(&Response { frame, re }, &mut self.out);
     }
 
     /// Ends the pause after a refused name, as if the person had typed nothing for a while.
@@ -93,14 +98,16 @@ impl TestTerminal {
         message: &str,
         suggestion: Option<&str>,
     ) {
-        self.receive(&ServerFrame::Error(ErrorFrame {
-            re: Some(Re::Text(asked.into())),
-            code,
-            message: message.into(),
-            retry_after_ms: None,
-            suggestion: suggestion.map(str::to_owned),
-            member: false,
-        }));
+        self.receive_answer(
+            asked,
+            ServerFrame::Error(ErrorFrame {
+                code,
+                message: message.into(),
+                retry_after_ms: None,
+                suggestion: suggestion.map(str::to_owned),
+                member: false,
+            }),
+        );
     }
 }
 
@@ -124,7 +131,6 @@ fn send(room: &str, text: &str) -> ClientFrame {
 
 fn session(user: &str) -> ServerFrame {
     ServerFrame::Session(Session {
-        re: None,
         user: user.into(),
         uid: uid("aaaa"),
         guest: true,
@@ -149,7 +155,6 @@ fn user(name: &str, away: bool) -> UserInfo {
 
 fn room(name: &str, topic: &str, messages: Vec<Message>) -> ServerFrame {
     ServerFrame::Room(Box::new(Room {
-        re: None,
         room: name.into(),
         topic: topic.into(),
         private: false,

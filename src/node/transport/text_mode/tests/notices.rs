@@ -1,7 +1,5 @@
 //! Tests of the notices about rooms and users.
 
-use chat_protocol::accounts::AccountAnswer;
-
 use super::*;
 
 #[test]
@@ -10,7 +8,6 @@ fn the_history_command_shows_a_page_and_more_shows_an_older_one() {
     let page = |messages: Vec<Message>, more| {
         ServerFrame::History(History {
             with: None,
-            re: Some(Re::Text("asked".into())),
             room: "lobby".into(),
             messages,
             updates: Vec::new(),
@@ -68,7 +65,6 @@ fn joins_leaves_and_renames_are_announced_in_plain_sentences() {
     };
     let list = UserListUpdate {
         members: None,
-        re: None,
         room: "ops".into(),
         total: 812,
         joined: vec![user("x", false), user("y", false)],
@@ -140,7 +136,6 @@ fn the_rooms_command_lists_names_user_counts_and_topics() {
     };
     person.type_line("/rooms");
     person.receive(&ServerFrame::Rooms(RoomList {
-        re: None,
         rooms: vec![
             info("lobby", 2, true, 0, ""),
             info("日本", 0, false, 12, "deploys\u{1b}[31m are frozen"),
@@ -162,9 +157,8 @@ fn the_rooms_command_lists_names_user_counts_and_topics() {
 #[test]
 fn the_topic_command_shows_the_topic_or_sets_it() {
     let mut person = TestTerminal::in_lobby();
-    let set = |topic: &str, re: Option<Re>| {
+    let set = |topic: &str| {
         ServerFrame::Topic(TopicChanged {
-            re,
             room: "lobby".into(),
             topic: topic.into(),
             user: "alice".into(),
@@ -176,11 +170,11 @@ fn the_topic_command_shows_the_topic_or_sets_it() {
     person.type_line("/topic");
     person.type_line("/topic be kind");
     assert!(person.mode.is_waiting());
-    person.receive(&set("be kind", Some(Re::Text("asked".into()))));
+    person.receive_answer(AWAITED_RE, set("be kind"));
     assert!(!person.mode.is_waiting());
-    person.receive(&set("be kind", None));
+    person.receive(&set("be kind"));
     person.type_line("/topic");
-    person.receive(&set("", None));
+    person.receive(&set(""));
     assert_eq!(
         person.screen(),
         [
@@ -203,7 +197,6 @@ fn a_refused_message_is_reported_with_the_reason_and_its_text() {
     person.type_line("hello");
     person.type_line("a text that is longer than what is needed to know it again");
     person.receive(&ServerFrame::Sent(Sent {
-        re: Some(Re::Text("sent".into())),
         nonce: Nonce::parse("n").unwrap(),
         room: "lobby".into(),
         id: MessageId::parse("aaaa.n").unwrap(),
@@ -299,10 +292,10 @@ fn the_end_of_a_session_is_shown_with_its_reason() {
 }
 
 fn expelled(room: &str, now: Option<&str>) -> ServerFrame {
-    ServerFrame::Account(AccountAnswer::Expelled {
+    ServerFrame::Expelled {
         room: room.to_owned(),
         now: now.map(str::to_owned),
-    })
+    }
 }
 
 #[test]

@@ -36,10 +36,12 @@ fn an_external_member_without_rooms_gets_a_sentence_and_not_the_lobby() {
     person.type_line("alice");
     person.requests();
     person.receive(&session("alice"));
-    assert_eq!(person.requests(), [ClientFrame::Rooms]);
-    let re = None;
+    assert_eq!(
+        person.requests(),
+        [ClientFrame::Rooms {}, ClientFrame::UrgentMessages {}]
+    );
     let rooms = Vec::new();
-    person.receive(&ServerFrame::Rooms(RoomList { re, rooms }));
+    person.receive(&ServerFrame::Rooms(RoomList { rooms }));
     assert!(person.text().contains("you are in no room yet"));
     assert!(!person.mode.is_waiting());
 }
