@@ -13,7 +13,7 @@ enum Fate {
     Carried,
     /// With the words by which the manual lists it.
     LeftOut(&'static str),
-    /// It only serves replication.
+    /// It only serves replication or the audit log.
     NotShown,
 }
 
@@ -51,6 +51,7 @@ const MARKS: &[(&str, Fate)] = &[
 ];
 
 const FACTS: &[(&str, Fate)] = &[
+    ("MessageDeleted", NotShown),
     ("Urgent", LeftOut("was urgent")),
     ("UrgentResolved", LeftOut("was urgent")),
 ];
@@ -88,12 +89,7 @@ fn each_property_of_a_message_is_exported_or_listed_as_left_out() {
             "",
             MARKS,
         ),
-        (
-            "fact/extensions.rs",
-            "pub enum ExtensionChange {",
-            "MessageId",
-            FACTS,
-        ),
+        ("fact/change.rs", "pub enum Change {", "MessageId", FACTS),
     ] {
         let listed = BTreeSet::from_iter(fates.iter().map(|(name, _)| (*name).to_owned()));
         assert_eq!(members(file, header, naming), listed, "{header}");

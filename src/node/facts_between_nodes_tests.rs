@@ -211,6 +211,34 @@ async fn a_node_hands_on_a_change_that_it_does_not_know_and_applies_it_after_its
     one.stop().await;
 }
 
+#[tokio::test]
+async fn unknown_fields_outlast_a_restart_and_reach_the_next_node() {
+    let json = r#"{"origin":"n9-a","seq":1,"ts":5,"by":{"as":"machine"},"changes":[{"kind":"removed","uid":"mallory","removed":true,"later":1},{"kind":"imported","person":{"uid":"uidbob","name":"bob","later":[2]}},{"kind":"team","later":3},{"kind":"portrait","size":4}]}"#;
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    let one = start(folder, "n1", None).await;
+    let facts = vec![serde_json::from_str(json).unwrap()];
+    one.shared
+        .accounts
+        .take(&one.shared.store, facts)
+        .await
+        .unwrap();
+    one.stop().await;
+
+    let one = start(folder, "n1", None).await;
+    let two = start(folder, "n2", Some(&one)).await;
+    wait_until_removed(&two, "mallory").await;
+    let origin = Origin::parse("n9-a").unwrap();
+    let stored = two
+        .shared
+        .store
+        .read(move |reader| reader.fact(&origin, 1))
+        .await;
+    assert_eq!(serde_json::to_string(&stored.unwrap()).unwrap(), json);
+    two.stop().await;
+    one.stop().await;
+}
+
 struct FullDisk;
 
 impl FactLog for FullDisk {
@@ -309,7 +337,8 @@ async fn a_joining_node_calculates_the_accounts_once() {
         changes: vec![Change::Removed {
             uid: uid(&format!("user{seq}")),
             removed: true,
-        }],
+        }]
+        .into(),
     };
     let facts = (1..=1200).map(removal).map(Arc::new).collect();
     let accounts = &one.shared.accounts;
@@ -360,11 +389,11 @@ async fn a_replaced_password_hash_leaves_the_tables_of_all_nodes() {
                 .await
                 .unwrap()
         };
-        while stored().await[0].changes != [password("")] {
+        while stored().await[0].changes[..] != [password("")] {
             assert!(Instant::now() < until, "{} keeps the hash", node.name);
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
-        assert_eq!(stored().await[2].changes, [password("second")]);
+        assert_eq!(stored().await[2].changes[..], [password("second")]);
         node.stop().await;
     }
 }

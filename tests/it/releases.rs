@@ -9,6 +9,7 @@ use chat_node::store::{ManualClock, Store};
 use chat_node::{Node, Tuning};
 use chat_protocol::Ts;
 use chat_protocol::cluster_secret::Secret;
+use chat_protocol::fact::{Change, Fact};
 use chat_protocol::peer::Piece;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -317,5 +318,35 @@ async fn the_terminal_client_keeps_the_account_draft_and_unsent_message_of_each_
         assert_eq!(sent["uid"], client.uid);
         drop(terminal);
         node.stop().await;
+    }
+}
+
+/// The store would take other bytes for an erasure, and nodes of two versions would store different rows.
+#[test]
+fn this_version_writes_each_stored_fact_as_the_release_did() {
+    for sample in samples() {
+        sample.unpack("data.zip", &sample.data());
+        let conn = rusqlite::Connection::open(sample.data().join("log.sqlite3")).unwrap();
+        // Version 0.1.0 had no facts.
+        if !conn.table_exists(None, "facts").unwrap() {
+            continue;
+        }
+        let mut select = conn.prepare("SELECT json FROM facts").unwrap();
+        for row in select.query_map([], |row| row.get::<_, String>(0)).unwrap() {
+            let row = row.unwrap();
+            let mut fact: Fact = serde_json::from_str(&row).unwrap();
+            assert!(
+                !fact
+                    .changes
+                    .iter()
+                    .any(|change| matches!(change, Change::Unknown(_))),
+                "{row}"
+            );
+            // This drops any JSON that the list has kept.
+            fact.changes = fact.changes.to_vec().into();
+            // A row may begin with a checksum.
+            let json = serde_json::to_string(&fact).unwrap();
+            assert!(row.ends_with(&json[1..]), "{row}\n{json}");
+        }
     }
 }

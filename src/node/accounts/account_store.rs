@@ -14,7 +14,6 @@ use std::sync::{Arc, Mutex};
 use affected_users::{AffectedUsers, affects_nobody};
 use chat_common::lock::lock;
 use chat_protocol::cluster_secret::Secret;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::index::IndexedFact;
 use chat_protocol::fact::{Author, Change, Fact, PasswordHash};
 use chat_protocol::{Origin, Ts, Uid, VersionVector};
@@ -180,8 +179,8 @@ impl AccountStore {
     fn raise_gate(&self, facts: &[Arc<Fact>]) {
         let of_nodes = facts.iter().filter(|fact| fact.by == Author::Machine);
         for change in of_nodes.flat_map(|fact| &fact.changes) {
-            if let Some(ExtensionChange::VersionRequired(requirement)) = change.extension() {
-                self.gate.raise(requirement);
+            if let Change::VersionRequired(requirement) = change {
+                self.gate.raise(*requirement);
             }
         }
     }

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, RoomRole};
 use chat_protocol::limits::{
     ALL_GUESTS_DECISIONS_PER_DAY, DELETIONS_PER_DAY, GUEST_DECISIONS_PER_DAY, MAIL_CODES_PER_DAY,
@@ -66,10 +65,10 @@ pub(crate) fn check(
         Limit::Decisions if is_guest => (GUEST_DECISIONS_PER_DAY, "changes by a guest"),
         Limit::Decisions => (MEMBER_DECISIONS_PER_DAY, "changes by one person"),
     };
-    let not_mailed = [ExtensionChange::CodeNotMailed { uid: uid.clone() }.into_change()];
+    let not_mailed = [Change::CodeNotMailed { uid: uid.clone() }];
     let refunds = today
         .iter()
-        .filter(|fact| limit == Limit::MailCodes && fact.changes == not_mailed);
+        .filter(|fact| limit == Limit::MailCodes && *fact.changes == not_mailed);
     let refunds = std::cell::Cell::new(refunds.count());
     check_count(today, now, max, what, |by, fact| {
         let counts = by == uid && limit_of(&fact.changes) == Some(limit);
@@ -125,35 +124,23 @@ fn limit_of(changes: &[Change]) -> Option<Limit> {
             }
         )
     };
-    let names_secret = |last: &Change| {
-        matches!(
-            last.extension(),
-            Some(ExtensionChange::MadeWithSecret { .. })
-        )
-    };
     let changes = match changes {
-        [others @ .., last] if names_secret(last) => others,
+        [others @ .., Change::MadeWithSecret { .. }] => others,
         all => all,
     };
-    let adds_app_room = |change: &Change| {
-        matches!(
-            change.extension(),
-            Some(ExtensionChange::AppRoom { on: true, .. })
-        )
-    };
+    let adds_app_room = |change: &Change| matches!(change, Change::AppRoom { on: true, .. });
     match changes {
         _ if changes.iter().any(adds_app_room) => Some(Limit::Decisions),
         _ if changes.iter().any(is_unlimited) => None,
         _ if changes.iter().any(is_password_change) => Some(Limit::PasswordChanges),
         [Change::MessageDeleted { .. }] => Some(Limit::Deletions),
         [Change::Name { .. }] => Some(Limit::Renames),
-        [change] => Some(match change.extension() {
-            Some(ExtensionChange::NotifyTarget {
+        [
+            Change::NotifyTarget {
                 mails_code: true, ..
-            }) => Limit::MailCodes,
-            Some(change) if change.settings_of().is_some() => Limit::Settings,
-            _ => Limit::Decisions,
-        }),
+            },
+        ] => Some(Limit::MailCodes),
+        [change] if change.settings_of().is_some() => Some(Limit::Settings),
         _ => Some(Limit::Decisions),
     }
 }
@@ -161,34 +148,29 @@ fn limit_of(changes: &[Change]) -> Option<Limit> {
 /// Returns whether the change takes access away, or completes an earlier fact that has been counted. No limit refuses
 /// it: otherwise a thief with one of the user's devices could use up the limit, and so stay in.
 fn is_unlimited(change: &Change) -> bool {
-    let ends_target_or_link = matches!(
-        change.extension(),
-        Some(
-            ExtensionChange::NotifyTarget {
-                to: None,
-                mails_code: false,
-                ..
-            } | ExtensionChange::SignOnUnlinked { .. }
-                | ExtensionChange::AppRoom { on: false, .. }
-        )
-    );
-    ends_target_or_link
-        || matches!(
-            change,
-            Change::RoomRole {
+    matches!(
+        change,
+        Change::NotifyTarget {
+            to: None,
+            mails_code: false,
+            ..
+        } | Change::SignOnUnlinked { .. }
+            | Change::AppRoom { on: false, .. }
+            | Change::RoomRole {
                 role: RoomRole::None,
                 ..
-            } | Change::App { token: None, .. }
-                | Change::PasswordUndone { .. }
-                | Change::DeviceSignedOut { .. }
-                | Change::OtherDevicesSignedOut { .. }
-                | Change::TicketRevoked { .. }
-                | Change::TicketUsed { .. }
-                | Change::Successor {
-                    successor: None,
-                    ..
-                }
-        )
+            }
+            | Change::App { token: None, .. }
+            | Change::PasswordUndone { .. }
+            | Change::DeviceSignedOut { .. }
+            | Change::OtherDevicesSignedOut { .. }
+            | Change::TicketRevoked { .. }
+            | Change::TicketUsed { .. }
+            | Change::Successor {
+                successor: None,
+                ..
+            }
+    )
 }
 
 #[cfg(test)]

@@ -2,9 +2,8 @@
 
 use chat_markup::{fold_name, group_words};
 use chat_protocol::accounts::UserRef;
-use chat_protocol::fact::Rank;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::on_call::Rotation;
+use chat_protocol::fact::{Change, Rank};
 use chat_protocol::{ErrorCode, Refusal, Uid, UserName, answer, request};
 
 use crate::dispatch::Actor;
@@ -65,12 +64,11 @@ pub(super) async fn set(
     }
     // A job of cron may set the same members every minute.
     if members != present {
-        let change = ExtensionChange::Group {
+        let change = Change::Group {
             name,
             members,
             handover: false,
-        }
-        .into_change();
+        };
         shared.decide(actor.author(), "", vec![change]).await?;
     }
     Ok(answer::Groups {

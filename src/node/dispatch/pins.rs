@@ -1,6 +1,6 @@
 //! The requests `pins` and `unpin`. A pin is the reaction [`PIN`], so clients without these requests show and set pins too.
 
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::Change;
 use chat_protocol::requests::PIN;
 use chat_protocol::{Body, ErrorCode, Refusal, RoomKey, RoomName, Uid, answer, request};
 
@@ -100,7 +100,7 @@ async fn record_moderation(
         };
         let uid = uid.clone();
         let room = room.clone();
-        changes.push(ExtensionChange::Unpinned { uid, room }.into_change());
+        changes.push(Change::Unpinned { uid, room });
         author = Some(by);
     }
     match author {

@@ -1,7 +1,7 @@
 //! The request `trial`: the steps of the trial's guide.
 
 use chat_protocol::fact::Rank;
-use chat_protocol::fact::extensions::PageCause;
+use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::requests::{PIN, TrialStep, URGENT_SIGN};
 use chat_protocol::{ErrorCode, Refusal, Uid, answer, request};
 

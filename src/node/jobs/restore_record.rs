@@ -4,8 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use chat_protocol::fact::Author;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change};
 use chat_protocol::requests::offline_copy::EXPIRY_DAYS;
 use chat_protocol::requests::restore::Restore;
 use chat_protocol::retired::EpochDay;
@@ -25,7 +24,7 @@ pub(crate) async fn run(shared: Arc<Shared>) {
             && shared.unconfirmed_nodes().is_empty()
             && shared.has_events_of_peers()
         {
-            let change = ExtensionChange::Restored(describe(&shared, own)).into_change();
+            let change = Change::Restored(describe(&shared, own));
             match shared.decide(Author::Machine, "", vec![change]).await {
                 Ok(_) => return,
                 Err(error) => tracing::debug!(%error, "the restore cannot be recorded yet"),

@@ -13,7 +13,6 @@ use std::time::{Duration, Instant};
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::accounts::Access;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::BY_IMPORT;
 use chat_protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use chat_protocol::limits::ROOM_USERS_LISTED;
@@ -176,9 +175,8 @@ impl Shared {
                     | Change::Removed { .. }
                     | Change::Successor { .. }
                     | Change::Rank { .. }
-            ) || matches!(
-                change.extension(),
-                Some(ExtensionChange::RoomRenamed { .. } | ExtensionChange::SecondFactor { .. })
+                    | Change::RoomRenamed { .. }
+                    | Change::SecondFactor { .. }
             )
         };
         let mut changes = facts.iter().flat_map(|fact| &fact.changes);
@@ -204,13 +202,10 @@ impl Shared {
         let rooms: HashSet<RoomName> = self.accounts.look(|accounts| {
             let changes = facts.iter().flat_map(|fact| &fact.changes);
             let rooms = changes.flat_map(|change| match change {
-                Change::RoomRole { room, .. } => vec![room.clone()],
+                Change::RoomRole { room, .. } | Change::AppRoom { room, .. } => vec![room.clone()],
                 Change::App {
                     rooms, read: true, ..
                 } => rooms.clone(),
-                _ if let Some(ExtensionChange::AppRoom { room, .. }) = change.extension() => {
-                    vec![room]
-                }
                 // If the removed person managed a room, another member may become its manager.
                 Change::Removed { uid, .. } => accounts.rooms.rooms_of(uid).cloned().collect(),
                 _ => Vec::new(),

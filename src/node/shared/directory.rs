@@ -3,7 +3,6 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, Rank};
 use chat_protocol::requests::on_demand::CROWDED_ABOVE;
 use chat_protocol::requests::{NamedUser, Person, PersonPresence};
@@ -135,76 +134,57 @@ impl Shared {
         let mut may_see_new_apps = BTreeSet::new();
         let mut has_other_groups = false;
         for change in facts.iter().flat_map(|fact| &fact.changes) {
-            match (change, change.extension()) {
-                (Change::Name { uid, .. } | Change::Removed { uid, .. }, _) => {
+            match change {
+                Change::Name { uid, .. }
+                | Change::Removed { uid, .. }
+                | Change::Profile { uid, .. }
+                | Change::Picture { uid, .. } => {
                     changed.insert(uid.clone());
                 }
                 // A claim brings or takes a full name.
-                (
-                    Change::Successor {
-                        uid,
-                        successor: Some(owner),
-                        ..
-                    },
-                    _,
-                ) if self
+                Change::Successor {
+                    uid,
+                    successor: Some(owner),
+                    ..
+                } if self
                     .accounts
                     .look(|accounts| accounts.imported.get(uid).is_some()) =>
                 {
                     changed.insert(owner.clone());
                 }
-                (_, Some(ExtensionChange::ClaimUndone { owner, .. })) => {
-                    self.show_unread_changed(&owner, None);
-                    changed.insert(owner);
+                Change::ClaimUndone { owner, .. } => {
+                    self.show_unread_changed(owner, None);
+                    changed.insert(owner.clone());
                 }
-                (Change::App { .. }, _) | (_, Some(ExtensionChange::AppRoom { .. })) => {
-                    may_see_new_apps.extend(&watchers)
-                }
-                (Change::RoomRole { uid, room, .. }, _) if !room.is_of_conversation() => {
+                Change::App { .. } | Change::AppRoom { .. } => may_see_new_apps.extend(&watchers),
+                Change::RoomRole { uid, room, .. } if !room.is_of_conversation() => {
                     may_see_new_apps.insert(uid);
                 }
-                (_, Some(ExtensionChange::Group { .. } | ExtensionChange::Schedule(_))) => {
-                    has_other_groups = true
+                Change::Group { .. } | Change::Schedule(_) => has_other_groups = true,
+                Change::CallSettings { uid, .. } => {
+                    self.announce_preferences(uid);
+                    self.show_unread_changed(uid, None);
                 }
-                (_, Some(ExtensionChange::CallSettings { uid, .. })) => {
-                    self.announce_preferences(&uid);
-                    self.show_unread_changed(&uid, None);
+                Change::NotifySettings {
+                    uid, quiet, zone, ..
+                } => {
+                    self.announce_notify_settings(uid);
+                    self.show_unread_changed(uid, None);
+                    if quiet.is_some() || zone.is_some() {
+                        changed.insert(uid.clone());
+                    }
                 }
-                (
-                    _,
-                    Some(
-                        ExtensionChange::Profile { uid, .. } | ExtensionChange::Picture { uid, .. },
-                    ),
-                ) => {
-                    changed.insert(uid);
+                Change::NotifyTarget { uid, .. } | Change::TargetConfirmed { uid, .. } => {
+                    self.announce_notify_settings(uid)
                 }
-                (
-                    _,
-                    Some(ExtensionChange::NotifySettings {
-                        uid, quiet, zone, ..
-                    }),
-                ) => {
-                    self.announce_notify_settings(&uid);
-                    self.show_unread_changed(&uid, None);
-                    changed.extend(quiet.or(zone).map(|_| uid));
-                }
-                (
-                    _,
-                    Some(
-                        ExtensionChange::NotifyTarget { uid, .. }
-                        | ExtensionChange::TargetConfirmed { uid, .. },
-                    ),
-                ) => self.announce_notify_settings(&uid),
                 // Targets end with their device.
-                (
-                    Change::Password { uid, .. }
-                    | Change::PasswordUndone { uid, .. }
-                    | Change::DeviceSignedOut { uid, .. }
-                    | Change::OtherDevicesSignedOut { uid, .. },
-                    _,
-                ) if self
-                    .accounts
-                    .look(|accounts| accounts.has_added_targets(uid)) =>
+                Change::Password { uid, .. }
+                | Change::PasswordUndone { uid, .. }
+                | Change::DeviceSignedOut { uid, .. }
+                | Change::OtherDevicesSignedOut { uid, .. }
+                    if self
+                        .accounts
+                        .look(|accounts| accounts.has_added_targets(uid)) =>
                 {
                     self.announce_notify_settings(uid)
                 }

@@ -5,7 +5,6 @@ use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 use chat_common::lock::lock;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, RoomRole};
 use chat_protocol::{ErrorCode, Refusal, RoomName, Uid};
 
@@ -33,7 +32,7 @@ impl Shared {
         let room = room.clone();
         self.accounts.look(|accounts| {
             let Some(private) = accounts.rooms.get(&room) else {
-                return ExtensionChange::ExternalRoom { uid, room, on }.into_change();
+                return Change::ExternalRoom { uid, room, on };
             };
             let free = || {
                 accounts
@@ -134,10 +133,8 @@ impl Shared {
     /// Tells the people whose rooms these facts change, and shows everybody who is external.
     pub(super) fn announce_externals(&self, facts: &[Arc<Fact>]) {
         let changes = facts.iter().flat_map(|fact| &fact.changes);
-        let users = BTreeSet::from_iter(changes.filter_map(|change| match change.extension()? {
-            ExtensionChange::External { uid, .. } | ExtensionChange::ExternalRoom { uid, .. } => {
-                Some(uid)
-            }
+        let users = BTreeSet::from_iter(changes.filter_map(|change| match change {
+            Change::External { uid, .. } | Change::ExternalRoom { uid, .. } => Some(uid.clone()),
             _ => None,
         }));
         if users.is_empty() {

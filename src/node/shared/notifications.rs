@@ -5,9 +5,8 @@ use std::sync::Arc;
 
 use crate::clock::is_future;
 use chat_protocol::accounts::TicketInfo;
-use chat_protocol::fact::Author;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
+use chat_protocol::fact::{Author, Change};
 use chat_protocol::health::is_alarm_message;
 use chat_protocol::notify::{NotifySettings, TargetInfo, TargetKind};
 use chat_protocol::paging::AckToken;
@@ -210,8 +209,8 @@ impl Shared {
         if failure.kind == FailureKind::Gone {
             tracing::info!(%uid, host, answer, "a notification device is no longer registered");
             self.tell_of_ended_device(uid, id, target).await;
-            let removal = ExtensionChange::target_removed(uid.clone(), id.clone());
-            let removed = self.decide(Author::Machine, "", vec![removal.into_change()]);
+            let removal = Change::target_removed(uid.clone(), id.clone());
+            let removed = self.decide(Author::Machine, "", vec![removal]);
             if let Err(error) = removed.await {
                 tracing::warn!(%uid, host, %error, "cannot remove a notification device");
             }

@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use chat_protocol::fact::Fact;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Change, Fact};
 use chat_protocol::requests::RoomState;
 use chat_protocol::{RoomKey, RoomName, ServerFrame, Uid};
 
@@ -45,9 +44,10 @@ impl Shared {
 
     pub(super) fn announce_room_states(&self, facts: &[Arc<Fact>]) {
         let changes = facts.iter().flat_map(|fact| &fact.changes);
-        let rooms = changes.filter_map(|change| match change.extension()? {
-            ExtensionChange::RoomRenamed { room, .. }
-            | ExtensionChange::RoomArchived { room, .. } => Some(room),
+        let rooms = changes.filter_map(|change| match change {
+            Change::RoomRenamed { room, .. } | Change::RoomArchived { room, .. } => {
+                Some(room.clone())
+            }
             _ => None,
         });
         let mut concerned = BTreeSet::new();

@@ -33,8 +33,8 @@ impl Shared {
     /// Takes the warning back, or corrects it, for the users who have signed on or were unlinked.
     pub(super) fn announce_sign_ons(&self, facts: &[Arc<Fact>]) {
         let changes = facts.iter().flat_map(|fact| &fact.changes);
-        let users: BTreeSet<Uid> = changes.filter_map(Change::sign_on_user).collect();
-        for uid in &users {
+        let users: BTreeSet<&Uid> = changes.filter_map(Change::sign_on_user).collect();
+        for uid in users {
             self.send_sign_on_due(uid, self.near_sign_on_limit(uid));
         }
     }

@@ -7,7 +7,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use chat_common::dial::is_loopback;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, Rank};
 use chat_protocol::requests::TeamInfo;
 use chat_protocol::{RoomName, ServerFrame, Uid};
@@ -70,14 +69,13 @@ impl Shared {
 
     /// After a restore, devices may have messages of an erased person for which no deletion will come.
     fn changes_offline_copies(&self, change: &Change) -> bool {
-        let was_restored = || {
-            self.accounts
-                .look(|accounts| !accounts.team.restores.is_empty())
-        };
-        matches!(
-            change.extension(),
-            Some(ExtensionChange::OfflineCopies { .. } | ExtensionChange::Restored(_))
-        ) || (change.erased_user().is_some() && was_restored())
+        match change {
+            Change::OfflineCopies { .. } | Change::Restored(_) => true,
+            Change::Erased { .. } => self
+                .accounts
+                .look(|accounts| !accounts.team.restores.is_empty()),
+            _ => false,
+        }
     }
 
     /// Tells the watchers how these facts change what they know about the team.
@@ -90,27 +88,17 @@ impl Shared {
             match change {
                 Change::Rank { uid, .. } => ranked.push(uid),
                 Change::Access { .. } => concerns_all |= self.is_reachable(),
-                Change::RoomClosed { room } => {
+                Change::TeamStarted { .. } | Change::Team { .. } => concerns_all = true,
+                Change::RoomClosed { room }
+                | Change::RoomRenamed { room, .. }
+                | Change::RoomArchived { room, .. } => {
                     let is_listed = |accounts: &Accounts| accounts.team.rooms.contains(room);
                     concerns_all |= self.accounts.look(is_listed);
                 }
                 change if self.changes_offline_copies(change) => {
                     self.tell_watchers(&self.watchers.all(), ServerFrame::OfflineCopyChanged {});
                 }
-                change => {
-                    concerns_all |= match change.extension() {
-                        Some(
-                            ExtensionChange::TeamStarted { .. } | ExtensionChange::Team { .. },
-                        ) => true,
-                        Some(
-                            ExtensionChange::RoomRenamed { room, .. }
-                            | ExtensionChange::RoomArchived { room, .. },
-                        ) => self
-                            .accounts
-                            .look(|accounts| accounts.team.rooms.contains(&room)),
-                        _ => false,
-                    };
-                }
+                _ => {}
             }
         }
         if concerns_all || (!ranked.is_empty() && has_news_of_ranks()) {
@@ -147,17 +135,16 @@ impl Shared {
     pub(super) fn defaults_of(&self, newcomers: &[Uid]) -> Vec<Change> {
         let is_team =
             !newcomers.is_empty() && self.accounts.look(|accounts| accounts.team.is_started());
-        let settings =
-            newcomers
-                .iter()
-                .filter(|_| is_team)
-                .map(|uid| ExtensionChange::CallSettings {
-                    uid: uid.clone(),
-                    bare_names: Some(false),
-                    urgent_when_quiet: None,
-                    alarms_when_quiet: None,
-                });
-        settings.map(ExtensionChange::into_change).collect()
+        let settings = newcomers
+            .iter()
+            .filter(|_| is_team)
+            .map(|uid| Change::CallSettings {
+                uid: uid.clone(),
+                bare_names: Some(false),
+                urgent_when_quiet: None,
+                alarms_when_quiet: None,
+            });
+        settings.collect()
     }
 
     pub(super) async fn land_newcomers(&self, newcomers: &[Uid]) {

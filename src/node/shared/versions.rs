@@ -2,8 +2,7 @@
 //! keeps older nodes and bridges out.
 
 use chat_common::lock::lock;
-use chat_protocol::fact::Author;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change};
 use chat_protocol::health::{Member, Role};
 use chat_protocol::version::{FLOOR, Requirement, Version};
 use chat_protocol::{ErrorCode, Refusal};
@@ -35,7 +34,7 @@ impl Shared {
             self.check_versions(needs.version, feature).await?;
         }
         if !gate.is_stored(needs.version) {
-            let change = ExtensionChange::VersionRequired(needs).into_change();
+            let change = Change::VersionRequired(needs);
             self.decide(Author::Machine, feature, vec![change]).await?;
         }
         Ok(())

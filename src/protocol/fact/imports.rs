@@ -1,8 +1,8 @@
-//! The facts that an import records beyond [`ImportedPerson`](super::ImportedPerson), which is public and gets no new field.
+//! The profiles and rooms that an import records, and the undoing of an import.
 
 use serde::{Deserialize, Serialize};
 
-use crate::{RoomName, Ts, Uid, UserName};
+use crate::{Origin, RoomName, Ts, Uid, UserName};
 
 /// The reason of the decisions that follow from an import's lists. A later import may change only these.
 pub const BY_IMPORT: &str = "import";
@@ -55,4 +55,15 @@ pub enum ImportedAccess {
     Private,
     /// The messages appear in the conversation of the members' owners, and the room itself does not.
     Conversation,
+}
+
+/// An import is taken out again. The first change for a log has no people and no rooms. They follow in others, because a
+/// fact has a limited size.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct UndoneImport {
+    pub log: Origin,
+    /// Imported people who are forgotten.
+    pub people: Vec<Uid>,
+    /// Rooms to which a claim no longer leads.
+    pub rooms: Vec<RoomName>,
 }

@@ -90,6 +90,23 @@ pub struct Expectation {
     pub people: Vec<Uid>,
 }
 
+/// The reason for an urgent message.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PageCause {
+    /// The groups that it names. It also pages the people who join them later.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<String>,
+    /// It continues a message that nobody has answered, so it waits for each phone's next round.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub continued: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub overdue: Option<OverdueHeartbeat>,
+    /// How long earlier pages had gone unanswered when it began. Its escalation counts that time too.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub waited_us: Option<i64>,
+}
+
 /// The app has sent no heartbeat since `last`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct OverdueHeartbeat {

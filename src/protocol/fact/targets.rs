@@ -13,7 +13,7 @@ pub type TargetId = Uid;
 pub struct Target {
     pub address: TargetAddress,
     pub text: TargetText,
-    /// Whether it gets nothing but urgent messages. Nodes up to version 0.5.0 ignore this.
+    /// Whether it gets nothing but urgent messages.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub only_urgent: bool,
     /// The address of the web app, for links.

@@ -5,7 +5,6 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use chat_protocol::Uid;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact};
 
 /// The revisions of the accounts that last affected everybody, and single users.
@@ -26,7 +25,7 @@ impl AffectedUsers {
         let changes = facts.iter().flat_map(|fact| &fact.changes);
         for change in changes.filter(|change| !affects_nobody(change)) {
             match only_user(change) {
-                Some(uid) => _ = self.users.insert(uid, revision),
+                Some(uid) => _ = self.users.insert(uid.clone(), revision),
                 None => self.add_everybody(revision),
             }
         }
@@ -41,41 +40,33 @@ impl AffectedUsers {
 pub(super) fn affects_nobody(change: &Change) -> bool {
     matches!(
         change,
-        Change::MessageDeleted { .. } | Change::Ticket { .. } | Change::TicketRevoked { .. }
-    ) || matches!(
-        change.extension(),
-        Some(
-            ExtensionChange::Profile { .. }
-                | ExtensionChange::NotifySettings { .. }
-                | ExtensionChange::NotifyTarget { .. }
-                | ExtensionChange::TargetConfirmed { .. }
-                | ExtensionChange::PushKey(_)
-                | ExtensionChange::SshKey { .. }
-                | ExtensionChange::Unpinned { .. }
-                | ExtensionChange::ExternalInvitation(_)
-                | ExtensionChange::Lapsed { .. }
-                | ExtensionChange::SignOnLimitKept { .. }
-                | ExtensionChange::FormerNameKept { .. }
-                | ExtensionChange::CodeNotMailed { .. }
-                | ExtensionChange::MadeWithSecret { .. }
-                | ExtensionChange::SecondFactorUsed { .. }
-        )
+        Change::MessageDeleted { .. }
+            | Change::Ticket { .. }
+            | Change::TicketRevoked { .. }
+            | Change::Profile { .. }
+            | Change::NotifySettings { .. }
+            | Change::NotifyTarget { .. }
+            | Change::TargetConfirmed { .. }
+            | Change::PushKey(_)
+            | Change::SshKey { .. }
+            | Change::Unpinned { .. }
+            | Change::ExternalInvitation(_)
+            | Change::Lapsed { .. }
+            | Change::SignOnLimitKept { .. }
+            | Change::FormerNameKept { .. }
+            | Change::CodeNotMailed { .. }
+            | Change::MadeWithSecret { .. }
+            | Change::SecondFactorUsed { .. }
     )
 }
 
 /// Returns the user if the change affects no other member. It may affect the user's apps and former guest accounts.
-fn only_user(change: &Change) -> Option<Uid> {
+fn only_user(change: &Change) -> Option<&Uid> {
     match change {
         // The first role in an open room makes it private.
         Change::RoomRole { room, .. } if !room.is_of_private_room() => None,
-        _ if let Some(
-            ExtensionChange::SecondFactor { uid, .. }
-            | ExtensionChange::SecondFactorRemoved { uid },
-        ) = change.extension() =>
-        {
-            Some(uid)
-        }
-        _ => change.uid().cloned().or_else(|| change.sign_on_user()),
+        Change::SecondFactor { uid, .. } | Change::SecondFactorRemoved { uid } => Some(uid),
+        _ => change.uid().or_else(|| change.sign_on_user()),
     }
 }
 

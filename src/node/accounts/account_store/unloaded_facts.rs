@@ -7,8 +7,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
 
 use chat_common::lock::lock;
-use chat_protocol::fact::extensions::ExtensionChange;
-use chat_protocol::fact::{Change, Fact};
+use chat_protocol::fact::{Change, ChangeList, Fact};
 use chat_protocol::{MessageId, Ts, VersionVector};
 
 use super::AccountStore;
@@ -53,7 +52,7 @@ impl AccountStore {
                 let hash = urgent_change(fact).map(|(id, _)| unloaded.hasher.hash_one(id));
                 if let Some(hash) = hash.filter(|hash| resolved.contains(hash)) {
                     unloaded.times.insert((hash, fact.ts));
-                    fact.changes = Vec::new();
+                    fact.changes = ChangeList::default();
                 }
             })
         })?;
@@ -91,7 +90,7 @@ impl AccountStore {
             return Ok(loaded);
         };
         let mut facts = store.read(move |reader| reload(reader, stubs)).await?;
-        facts.retain(|fact| urgent_change(fact).is_some_and(|(other, _)| other == *id));
+        facts.retain(|fact| urgent_change(fact).is_some_and(|(other, _)| other == id));
         Ok(Urgent::new(
             id,
             facts.iter().map(|fact| (fact.ts, &fact.changes[0])),
@@ -148,13 +147,10 @@ fn reload(reader: &Reader, mut facts: Vec<Arc<Fact>>) -> Result<Vec<Arc<Fact>>, 
 }
 
 /// For a fact that is only about an urgent message, returns the message, and whether the fact resolves it.
-fn urgent_change(fact: &Fact) -> Option<(MessageId, bool)> {
-    let [change @ Change::Unknown(_)] = &fact.changes[..] else {
-        return None;
-    };
-    match change.extension()? {
-        ExtensionChange::Urgent { id, .. } => Some((id, false)),
-        ExtensionChange::UrgentResolved { id } => Some((id, true)),
+fn urgent_change(fact: &Fact) -> Option<(&MessageId, bool)> {
+    match &fact.changes[..] {
+        [Change::Urgent { id, .. }] => Some((id, false)),
+        [Change::UrgentResolved { id }] => Some((id, true)),
         _ => None,
     }
 }
@@ -176,7 +172,7 @@ mod tests {
             Store::open(folder.path(), folder.path(), "n1", ManualClock::at(START)).unwrap();
         let running = AccountStore::load_recent(&store, START).unwrap();
         let [open, resolved] = ["uidapp.1", "uidapp.2"].map(|id| MessageId::parse(id).unwrap());
-        let raise = |id: &MessageId| ExtensionChange::Urgent {
+        let raise = |id: &MessageId| Change::Urgent {
             cause: Default::default(),
             id: id.clone(),
             room: RoomKey::Room(RoomName::parse("ops").unwrap()),
@@ -186,18 +182,12 @@ mod tests {
         for change in [
             raise(&resolved),
             raise(&open),
-            ExtensionChange::UrgentResolved {
+            Change::UrgentResolved {
                 id: resolved.clone(),
             },
         ] {
             running
-                .decide(
-                    &store,
-                    START,
-                    Author::Machine,
-                    "",
-                    vec![change.into_change()],
-                )
+                .decide(&store, START, Author::Machine, "", vec![change])
                 .await
                 .unwrap();
         }
@@ -218,6 +208,26 @@ mod tests {
             assert!(accounts.lacks_unloaded(&nothing, 9));
             assert_eq!(accounts.missing_from(&nothing, 9), facts);
             assert_eq!(accounts.urgent(&resolved).await.unwrap().unwrap(), urgent);
+        }
+    }
+
+    #[tokio::test]
+    async fn an_unloaded_fact_comes_back_with_its_unknown_fields() {
+        let json = r#"[{"origin":"n2-a","seq":1,"ts":5,"by":{"as":"machine"},"changes":[{"id":"uidapp.1","kind":"urgent","later":1,"people":[],"room":"ops"}]},{"origin":"n2-a","seq":2,"ts":6,"knew":{"n2-a":1},"by":{"as":"machine"},"changes":[{"id":"uidapp.1","kind":"urgent_resolved","later":2}]}]"#;
+        let folder = tempfile::tempdir().unwrap();
+        let (store, _commits) =
+            Store::open(folder.path(), folder.path(), "n1", ManualClock::at(START)).unwrap();
+        let running = AccountStore::load_recent(&store, START).unwrap();
+        running
+            .take(&store, serde_json::from_str(json).unwrap())
+            .await
+            .unwrap();
+        running.unload_resolved(START).await;
+        let nothing = VersionVector::new();
+        for accounts in [running, AccountStore::load_recent(&store, START).unwrap()] {
+            assert!(accounts.lacks_unloaded(&nothing, 9));
+            let sent = accounts.missing_from(&nothing, 9);
+            assert_eq!(serde_json::to_string(&sent).unwrap(), json);
         }
     }
 }

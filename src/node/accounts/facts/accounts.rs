@@ -7,7 +7,6 @@ use std::ops::Bound;
 use std::sync::Arc;
 
 use chat_protocol::accounts::Access;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::on_call::Expectation;
 use chat_protocol::fact::targets::PushKey;
 use chat_protocol::fact::{Author, Change, Fact, Forward, PasswordHash, Rank, TicketId, TokenId};
@@ -387,7 +386,7 @@ impl Accounts {
                 let key = name.key();
                 names.retain(|former| former.key != key);
                 // A name that an administrator has taken away is free at once, unless they have said otherwise.
-                let kept = ExtensionChange::FormerNameKept { uid: uid.clone() }.into_change();
+                let kept = Change::FormerNameKept { uid: uid.clone() };
                 if matches!(decision.fact.by, Author::Self_ { .. })
                     || decision.fact.changes.contains(&kept)
                 {

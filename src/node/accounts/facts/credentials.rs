@@ -4,7 +4,6 @@
 //! An occasion has its own change, such as a new password, whose meaning is fixed because stored facts have it.
 //! [`Accounts::endings`] returns further changes for all else that the table ends.
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::{Ts, Uid};
 
@@ -219,8 +218,8 @@ impl Accounts {
 /// Ends a member's links. Their last sign-on still runs out, or a leaver could stay by choosing a new password.
 pub(crate) fn link_ending(uid: &Uid) -> [Change; 2] {
     [
-        ExtensionChange::SignOnUnlinked { uid: uid.clone() }.into_change(),
-        ExtensionChange::SignOnLimitKept { uid: uid.clone() }.into_change(),
+        Change::SignOnUnlinked { uid: uid.clone() },
+        Change::SignOnLimitKept { uid: uid.clone() },
     ]
 }
 

@@ -87,6 +87,11 @@ impl Decision {
     pub fn change(&self) -> &Change {
         &self.fact.changes[self.index]
     }
+
+    /// Returns whether the stored change equals `change` and has no unknown fields.
+    pub(super) fn is_exactly(&self, change: &Change) -> bool {
+        self.fact.changes.is_exactly(self.index, change)
+    }
 }
 
 /// The results of judging all facts. [`Judge::accepts`] judges one more fact by it.
@@ -451,6 +456,7 @@ pub(super) fn latest<'a>(decisions: impl Iterator<Item = &'a Decision>) -> Vec<&
     all.iter().copied().filter(is_latest).collect()
 }
 
+/// Returns `None` for the kinds that accumulate in [`Decisions::additions`].
 pub(super) fn register_of(change: &Change) -> Option<Register> {
     match change {
         Change::Password { uid, .. } => Some(Register::Password(uid.clone())),
@@ -466,14 +472,7 @@ pub(super) fn register_of(change: &Change) -> Option<Register> {
         Change::Successor { uid, .. } => Some(Register::Successor(uid.clone())),
         Change::Retention { room, .. } => Some(Register::Retention(room.clone())),
         Change::Forward { name, .. } => Some(Register::Forward(name.key())),
-        Change::PasswordUndone { .. }
-        | Change::Imported { .. }
-        | Change::TicketUsed { .. }
-        | Change::TicketRevoked { .. }
-        | Change::DeviceSignedOut { .. }
-        | Change::OtherDevicesSignedOut { .. }
-        | Change::MessageDeleted { .. }
-        | Change::Unknown(_) => None,
+        _ => None,
     }
 }
 
@@ -497,16 +496,6 @@ fn leniency(change: &Change) -> i64 {
         Change::Password {
             replaces_lost_on, ..
         } => i64::from(replaces_lost_on.is_some()),
-        Change::PasswordUndone { .. }
-        | Change::Name { .. }
-        | Change::Imported { .. }
-        | Change::Ticket { .. }
-        | Change::TicketUsed { .. }
-        | Change::TicketRevoked { .. }
-        | Change::DeviceSignedOut { .. }
-        | Change::OtherDevicesSignedOut { .. }
-        | Change::RoomClosed { .. }
-        | Change::MessageDeleted { .. }
-        | Change::Unknown(_) => 0,
+        _ => 0,
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use chat_protocol::Uid;
-use chat_protocol::fact::Fact;
+use chat_protocol::fact::{Change, Fact};
 
 use super::decide::Decisions;
 
@@ -16,9 +16,9 @@ impl Erasures {
     pub(super) fn new(decisions: &Decisions) -> Erasures {
         let mut erased = BTreeMap::new();
         for decision in &decisions.additions {
-            if let Some(uid) = decision.change().erased_user() {
+            if let Change::Erased { uid } = decision.change() {
                 erased
-                    .entry(uid)
+                    .entry(uid.clone())
                     .or_insert_with(|| Arc::clone(&decision.fact));
             }
         }

@@ -5,9 +5,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use chat_markup::fold_name;
-use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
 use chat_protocol::fact::{Author, RoomRole};
-use chat_protocol::fact::{Change, Fact, TicketId};
+use chat_protocol::fact::{Change, Fact, SignedOn, TicketId};
 use chat_protocol::{MessageId, RoomName, Uid};
 
 use super::decide::register_of;
@@ -94,17 +93,11 @@ impl History {
                         && self.has_known(Subject::Room(room.clone()), fact)
                 }
                 // A promotion clears the list of rooms, but revokes nothing.
-                change => {
-                    matches!(
-                        change.extension(),
-                        Some(ExtensionChange::ExternalRoom { on: false, .. })
-                    ) && !fact.changes.iter().any(|other| {
-                        matches!(
-                            other.extension(),
-                            Some(ExtensionChange::External { on: false, .. })
-                        )
-                    })
+                Change::ExternalRoom { on: false, .. } => {
+                    let mut others = fact.changes.iter();
+                    !others.any(|other| matches!(other, Change::External { on: false, .. }))
                 }
+                _ => false,
             };
             if revokes {
                 self.count(&decision);
@@ -185,109 +178,104 @@ pub(super) fn subjects_of(fact: &Fact) -> impl Iterator<Item = Subject> {
 }
 
 fn subjects(change: &Change) -> impl Iterator<Item = Subject> + use<> {
-    let first = match change {
-        Change::Password { uid, .. }
-        | Change::PasswordUndone { uid, .. }
-        | Change::Name { uid, .. }
-        | Change::Rank { uid, .. }
-        | Change::Removed { uid, .. }
-        | Change::App { uid, .. }
-        | Change::DeviceSignedOut { uid, .. }
-        | Change::OtherDevicesSignedOut { uid, .. } => Some(Subject::User(uid.clone())),
-        Change::Access { .. } => Some(Subject::Access),
-        Change::Ticket { id, .. }
-        | Change::TicketRevoked { id }
-        | Change::TicketUsed { id, .. } => Some(Subject::Ticket(id.clone())),
-        Change::RoomRole { room, .. } | Change::RoomClosed { room } => {
-            Some(Subject::Room(room.clone()))
-        }
-        Change::Muted { uid, .. } => Some(Subject::Mutes(uid.clone())),
-        Change::Successor { .. } => Some(Subject::Successors),
-        Change::Retention { .. } => Some(Subject::Retention),
-        Change::Forward { .. } => Some(Subject::Forwards),
-        Change::Imported { .. } => Some(Subject::Imports),
-        Change::Unknown(_) => change.extension().and_then(subject_of_extension),
-        Change::MessageDeleted { .. } => None,
-    };
     let second = match change {
         Change::RoomRole { uid, .. } => Some(Subject::Labels(uid.clone())),
         Change::Access { .. } => Some(Subject::Team),
         change if makes_owner(change) => Some(Subject::Team),
         _ => None,
     };
-    first.into_iter().chain(second)
+    subject_of(change).into_iter().chain(second)
 }
 
-fn subject_of_extension(change: ExtensionChange) -> Option<Subject> {
-    use ExtensionChange as E;
+fn subject_of(change: &Change) -> Option<Subject> {
     Some(match change {
-        E::ImportUndone(_) | E::ImportedProfile(_) | E::ImportedRoom(_) | E::ClaimUndone { .. } => {
-            Subject::Imports
-        }
-        E::Erased { .. } => Subject::Erasures,
-        E::Profile { uid, .. }
-        | E::NotifySettings { uid, .. }
-        | E::CallSettings { uid, .. }
-        | E::Picture { uid, .. }
-        | E::NotifyTarget { uid, .. }
-        | E::TargetConfirmed { uid, .. } => Subject::Settings(uid),
-        E::TeamStarted { .. }
-        | E::Team { .. }
-        | E::OfflineCopies { .. }
-        | E::TrialStarted {}
-        | E::BeganLocally {}
-        | E::Restored(_)
-        | E::TeamInvitation { .. }
-        | E::RoomCreated { .. } => Subject::Team,
-        E::Group { name, .. } | E::GroupPaged { name } => Subject::Group(fold_name(&name)),
-        E::Schedule(schedule) => Subject::Group(fold_name(&schedule.group)),
-        E::HeartbeatExpected { .. } => Subject::Heartbeats,
-        E::Urgent { id, .. } | E::UrgentResolved { id } => Subject::Urgent(id),
-        E::SshKey { uid, .. } => Subject::SshKeys(uid),
-        E::PushKey(_) => Subject::PushKeys,
-        E::SignOn(SignedOn { uid, .. })
-        | E::SignOnUnlinked { uid }
-        | E::SignOnBarred { uid, .. } => Subject::SignOns(uid),
-        E::SecondFactor { uid, .. }
-        | E::SecondFactorUsed { uid, .. }
-        | E::SecondFactorRemoved { uid } => Subject::SecondFactor(uid),
-        E::SecondFactorRequired { .. } => Subject::SecondFactorRequired,
-        E::SecretReplaced { .. } | E::SecretsRetired {} => Subject::Secrets,
-        E::RoomRenamed {
+        Change::Password { uid, .. }
+        | Change::PasswordUndone { uid, .. }
+        | Change::Name { uid, .. }
+        | Change::Rank { uid, .. }
+        | Change::Removed { uid, .. }
+        | Change::External { uid, .. }
+        | Change::ExternalRoom { uid, .. }
+        | Change::App { uid, .. }
+        | Change::AppRoom { uid, .. }
+        | Change::DeviceSignedOut { uid, .. }
+        | Change::OtherDevicesSignedOut { uid, .. } => Subject::User(uid.clone()),
+        Change::Access { .. } => Subject::Access,
+        Change::Ticket { id, .. }
+        | Change::TicketRevoked { id }
+        | Change::TicketUsed { id, .. } => Subject::Ticket(id.clone()),
+        Change::RoomRole { room, .. } | Change::RoomClosed { room } => Subject::Room(room.clone()),
+        Change::Muted { uid, .. } => Subject::Mutes(uid.clone()),
+        Change::Successor { .. } => Subject::Successors,
+        Change::Retention { .. } => Subject::Retention,
+        Change::Forward { .. } => Subject::Forwards,
+        Change::Imported { .. }
+        | Change::ImportUndone(_)
+        | Change::ImportedProfile(_)
+        | Change::ImportedRoom(_)
+        | Change::ClaimUndone { .. } => Subject::Imports,
+        Change::Erased { .. } => Subject::Erasures,
+        Change::Profile { uid, .. }
+        | Change::NotifySettings { uid, .. }
+        | Change::CallSettings { uid, .. }
+        | Change::Picture { uid, .. }
+        | Change::NotifyTarget { uid, .. }
+        | Change::TargetConfirmed { uid, .. } => Subject::Settings(uid.clone()),
+        Change::TeamStarted { .. }
+        | Change::Team { .. }
+        | Change::OfflineCopies { .. }
+        | Change::TrialStarted {}
+        | Change::BeganLocally {}
+        | Change::Restored(_)
+        | Change::TeamInvitation { .. }
+        | Change::RoomCreated { .. } => Subject::Team,
+        Change::Group { name, .. } | Change::GroupPaged { name } => Subject::Group(fold_name(name)),
+        Change::Schedule(schedule) => Subject::Group(fold_name(&schedule.group)),
+        Change::HeartbeatExpected { .. } => Subject::Heartbeats,
+        Change::Urgent { id, .. } | Change::UrgentResolved { id } => Subject::Urgent(id.clone()),
+        Change::SshKey { uid, .. } => Subject::SshKeys(uid.clone()),
+        Change::PushKey(_) => Subject::PushKeys,
+        Change::SignOn(SignedOn { uid, .. })
+        | Change::SignOnUnlinked { uid }
+        | Change::SignOnBarred { uid, .. } => Subject::SignOns(uid.clone()),
+        Change::SecondFactor { uid, .. }
+        | Change::SecondFactorUsed { uid, .. }
+        | Change::SecondFactorRemoved { uid } => Subject::SecondFactor(uid.clone()),
+        Change::SecondFactorRequired { .. } => Subject::SecondFactorRequired,
+        Change::SecretReplaced { .. } | Change::SecretsRetired {} => Subject::Secrets,
+        Change::RoomRenamed {
             room,
             private: true,
             ..
-        } => Subject::PrivateNames(room),
-        E::RoomRenamed { .. } => Subject::RoomNames,
-        E::RoomArchived { room, .. } => Subject::Archived(room),
-        E::External { uid, .. } | E::ExternalRoom { uid, .. } | E::AppRoom { uid, .. } => {
-            Subject::User(uid)
-        }
-        E::Unpinned { .. }
-        | E::SignedOutByAdministrator { .. }
-        | E::ImportFinished { .. }
-        | E::TeamExported {}
-        | E::ExternalInvitation(_)
-        | E::Lapsed { .. }
-        | E::SignOnLimitKept { .. }
-        | E::FormerNameKept { .. }
-        | E::CodeNotMailed { .. }
-        | E::MadeWithSecret { .. }
-        | E::VersionRequired(_) => return None,
+        } => Subject::PrivateNames(room.clone()),
+        Change::RoomRenamed { .. } => Subject::RoomNames,
+        Change::RoomArchived { room, .. } => Subject::Archived(room.clone()),
+        Change::MessageDeleted { .. }
+        | Change::Unpinned { .. }
+        | Change::SignedOutByAdministrator { .. }
+        | Change::ImportFinished { .. }
+        | Change::TeamExported {}
+        | Change::ExternalInvitation(_)
+        | Change::Lapsed { .. }
+        | Change::SignOnLimitKept { .. }
+        | Change::FormerNameKept { .. }
+        | Change::CodeNotMailed { .. }
+        | Change::MadeWithSecret { .. }
+        | Change::VersionRequired(_)
+        | Change::Unknown(_) => return None,
     })
 }
 
 /// Returns whether a later change of the same subject decides about the same thing as a revocation.
 fn replaces(later: &Change, revocation: &Change) -> bool {
-    let room_of = |change: &Change| match change.extension()? {
-        ExtensionChange::ExternalRoom { room, .. } => Some(room),
-        _ => None,
-    };
     match revocation {
         Change::RoomRole { .. } | Change::App { .. } | Change::Forward { .. } => {
             register_of(later) == register_of(revocation)
         }
         Change::TicketRevoked { .. } => later == revocation,
-        _ => room_of(later) == room_of(revocation),
+        Change::ExternalRoom { room, .. } => {
+            matches!(later, Change::ExternalRoom { room: other, .. } if other == room)
+        }
+        _ => false,
     }
 }

@@ -9,7 +9,7 @@ pub(super) mod decided_here;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::ops::Bound;
 
-use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport};
+use chat_protocol::fact::imports::UndoneImport;
 use chat_protocol::fact::imports::{ImportedAccess, ImportedProfile, ImportedRoom};
 use chat_protocol::fact::{Change, Fact, ImportedPerson};
 use chat_protocol::{Origin, RoomName, Ts, Uid, UserName};
@@ -158,17 +158,17 @@ impl ImportedPeople {
     }
 
     fn apply(&mut self, change: &Change, why: &str) {
-        if let Change::Imported { person } = change {
-            let entry = self.0.people.entry(person.uid.clone());
-            entry
-                .and_modify(|known| known.rooms.extend(person.rooms.iter().cloned()))
-                .or_insert_with(|| person.clone());
-        }
-        match change.extension() {
-            Some(ExtensionChange::ImportedProfile(profile)) => self.set_profile(profile, why),
-            Some(ExtensionChange::ImportedRoom(room)) => self.list(*room, why),
-            Some(ExtensionChange::ImportUndone(undone)) => self.undo(undone),
-            Some(ExtensionChange::ClaimUndone { uid, .. }) => drop(self.0.disputed.insert(uid)),
+        match change {
+            Change::Imported { person } => {
+                let entry = self.0.people.entry(person.uid.clone());
+                entry
+                    .and_modify(|known| known.rooms.extend(person.rooms.iter().cloned()))
+                    .or_insert_with(|| person.clone());
+            }
+            Change::ImportedProfile(profile) => self.set_profile(profile.clone(), why),
+            Change::ImportedRoom(room) => self.list(ImportedRoom::clone(room), why),
+            Change::ImportUndone(undone) => self.undo(undone.clone()),
+            Change::ClaimUndone { uid, .. } => drop(self.0.disputed.insert(uid.clone())),
             _ => {}
         }
     }
@@ -338,19 +338,21 @@ impl Facts {
         }
         let decisions = self.state.history.counted(&Subject::Imports).iter();
         let blanks = decisions.filter_map(|decision| {
-            let change = decision.change().extension()?;
+            let change = decision.change();
             let is_spent =
-                matches!(&change, ExtensionChange::ImportedProfile(profile) if is_gone(&profile.uid));
-            let blank = change.blank().filter(|blank| is_spent && *blank != change)?;
-            Some((decision, blank.into_change()))
+                matches!(change, Change::ImportedProfile(profile) if is_gone(&profile.uid));
+            let blank = change
+                .blank()
+                .filter(|blank| is_spent && !decision.is_exactly(blank))?;
+            Some((decision, blank))
         });
         blanks.collect()
     }
 }
 
-/// Returns whether the fact takes an account back from somebody who has claimed it by a code. Its password is none for
-/// this version, and one that nobody knows for older ones.
+/// Returns whether the fact takes an account back from somebody who has claimed it by a code. Its empty password hash
+/// stands for no password.
 pub(super) fn undoes_claim(fact: &Fact) -> bool {
-    let mut changes = fact.changes.iter().filter_map(Change::extension);
-    changes.any(|change| matches!(change, ExtensionChange::ClaimUndone { .. }))
+    let mut changes = fact.changes.iter();
+    changes.any(|change| matches!(change, Change::ClaimUndone { .. }))
 }

@@ -1,7 +1,6 @@
 //! A member who has not signed on for too long *lapses*: a node removes them, and their next sign-on lifts that. Only
 //! somebody else's sign-on causes a lapse, so nobody is removed while the provider is down.
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Rank};
 use chat_protocol::time_units::{DAY_US, HOUR_US};
 use chat_protocol::{Ts, Uid};
@@ -149,14 +148,13 @@ pub(super) fn is_only_lapsed(uid: &Uid, all: &[Decision]) -> bool {
 
 /// Returns whether somebody has banned or erased the user. The removal at an end date repeats that date in its fact.
 pub(super) fn has_ban(uid: &Uid, all: &[Decision]) -> bool {
-    let is_status =
-        |change: &Change| matches!(change.extension(), Some(ExtensionChange::External { .. }));
+    let is_status = |change: &Change| matches!(change, Change::External { .. });
     removals_in_force(all)
         .any(|removal| !is_lapse(uid, removal) && !removal.fact.changes.iter().any(is_status))
 }
 
 fn is_lapse(uid: &Uid, removal: &Decision) -> bool {
-    let mark = ExtensionChange::Lapsed { uid: uid.clone() }.into_change();
+    let mark = Change::Lapsed { uid: uid.clone() };
     removal.fact.changes.contains(&mark)
 }
 
@@ -185,7 +183,7 @@ fn setting_removed(all: &[Decision], wanted: bool) -> impl Iterator<Item = &Deci
 
 /// Returns whether a ban was in force when the user was erased. `all` has the decisions about the user.
 pub(super) fn was_banned_when_erased(uid: &Uid, all: &[Decision]) -> bool {
-    let erase = Change::erase(uid.clone());
+    let erase = Change::Erased { uid: uid.clone() };
     let Some(erasure) = all
         .iter()
         .find(|decision| decision.fact.changes.contains(&erase))

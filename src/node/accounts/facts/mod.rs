@@ -173,7 +173,7 @@ impl Facts {
             knew: self.held.clone(),
             by,
             why: why.to_owned(),
-            changes,
+            changes: changes.into(),
         }
     }
 

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use chat_markup::fold_name;
-use chat_protocol::fact::extensions::{ExtensionChange, PageCause};
+use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::fact::on_call::{Expectation, ScheduleChange, ScheduleEdit};
 use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::{MessageId, RoomKey, Ts, Uid};
@@ -52,27 +52,27 @@ impl Groups {
         let mut last_set = None;
         let mut last_stop = None::<&Fact>;
         for decision in &decisions.additions {
-            match decision.change().extension() {
+            match decision.change() {
                 // A node that was cut off has gone on rotating, and no job would correct that.
-                Some(ExtensionChange::Group { handover: true, .. })
+                Change::Group { handover: true, .. }
                     if last_stop.is_some_and(|stop| !decision.fact.knew(stop)) => {}
-                Some(ExtensionChange::Group { name, members, .. }) => {
-                    group.name = name;
+                Change::Group { name, members, .. } => {
+                    group.name.clone_from(name);
                     group.was_paged &= !members.is_empty();
-                    group.versions.push((decision.fact.ts, members));
+                    group.versions.push((decision.fact.ts, members.clone()));
                     last_set = Some(&decision.fact);
                 }
-                Some(ExtensionChange::Schedule(change)) => {
+                Change::Schedule(change) => {
                     if change.edit == ScheduleEdit::Stop {
                         last_stop = Some(&decision.fact);
                     }
                     if let Author::Rank { uid, .. } | Author::Self_ { uid } = &decision.fact.by {
                         group.schedulers.insert(change.at, uid.clone());
                     }
-                    group.schedule.push(*change);
+                    group.schedule.push(ScheduleChange::clone(change));
                     scheduling.push(&decision.fact);
                 }
-                Some(ExtensionChange::GroupPaged { .. }) => group.was_paged = true,
+                Change::GroupPaged { .. } => group.was_paged = true,
                 _ => {}
             }
         }
@@ -228,15 +228,22 @@ impl Urgent {
         let mut first = None;
         let mut resolved_at = None;
         for (ts, change) in changes {
-            match change.extension() {
-                Some(ExtensionChange::Urgent {
+            match change {
+                Change::Urgent {
                     room,
                     people,
                     since,
                     cause,
                     ..
-                }) => {
-                    first = first.or(Some((room, people, since.unwrap_or(ts), cause)));
+                } => {
+                    first = first.or_else(|| {
+                        Some((
+                            room.clone(),
+                            people.clone(),
+                            since.unwrap_or(ts),
+                            cause.clone(),
+                        ))
+                    });
                 }
                 _ => resolved_at = resolved_at.or(Some(ts)),
             }
@@ -265,11 +272,13 @@ impl Urgent {
 pub(super) fn heartbeats(decisions: &Decisions) -> BTreeMap<Uid, Expectation> {
     let mut all = BTreeMap::new();
     for decision in &decisions.additions {
-        if let Some(ExtensionChange::HeartbeatExpected { app, expectation }) =
-            decision.change().extension()
-        {
-            all.remove(&app);
-            all.extend(expectation.map(|expectation| (app, expectation)));
+        if let Change::HeartbeatExpected { app, expectation } = decision.change() {
+            all.remove(app);
+            all.extend(
+                expectation
+                    .clone()
+                    .map(|expectation| (app.clone(), expectation)),
+            );
         }
     }
     all

@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use chat_protocol::fact::Change;
-use chat_protocol::fact::extensions::{ExtensionChange, Ignored};
 use chat_protocol::fact::targets::{PushKey, Target, TargetId};
+use chat_protocol::fact::{Change, Ignored};
 use chat_protocol::notify::{QuietHours, TargetKind};
 use chat_protocol::{Ts, Uid};
 
@@ -45,38 +44,38 @@ impl PersonalSettings {
     pub(super) fn new(decisions: &Decisions) -> PersonalSettings {
         let mut settings = PersonalSettings::default();
         for decision in &decisions.additions {
-            match decision.change().extension() {
-                Some(ExtensionChange::Profile {
+            match decision.change() {
+                Change::Profile {
                     full_name,
                     status,
                     status_until,
                     ..
-                }) => {
-                    settings.full_name = full_name.or(settings.full_name);
+                } => {
+                    settings.full_name = full_name.clone().or(settings.full_name);
                     if let Some(status) = status {
-                        settings.status = status;
-                        settings.status_until = status_until;
+                        settings.status.clone_from(status);
+                        settings.status_until = *status_until;
                     }
                 }
-                Some(ExtensionChange::NotifySettings {
+                Change::NotifySettings {
                     words,
                     ignore,
                     quiet,
                     zone,
                     ..
-                }) => {
-                    settings.words = words.or(settings.words);
-                    settings.ignore = ignore.or(settings.ignore);
-                    settings.quiet = quiet.or(settings.quiet);
-                    settings.zone = zone.or(settings.zone);
+                } => {
+                    settings.words = words.clone().or(settings.words);
+                    settings.ignore = ignore.clone().or(settings.ignore);
+                    settings.quiet = quiet.clone().or(settings.quiet);
+                    settings.zone = zone.clone().or(settings.zone);
                     settings.notify_changed = decision.fact.ts;
                 }
-                Some(ExtensionChange::CallSettings {
+                Change::CallSettings {
                     bare_names,
                     urgent_when_quiet,
                     alarms_when_quiet,
                     ..
-                }) => {
+                } => {
                     settings.alarms_when_quiet =
                         alarms_when_quiet.unwrap_or(settings.alarms_when_quiet);
                     settings.needs_at_sign = bare_names.map_or(settings.needs_at_sign, |on| !on);
@@ -84,22 +83,24 @@ impl PersonalSettings {
                         urgent_when_quiet.map_or(settings.forbids_urgent_when_quiet, |on| !on);
                     settings.notify_changed = decision.fact.ts;
                 }
-                Some(ExtensionChange::Picture { data, .. }) => {
-                    settings.picture = data.map(|data| (decision.fact.ts, data.into()));
+                Change::Picture { data, .. } => {
+                    settings.picture = data.as_deref().map(|data| (decision.fact.ts, data.into()));
                 }
-                Some(ExtensionChange::NotifyTarget { id, to, .. }) => {
+                Change::NotifyTarget { id, to, .. } => {
                     // A device may have left a target behind without knowing that it was removed at another node.
                     let is_left_behind = to.as_ref().is_some_and(|to| to.former_device.is_some());
-                    if is_left_behind && settings.targets.iter().all(|(known, ..)| *known != id) {
+                    if is_left_behind && settings.targets.iter().all(|(known, ..)| known != id) {
                         continue;
                     }
-                    settings.targets.retain(|(known, ..)| *known != id);
-                    settings
-                        .targets
-                        .extend(to.map(|target| (id, Arc::from(target), Made::by(&decision.fact))));
+                    settings.targets.retain(|(known, ..)| known != id);
+                    settings.targets.extend(
+                        to.clone().map(|target| {
+                            (id.clone(), Arc::from(target), Made::by(&decision.fact))
+                        }),
+                    );
                 }
-                Some(ExtensionChange::TargetConfirmed { id, at, .. }) => {
-                    settings.confirmed_at.insert(id, at);
+                Change::TargetConfirmed { id, at, .. } => {
+                    settings.confirmed_at.insert(id.clone(), *at);
                 }
                 _ => {}
             }
@@ -120,8 +121,8 @@ impl PersonalSettings {
 /// Returns the keys for Web Push, the oldest first. There are several if nodes have made one without knowing of each other.
 pub(super) fn push_keys(decisions: &Decisions) -> Vec<(PushKey, Made)> {
     let keys = decisions.additions.iter();
-    let keys = keys.filter_map(|decision| match decision.change().extension()? {
-        ExtensionChange::PushKey(key) => Some((key, Made::by(&decision.fact))),
+    let keys = keys.filter_map(|decision| match decision.change() {
+        Change::PushKey(key) => Some((key.clone(), Made::by(&decision.fact))),
         _ => None,
     });
     keys.collect()
@@ -182,13 +183,13 @@ impl Accounts {
                 former_device: Some(device),
                 ..Target::clone(&target)
             };
-            let change = ExtensionChange::NotifyTarget {
+            let change = Change::NotifyTarget {
                 uid: uid.clone(),
                 id,
                 to: Some(Box::new(kept)),
                 mails_code: false,
             };
-            changes.push(change.into_change());
+            changes.push(change);
         }
         changes
     }
@@ -236,15 +237,17 @@ impl Facts {
         let picture_at = accounts.settings(uid).picture.map(|(at, _)| at);
         let decisions = self.state.history.counted(&Subject::Settings(uid.clone()));
         let blanks = decisions.iter().filter_map(|decision| {
-            let change = decision.change().extension()?;
-            let is_ended = match &change {
-                ExtensionChange::NotifyTarget { id, .. } => !is_kept(id),
-                ExtensionChange::Picture { .. } => picture_at != Some(decision.fact.ts),
+            let change = decision.change();
+            let is_ended = match change {
+                Change::NotifyTarget { id, .. } => !is_kept(id),
+                Change::Picture { .. } => picture_at != Some(decision.fact.ts),
                 _ => false,
             };
-            let blank = change.blank().filter(|blank| *blank != change);
-            let blank = blank.filter(|_| is_erased || is_ended)?;
-            Some((decision, blank.into_change()))
+            let blank = change.blank()?;
+            // The removal of a target is blank already, and keeps its unknown fields until its user is erased.
+            let is_spent =
+                (is_ended && blank != *change) || (is_erased && !decision.is_exactly(&blank));
+            is_spent.then_some((decision, blank))
         });
         blanks.collect()
     }

@@ -3,7 +3,6 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, RoomRole};
 use chat_protocol::{RoomName, Ts, Uid};
 
@@ -302,11 +301,11 @@ fn renames_while_member<'a>(
 /// Returns the renames of a private room, the oldest first.
 fn renames<'a>(history: &'a History, room: &'a RoomName) -> Vec<Claim<'a>> {
     let all = history.counted(&Subject::PrivateNames(room.clone())).iter();
-    let claims = all.filter_map(|decision| match decision.change().extension()? {
-        ExtensionChange::RoomRenamed { name, .. } => Some(Claim {
+    let claims = all.filter_map(|decision| match decision.change() {
+        Change::RoomRenamed { name, .. } => Some(Claim {
             fact: &decision.fact,
             room,
-            label: name,
+            label: name.clone(),
         }),
         _ => None,
     });

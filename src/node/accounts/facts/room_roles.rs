@@ -5,7 +5,6 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, RoomRole};
 use chat_protocol::{RoomName, Uid};
 
@@ -84,22 +83,21 @@ fn apps_of(fact: &Fact) -> impl Iterator<Item = &Uid> {
 fn sets_role_for(fact: &Fact, other: &Fact) -> bool {
     let is_in = |room: &RoomName| {
         let mut changes = other.changes.iter();
-        changes.any(|change| managed_room(change).as_ref() == Some(room))
+        changes.any(|change| managed_room(change) == Some(room))
     };
     let mut changes = fact.changes.iter();
     changes.any(|change| matches!(change, Change::RoomRole { room, .. } if is_in(room)))
 }
 
 /// Returns the room if the change is one that a room's managers may make.
-fn managed_room(change: &Change) -> Option<RoomName> {
+fn managed_room(change: &Change) -> Option<&RoomName> {
     match change {
-        Change::RoomRole { room, .. } | Change::MessageDeleted { room, .. } => Some(room.clone()),
-        Change::Retention { room, .. } | Change::Muted { room, .. } => room.clone(),
-        _ => match change.extension()? {
-            ExtensionChange::RoomRenamed { room, .. }
-            | ExtensionChange::RoomArchived { room, .. } => Some(room),
-            _ => None,
-        },
+        Change::RoomRole { room, .. }
+        | Change::MessageDeleted { room, .. }
+        | Change::RoomRenamed { room, .. }
+        | Change::RoomArchived { room, .. } => Some(room),
+        Change::Retention { room, .. } | Change::Muted { room, .. } => room.as_ref(),
+        _ => None,
     }
 }
 
@@ -152,7 +150,7 @@ fn may_change_room(
     };
     let is_known = |role: &&Decision| fact.knew(&role.fact);
     let known_roles = rooms
-        .get(&room)
+        .get(room)
         .filter(|roles| roles.iter().any(|role| is_known(&role)));
     let Some(roles) = known_roles else {
         // Nobody has a role in this room yet, so the author may create the room by becoming its first member. The

@@ -5,8 +5,7 @@ use std::sync::Arc;
 
 use chat_protocol::Ts;
 use chat_protocol::Uid;
-use chat_protocol::fact::Fact;
-use chat_protocol::fact::extensions::{ExtensionChange, UsedCode};
+use chat_protocol::fact::{Change, Fact, UsedCode};
 
 use super::accounts::Accounts;
 use super::credentials::CredentialKind;
@@ -88,17 +87,17 @@ impl SecondFactors {
         let mut past = FactorHistory::default();
         for decision in &decisions.additions {
             let fact = &decision.fact;
-            match decision.change().extension() {
-                Some(ExtensionChange::SecondFactor { salt, recovery, .. }) => {
+            match decision.change() {
+                Change::SecondFactor { salt, recovery, .. } => {
                     past.lost.push(fact.ts);
                     factors.push(SecondFactor {
-                        salt,
-                        recovery,
+                        salt: salt.clone(),
+                        recovery: recovery.clone(),
                         made: Made::by(fact),
                         uses: Vec::new(),
                     })
                 }
-                Some(ExtensionChange::SecondFactorUsed { code, .. }) => {
+                Change::SecondFactorUsed { code, .. } => {
                     for factor in &mut factors {
                         factor.uses.push((code.clone(), Arc::clone(fact)));
                     }
@@ -127,7 +126,7 @@ impl SecondFactors {
 
     /// Of concurrent decisions, the one that requires a factor wins.
     pub(super) fn update_requirement(&mut self, decisions: &Decisions) {
-        let required = ExtensionChange::SecondFactorRequired { on: true }.into_change();
+        let required = Change::SecondFactorRequired { on: true };
         let latest = latest(decisions.additions.iter());
         self.is_required = latest.iter().any(|decision| *decision.change() == required);
         self.is_requirement_contested = self.is_required

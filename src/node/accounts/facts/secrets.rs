@@ -8,7 +8,6 @@ use std::fmt;
 use std::sync::Arc;
 
 use chat_protocol::cluster_secret::Secret;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact};
 
 use super::decide::Decisions;
@@ -36,8 +35,8 @@ pub(crate) struct Made {
 
 impl Made {
     pub(super) fn by(fact: &Arc<Fact>) -> Made {
-        let secret = match fact.changes.last().and_then(Change::extension) {
-            Some(ExtensionChange::MadeWithSecret { secret }) => Some(secret),
+        let secret = match fact.changes.last() {
+            Some(Change::MadeWithSecret { secret }) => Some(secret.clone()),
             _ => None,
         };
         let fact = Arc::clone(fact);
@@ -54,20 +53,17 @@ pub(crate) fn name_secret(changes: &mut Vec<Change>, secret: &Secret) {
     let makes_credential = |change: &Change| {
         matches!(
             change,
-            Change::Ticket { .. } | Change::App { token: Some(_), .. }
-        ) || matches!(
-            change.extension(),
-            Some(
-                ExtensionChange::SshKey { .. }
-                    | ExtensionChange::NotifyTarget { to: Some(_), .. }
-                    | ExtensionChange::PushKey(_)
-                    | ExtensionChange::SecondFactor { .. }
-            )
+            Change::Ticket { .. }
+                | Change::App { token: Some(_), .. }
+                | Change::SshKey { .. }
+                | Change::NotifyTarget { to: Some(_), .. }
+                | Change::PushKey(_)
+                | Change::SecondFactor { .. }
         )
     };
     if changes.iter().any(makes_credential) {
         let secret = secret.fingerprint();
-        changes.push(ExtensionChange::MadeWithSecret { secret }.into_change());
+        changes.push(Change::MadeWithSecret { secret });
     }
 }
 
@@ -87,12 +83,14 @@ impl Secrets {
         self.replacements = Vec::new();
         self.retirements = Vec::new();
         for decision in &decisions.additions {
-            match decision.change().extension() {
-                Some(ExtensionChange::SecretReplaced {
+            match decision.change() {
+                Change::SecretReplaced {
                     former,
                     secret,
                     seed_key,
-                }) => self.replacements.push((former, secret, seed_key)),
+                } => self
+                    .replacements
+                    .push((former.clone(), secret.clone(), *seed_key)),
                 _ => self.retirements.push(Arc::clone(&decision.fact)),
             }
         }
@@ -106,12 +104,12 @@ impl Secrets {
         let mut stored = self.replacements.iter();
         let is_stored =
             stored.any(|replacement| (&replacement.0, &replacement.1) == (former, secret));
-        let change = ExtensionChange::SecretReplaced {
+        let change = Change::SecretReplaced {
             former: former.clone(),
             secret: secret.clone(),
             seed_key: masked(former_key, former, key),
         };
-        (!is_stored && former != secret).then(|| change.into_change())
+        (!is_stored && former != secret).then_some(change)
     }
 
     /// Returns whether this node has the very secret, without which it recognises no code and no app's token.

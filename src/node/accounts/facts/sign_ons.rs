@@ -4,9 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use chat_protocol::fact::Change;
 use chat_protocol::fact::Fact;
-use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
+use chat_protocol::fact::{Change, SignedOn};
 use chat_protocol::{Ts, Uid};
 
 use super::Facts;
@@ -77,8 +76,8 @@ impl IssuerTerms {
 impl SignOns {
     /// Calculates one user's links. An unlink ends every sign-on that did not know it.
     pub(super) fn update(&mut self, uid: &Uid, decisions: &Decisions) {
-        let unlink = ExtensionChange::SignOnUnlinked { uid: uid.clone() }.into_change();
-        let limit_kept = ExtensionChange::SignOnLimitKept { uid: uid.clone() }.into_change();
+        let unlink = Change::SignOnUnlinked { uid: uid.clone() };
+        let limit_kept = Change::SignOnLimitKept { uid: uid.clone() };
         let all = &decisions.additions;
         let unlinks: Vec<&Decision> = all
             .iter()
@@ -87,17 +86,17 @@ impl SignOns {
         let mut links: Vec<SignOnLink> = Vec::new();
         let mut person_hashes = Vec::new();
         for Decision { fact, index } in all {
-            let Some(ExtensionChange::SignOn(signed_on)) = fact.changes[*index].extension() else {
+            let Change::SignOn(signed_on) = &fact.changes[*index] else {
                 continue;
             };
-            self.update_terms(fact.ts, &signed_on);
+            self.update_terms(fact.ts, signed_on);
             person_hashes.extend(signed_on.person_hash.clone());
             let SignedOn {
                 issuer,
                 subject,
                 moved_from,
                 ..
-            } = signed_on;
+            } = signed_on.clone();
             let sets_password = |change: &Change| matches!(change, Change::Password { .. });
             let mut by_password = !fact.changes.iter().any(sets_password);
             let made = moved_from.is_none().then(|| Arc::clone(fact));
@@ -137,12 +136,10 @@ impl SignOns {
                 }),
             }
         }
-        let barred = all
-            .iter()
-            .filter_map(|decision| match decision.change().extension()? {
-                ExtensionChange::SignOnBarred { key, hashes, .. } => Some((key, hashes)),
-                _ => None,
-            });
+        let barred = all.iter().filter_map(|decision| match decision.change() {
+            Change::SignOnBarred { key, hashes, .. } => Some((*key, hashes.clone())),
+            _ => None,
+        });
         self.barred.insert(uid.clone(), barred.collect());
         self.links.insert(uid.clone(), links);
         self.person_hashes.insert(uid.clone(), person_hashes);
@@ -293,14 +290,11 @@ impl Accounts {
                 .iter()
                 .map(|link| person_hash(&key, &link.issuer, &link.subject)),
         );
-        Some(
-            ExtensionChange::SignOnBarred {
-                uid: uid.clone(),
-                key,
-                hashes: Vec::from_iter(hashes),
-            }
-            .into_change(),
-        )
+        Some(Change::SignOnBarred {
+            uid: uid.clone(),
+            key,
+            hashes: Vec::from_iter(hashes),
+        })
     }
 
     /// Like [`Accounts::barring`], for those whom 0.4.0 has erased. Only hashes by one of the secrets' `keys`
@@ -316,13 +310,13 @@ impl Accounts {
                 .then_some((uid, hashes))
         });
         let changes = due.flat_map(|(uid, hashes)| {
-            keys.iter().map(|key| ExtensionChange::SignOnBarred {
+            keys.iter().map(|key| Change::SignOnBarred {
                 uid: uid.clone(),
                 key: *key,
                 hashes: hashes.clone(),
             })
         });
-        changes.map(ExtensionChange::into_change).collect()
+        changes.collect()
     }
 
     /// Erasing removes every user, but only an earlier ban keeps the person from getting a new account.
@@ -351,16 +345,14 @@ impl Facts {
         }
         let decisions = self.state.history.counted(&Subject::SignOns(uid.clone()));
         let blanks = decisions.iter().filter_map(|decision| {
-            let stored = decision.change().extension()?;
+            let stored = decision.change();
             let mut blank = stored.blank()?;
-            if let (ExtensionChange::SignOn(stored), ExtensionChange::SignOn(blank)) =
-                (stored, &mut blank)
+            if let (Change::SignOn(stored), Change::SignOn(blank)) = (stored, &mut blank)
                 && self.accounts().bars_linked_people(uid)
             {
-                blank.person_hash = stored.person_hash;
+                blank.person_hash.clone_from(&stored.person_hash);
             }
-            let blank = blank.into_change();
-            (blank != *decision.change()).then_some((decision, blank))
+            (!decision.is_exactly(&blank)).then_some((decision, blank))
         });
         blanks.collect()
     }

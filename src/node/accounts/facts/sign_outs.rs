@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use chat_protocol::accounts::Access;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact};
 use chat_protocol::{Ts, Uid};
 
@@ -222,12 +221,9 @@ impl Accounts {
 
 /// Returns whether the fact keeps notification targets that were added on this device.
 fn leaves_targets(fact: &Fact, device: Ts) -> bool {
-    fact.changes.iter().any(|change| match change.extension() {
-        Some(ExtensionChange::NotifyTarget { to: Some(to), .. }) => {
-            to.former_device == Some(device)
-        }
-        _ => false,
-    })
+    fact.changes.iter().any(|change| {
+matches!(change, Change::NotifyTarget { to: Some(to), .. } if to.former_device == Some(device))
+})
 }
 
 /// Returns whether the password that `fact` sets lost against a password that another node accepted concurrently. The

@@ -30,7 +30,7 @@ impl Facts {
         let mut spent = self.spent_profiles(users);
         for uid in users {
             let hashes = self.spent_hashes(uid, now).into_iter();
-            let hashes = hashes.map(|decision| (decision, without_hash(decision.change())));
+            let hashes = hashes.filter_map(|decision| Some((decision, decision.change().blank()?)));
             let others = [
                 self.spent_settings(uid),
                 self.spent_subjects(uid),
@@ -42,7 +42,7 @@ impl Facts {
             if let Some(stored) = self.index.get(&fact.origin, fact.seq) {
                 let copy = copies.entry(fact.position());
                 let copy = copy.or_insert_with(|| stored.clone());
-                Arc::make_mut(&mut copy.fact).changes[*index] = blank;
+                Arc::make_mut(&mut copy.fact).changes.replace(*index, blank);
             }
         }
         copies.into_values().collect()
@@ -108,14 +108,6 @@ fn replaces_for_good(new: &Decision, old: &Decision, now: Ts) -> bool {
         && new.fact.knew(&old.fact)
         && is_final
         && (!is_reset || now.0 - new.fact.ts.0 > AFTER_RESET_US)
-}
-
-fn without_hash(change: &Change) -> Change {
-    let mut blank = change.clone();
-    if let Change::Password { hash, .. } = &mut blank {
-        hash.0 = String::new();
-    }
-    blank
 }
 
 fn hash_of(decision: &Decision) -> Option<&PasswordHash> {

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use chat_protocol::Uid;
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use chat_protocol::fact::Change;
-use chat_protocol::fact::extensions::ExtensionChange;
 
 use super::accounts::Accounts;
 use super::decide::{Decision, Decisions};
@@ -29,21 +28,21 @@ pub(crate) struct Tie {
 impl SshKeys {
     pub(super) fn update(&mut self, uid: &Uid, decisions: &Decisions) {
         let ties = decisions.additions.iter().filter_map(|decision| {
-            let ExtensionChange::SshKey {
+            let Change::SshKey {
                 key,
                 uid,
                 device,
                 password_at,
-            } = decision.change().extension()?
+            } = decision.change()
             else {
                 return None;
             };
             Some(Tie {
-                key: key?,
-                uid,
+                key: key.clone()?,
+                uid: uid.clone(),
                 sign_in: DeviceSignIn {
-                    at: device,
-                    password_at,
+                    at: *device,
+                    password_at: *password_at,
                 },
                 made: Made::by(&decision.fact),
             })
@@ -108,8 +107,8 @@ impl Facts {
             .iter()
             .filter(|_| self.accounts().erased.contains(uid));
         let blanks = of_erased.filter_map(|decision| {
-            let blank = decision.change().extension()?.blank()?.into_change();
-            (blank != *decision.change()).then_some((decision, blank))
+            let blank = decision.change().blank()?;
+            (!decision.is_exactly(&blank)).then_some((decision, blank))
         });
         blanks.collect()
     }

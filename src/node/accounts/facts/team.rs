@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Fact, Rank, TicketId};
 use chat_protocol::requests::restore::Restore;
 use chat_protocol::{Origin, RoomName, Seq, Ts};
@@ -42,38 +41,31 @@ impl Team {
             ..Team::default()
         };
         for decision in decisions {
-            match (decision.change(), decision.change().extension()) {
-                (Change::Access { .. }, _) => team.is_access_decided = true,
-                (Change::Rank { .. }, _) => {
+            match decision.change() {
+                Change::Access { .. } => team.is_access_decided = true,
+                Change::Rank { .. } => {
                     let fact = &decision.fact;
                     team.owner_facts.push((fact.origin.clone(), fact.seq));
                 }
-                (_, Some(ExtensionChange::TeamStarted { name })) => {
-                    team.first_name.get_or_insert(name);
+                Change::TeamStarted { name } => {
+                    team.first_name.get_or_insert_with(|| name.clone());
                 }
-                (
-                    _,
-                    Some(ExtensionChange::Team {
-                        name,
-                        rooms,
-                        welcomed,
-                    }),
-                ) => {
-                    team.set_name = name.or(team.set_name);
-                    team.rooms = rooms.unwrap_or(team.rooms);
+                Change::Team {
+                    name,
+                    rooms,
+                    welcomed,
+                } => {
+                    team.set_name = name.clone().or(team.set_name);
+                    team.rooms = rooms.clone().unwrap_or(team.rooms);
                     team.is_welcomed = welcomed.unwrap_or(team.is_welcomed);
                 }
-                (_, Some(ExtensionChange::TeamInvitation { id, salt })) => {
-                    team.invitations.push((id, salt));
+                Change::TeamInvitation { id, salt } => {
+                    team.invitations.push((id.clone(), salt.clone()));
                 }
-                (_, Some(ExtensionChange::TrialStarted {})) => team.began_as_trial = true,
-                (_, Some(ExtensionChange::OfflineCopies { on })) => {
-                    team.forbids_offline_copies = !on
-                }
-                (_, Some(ExtensionChange::Restored(restore))) => team.restores.push(restore),
-                (_, Some(ExtensionChange::RoomCreated { room })) => {
-                    _ = team.created_rooms.insert(room)
-                }
+                Change::TrialStarted {} => team.began_as_trial = true,
+                Change::OfflineCopies { on } => team.forbids_offline_copies = !on,
+                Change::Restored(restore) => team.restores.push(restore.clone()),
+                Change::RoomCreated { room } => _ = team.created_rooms.insert(room.clone()),
                 _ => {}
             }
         }
@@ -107,12 +99,12 @@ impl Team {
 /// An empty node takes itself for a new chat until the other nodes find it. So its beginning does not count for a chat
 /// that has got an owner, or has run as a trial, without knowing of it.
 fn local_beginning(decisions: &[Decision]) -> Option<Ts> {
-    let (beginnings, others): (Vec<_>, Vec<_>) = decisions.iter().partition(|decision| {
-        decision.change().extension() == Some(ExtensionChange::BeganLocally {})
-    });
+    let (beginnings, others): (Vec<_>, Vec<_>) = decisions
+        .iter()
+        .partition(|decision| matches!(decision.change(), Change::BeganLocally {}));
     let mut signs_of_use = others.into_iter().filter(|decision| {
         let change = decision.change();
-        makes_owner(change) || change.extension() == Some(ExtensionChange::TrialStarted {})
+        makes_owner(change) || matches!(change, Change::TrialStarted {})
     });
     let knew_beginning = |sign: &Decision| {
         let mut beginnings = beginnings.iter();
@@ -162,12 +154,7 @@ pub(super) fn makes_owner(change: &Change) -> bool {
 /// Returns whether the fact closes a chat without an owner, because of `--team` or because others can reach it.
 pub(super) fn is_closing_start(fact: &Fact) -> bool {
     let closes = |change: &Change| matches!(change, Change::Access { .. });
-    let starts = |change: &Change| {
-        matches!(
-            change.extension(),
-            Some(ExtensionChange::TeamStarted { .. })
-        )
-    };
+    let starts = |change: &Change| matches!(change, Change::TeamStarted { .. });
     fact.changes.iter().any(closes) && fact.changes.iter().any(starts)
 }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use chat_protocol::fact::extensions::ExternalTerms;
+use chat_protocol::fact::ExternalTerms;
 use chat_protocol::fact::{Change, Fact, Rank, TicketId, TicketPurpose};
 use chat_protocol::{RoomName, Ts, Uid};
 

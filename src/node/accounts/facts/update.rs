@@ -6,7 +6,6 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Change, Rank};
 use chat_protocol::{Ts, Uid, UserName};
 
@@ -201,13 +200,9 @@ impl Accounts {
             if let Change::App { rooms, .. } = decision.change() {
                 let known = self.rooms_of_apps.entry(uid.clone()).or_default();
                 known.extend(rooms.iter().cloned());
-            } else if let Some(ExtensionChange::AppRoom { room, .. }) =
-                decision.change().extension()
-            {
-                self.rooms_of_apps
-                    .entry(uid.clone())
-                    .or_default()
-                    .insert(room);
+            } else if let Change::AppRoom { room, .. } = decision.change() {
+                let known = self.rooms_of_apps.entry(uid.clone()).or_default();
+                known.insert(room.clone());
             }
         }
     }

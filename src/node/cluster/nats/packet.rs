@@ -177,6 +177,15 @@ mod tests {
     }
 
     #[test]
+    fn a_fact_keeps_the_fields_of_a_later_version() {
+        let json = r#"{"origin":"n1-a","seq":1,"ts":5,"by":{"as":"machine"},"changes":[{"kind":"team","later":3}]}"#;
+        let facts = vec![serde_json::from_str(json).unwrap()];
+        let packet = encode_frames(&[PeerFrame::Facts { facts, more: false }]).unwrap();
+        let relayed = encode_frames(&decode_frames(&packet).unwrap()).unwrap();
+        assert!(String::from_utf8_lossy(&relayed).contains(json));
+    }
+
+    #[test]
     fn a_frame_of_a_later_version_is_skipped() {
         let mut packet = [&10u32.to_be_bytes()[..], br#"{"new":{}}"#].concat();
         packet.extend(encode_frames(&[PeerFrame::Leaving {}]).unwrap());

@@ -3,7 +3,6 @@
 
 use chat_common::rng::Rng;
 use chat_protocol::accounts::Access;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, PasswordHash, Rank, RoomRole, TicketId, TicketPurpose};
 use chat_protocol::{RoomName, Ts, Uid, UserName};
 
@@ -151,18 +150,18 @@ fn tidy(accounts: &Accounts, room: &RoomName, chance: &mut Rng) -> Option<Change
             .holder(&name)
             .is_none_or(|it| *it == room);
     let change = match chance.below(4) {
-        0 | 1 if is_free => ExtensionChange::RoomRenamed {
+        0 | 1 if is_free => Change::RoomRenamed {
             room,
             name,
             private,
         },
-        2 => ExtensionChange::RoomArchived {
+        2 => Change::RoomArchived {
             on: !accounts.room_names.is_archived(&room),
             room,
         },
         _ => return None,
     };
-    Some(change.into_change())
+    Some(change)
 }
 
 /// Returns a decision of a user about the user's own account: a new password, or a name that others may want too.

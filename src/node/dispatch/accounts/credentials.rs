@@ -1,6 +1,5 @@
 //! `ways_in` and `end_access`: lists and revokes a member's credentials other than their devices.
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, TicketId, TicketPurpose};
 use chat_protocol::requests::{EndedInvitations, WayIn};
 use chat_protocol::time_units::MINUTE_US;
@@ -165,7 +164,7 @@ fn sign_in_entries(accounts: &Accounts, uid: &Uid) -> Vec<Entry> {
     }
     for (id, target) in accounts.targets(uid) {
         let text = format!("notifications to {}", target.address.title());
-        let ending = ExtensionChange::target_removed(uid.clone(), id.clone()).into_change();
+        let ending = Change::target_removed(uid.clone(), id.clone());
         entries.push(Entry::new("target", id.as_str(), text, vec![ending]));
     }
     entries

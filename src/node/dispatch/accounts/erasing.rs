@@ -122,7 +122,7 @@ async fn decide_and_erase(
                 uid: uid.clone(),
                 removed: true,
             };
-            [removal, Change::erase(uid.clone())]
+            [removal, Change::Erased { uid: uid.clone() }]
         });
     let changes: Vec<Change> = changes.chain(endings).collect();
     if !changes.is_empty() {

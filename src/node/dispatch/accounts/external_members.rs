@@ -3,8 +3,7 @@
 use std::sync::Arc;
 
 use chat_protocol::accounts::{NewTicket, UserRef};
-use chat_protocol::fact::Rank;
-use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
+use chat_protocol::fact::{Change, ExternalTerms, Rank};
 use chat_protocol::limits::INVITATION_ROOMS_MAX;
 use chat_protocol::requests::{EndedInvitations, ExternalInvitation, ExternalMember, ExternalSet};
 use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName, answer, request};
@@ -141,14 +140,11 @@ pub(in crate::dispatch) async fn set(
         .as_ref()
         .is_some_and(|external| external.until != end_date)
     {
-        changes.push(
-            ExtensionChange::External {
-                uid: uid.clone(),
-                on: true,
-                until: end_date,
-            }
-            .into_change(),
-        );
+        changes.push(Change::External {
+            uid: uid.clone(),
+            on: true,
+            until: end_date,
+        });
         changes.extend(shared.accounts.look(|accounts| accounts.lifting_end(&uid)));
     }
     let ended = shared

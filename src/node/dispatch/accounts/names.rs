@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use chat_protocol::accounts::UserRef;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::soft::SoftRow;
 use chat_protocol::{ErrorCode, Refusal, UserName, answer, request};
@@ -94,7 +93,7 @@ pub(in crate::dispatch) async fn rename(
         } else {
             actor.author()
         };
-        let kept = ExtensionChange::FormerNameKept { uid: uid.clone() }.into_change();
+        let kept = Change::FormerNameKept { uid: uid.clone() };
         let mut changes = vec![Change::Name {
             uid: uid.clone(),
             name,

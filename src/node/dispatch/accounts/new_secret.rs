@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use chat_common::outbound::Destination;
 use chat_protocol::control::EndedAccess;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::{Refusal, Ts, Uid};
 
@@ -75,7 +74,7 @@ fn members(accounts: &Accounts) -> impl Iterator<Item = &Uid> {
 
 /// Returns the changes in groups, each of which belongs in one fact.
 fn everybodys_endings(accounts: &Accounts, now: Ts) -> Vec<Vec<Change>> {
-    let mut groups = vec![vec![ExtensionChange::SecretsRetired {}.into_change()]];
+    let mut groups = vec![vec![Change::SecretsRetired {}]];
     groups
         .extend(members(accounts).map(|uid| accounts.endings(Occasion::NewSecret, uid, None, now)));
     // An outgoing webhook needs no secret to pass a room on.

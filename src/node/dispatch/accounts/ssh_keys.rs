@@ -3,7 +3,6 @@
 
 use chat_protocol::bridge::asks::{SshKey, SshKeyAnswer};
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::presence::UserRecord;
 use chat_protocol::soft::DeviceRecord;
@@ -75,16 +74,14 @@ async fn tie(shared: &Shared, key: &KeyFingerprint, token: &str) -> Result<(), R
     if is_tied {
         return Ok(());
     }
-    let tie = ExtensionChange::SshKey {
+    let tie = Change::SshKey {
         key: Some(key.clone()),
         uid: uid.clone(),
         device: sign_in.at,
         password_at: sign_in.password_at,
     };
     let by = Author::Self_ { uid };
-    shared
-        .decide(by.clone(), "", vec![tie.into_change()])
-        .await?;
+    shared.decide(by.clone(), "", vec![tie]).await?;
     // Bridges still have tokens of the key's former device, and use them when no node can tell. This is a second fact,
     // because the daily limit does not count a fact with a sign-out.
     if !sign_outs.is_empty() {

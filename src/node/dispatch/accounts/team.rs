@@ -2,7 +2,6 @@
 
 use chat_protocol::accounts::{TicketCode, TicketInfo};
 use chat_protocol::cluster_secret::Secret;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::{INVITATION_USES_MAX, TEAM_ROOMS_MAX};
 use chat_protocol::requests::{InvitationAction, TeamInvitation, parse_team_name};
@@ -61,12 +60,12 @@ pub(in crate::dispatch) async fn set(
     for room in &added {
         create_room(shared, room).await?;
     }
-    let change = ExtensionChange::Team {
+    let change = Change::Team {
         name,
         rooms,
         welcomed,
     };
-    let changes = vec![change.into_change()];
+    let changes = vec![change];
     shared.decide(actor.author(), "", changes).await?;
     if let Some((uid, _)) = &actor.user {
         shared.land(uid, &added).await;
@@ -123,7 +122,7 @@ pub(in crate::dispatch) async fn invitation(
             expires: Ts(shared.now().0 + TEAM_INVITATION_DAYS * DAY_US),
             uses: INVITATION_USES_MAX,
         });
-        changes.push(ExtensionChange::TeamInvitation { id, salt }.into_change());
+        changes.push(Change::TeamInvitation { id, salt });
     }
     if !changes.is_empty() {
         shared.decide(actor.author(), "", changes).await?;
@@ -189,9 +188,7 @@ pub async fn owner_link(shared: &Shared) -> Result<TicketInfo, Refusal> {
         expires,
         uses: 1,
     };
-    let trial = shared
-        .trial_control()
-        .map(|_| ExtensionChange::TrialStarted {}.into_change());
+    let trial = shared.trial_control().map(|_| Change::TrialStarted {});
     shared
         .decide(
             Author::Machine,

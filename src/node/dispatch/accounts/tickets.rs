@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use chat_protocol::accounts::{NewTicket, TicketCode, TicketInfo};
 use chat_protocol::cluster_secret::Secret;
-use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
+use chat_protocol::fact::ExternalTerms;
 use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::{INVITATION_DAYS_MAX, INVITATION_ROOMS_MAX, INVITATION_USES_MAX};
 use chat_protocol::password::Password;
@@ -151,7 +151,7 @@ async fn store_ticket(
     let mut changes = vec![change];
     if let Some(terms) = external {
         shared.check_external_possible()?;
-        changes.push(ExtensionChange::ExternalInvitation(terms).into_change());
+        changes.push(Change::ExternalInvitation(terms));
     }
     shared.decide(by, why, changes).await?;
     let mut info = describe(shared, &id, &purpose, None, expires);
@@ -423,14 +423,11 @@ pub(super) fn grant(
         });
     }
     if let Some(ExternalTerms { rooms, until, .. }) = external {
-        changes.push(
-            ExtensionChange::External {
-                uid: uid.clone(),
-                on: true,
-                until: *until,
-            }
-            .into_change(),
-        );
+        changes.push(Change::External {
+            uid: uid.clone(),
+            on: true,
+            until: *until,
+        });
         changes.extend(
             rooms
                 .iter()

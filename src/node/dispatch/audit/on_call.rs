@@ -2,19 +2,19 @@
 
 use chat_protocol::Uid;
 use chat_protocol::audit::Decision;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::Change;
 use chat_protocol::fact::on_call::{ScheduleChange, ScheduleEdit};
 use jiff::tz::TimeZone;
 
 use crate::on_call::hours;
 
 pub(super) fn describe(
-    change: ExtensionChange,
+    change: &Change,
     name_of: impl Fn(&Uid) -> String,
 ) -> Option<(Decision, Option<Uid>)> {
     let names = |people: &[Uid]| Vec::from_iter(people.iter().map(&name_of));
-    Some(match change {
-        ExtensionChange::Group {
+    Some(match change.clone() {
+        Change::Group {
             name,
             members,
             handover: true,
@@ -25,15 +25,15 @@ pub(super) fn describe(
             },
             None,
         ),
-        ExtensionChange::Group { name, members, .. } => (
+        Change::Group { name, members, .. } => (
             Decision::GroupSet {
                 name,
                 members: names(&members),
             },
             None,
         ),
-        ExtensionChange::Schedule(change) => of_schedule(*change, names),
-        ExtensionChange::HeartbeatExpected { app, expectation } => {
+        Change::Schedule(change) => of_schedule(*change, names),
+        Change::HeartbeatExpected { app, expectation } => {
             let (every_s, paged) = expectation
                 .map(|expectation| {
                     (

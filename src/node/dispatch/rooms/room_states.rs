@@ -1,7 +1,7 @@
 //! The requests `rename_room` and `archive_room`. An administrator decides about an open room, its moderators about a
 //! private one, and a shell about both.
 
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::Change;
 use chat_protocol::fact::{Author, Rank};
 use chat_protocol::names::PRIVATE_PREFIX;
 use chat_protocol::requests::{RoomArchived, RoomState};
@@ -38,7 +38,7 @@ pub(in crate::dispatch) async fn rename(
         if !before.former.iter().any(is_same_name) {
             check_name_free(shared, actor, &room, &name, before.former.len() + 1).await?;
         }
-        let change = ExtensionChange::RoomRenamed {
+        let change = Change::RoomRenamed {
             room: room.clone(),
             name,
             private,
@@ -72,7 +72,7 @@ pub(in crate::dispatch) async fn archive(
         Vec::new()
     };
     if shared.access().is_archived(&room) != on && (webhooks.is_empty() || is_confirmed) {
-        let change = ExtensionChange::RoomArchived {
+        let change = Change::RoomArchived {
             room: room.clone(),
             on,
         };
@@ -180,8 +180,8 @@ pub(crate) fn state(shared: &Shared, actor: &Actor, room: &RoomName) -> RoomStat
 }
 
 /// Waits for the other nodes, because a script may use a new name there at once, where it would otherwise create a room.
-async fn store(shared: &Shared, by: Author, change: ExtensionChange) -> Result<(), Refusal> {
-    shared.decide(by, "", vec![change.into_change()]).await?;
+async fn store(shared: &Shared, by: Author, change: Change) -> Result<(), Refusal> {
+    shared.decide(by, "", vec![change]).await?;
     wait_for_confirmations(shared).await;
     Ok(())
 }

@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::Change;
 use chat_protocol::register::{Preference, RoomFlag};
 use chat_protocol::{Refusal, answer, request};
 
@@ -48,7 +48,7 @@ pub(in crate::dispatch) async fn change(
         .alarms_when_quiet
         .filter(|new| *new != before.alarms_when_quiet.unwrap_or_default());
     if bare_names.is_some() || urgent_when_quiet.is_some() || alarms_when_quiet.is_some() {
-        let change = ExtensionChange::CallSettings {
+        let change = Change::CallSettings {
             uid: uid.clone(),
             bare_names,
             urgent_when_quiet,
@@ -86,7 +86,7 @@ pub(in crate::dispatch) async fn set_picture(
         shared.access().check_not_muted(uid, None)?;
         decide(
             context,
-            ExtensionChange::Picture {
+            Change::Picture {
                 uid: uid.clone(),
                 data,
             },

@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::accounts::UserRef;
-use chat_protocol::fact::Author;
-use chat_protocol::fact::extensions::{ExtensionChange, Ignored};
+use chat_protocol::fact::{Author, Change, Ignored};
 use chat_protocol::limits::{FULL_NAME_CHARS_MAX, PAUSE_MINUTES_MAX, STATUS_CHARS_MAX};
 use chat_protocol::notify::{NotifyLevel, NotifySettings, QuietHours};
 use chat_protocol::register::{Preference, Register};
@@ -47,7 +46,7 @@ pub(in crate::dispatch) async fn profile(
         .filter(|new| *new != stored.status || status_until != stored.status_until);
     if full_name.is_some() || status.is_some() {
         shared.access().check_not_muted(uid, None)?;
-        let change = ExtensionChange::Profile {
+        let change = Change::Profile {
             uid: uid.clone(),
             full_name,
             status,
@@ -131,7 +130,7 @@ pub(super) async fn notify_answer(context: &RequestContext) -> Box<NotifySetting
         if shared.accounts.look(lacks_key)
             && let Some(key) = new_push_key()
         {
-            let change = ExtensionChange::PushKey(key).into_change();
+            let change = Change::PushKey(key);
             if let Err(error) = shared.decide(Author::Machine, "", vec![change]).await {
                 tracing::warn!(%error, "cannot store a key for Web Push");
             }
@@ -180,7 +179,7 @@ fn changed_pause(
 fn changed_settings(
     context: &RequestContext,
     change: request::Notify,
-) -> Result<Option<ExtensionChange>, Refusal> {
+) -> Result<Option<Change>, Refusal> {
     let uid = &context.user.uid;
     let stored = context
         .shared
@@ -197,7 +196,7 @@ fn changed_settings(
     {
         return Err(Refusal::field("zone", "is missing"));
     }
-    let change = ExtensionChange::NotifySettings {
+    let change = Change::NotifySettings {
         uid: uid.clone(),
         words: words.filter(|new| Some(new) != stored.words.as_ref()),
         ignore: ignore
@@ -268,17 +267,14 @@ fn ignored(
 
 pub(super) async fn decide(
     context: &RequestContext,
-    change: ExtensionChange,
+    change: Change,
     what: &str,
 ) -> Result<(), Refusal> {
     check_member(context, what)?;
     let shared = &context.shared;
     let uid = context.user.uid.clone();
     let by = Author::Self_ { uid };
-    shared
-        .decide(by, "", vec![change.into_change()])
-        .await
-        .map(drop)
+    shared.decide(by, "", vec![change]).await.map(drop)
 }
 
 pub(super) fn check_member(context: &RequestContext, what: &str) -> Result<(), Refusal> {

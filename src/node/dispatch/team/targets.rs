@@ -4,9 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chat_common::spawn::SpawnBoxed;
-use chat_protocol::fact::Author;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
+use chat_protocol::fact::{Author, Change};
 use chat_protocol::limits::{TARGET_URL_BYTES_MAX, TARGETS_MAX};
 use chat_protocol::notify::{TargetKind, TargetText, TestResult};
 use chat_protocol::public_url::PublicUrl;
@@ -143,7 +142,7 @@ async fn send_while_waiting(
         let sending = shared.send_to_target(&uid, (&id, &target), &content, None);
         let sent = shared.stop.run_until_cancelled(sending).await?;
         if sent.is_err() && matches!(content, Content::Code(_)) {
-            let refund = ExtensionChange::CodeNotMailed { uid: uid.clone() }.into_change();
+            let refund = Change::CodeNotMailed { uid: uid.clone() };
             // It has a daily limit too, beyond which the code counts.
             let _ = shared.decide(Author::Self_ { uid }, "", vec![refund]).await;
         }
@@ -274,7 +273,7 @@ async fn remove(context: &RequestContext, id: &str) -> Result<Option<TargetId>, 
     let Ok((id, _)) = find(context, id) else {
         return Ok(None);
     };
-    let removal = ExtensionChange::target_removed(context.user.uid.clone(), id.clone());
+    let removal = Change::target_removed(context.user.uid.clone(), id.clone());
     decide(context, removal, WHAT).await?;
     Ok(Some(id))
 }
@@ -321,7 +320,7 @@ async fn store(
     target: Target,
     mails_code: bool,
 ) -> Result<(), Refusal> {
-    let change = ExtensionChange::NotifyTarget {
+    let change = Change::NotifyTarget {
         uid: context.user.uid.clone(),
         id: id.clone(),
         to: Some(Box::new(target)),

@@ -6,8 +6,7 @@ mod rooms;
 use std::collections::BTreeSet;
 
 use chat_protocol::control::{ExportedPerson, ExportedTeam};
-use chat_protocol::fact::Author;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change};
 
 use chat_protocol::{Refusal, Uid};
 
@@ -18,11 +17,7 @@ use crate::shared::Shared;
 /// The entry in the audit log comes first, so that an interrupted export has one too.
 pub(crate) async fn begin(shared: &Shared) -> Result<ExportedTeam, Refusal> {
     let entry = shared
-        .decide(
-            Author::Machine,
-            "",
-            vec![ExtensionChange::TeamExported {}.into_change()],
-        )
+        .decide(Author::Machine, "", vec![Change::TeamExported {}])
         .await?;
     let time = shared.now().max(entry.ts);
     let rooms = rooms::all(shared).await?;

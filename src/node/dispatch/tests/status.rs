@@ -22,7 +22,7 @@ async fn a_status_ends_at_its_time_and_the_next_one_stays() {
     assert_eq!(past["code"], "bad_frame");
 
     let expired = json!({"kind": "profile", "uid": "bobid", "status": "lunch", "status_until": 5});
-    let changes = vec![Change::Unknown(expired)];
+    let changes: Vec<Change> = vec![serde_json::from_value(expired).unwrap()];
     team.node
         .shared
         .decide(Author::Machine, "", changes)

@@ -6,8 +6,7 @@ use std::time::Duration;
 
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::bridge::asks::Acknowledged;
-use chat_protocol::fact::Author;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change};
 use chat_protocol::paging::AckToken;
 use chat_protocol::time_units::{DAY_US, HOUR_US};
 use chat_protocol::{ErrorCode, Refusal, counted};
@@ -114,11 +113,11 @@ async fn confirm_device(shared: Arc<Shared>, token: AckToken) -> Result<(), Refu
     if last.is_some_and(|last| now.0 - last.0 < DAY_US) {
         return Ok(());
     }
-    let change = ExtensionChange::TargetConfirmed {
+    let change = Change::TargetConfirmed {
         uid: token.uid,
         id: token.device,
         at: now,
     };
-    let stored = shared.decide(Author::Machine, "", vec![change.into_change()]);
+    let stored = shared.decide(Author::Machine, "", vec![change]);
     stored.await.map(drop)
 }

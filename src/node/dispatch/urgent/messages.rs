@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use chat_markup::signed_mentions;
 use chat_protocol::fact::Rank;
-use chat_protocol::fact::extensions::PageCause;
+use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::requests::{URGENT_SIGN, Urgency};
 use chat_protocol::server::Message;
 use chat_protocol::time_units::HOUR_US;

@@ -12,8 +12,7 @@ mod vanished;
 use std::sync::Arc;
 
 use chat_protocol::control::{ControlAnswer, ImportCounts, ImportedEvent};
-use chat_protocol::fact::Author;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change};
 use chat_protocol::files::{FileKey, FileMessage};
 use chat_protocol::limits::SINCE_ORIGINS_MAX;
 use chat_protocol::{ErrorCode, Event, MessageId, Origin, Refusal, RoomKey, Seq, Ts};
@@ -120,10 +119,8 @@ impl ImportState {
             return Ok(ControlAnswer::Unfinished);
         }
         if let Some(log) = self.log.begun().filter(|_| has_messages) {
-            let finished = ExtensionChange::ImportFinished { log: log.clone() };
-            shared
-                .decide(Author::Machine, "", vec![finished.into_change()])
-                .await?;
+            let finished = Change::ImportFinished { log: log.clone() };
+            shared.decide(Author::Machine, "", vec![finished]).await?;
         }
         Ok(ControlAnswer::Settled(self.lists.report.clone()))
     }

@@ -5,8 +5,8 @@ use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
 use chat_protocol::control::{ImportRun, UndoCounts};
-use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport};
 use chat_protocol::fact::imports::BY_IMPORT;
+use chat_protocol::fact::imports::UndoneImport;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::register::Register;
 use chat_protocol::{ErrorCode, Origin, Refusal, RoomKey, RoomName, Ts, Uid};
@@ -103,7 +103,7 @@ pub(crate) async fn begin(
     );
     parts.extend(named.chunks(NAMES_PER_FACT).map(|rooms| part(&[], rooms)));
     for part in parts {
-        let change = ExtensionChange::ImportUndone(part).into_change();
+        let change = Change::ImportUndone(part);
         shared.decide(Author::Machine, "", vec![change]).await?;
     }
     named.retain(|room| is_open(shared, room));

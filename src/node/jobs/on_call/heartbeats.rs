@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use chat_common::ticks;
-use chat_protocol::fact::extensions::PageCause;
+use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::fact::on_call::{Expectation, OverdueHeartbeat};
 use chat_protocol::health::units::duration;
 use chat_protocol::health::{Alarm, AlarmKind, Fitness};

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use chat_common::ticks;
 use chat_protocol::Uid;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact};
 
 use crate::shared::Shared;
@@ -56,17 +55,16 @@ impl Shared {
             Change::Password { uid, .. }
             | Change::PasswordUndone { uid, .. }
             | Change::DeviceSignedOut { uid, .. }
-            | Change::OtherDevicesSignedOut { uid, .. } => Some(uid.clone()),
-            _ => change
-                .erased_user()
-                .or_else(|| change.extension()?.settings_of().cloned()),
+            | Change::OtherDevicesSignedOut { uid, .. }
+            | Change::Erased { uid } => Some(uid),
+            _ => change.settings_of(),
         });
         let changes = facts.iter().flat_map(|fact| &fact.changes);
-        let forgotten = changes.filter_map(|change| match change.extension()? {
-            ExtensionChange::ImportUndone(undone) => Some(undone.people),
+        let forgotten = changes.filter_map(|change| match change {
+            Change::ImportUndone(undone) => Some(&undone.people),
             _ => None,
         });
-        let users: HashSet<Uid> = users.chain(forgotten.flatten()).collect();
+        let users: HashSet<Uid> = users.chain(forgotten.flatten()).cloned().collect();
         if !users.is_empty() {
             // These facts may be only a part of what the other nodes have.
             self.erase_spent_hashes(Some(Vec::from_iter(users)), false)

@@ -11,7 +11,6 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use chat_protocol::accounts::Access;
 use chat_protocol::bridge::handshake::Exposure;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::version::{Version, WITH_INVITE_ONLY_DEFAULT};
 use chat_protocol::{ErrorCode, Refusal, Uid};
@@ -139,7 +138,7 @@ impl Shared {
         if self.team.is_reachable_here.load(Relaxed) {
             self.store_closing(String::new()).await
         } else {
-            let beginning = ExtensionChange::BeganLocally {}.into_change();
+            let beginning = Change::BeganLocally {};
             self.decide_as_machine(vec![beginning]).await
         }
     }
@@ -154,9 +153,9 @@ impl Shared {
             return self.store_closing(name).await;
         }
         let naming = if !team.is_started() {
-            ExtensionChange::TeamStarted { name }
+            Change::TeamStarted { name }
         } else if !team.was_named() {
-            ExtensionChange::Team {
+            Change::Team {
                 name: Some(name),
                 rooms: None,
                 welcomed: None,
@@ -164,7 +163,7 @@ impl Shared {
         } else {
             return Ok(());
         };
-        if let Err(error) = self.decide_as_machine(vec![naming.into_change()]).await {
+        if let Err(error) = self.decide_as_machine(vec![naming]).await {
             tracing::warn!(%error, "the team gets its name at a later start");
         }
         Ok(())
@@ -176,7 +175,7 @@ impl Shared {
         kept.truncate(KEPT_GUESTS_MAX);
         let access = Access::Closed;
         let closing = Change::Access { access, kept };
-        let start = ExtensionChange::TeamStarted { name }.into_change();
+        let start = Change::TeamStarted { name };
         if self.accounts.look(|accounts| accounts.team.has_had_owner()) {
             // A fact that both starts a team and closes a chat with an owner is void.
             self.decide_as_machine(vec![closing]).await?;

@@ -1,8 +1,8 @@
 //! Stores the facts that make a message urgent and that resolve it, for a request or for a heartbeat.
 
 use chat_common::lock::lock;
-use chat_protocol::fact::Author;
-use chat_protocol::fact::extensions::{ExtensionChange, PageCause};
+use chat_protocol::fact::on_call::PageCause;
+use chat_protocol::fact::{Author, Change};
 use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Uid};
 
 use crate::shared::Shared;
@@ -24,14 +24,14 @@ impl Shared {
         cause: PageCause,
     ) -> Result<(), Refusal> {
         self.mark_as_paged(&cause.groups).await?;
-        let urgent = ExtensionChange::Urgent {
+        let urgent = Change::Urgent {
             id,
             room,
             people,
             since: Some(self.now()),
             cause,
         };
-        self.decide(Author::Machine, "", vec![urgent.into_change()])
+        self.decide(Author::Machine, "", vec![urgent])
             .await
             .map(drop)
     }
@@ -42,9 +42,8 @@ impl Shared {
         id: &MessageId,
         is_told_elsewhere: bool,
     ) -> Result<(), Refusal> {
-        let resolved = ExtensionChange::UrgentResolved { id: id.clone() };
-        self.decide(Author::Machine, "", vec![resolved.into_change()])
-            .await?;
+        let resolved = Change::UrgentResolved { id: id.clone() };
+        self.decide(Author::Machine, "", vec![resolved]).await?;
         if !is_told_elsewhere {
             let now = self.now();
             lock(&self.notifier.pager).note_resolved(id, now);
@@ -59,9 +58,7 @@ impl Shared {
                 .accounts
                 .look(|accounts| accounts.groups.was_paged(name))
         });
-        let changes = Vec::from_iter(
-            new.map(|name| ExtensionChange::GroupPaged { name: name.clone() }.into_change()),
-        );
+        let changes = Vec::from_iter(new.map(|name| Change::GroupPaged { name: name.clone() }));
         if !changes.is_empty() {
             self.decide(Author::Machine, "", changes).await?;
         }

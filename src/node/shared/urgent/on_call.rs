@@ -2,8 +2,7 @@
 
 use std::sync::Arc;
 
-use chat_protocol::fact::Author;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Author, Change};
 use chat_protocol::zones::find_zone;
 use chat_protocol::{MessageId, Refusal, Uid};
 use jiff::tz::TimeZone;
@@ -77,12 +76,12 @@ impl Shared {
                 _ => {}
             }
         }
-        let change = ExtensionChange::Group {
+        let change = Change::Group {
             name: group.to_owned(),
             members,
             handover: true,
         };
-        self.decide(Author::Machine, "", vec![change.into_change()])
+        self.decide(Author::Machine, "", vec![change])
             .await
             .map(drop)
     }

@@ -82,3 +82,21 @@ fn looks_damaged(change: &Change) -> bool {
     };
     fields["kind"].as_str().is_none_or(is_alike)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_unreadable_change_of_those_formats_looks_damaged() {
+        for line in include_str!("../../../../tests/cases/changes.jsonl").lines() {
+            assert!(
+                !looks_damaged(&serde_json::from_str(line).unwrap()),
+                "{line}"
+            );
+            let fields: serde_json::Value = serde_json::from_str(line).unwrap();
+            let is_old = KINDS.split_whitespace().any(|kind| fields["kind"] == kind);
+            assert_eq!(looks_damaged(&Change::Unknown(fields)), is_old, "{line}");
+        }
+    }
+}

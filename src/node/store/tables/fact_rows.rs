@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::index::FactIndex;
 use chat_protocol::fact::{Change, Fact};
 use chat_protocol::{Origin, Seq};
@@ -46,8 +45,8 @@ impl Log {
         }
         let mut has_replaced = false;
         for fact in facts {
-            for change in fact.changes.iter().filter_map(Change::extension) {
-                if let ExtensionChange::VersionRequired(requirement) = change {
+            for change in &fact.changes {
+                if let Change::VersionRequired(requirement) = change {
                     raise_version(&self.conn, requirement.format.into())?;
                 }
             }

@@ -149,7 +149,7 @@ async fn an_older_log_that_lacks_only_a_decision_about_people_begins_a_new_origi
         knew: VersionVector::new(),
         by: Author::Machine,
         why: String::new(),
-        changes: Vec::new(),
+        changes: Vec::new().into(),
     };
     assert!(node.store.store_own_fact(Arc::new(fact)).await.unwrap());
     let node = node.restart("n1").await;

@@ -40,7 +40,8 @@ fn fact() -> Fact {
         changes: vec![Change::Rank {
             uid,
             rank: Rank::Owner,
-        }],
+        }]
+        .into(),
     }
 }
 

@@ -3,15 +3,11 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::BY_IMPORT;
 use chat_protocol::fact::{Author, Change, Fact, RoomRole};
 use chat_protocol::{RoomName, Uid};
 
 use crate::accounts::facts::Facts;
-
-/// Only these kinds of [`ExtensionChange`] are parsed, because the lists of imports are long.
-const KINDS: [&str; 4] = ["external", "external_room", "room_renamed", "room_archived"];
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct DecidedHere {
@@ -82,23 +78,15 @@ impl DecidedHere {
             Change::RoomClosed { room } if !is_by_import => {
                 self.rooms.insert(room.clone());
             }
-            Change::Unknown(fields) if KINDS.iter().any(|kind| fields["kind"] == *kind) => {
-                match change.extension() {
-                    Some(ExtensionChange::ExternalRoom { uid, room, .. }) => {
-                        self.add_place(&room, &uid, is_by_import);
-                    }
-                    _ if is_by_import => {}
-                    Some(ExtensionChange::External { uid, .. }) => {
-                        self.status.insert(uid);
-                    }
-                    Some(ExtensionChange::RoomRenamed { room, .. }) => {
-                        self.renamed.insert(room);
-                    }
-                    Some(ExtensionChange::RoomArchived { room, .. }) => {
-                        self.archived.insert(room);
-                    }
-                    _ => {}
-                }
+            Change::ExternalRoom { uid, room, .. } => self.add_place(room, uid, is_by_import),
+            Change::External { uid, .. } if !is_by_import => {
+                self.status.insert(uid.clone());
+            }
+            Change::RoomRenamed { room, .. } if !is_by_import => {
+                self.renamed.insert(room.clone());
+            }
+            Change::RoomArchived { room, .. } if !is_by_import => {
+                self.archived.insert(room.clone());
             }
             _ => {}
         }

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use chat_protocol::fact::Fact;
+use chat_protocol::fact::{ChangeList, Fact};
 use chat_protocol::{MessageId, Ts};
 
 use crate::accounts::facts::history::Subject;
@@ -36,7 +36,7 @@ impl Facts {
         });
         for (_, fact) in &unloaded {
             if let Some(mut stub) = self.index.get(&fact.origin, fact.seq).cloned() {
-                Arc::make_mut(&mut stub.fact).changes = Vec::new();
+                Arc::make_mut(&mut stub.fact).changes = ChangeList::default();
                 let at = place_of(&self.all, fact);
                 self.all[at] = Arc::clone(&stub.fact);
                 self.index.insert(stub);

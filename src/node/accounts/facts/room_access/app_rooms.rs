@@ -2,7 +2,6 @@
 //! token that another node has issued meanwhile.
 
 use chat_protocol::fact::Change;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::{RoomName, Ts, Uid};
 
 use crate::accounts::facts::accounts::AppAccount;
@@ -13,39 +12,36 @@ impl AppAccount {
     pub(in crate::accounts::facts) fn apply_room_changes(&mut self, decisions: &Decisions) {
         let mut removals = std::collections::HashMap::<RoomName, Vec<_>>::new();
         for decision in &decisions.additions {
-            let Some(ExtensionChange::AppRoom {
+            let Change::AppRoom {
                 token, room, on, ..
-            }) = decision.change().extension()
+            } = decision.change()
             else {
                 continue;
             };
-            if self.token.as_ref() != Some(&token) {
+            if self.token.as_ref() != Some(token) {
                 continue;
             }
             let removals = removals.entry(room.clone()).or_default();
             if !on {
-                self.rooms.retain(|other| *other != room);
+                self.rooms.retain(|other| other != room);
                 removals.push(&decision.fact);
-            } else if !self.rooms.contains(&room)
+            } else if !self.rooms.contains(room)
                 && removals.iter().all(|removal| decision.fact.knew(removal))
             {
                 self.rooms.push(room.clone());
-                self.rooms_added_at.insert(room, decision.fact.ts);
+                self.rooms_added_at.insert(room.clone(), decision.fact.ts);
             }
         }
     }
 
     /// Returns `None` for a revoked app.
     pub(crate) fn room_change(&self, uid: &Uid, room: &RoomName, on: bool) -> Option<Change> {
-        Some(
-            ExtensionChange::AppRoom {
-                uid: uid.clone(),
-                token: self.token.clone()?,
-                room: room.clone(),
-                on,
-            }
-            .into_change(),
-        )
+        Some(Change::AppRoom {
+            uid: uid.clone(),
+            token: self.token.clone()?,
+            room: room.clone(),
+            on,
+        })
     }
 
     /// Returns whether the app got the room after this time, without a new token.

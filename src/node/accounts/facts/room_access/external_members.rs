@@ -3,9 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use chat_protocol::fact::Rank;
-use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
 use chat_protocol::fact::{Change, Fact, RoomRole};
+use chat_protocol::fact::{ExternalTerms, Rank};
 use chat_protocol::{RoomName, Ts, Uid};
 
 use crate::accounts::facts::accounts::Accounts;
@@ -39,10 +38,10 @@ impl External {
         let mut status = Vec::new();
         let mut by_room = BTreeMap::<RoomName, Vec<&Decision>>::new();
         for decision in &decisions.additions {
-            match decision.change().extension() {
-                Some(ExtensionChange::External { .. }) => status.push(decision),
-                Some(ExtensionChange::ExternalRoom { room, .. }) => {
-                    by_room.entry(room).or_default().push(decision)
+            match decision.change() {
+                Change::External { .. } => status.push(decision),
+                Change::ExternalRoom { room, .. } => {
+                    by_room.entry(room.clone()).or_default().push(decision)
                 }
                 _ => {}
             }
@@ -60,10 +59,7 @@ impl External {
             .rev()
             .take_while(|decision| end_date_in(decision.change()).is_some());
         let adds = |decision: &&Decision| {
-            matches!(
-                decision.change().extension(),
-                Some(ExtensionChange::ExternalRoom { on: true, .. })
-            )
+            matches!(decision.change(), Change::ExternalRoom { on: true, .. })
         };
         by_room.retain(|_, all| latest(all.iter().copied()).iter().all(adds));
         Some(External {
@@ -83,31 +79,27 @@ impl External {
 
     /// Returns the change that repeats the person's status and end date.
     pub(crate) fn restated(&self, uid: &Uid) -> Change {
-        ExtensionChange::External {
+        Change::External {
             uid: uid.clone(),
             on: true,
             until: self.until,
         }
-        .into_change()
     }
 
     /// Returns the changes that make the person a full member. Their rooms end too, because they would otherwise come
     /// back if the person were made external again.
     pub(crate) fn ending(&self, uid: &Uid) -> Vec<Change> {
-        let status = ExtensionChange::External {
+        let status = Change::External {
             uid: uid.clone(),
             on: false,
             until: None,
         };
-        let rooms = self.rooms.iter().map(|room| ExtensionChange::ExternalRoom {
+        let rooms = self.rooms.iter().map(|room| Change::ExternalRoom {
             uid: uid.clone(),
             room: room.clone(),
             on: false,
         });
-        std::iter::once(status)
-            .chain(rooms)
-            .map(ExtensionChange::into_change)
-            .collect()
+        std::iter::once(status).chain(rooms).collect()
     }
 }
 
@@ -163,14 +155,11 @@ impl Accounts {
             })
         };
         changes.extend(self.rooms.rooms_of(uid).filter_map(demotion));
-        changes.push(
-            ExtensionChange::External {
-                uid: uid.clone(),
-                on: true,
-                until,
-            }
-            .into_change(),
-        );
+        changes.push(Change::External {
+            uid: uid.clone(),
+            on: true,
+            until,
+        });
         changes
     }
 
@@ -211,20 +200,18 @@ impl Accounts {
 
 /// Returns the terms, if the fact makes an invitation for external members.
 pub(in crate::accounts::facts) fn terms_of(fact: &Fact) -> Option<ExternalTerms> {
-    fact.changes
-        .iter()
-        .find_map(|change| match change.extension()? {
-            ExtensionChange::ExternalInvitation(terms) => Some(terms),
-            _ => None,
-        })
+    fact.changes.iter().find_map(|change| match change {
+        Change::ExternalInvitation(terms) => Some(terms.clone()),
+        _ => None,
+    })
 }
 
 /// Returns the end date, which may be absent, if the change makes somebody external.
 pub(in crate::accounts::facts) fn end_date_in(change: &Change) -> Option<Option<Ts>> {
-    match change.extension()? {
-        ExtensionChange::External {
+    match change {
+        Change::External {
             on: true, until, ..
-        } => Some(until),
+        } => Some(*until),
         _ => None,
     }
 }

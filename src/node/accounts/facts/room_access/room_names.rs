@@ -8,10 +8,10 @@
 
 use std::collections::{HashMap, HashSet};
 
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::Change;
 use chat_protocol::{RoomName, Ts};
 
-use crate::accounts::facts::decide::{Decisions, latest};
+use crate::accounts::facts::decide::{Decision, Decisions, latest};
 
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct RoomNames {
@@ -27,14 +27,12 @@ impl RoomNames {
     pub(in crate::accounts::facts) fn update_names(&mut self, decisions: &Decisions) {
         (self.rooms, self.names) = Default::default();
         for decision in &decisions.additions {
-            if let Some(ExtensionChange::RoomRenamed { room, name, .. }) =
-                decision.change().extension()
-            {
-                let name = match self.holder(&name) {
-                    Some(holder) if *holder != room => self.substitute(&name, &room),
-                    _ => name,
+            if let Change::RoomRenamed { room, name, .. } = decision.change() {
+                let name = match self.holder(name) {
+                    Some(holder) if holder != room => self.substitute(name, room),
+                    _ => name.clone(),
                 };
-                self.give(room, name, decision.fact.ts);
+                self.give(room.clone(), name, decision.fact.ts);
             }
         }
     }
@@ -45,14 +43,11 @@ impl RoomNames {
         room: &RoomName,
         decisions: &Decisions,
     ) {
-        let archives =
-            |change| matches!(change, Some(ExtensionChange::RoomArchived { on: true, .. }));
+        let archives = |decision: &&Decision| {
+            matches!(decision.change(), Change::RoomArchived { on: true, .. })
+        };
         let latest = latest(decisions.additions.iter());
-        if !latest.is_empty()
-            && latest
-                .iter()
-                .all(|decision| archives(decision.change().extension()))
-        {
+        if !latest.is_empty() && latest.iter().all(archives) {
             self.archived.insert(room.clone());
         } else {
             self.archived.remove(room);

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::Change;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::{Ts, Uid};
 
 use crate::accounts::facts::decide::winner;
@@ -108,8 +107,7 @@ impl Facts {
             .into_iter()
             .map(|id| Change::TicketRevoked { id });
         let is_contested = accounts.second_factors.is_requirement_contested;
-        let required =
-            is_contested.then(|| ExtensionChange::SecondFactorRequired { on: true }.into_change());
+        let required = is_contested.then_some(Change::SecondFactorRequired { on: true });
         let barrings = accounts.late_barrings(sign_on_keys);
         [
             (StricterCause::OpenedBesideExternal, Vec::from_iter(closed)),
@@ -180,15 +178,13 @@ impl Facts {
             if !was_missed(decision.fact.ts) {
                 continue;
             }
-            let (at, password_at) = match decision.change().extension() {
-                Some(ExtensionChange::SshKey {
+            let (at, password_at) = match decision.change() {
+                Change::SshKey {
                     device,
                     password_at,
                     ..
-                }) => (device, password_at),
-                Some(ExtensionChange::NotifyTarget { to: Some(to), .. }) => {
-                    (to.signed_in_at, to.password_at)
-                }
+                } => (*device, *password_at),
+                Change::NotifyTarget { to: Some(to), .. } => (to.signed_in_at, to.password_at),
                 _ => continue,
             };
             if was_missed(at)

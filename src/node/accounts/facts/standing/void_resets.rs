@@ -2,7 +2,6 @@
 //! reset turns out void, but whoever has used it may have added another credential meanwhile. Such an account is locked until
 //! its member gets a valid reset link.
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, PasswordHash, TicketId};
 use chat_protocol::{Ts, Uid};
 
@@ -91,19 +90,17 @@ impl Facts {
                 accounts.ticket(id, now).is_some() || uses.any(|(_, used)| !reset.covers(used))
             }
             Change::App { uid: app, .. } => accounts.is_bot(app),
-            _ => match change.extension() {
-                Some(ExtensionChange::SignOn(sign_on)) => {
-                    sign_on.links && accounts.sign_on_links(uid).any(|link| link.by_password)
-                }
-                Some(ExtensionChange::SecondFactor { .. }) => self.has_factor_from(reset),
-                Some(ExtensionChange::AppRoom {
-                    uid: app,
-                    room,
-                    on: true,
-                    ..
-                }) => accounts.is_bot(&app) && accounts.may_see(&room, &app),
-                _ => false,
-            },
+            Change::SignOn(sign_on) => {
+                sign_on.links && accounts.sign_on_links(uid).any(|link| link.by_password)
+            }
+            Change::SecondFactor { .. } => self.has_factor_from(reset),
+            Change::AppRoom {
+                uid: app,
+                room,
+                on: true,
+                ..
+            } => accounts.is_bot(app) && accounts.may_see(room, app),
+            _ => false,
         };
         let subjects =
             [Subject::SignOns, Subject::SecondFactor].map(|subject| subject(uid.clone()));
@@ -132,7 +129,7 @@ impl Facts {
         let uid = reset.uid.clone();
         let mut changes = self.accounts().endings(Occasion::Secure, &uid, None, now);
         if self.has_factor_from(reset) {
-            changes.push(ExtensionChange::SecondFactorRemoved { uid: uid.clone() }.into_change());
+            changes.push(Change::SecondFactorRemoved { uid: uid.clone() });
         }
         changes.push(Change::Password {
             uid,

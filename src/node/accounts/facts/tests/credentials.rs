@@ -1,6 +1,5 @@
 //! Tests which credentials outlast a rotation of the cluster's secret, and a second factor that their node did not know.
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::targets::{PushKey, Target, TargetAddress};
 use chat_protocol::notify::TargetText;
 
@@ -16,12 +15,12 @@ fn secret(letter: u8) -> Secret {
 }
 
 pub(super) fn second_factor(salt: &str) -> Vec<Change> {
-    let factor = ExtensionChange::SecondFactor {
+    let factor = Change::SecondFactor {
         uid: uid("bob"),
         salt: salt.to_owned(),
         recovery: Vec::new(),
     };
-    vec![factor.into_change()]
+    vec![factor]
 }
 
 fn target(device: DeviceSignIn) -> Vec<Change> {
@@ -38,13 +37,13 @@ fn target(device: DeviceSignIn) -> Vec<Change> {
         password_at: device.password_at,
         former_device: None,
     };
-    let added = ExtensionChange::NotifyTarget {
+    let added = Change::NotifyTarget {
         uid: uid("bob"),
         id: uid("target"),
         to: Some(Box::new(target)),
         mails_code: false,
     };
-    vec![added.into_change()]
+    vec![added]
 }
 
 impl Cluster {
@@ -64,7 +63,7 @@ impl Cluster {
             app("bot", &[public("ops")], true),
             vec![ssh_keys::tied(uid("bob"), "k", device)],
             target(device),
-            vec![ExtensionChange::PushKey(push_key).into_change()],
+            vec![Change::PushKey(push_key)],
             second_factor("salt"),
         ] {
             name_secret(&mut changes, &secret(b'a'));
@@ -147,7 +146,7 @@ fn a_device_cannot_save_its_target_from_an_ending_that_its_node_has_not_heard_of
                 uid: uid("bob"),
                 signed_in_at: stolen.at,
             }],
-            vec![ExtensionChange::target_removed(uid("bob"), uid("target")).into_change()],
+            vec![Change::target_removed(uid("bob"), uid("target"))],
         ];
         cluster.own(0, "bob", endings[ending].clone());
         let changes = cluster
@@ -198,7 +197,7 @@ fn codes_and_tokens_end_with_the_former_secret_and_the_rest_outlasts_two_rotatio
 fn retired_credentials_do_not_return_with_their_secret_but_new_ones_work() {
     let mut cluster = Cluster::with_credentials();
     cluster.start_with(&secret(b'b').replacing(secret(b'a')));
-    cluster.at_machine(0, vec![ExtensionChange::SecretsRetired {}.into_change()]);
+    cluster.at_machine(0, vec![Change::SecretsRetired {}]);
     for letter in *b"ab" {
         cluster.start_with(&secret(letter));
         assert_eq!(cluster.working_credentials(), [""; 0]);
@@ -286,8 +285,8 @@ fn a_token_that_names_no_factor_fails_only_if_it_has_skipped_one_that_was_on() {
     let before = cluster.sign_in(0);
     cluster.own(0, "bob", second_factor("first"));
     let during = cluster.sign_in(0);
-    let removal = ExtensionChange::SecondFactorRemoved { uid: uid("bob") };
-    cluster.own(0, "bob", vec![removal.into_change()]);
+    let removal = Change::SecondFactorRemoved { uid: uid("bob") };
+    cluster.own(0, "bob", vec![removal]);
     let between = cluster.sign_in(0);
     cluster.own(0, "bob", second_factor("second"));
     let last = cluster.sign_in(0);

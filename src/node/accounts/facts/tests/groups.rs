@@ -1,6 +1,5 @@
 //! Groups whose rotation goes on at a node that is cut off.
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::on_call::{ScheduleChange, ScheduleEdit};
 
 use super::*;
@@ -8,14 +7,11 @@ use super::*;
 fn on_call(person: &str, handover: bool) -> Vec<Change> {
     let name = "oncall".to_owned();
     let members = vec![uid(person)];
-    vec![
-        ExtensionChange::Group {
-            name,
-            members,
-            handover,
-        }
-        .into_change(),
-    ]
+    vec![Change::Group {
+        name,
+        members,
+        handover,
+    }]
 }
 
 #[test]
@@ -26,10 +22,7 @@ fn a_later_handover_that_has_not_heard_of_the_rotations_end_changes_nothing() {
         at: Ts(cluster.now),
         edit: ScheduleEdit::Stop,
     };
-    cluster.at_machine(
-        0,
-        vec![ExtensionChange::Schedule(Box::new(stop)).into_change()],
-    );
+    cluster.at_machine(0, vec![Change::Schedule(Box::new(stop))]);
     cluster.at_machine(0, on_call("anna", false));
     cluster.at_machine(1, on_call("bob", true));
     cluster.sync_all();

@@ -1,7 +1,6 @@
 //! Tests of renamed and archived rooms and of external members, on nodes that are cut off from each other.
 
 use chat_protocol::RoomName;
-use chat_protocol::fact::extensions::ExtensionChange;
 
 use super::private_rooms::{role, room, with_room};
 use super::*;
@@ -13,46 +12,34 @@ pub(super) fn open(name: &str) -> RoomName {
 pub(super) fn renamed(room: RoomName, name: &str) -> Vec<Change> {
     let private = room.as_str().starts_with('&');
     let name = open(name);
-    vec![
-        ExtensionChange::RoomRenamed {
-            room,
-            name,
-            private,
-        }
-        .into_change(),
-    ]
+    vec![Change::RoomRenamed {
+        room,
+        name,
+        private,
+    }]
 }
 
 fn archived(name: &str, on: bool) -> Vec<Change> {
-    vec![
-        ExtensionChange::RoomArchived {
-            room: open(name),
-            on,
-        }
-        .into_change(),
-    ]
+    vec![Change::RoomArchived {
+        room: open(name),
+        on,
+    }]
 }
 
 fn external(on: bool) -> Vec<Change> {
-    vec![
-        ExtensionChange::External {
-            uid: uid("bob"),
-            on,
-            until: None,
-        }
-        .into_change(),
-    ]
+    vec![Change::External {
+        uid: uid("bob"),
+        on,
+        until: None,
+    }]
 }
 
 fn bob_in(name: &str, on: bool) -> Vec<Change> {
-    vec![
-        ExtensionChange::ExternalRoom {
-            uid: uid("bob"),
-            room: open(name),
-            on,
-        }
-        .into_change(),
-    ]
+    vec![Change::ExternalRoom {
+        uid: uid("bob"),
+        room: open(name),
+        on,
+    }]
 }
 
 impl Cluster {

@@ -1,6 +1,6 @@
 //! Tests of the links that single sign-on makes, and of who lapses when.
 
-use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
+use chat_protocol::fact::SignedOn;
 use chat_protocol::time_units::{DAY_US, HOUR_US};
 
 use super::*;
@@ -19,15 +19,15 @@ pub(super) fn signed_on(uid: Uid, subject: &str, days: u32) -> Change {
         moved_from: None,
         person_hash: Some(blake3::hash(subject.as_bytes()).to_string()),
     };
-    ExtensionChange::SignOn(signed_on).into_change()
+    Change::SignOn(signed_on)
 }
 
 pub(super) fn unlinked(uid: Uid) -> Change {
-    ExtensionChange::SignOnUnlinked { uid }.into_change()
+    Change::SignOnUnlinked { uid }
 }
 
 fn lapse(name: &str) -> Vec<Change> {
-    let mark = ExtensionChange::Lapsed { uid: uid(name) }.into_change();
+    let mark = Change::Lapsed { uid: uid(name) };
     [removed(name, true), vec![mark]].concat()
 }
 
@@ -157,20 +157,21 @@ fn an_unlink_also_ends_a_concurrent_sign_on_but_no_later_link() {
 #[test]
 fn erasing_overwrites_subject_hash_and_full_name_although_one_fact_has_them_all() {
     let mut cluster = Cluster::new(1);
-    let profile = ExtensionChange::Profile {
+    let profile = Change::Profile {
         uid: uid("dora"),
         full_name: Some("secret name".to_owned()),
         status: None,
         status_until: None,
     };
-    let more = vec![
-        profile.into_change(),
-        signed_on(uid("dora"), "secret subject", 14),
-    ];
+    let more = vec![profile, signed_on(uid("dora"), "secret subject", 14)];
     cluster.at_machine(0, [account("dora"), more].concat());
     cluster.at_machine(
         0,
-        [removed("dora", true), vec![Change::erase(uid("dora"))]].concat(),
+        [
+            removed("dora", true),
+            vec![Change::Erased { uid: uid("dora") }],
+        ]
+        .concat(),
     );
     assert_eq!(
         cluster.accounts(0).signs_on_as(ISSUER, "secret subject"),

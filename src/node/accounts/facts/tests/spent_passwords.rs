@@ -77,7 +77,37 @@ fn the_password_of_an_erased_person_leaves_at_once() {
     let mut cluster = Cluster::with_people(1);
     cluster.at_machine(
         0,
-        [removed("bob", true), vec![Change::erase(uid("bob"))]].concat(),
+        [
+            removed("bob", true),
+            vec![Change::Erased { uid: uid("bob") }],
+        ]
+        .concat(),
     );
     assert!(cluster.bobs_hashes_after(0).is_empty());
+}
+
+#[test]
+fn unknown_fields_leave_with_a_spent_value_or_an_erased_user_and_otherwise_stay() {
+    let mut cluster = Cluster::with_people(1);
+    let changes = r#"[
+        {"kind":"password","uid":"uidbob","hash":"second","later":"of-password"},
+        {"kind":"profile","uid":"uidbob","later":"of-profile"},
+        {"kind":"notify_target","uid":"uidbob","id":"target1","later":"of-removal"},
+        {"kind":"name","uid":"uidbob","name":"bob","later":"of-name"}
+    ]"#;
+    let Node { facts, origin, .. } = &mut cluster.nodes[0];
+    let mut fact = facts.draft(origin, Ts(cluster.now), Author::Machine, "", Vec::new());
+    fact.changes = serde_json::from_str(changes).unwrap();
+    facts.add([Arc::new(fact)]);
+    let kept = |cluster: &mut Cluster| {
+        cluster.bobs_hashes_after(0);
+        let json = serde_json::to_string(cluster.nodes[0].facts.all()).unwrap();
+        ["of-password", "of-profile", "of-removal", "of-name"].map(|field| json.contains(field))
+    };
+    assert_eq!(kept(&mut cluster), [true; 4]);
+    cluster.own(0, "bob", password("third", None));
+    assert_eq!(kept(&mut cluster), [false, true, true, true]);
+    cluster.at_machine(0, removed("bob", true));
+    cluster.at_machine(0, vec![Change::Erased { uid: uid("bob") }]);
+    assert_eq!(kept(&mut cluster), [false, false, false, true]);
 }

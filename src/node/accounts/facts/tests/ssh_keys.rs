@@ -1,7 +1,6 @@
 //! Tests whom an SSH key signs in.
 
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
-use chat_protocol::fact::extensions::ExtensionChange;
 
 use super::*;
 
@@ -10,13 +9,12 @@ fn key(letter: &str) -> KeyFingerprint {
 }
 
 pub(super) fn tied(uid: Uid, letter: &str, sign_in: DeviceSignIn) -> Change {
-    let tie = ExtensionChange::SshKey {
+    Change::SshKey {
         key: Some(key(letter)),
         uid,
         device: sign_in.at,
         password_at: sign_in.password_at,
-    };
-    tie.into_change()
+    }
 }
 
 impl Cluster {
@@ -97,7 +95,7 @@ fn a_new_password_or_a_removal_on_another_node_ends_a_tie() {
 fn the_key_of_an_erased_person_leaves_the_facts() {
     let mut cluster = Cluster::with_people(1);
     cluster.tie(0, "bob");
-    cluster.at_machine(0, vec![Change::erase(uid("bob"))]);
+    cluster.at_machine(0, vec![Change::Erased { uid: uid("bob") }]);
     assert_eq!(cluster.user_of_key(), None);
     let facts = &mut cluster.nodes[0].facts;
     let has_key = |fact: &Arc<Fact>| serde_json::to_string(&**fact).unwrap().contains("SHA256");

@@ -1,10 +1,10 @@
 //! Tests that applying one fact after the other gives the same accounts as calculating them from all facts.
 
-use chat_protocol::fact::extensions::{ExtensionChange, UndoneImport, UsedCode};
+use chat_protocol::fact::imports::UndoneImport;
 use chat_protocol::fact::imports::{ImportedAccess, ImportedRoom};
 use chat_protocol::fact::on_call::{Expectation, ScheduleChange, ScheduleEdit};
 use chat_protocol::fact::targets::{PushKey, Target, TargetAddress};
-use chat_protocol::fact::{ImportedPerson, TokenId};
+use chat_protocol::fact::{ImportedPerson, TokenId, UsedCode};
 use chat_protocol::notify::TargetText;
 use chat_protocol::{MessageId, RoomName};
 use proptest::sample::select;
@@ -68,17 +68,17 @@ fn change_of_user() -> impl Strategy<Value = Change> {
         3 => (user(), select(RANKS)).prop_map(|(uid, rank)| Change::Rank { uid, rank }),
         3 => (user(), any::<bool>()).prop_map(|(uid, removed)| Change::Removed { uid, removed }),
         1 => (user(), any::<bool>()).prop_map(app),
-        1 => user().prop_map(Change::erase),
+        1 => user().prop_map(|uid| Change::Erased { uid }),
         3 => (user(), "[ab]", 0..3u32).prop_map(|(uid, subject, days)| signed_on(uid, &subject, days)),
         1 => user().prop_map(unlinked),
         2 => (user(), "[ab]", device()).prop_map(|(uid, key, at)| tied(uid, &key, DeviceSignIn { at, password_at: at })),
-        1 => user().prop_map(|uid| ExtensionChange::Lapsed { uid }.into_change()),
-        1 => "[ab]".prop_map(|name| ExtensionChange::TeamStarted { name }.into_change()),
-        1 => proptest::option::of("[ab]").prop_map(|name| ExtensionChange::Team { name, rooms: None, welcomed: None }.into_change()),
+        1 => user().prop_map(|uid| Change::Lapsed { uid }),
+        1 => "[ab]".prop_map(|name| Change::TeamStarted { name }),
+        1 => proptest::option::of("[ab]").prop_map(|name| Change::Team { name, rooms: None, welcomed: None }),
         1 => (user(), user(), proptest::option::of(device())).prop_map(target),
-        1 => "[ab]".prop_map(|public| ExtensionChange::PushKey(PushKey { public, pkcs8: String::new() }).into_change()),
+        1 => "[ab]".prop_map(|public| Change::PushKey(PushKey { public, pkcs8: String::new() })),
         1 => (user(), proptest::option::of("[ab]"), proptest::option::of("[ab]"))
-            .prop_map(|(uid, full_name, status)| ExtensionChange::Profile { uid, full_name, status, status_until: None }.into_change()),
+            .prop_map(|(uid, full_name, status)| Change::Profile { uid, full_name, status, status_until: None }),
         1 => (user(), device()).prop_map(|(uid, signed_in_at)| Change::DeviceSignedOut { uid, signed_in_at }),
         1 => (user(), device()).prop_map(|(uid, kept)| Change::OtherDevicesSignedOut { uid, kept }),
         2 => (user(), proptest::option::of(user()), proptest::option::of(name()))
@@ -119,53 +119,54 @@ fn change_of_chat() -> impl Strategy<Value = Change> {
 }
 
 fn change_of_access() -> impl Strategy<Value = Change> {
-    let factor = |(uid, salt)| ExtensionChange::SecondFactor {
+    let factor = |(uid, salt)| Change::SecondFactor {
         uid,
         salt,
         recovery: Vec::new(),
     };
-    let change = prop_oneof![
+    prop_oneof![
         (user(), "[ab]").prop_map(factor),
-        (user(), 0..3i64).prop_map(|(uid, step)| ExtensionChange::SecondFactorUsed {
+        (user(), 0..3i64).prop_map(|(uid, step)| Change::SecondFactorUsed {
             uid,
             code: UsedCode::Step(step)
         }),
-        user().prop_map(|uid| ExtensionChange::SecondFactorRemoved { uid }),
-        any::<bool>().prop_map(|on| ExtensionChange::OfflineCopies { on }),
-        Just(ExtensionChange::TrialStarted {}),
-        Just(ExtensionChange::BeganLocally {}),
-        (0..3i64).prop_map(|at| ExtensionChange::Restored(
-            chat_protocol::requests::restore::Restore {
+        user().prop_map(|uid| Change::SecondFactorRemoved { uid }),
+        any::<bool>().prop_map(|on| Change::OfflineCopies { on }),
+        Just(Change::TrialStarted {}),
+        Just(Change::BeganLocally {}),
+        (0..3i64).prop_map(
+            |at| Change::Restored(chat_protocol::requests::restore::Restore {
                 backup_at: Ts(0),
                 restored_at: Ts(at),
                 had_survivor: false,
                 from: Ts(0),
                 kept: Default::default(),
-            }
-        )),
-        any::<bool>().prop_map(|on| ExtensionChange::SecondFactorRequired { on }),
-        user().prop_map(|uid| ExtensionChange::SignOnLimitKept { uid }),
-        user().prop_map(|uid| ExtensionChange::FormerNameKept { uid }),
-        "[ab]".prop_map(|secret| ExtensionChange::MadeWithSecret { secret }),
-        Just(ExtensionChange::SecretsRetired {}),
-    ];
-    change.prop_map(ExtensionChange::into_change)
+            })
+        ),
+        any::<bool>().prop_map(|on| Change::SecondFactorRequired { on }),
+        user().prop_map(|uid| Change::SignOnLimitKept { uid }),
+        user().prop_map(|uid| Change::FormerNameKept { uid }),
+        "[ab]".prop_map(|secret| Change::MadeWithSecret { secret }),
+        Just(Change::SecretsRetired {}),
+    ]
 }
 
 fn change_of_room_access() -> impl Strategy<Value = Change> {
     let names = || select(&["leads", "leads-2", "plans"][..]);
     let any_room = || prop_oneof![private_room(), names().prop_map(open)];
     let other = prop_oneof![
-        (any_room(), any::<bool>())
-            .prop_map(|(room, on)| ExtensionChange::RoomArchived { room, on }),
+        (any_room(), any::<bool>()).prop_map(|(room, on)| Change::RoomArchived { room, on }),
         (user(), any::<bool>(), proptest::option::of(device()))
-            .prop_map(|(uid, on, until)| ExtensionChange::External { uid, on, until }),
-        (user(), any_room(), any::<bool>())
-            .prop_map(|(uid, room, on)| ExtensionChange::ExternalRoom { uid, room, on }),
+            .prop_map(|(uid, on, until)| Change::External { uid, on, until }),
+        (user(), any_room(), any::<bool>()).prop_map(|(uid, room, on)| Change::ExternalRoom {
+            uid,
+            room,
+            on
+        }),
     ];
     prop_oneof![
         (any_room(), names()).prop_map(|(room, name)| renamed(room, name).remove(0)),
-        other.prop_map(ExtensionChange::into_change),
+        other,
     ]
 }
 
@@ -181,7 +182,7 @@ fn imported_conversation((room, one, other): (RoomName, Uid, Uid)) -> Change {
         joined: vec![one, uid("kim")],
         left: vec![other],
     };
-    ExtensionChange::ImportedRoom(Box::new(listed)).into_change()
+    Change::ImportedRoom(Box::new(listed))
 }
 
 fn target((uid, id, device): (Uid, Uid, Option<Ts>)) -> Change {
@@ -200,13 +201,12 @@ fn target((uid, id, device): (Uid, Uid, Option<Ts>)) -> Change {
     };
     let to = device.map(target).map(Box::new);
     let mails_code = false;
-    ExtensionChange::NotifyTarget {
+    Change::NotifyTarget {
         uid,
         id,
         to,
         mails_code,
     }
-    .into_change()
 }
 
 fn change_of_paging() -> impl Strategy<Value = Change> {
@@ -219,24 +219,23 @@ fn change_of_paging() -> impl Strategy<Value = Change> {
             groups: vec![name.clone()],
             people: Vec::new(),
         };
-        let change = match kind {
-            0 => ExtensionChange::Group {
+        match kind {
+            0 => Change::Group {
                 name,
                 members: vec![uid],
                 handover: true,
             },
-            1 => ExtensionChange::GroupPaged { name },
-            2 => ExtensionChange::Schedule(Box::new(ScheduleChange {
+            1 => Change::GroupPaged { name },
+            2 => Change::Schedule(Box::new(ScheduleChange {
                 group: name,
                 at,
                 edit: ScheduleEdit::Stop,
             })),
-            _ => ExtensionChange::HeartbeatExpected {
+            _ => Change::HeartbeatExpected {
                 app: uid,
                 expectation: (kind == 3).then_some(expectation),
             },
-        };
-        change.into_change()
+        }
     })
 }
 
@@ -246,7 +245,7 @@ fn undone_import(uid: Uid) -> Change {
         people: vec![uid],
         rooms: Vec::new(),
     };
-    ExtensionChange::ImportUndone(undone).into_change()
+    Change::ImportUndone(undone)
 }
 
 fn deletion(room: RoomName) -> Change {

@@ -1,7 +1,5 @@
 //! Tests the rules that take access away after a partition or at an end date, and that each outcome is stored once.
 
-use chat_protocol::fact::extensions::ExtensionChange;
-
 use super::apps::{app, public};
 use super::credentials::second_factor;
 use super::tickets::{redeeming, revoking};
@@ -16,7 +14,7 @@ pub(super) fn opened() -> Vec<Change> {
 fn external(name: &str, until: Option<Ts>) -> Vec<Change> {
     let uid = uid(name);
     let on = true;
-    vec![ExtensionChange::External { uid, on, until }.into_change()]
+    vec![Change::External { uid, on, until }]
 }
 
 impl Cluster {
@@ -174,7 +172,7 @@ fn opening_the_chat_does_not_count_if_another_node_has_let_an_external_member_in
 
 #[test]
 fn requiring_a_second_factor_wins_against_a_concurrent_decision_but_not_a_later_one() {
-    let required = |on| vec![ExtensionChange::SecondFactorRequired { on }.into_change()];
+    let required = |on| vec![Change::SecondFactorRequired { on }];
     let mut cluster = Cluster::with_people(2);
     cluster.by(0, "owner", required(true));
     cluster.by(1, "owner", required(false));

@@ -1,13 +1,11 @@
 //! Tests the start with `--team`, and the owner's link.
 
-use chat_protocol::fact::extensions::ExtensionChange;
-
 use super::*;
 
 fn start(name: &str) -> Vec<Change> {
     let name = name.to_owned();
     let mut changes = closed(&[]);
-    changes.push(ExtensionChange::TeamStarted { name }.into_change());
+    changes.push(Change::TeamStarted { name });
     changes
 }
 
@@ -70,7 +68,7 @@ fn a_team_with_its_own_owner_stays_invite_only_when_it_meets_an_older_open_chat(
 fn an_empty_nodes_beginning_counts_only_if_the_first_owner_knew_of_it() {
     for is_known in [true, false] {
         let mut cluster = Cluster::new(2);
-        cluster.at_machine(1, vec![ExtensionChange::BeganLocally {}.into_change()]);
+        cluster.at_machine(1, vec![Change::BeganLocally {}]);
         if is_known {
             cluster.sync_all();
         }

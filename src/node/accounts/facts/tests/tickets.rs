@@ -1,6 +1,6 @@
 //! Tests what ends an invitation or a reset link, and when one counts as used too often.
 
-use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms};
+use chat_protocol::fact::ExternalTerms;
 
 use super::private_rooms::{role, room, with_room};
 use super::*;
@@ -87,7 +87,7 @@ fn an_external_invitation_pauses_while_its_creator_does_not_moderate_the_room() 
         private: vec![room("r")],
         until: None,
     };
-    let terms = vec![ExtensionChange::ExternalInvitation(terms).into_change()];
+    let terms = vec![Change::ExternalInvitation(terms)];
     cluster.by(0, "anna", [invitation("hers"), terms].concat());
     let valid_and_paused = |cluster: &Cluster| {
         let accounts = cluster.accounts(0);

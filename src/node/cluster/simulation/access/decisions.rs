@@ -2,8 +2,8 @@
 
 use chat_common::rng::Rng;
 use chat_protocol::accounts::Access;
-use chat_protocol::fact::extensions::{ExtensionChange, ExternalTerms, SignedOn};
 use chat_protocol::fact::{Author, Change, ImportedPerson, Rank, TicketId, TicketPurpose};
+use chat_protocol::fact::{ExternalTerms, SignedOn};
 use chat_protocol::{RoomName, Ts, Uid, UserName};
 
 use crate::accounts::facts::{Accounts, Occasion};
@@ -101,10 +101,7 @@ fn by_administrator(
                 private: Vec::new(),
                 until,
             };
-            vec![
-                invitation,
-                ExtensionChange::ExternalInvitation(terms).into_change(),
-            ]
+            vec![invitation, Change::ExternalInvitation(terms)]
         }
         3 => vec![ticket(TicketPurpose::Password { uid }, now)],
         4 => vec![Change::TicketRevoked {
@@ -120,14 +117,11 @@ fn by_administrator(
             Vec::from_iter(accounts.lifting_end(&uid)),
         ]
         .concat(),
-        7 if external.is_some() => vec![
-            ExtensionChange::ExternalRoom {
-                uid,
-                room,
-                on: chance.one_in(2),
-            }
-            .into_change(),
-        ],
+        7 if external.is_some() => vec![Change::ExternalRoom {
+            uid,
+            room,
+            on: chance.one_in(2),
+        }],
         8 => [
             accounts.endings(Occasion::Ban, &uid, None, now),
             vec![Change::Removed { uid, removed: true }],
@@ -137,14 +131,11 @@ fn by_administrator(
             uid,
             removed: false,
         }],
-        10 => vec![
-            ExtensionChange::RoomRenamed {
-                room,
-                name,
-                private: false,
-            }
-            .into_change(),
-        ],
+        10 => vec![Change::RoomRenamed {
+            room,
+            name,
+            private: false,
+        }],
         _ => return None,
     })
 }
@@ -160,13 +151,10 @@ fn use_ticket(accounts: &Accounts, now: Ts, chance: &mut Rng) -> Decided {
     let mut changes = new_member(&uid, "newcomer", "first");
     if let Some(ExternalTerms { rooms, until, .. }) = ticket.external_terms() {
         changes.extend(accounts.making_external(&uid, until, now));
-        changes.extend(rooms.into_iter().map(|room| {
-            ExtensionChange::ExternalRoom {
-                uid: uid.clone(),
-                room,
-                on: true,
-            }
-            .into_change()
+        changes.extend(rooms.into_iter().map(|room| Change::ExternalRoom {
+            uid: uid.clone(),
+            room,
+            on: true,
         }));
     }
     changes.push(Change::TicketUsed {
@@ -204,7 +192,7 @@ fn sign_on(accounts: &Accounts, now: Ts, chance: &mut Rng) -> Decided {
         person_hash: None,
         moved_from: None,
     };
-    changes.push(ExtensionChange::SignOn(signed_on).into_change());
+    changes.push(Change::SignOn(signed_on));
     Some((Author::Machine, changes))
 }
 

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use chat_protocol::accounts::Access;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Fact, Rank};
 use chat_protocol::{RoomName, Ts, Uid};
 
@@ -13,7 +12,6 @@ use crate::cluster::simulation::people::ROOM_NAMES;
 struct Entry<'a> {
     fact: &'a Fact,
     change: &'a Change,
-    extension: Option<ExtensionChange>,
     is_valid: bool,
 }
 
@@ -23,7 +21,7 @@ impl Entry<'_> {
     }
 
     fn sets_external(&self, user: &Uid, wanted: bool) -> bool {
-        matches!(&self.extension, Some(ExtensionChange::External { uid, on, .. }) if uid == user && *on == wanted)
+        matches!(self.change, Change::External { uid, on, .. } if uid == user && *on == wanted)
     }
 }
 
@@ -33,7 +31,6 @@ pub fn violations(facts: &[Arc<Fact>], accounts: &Accounts) -> Vec<String> {
         fact.changes.iter().map(move |change| Entry {
             fact,
             change,
-            extension: change.extension(),
             is_valid,
         })
     }));
@@ -79,7 +76,7 @@ fn is_banned(all: &[Entry<'_>], user: &Uid) -> bool {
         all.iter().filter(move |it| {
             it.is_valid
                 && matches!(it.change, Change::Removed { uid, removed } if uid == user && *removed == wanted)
-                && !it.fact.changes.iter().any(|it| matches!(it.extension(), Some(ExtensionChange::External { .. })))
+                && !it.fact.changes.iter().any(|it| matches!(it, Change::External { .. }))
         })
     };
     by_person(true).any(|ban| !by_person(false).any(|lifting| lifting.fact.knew(ban.fact)))
@@ -130,10 +127,8 @@ fn is_full_member(all: &[Entry<'_>], user: &Uid) -> bool {
 
 fn has_room(all: &[Entry<'_>], user: &Uid, wanted: &RoomName) -> bool {
     let setting = |value: bool| {
-        all.iter().filter(move |it| match &it.extension {
-            Some(ExtensionChange::ExternalRoom { uid, room, on }) => {
-                (uid, room, *on) == (user, wanted, value)
-            }
+        all.iter().filter(move |it| match it.change {
+            Change::ExternalRoom { uid, room, on } => (uid, room, *on) == (user, wanted, value),
             _ => false,
         })
     };

@@ -3,7 +3,6 @@
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::{BY_IMPORT, ImportedAccess};
 use chat_protocol::fact::{Author, Change, Rank, RoomRole};
 use chat_protocol::register::{Register, Switch};
@@ -308,14 +307,11 @@ impl Plan<'_> {
                 return self.changes.extend(external.ending(uid));
             }
             if until.is_some() && external.is_some_and(|external| external.until != until) {
-                self.changes.push(
-                    ExtensionChange::External {
-                        uid: uid.clone(),
-                        on: true,
-                        until,
-                    }
-                    .into_change(),
-                );
+                self.changes.push(Change::External {
+                    uid: uid.clone(),
+                    on: true,
+                    until,
+                });
             }
             self.becomes_external = external.is_none()
                 && is_guest
@@ -368,8 +364,7 @@ impl Plan<'_> {
                         .removals
                         .push(format!("{} from {shown}", self.name_of(&uid)));
                 }
-                self.changes
-                    .push(ExtensionChange::ExternalRoom { uid, room, on }.into_change());
+                self.changes.push(Change::ExternalRoom { uid, room, on });
             }
         }
     }

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::control::ControlAnswer;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::{ImportedAccess, ImportedRoom};
 use chat_protocol::fact::{Author, Change, ImportedPerson, PasswordHash, Rank};
 use chat_protocol::register::Register;
@@ -150,11 +149,10 @@ pub(crate) async fn undo_claim(
             "{owner_name} also has the history of {other}, which would go to the next owner: first use chat import claim {other} --undo"
         )));
     }
-    let undone = ExtensionChange::ClaimUndone {
+    let undone = Change::ClaimUndone {
         uid: uid.clone(),
         owner: owner.clone(),
-    }
-    .into_change();
+    };
     if by_code {
         let mut changes = shared
             .accounts
@@ -301,7 +299,7 @@ fn conversations_of(accounts: &Accounts, person: &Uid) -> Vec<Change> {
             joined: members.map(|(uid, _)| uid.clone()).collect(),
             left: Vec::new(),
         };
-        Some(ExtensionChange::ImportedRoom(Box::new(listed)).into_change())
+        Some(Change::ImportedRoom(Box::new(listed)))
     });
     changes.collect()
 }
@@ -322,17 +320,22 @@ fn code_endings(shared: &Shared, person: &Uid) -> Vec<Change> {
 fn account_endings(accounts: &Accounts, uid: &Uid, now: Ts) -> Vec<Change> {
     let mut changes = accounts.endings(Occasion::Secure, uid, None, now);
     // The links end below, without a limit that would remove the right owner later.
-    changes.retain(|change| !matches!(change, Change::Unknown(_)));
+    changes.retain(|change| {
+        !matches!(
+            change,
+            Change::SignOnUnlinked { .. } | Change::SignOnLimitKept { .. }
+        )
+    });
     changes.push(Change::Password {
         uid: uid.clone(),
         hash: PasswordHash(String::new()),
         replaces_lost_on: None,
     });
     if accounts.lasting_link(uid).is_some() {
-        changes.push(ExtensionChange::SignOnUnlinked { uid: uid.clone() }.into_change());
+        changes.push(Change::SignOnUnlinked { uid: uid.clone() });
     }
     if accounts.second_factor(uid).is_some() {
-        changes.push(ExtensionChange::SecondFactorRemoved { uid: uid.clone() }.into_change());
+        changes.push(Change::SecondFactorRemoved { uid: uid.clone() });
     }
     if accounts.rank(uid) > Rank::Member {
         changes.push(Change::Rank {
@@ -364,4 +367,33 @@ pub(crate) fn find_imported(shared: &Shared, wanted: &UserRef) -> Result<Importe
         ),
     };
     Err(Refusal::new(ErrorCode::NoSuchUser, message))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::accounts::facts::Facts;
+
+    #[test]
+    fn taking_an_account_back_ends_its_sign_on_once_and_keeps_no_limit() {
+        let mut facts = Facts::default();
+        let origin = chat_protocol::Origin::parse("n1-a").unwrap();
+        for json in [
+            r#"[{"kind":"password","uid":"uidbob","hash":"first"}]"#,
+            r#"[{"kind":"sign_on","uid":"uidbob","issuer":"https://id.example.org","subject":"s1","days":14}]"#,
+        ] {
+            let changes = serde_json::from_str(json).unwrap();
+            let fact = facts.draft(&origin, Ts(1), Author::Machine, "", changes);
+            facts.add([std::sync::Arc::new(fact)]);
+        }
+        let uid = Uid::parse("uidbob").unwrap();
+        let limit_kept = Change::SignOnLimitKept { uid: uid.clone() };
+        let usual = facts
+            .accounts()
+            .endings(Occasion::Secure, &uid, None, Ts(9));
+        assert!(usual.contains(&limit_kept));
+        let changes = account_endings(facts.accounts(), &uid, Ts(9));
+        assert!(!changes.contains(&limit_kept));
+        assert_eq!(changes.iter().filter_map(Change::sign_on_user).count(), 1);
+    }
 }

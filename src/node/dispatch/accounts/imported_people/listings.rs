@@ -4,7 +4,6 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
 use chat_protocol::control::{FoundRoom, RoomListing};
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::{BY_IMPORT, ImportedAccess, ImportedRoom};
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::limits::CONVERSATION_PEOPLE_MAX;
@@ -94,14 +93,11 @@ pub(crate) fn archived_by_imports(shared: &Shared, rooms: &[RoomName]) -> Vec<Ch
     let rooms = rooms
         .iter()
         .filter(|room| shared.access().is_archived(room) && !decided.archived.contains(room));
-    let change = |room: &RoomName| ExtensionChange::RoomArchived {
+    let change = |room: &RoomName| Change::RoomArchived {
         room: room.clone(),
         on: false,
     };
-    rooms
-        .map(change)
-        .map(ExtensionChange::into_change)
-        .collect()
+    rooms.map(change).collect()
 }
 
 impl ImportedLists {
@@ -141,7 +137,7 @@ impl ImportedLists {
             let gained = batch.unite(&listing).await?;
             for part in batch.add(listing, &gained).await? {
                 weight += ROOM_WEIGHT + part.joined.len() + part.left.len();
-                changes.push(ExtensionChange::ImportedRoom(Box::new(part)).into_change());
+                changes.push(Change::ImportedRoom(Box::new(part)));
                 if weight >= MEMBERS_PER_FACT {
                     batch.store(log, std::mem::take(&mut changes)).await?;
                     weight = 0;
@@ -322,12 +318,12 @@ impl Batch<'_> {
                 .report
                 .renamed
                 .push((format!("{sign}{from}"), format!("{sign}{name}")));
-            let renamed = ExtensionChange::RoomRenamed {
+            let renamed = Change::RoomRenamed {
                 room: room.clone(),
                 name: name.clone(),
                 private,
             };
-            self.decisions.push(renamed.into_change());
+            self.decisions.push(renamed);
             state.name = name.clone();
         }
         Ok(())
@@ -352,13 +348,10 @@ impl Batch<'_> {
             self.run.report.notes.push(note);
         } else {
             self.run.report.archived += usize::from(on);
-            self.decisions.push(
-                ExtensionChange::RoomArchived {
-                    room: room.clone(),
-                    on,
-                }
-                .into_change(),
-            );
+            self.decisions.push(Change::RoomArchived {
+                room: room.clone(),
+                on,
+            });
         }
         Ok(())
     }

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use chat_protocol::control::{ImportCounts, ImportReport};
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::imports::ImportedProfile;
 use chat_protocol::fact::{Author, Change, ImportedPerson, TicketPurpose};
 use chat_protocol::{Origin, Refusal, RoomName, Uid};
@@ -148,12 +147,8 @@ impl ImportedLists {
             self.store(shared, log, changes.to_vec(), dry_run).await?;
         }
         for profiles in profiles.chunks(PEOPLE_PER_FACT) {
-            let changes = profiles
-                .iter()
-                .cloned()
-                .map(ExtensionChange::ImportedProfile);
-            let changes = changes.map(ExtensionChange::into_change).collect();
-            self.store(shared, log, changes, dry_run).await?;
+            let changes = profiles.iter().cloned().map(Change::ImportedProfile);
+            self.store(shared, log, changes.collect(), dry_run).await?;
         }
         Ok(())
     }

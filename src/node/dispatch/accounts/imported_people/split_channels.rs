@@ -6,7 +6,6 @@
 
 use chat_protocol::control::{OtherRoom, RoomListing};
 use chat_protocol::fact::Change;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::{FIRST_ROOM, Refusal, RoomKey, RoomName};
 
 use super::listings::Batch;
@@ -83,8 +82,8 @@ impl Batch<'_> {
         if !shared.access().is_archived(room) {
             let room = room.clone();
             let on = true;
-            let archived = ExtensionChange::RoomArchived { room, on };
-            self.decisions.push(archived.into_change());
+            let archived = Change::RoomArchived { room, on };
+            self.decisions.push(archived);
             self.run.report.archived += 1;
         }
         let key = RoomKey::Room(room.clone());
@@ -155,10 +154,9 @@ async fn bring_members(shared: &Shared, from: &RoomName, to: &RoomName) -> Resul
 fn renamed(room: &RoomName, name: RoomName) -> Change {
     let room = room.clone();
     let private = false;
-    ExtensionChange::RoomRenamed {
+    Change::RoomRenamed {
         room,
         name,
         private,
     }
-    .into_change()
 }

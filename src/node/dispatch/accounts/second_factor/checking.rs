@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use chat_protocol::fact::extensions::{ExtensionChange, UsedCode};
+use chat_protocol::fact::UsedCode;
 use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::requests::FactorSetup;
 use chat_protocol::time_units::DAY_US;
@@ -171,17 +171,17 @@ pub(super) fn enrolment(
         .ok_or_else(|| Refusal::field("setup", "is not the id of a setup"))?;
     let code = totp::find_step(&key, &salt, typed, shared.now());
     let code = code.ok_or_else(|| refused("that is not the code which the app shows for this QR code; check the clock of the phone"))?;
-    let factor = ExtensionChange::SecondFactor {
+    let factor = Change::SecondFactor {
         uid: uid.clone(),
         salt,
         recovery,
     };
-    Ok(vec![factor.into_change(), use_of(uid, code)])
+    Ok(vec![factor, use_of(uid, code)])
 }
 
 fn use_of(uid: &Uid, code: UsedCode) -> Change {
     let uid = uid.clone();
-    ExtensionChange::SecondFactorUsed { uid, code }.into_change()
+    Change::SecondFactorUsed { uid, code }
 }
 
 fn refused(message: &str) -> Refusal {

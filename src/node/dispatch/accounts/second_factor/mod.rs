@@ -9,7 +9,6 @@ mod tokens;
 mod totp;
 
 use chat_protocol::accounts::UserRef;
-use chat_protocol::fact::extensions::ExtensionChange;
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::password::Password;
 use chat_protocol::requests::{FactorAction, FactorPolicy, FactorStatus, Hidden};
@@ -215,12 +214,12 @@ async fn set_required(shared: &Shared, actor: &Actor, on: bool) -> Result<(), Re
     {
         return Ok(());
     }
-    let change = ExtensionChange::SecondFactorRequired { on }.into_change();
+    let change = Change::SecondFactorRequired { on };
     end_access(shared, actor.author(), vec![change]).await
 }
 
 pub(super) fn removal(uid: &Uid) -> Change {
-    ExtensionChange::SecondFactorRemoved { uid: uid.clone() }.into_change()
+    Change::SecondFactorRemoved { uid: uid.clone() }
 }
 
 fn missing(field: &str) -> Refusal {

@@ -4,7 +4,7 @@
 
 use chat_protocol::Ts;
 use chat_protocol::accounts::TicketCode;
-use chat_protocol::fact::extensions::UsedCode;
+use chat_protocol::fact::UsedCode;
 use chat_protocol::requests::FactorSetup;
 use data_encoding::BASE32_NOPAD;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};

@@ -1,7 +1,7 @@
 //! Says what a sign-on changes in the accounts.
 
 use chat_protocol::bridge::asks::SignOn;
-use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
+use chat_protocol::fact::SignedOn;
 use chat_protocol::fact::{Change, Rank};
 use chat_protocol::limits::FULL_NAME_CHARS_MAX;
 use chat_protocol::text::parse_line;
@@ -117,7 +117,7 @@ pub(super) fn decide(
             person_hash: links.then(|| person_hash.to_owned()),
             moved_from: None,
         };
-        changes.push(ExtensionChange::SignOn(signed_on).into_change());
+        changes.push(Change::SignOn(signed_on));
     }
     Ok(decided)
 }
@@ -173,13 +173,13 @@ fn link(accounts: &Accounts, request: &SignOn, claim: &Claim, now: Ts) -> Result
 fn profile(uid: &Uid, request: &SignOn) -> Option<Change> {
     let text = request.full_name.as_deref()?;
     let full_name = parse_line(text, "full_name", "full name", FULL_NAME_CHARS_MAX).ok()?;
-    let profile = ExtensionChange::Profile {
+    let profile = Change::Profile {
         uid: uid.clone(),
         full_name: Some(full_name),
         status: None,
         status_until: None,
     };
-    Some(profile.into_change())
+    Some(profile)
 }
 
 fn new_rank(current: Rank, admin: Option<bool>) -> Option<Rank> {

@@ -2,7 +2,7 @@
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::control::{ControlAnswer, SignOnInfo, SignOnState};
-use chat_protocol::fact::extensions::{ExtensionChange, SignedOn};
+use chat_protocol::fact::SignedOn;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::{Refusal, Uid};
 use std::collections::HashSet;
@@ -49,10 +49,10 @@ pub(super) async fn remove_lapsed(shared: &Shared, issuer: &str) {
 }
 
 fn lapse(uid: &Uid) -> [Change; 2] {
-    let mark = ExtensionChange::Lapsed { uid: uid.clone() };
+    let mark = Change::Lapsed { uid: uid.clone() };
     let uid = uid.clone();
     let removed = true;
-    [Change::Removed { uid, removed }, mark.into_change()]
+    [Change::Removed { uid, removed }, mark]
 }
 
 /// Lists the links in the order of the members' names.
@@ -101,7 +101,7 @@ pub(crate) async fn unlink(shared: &Shared, user: &UserRef) -> Result<(), Refusa
             "{name} does not use single sign-on; chat signon lists who does"
         )));
     }
-    let change = ExtensionChange::SignOnUnlinked { uid }.into_change();
+    let change = Change::SignOnUnlinked { uid };
     shared.decide(Author::Machine, "", vec![change]).await?;
     wait_for_confirmations(shared).await;
     Ok(())
@@ -185,7 +185,7 @@ fn moved_links(accounts: &Accounts, from: &str, to: &str) -> (Vec<Change>, Vec<S
             person_hash: None,
             moved_from: Some(link.issuer.clone()),
         };
-        changes.push(ExtensionChange::SignOn(moved).into_change());
+        changes.push(Change::SignOn(moved));
     }
     (changes, skipped)
 }

@@ -1,6 +1,6 @@
 //! Begins or stops expecting heartbeats from an app.
 
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::Change;
 use chat_protocol::fact::on_call::Expectation;
 use chat_protocol::{RoomKey, Uid, UserName};
 
@@ -121,9 +121,9 @@ async fn store(
     result: String,
 ) -> Outcome {
     let shared = attempt.admin.shared;
-    let change = ExtensionChange::HeartbeatExpected { app, expectation };
+    let change = Change::HeartbeatExpected { app, expectation };
     shared
-        .decide(attempt.admin.actor.author(), "", vec![change.into_change()])
+        .decide(attempt.admin.actor.author(), "", vec![change])
         .await?;
     Ok(report(
         result + &unconfirmed_line(&wait_for_confirmations(shared).await),

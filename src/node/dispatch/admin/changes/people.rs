@@ -2,8 +2,7 @@
 
 use chat_protocol::accounts::NewTicket;
 use chat_protocol::admin::{Action, ChangeReport, Form};
-use chat_protocol::fact::Rank;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Change, Rank};
 use chat_protocol::requests::EndedInvitations;
 use chat_protocol::text::parse_reason;
 use chat_protocol::times::parse_minutes;
@@ -300,7 +299,7 @@ pub(super) async fn sign_out(attempt: &Attempt<'_>, Target { uid, name, rank }: 
     }
     attempt.confirm(&format!("Sign out {name}"), &format!("{name} will be signed out on all devices, and can sign in again. Their SSH keys and the invitations that they created will be revoked.\nTheir notification devices and addresses will be removed, so no page reaches their phone until they add it again."))?;
     let mut changes = devices::signing_out(shared, &uid, None).await?;
-    changes.push(ExtensionChange::SignedOutByAdministrator { uid }.into_change());
+    changes.push(Change::SignedOutByAdministrator { uid });
     shared.decide(actor.author(), "", changes).await?;
     Ok(report(format!(
         "Signed out {name} everywhere.{}",

@@ -1,7 +1,7 @@
 //! Creates, renames and archives a room, and changes its members.
 
 use chat_protocol::accounts::UserRef;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::Change;
 use chat_protocol::request::SetExternal;
 use chat_protocol::{Refusal, RoomName, RoomRef, Uid, request};
 
@@ -44,7 +44,7 @@ pub(super) async fn create(attempt: &Attempt<'_>, room: RoomRef) -> Outcome {
                     .decide(
                         actor.author(),
                         "",
-                        vec![ExtensionChange::RoomCreated { room: name.clone() }.into_change()],
+                        vec![Change::RoomCreated { room: name.clone() }],
                     )
                     .await?;
             }

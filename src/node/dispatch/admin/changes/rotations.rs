@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use chat_markup::fold_name;
 use chat_protocol::accounts::UserRef;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::Change;
 use chat_protocol::fact::on_call::{Rotation, ScheduleChange, ScheduleEdit};
 use chat_protocol::zones::zone_name;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid, UserName};
@@ -308,26 +308,19 @@ async fn store(
     let at = attempt.admin.shared.now();
     let mut changes = Vec::new();
     if let (ScheduleEdit::Rotate(new), Err(_)) = (&edit, find_group(attempt.admin, group)) {
-        changes.push(ExtensionChange::Group {
+        changes.push(Change::Group {
             name: group.to_owned(),
             members: new.members_before.clone(),
             handover: false,
         });
     }
-    changes.push(ExtensionChange::Schedule(Box::new(ScheduleChange {
+    changes.push(Change::Schedule(Box::new(ScheduleChange {
         group: group.to_owned(),
         at,
         edit,
     })));
     shared
-        .decide(
-            attempt.admin.actor.author(),
-            "",
-            changes
-                .into_iter()
-                .map(ExtensionChange::into_change)
-                .collect(),
-        )
+        .decide(attempt.admin.actor.author(), "", changes)
         .await?;
     if let Err(error) = shared.hand_over(group).await {
         result += &format!(

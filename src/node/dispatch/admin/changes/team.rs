@@ -2,8 +2,7 @@
 
 use chat_protocol::Refusal;
 use chat_protocol::accounts::{Access, UserRef};
-use chat_protocol::fact::Rank;
-use chat_protocol::fact::extensions::ExtensionChange;
+use chat_protocol::fact::{Change, Rank};
 use chat_protocol::time_units::{DAY_US, HOUR_US};
 use chat_protocol::times::parse_days;
 use chat_protocol::{FIRST_ROOM, RoomKey, RoomName, RoomRef, Ts, counted, request};
@@ -256,7 +255,7 @@ pub(super) async fn allow_offline_copies(attempt: &Attempt<'_>, on: bool) -> Out
         "Each device will delete its stored messages when it next connects. An app that starts during an outage will then show none."
     };
     attempt.confirm(&format!("Turn {rule}"), effect)?;
-    let change = ExtensionChange::OfflineCopies { on }.into_change();
+    let change = Change::OfflineCopies { on };
     shared.decide(actor.author(), "", vec![change]).await?;
     Ok(report(format!(
         "Offline copies are {rule}.{}",
