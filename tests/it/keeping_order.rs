@@ -6,7 +6,7 @@ use std::os::unix::fs::PermissionsExt;
 use serde_json::{Value, json};
 use tokio::task::spawn_blocking;
 
-use crate::cluster::{ClusterNode, cut_link, linked_pair, wait_until};
+use crate::cluster::{cut_link, linked_pair, wait_until};
 use crate::moderation::{at_shell, promote};
 use crate::paused_clock::without_timers;
 use crate::people_support::{
