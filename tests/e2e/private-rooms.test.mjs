@@ -177,7 +177,7 @@ test("an administrator silences somebody, and makes the room private without the
     await hugo.getByTestId("note").getByText(/^You are silenced until .*\d:\d\d/).waitFor();
 
     // The web app keeps the refused message, so hugo can resend it after the owner has unmuted him.
-    await command(owner, "/unmute hugo");
+    await command(owner, "/silence hugo 0");
     await owner.getByRole("button", { name: "Let hugo write" }).click();
     await owner.getByText("hugo can write again.").waitFor();
     await owner.getByRole("button", { name: "Done" }).click();

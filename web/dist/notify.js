@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"3fdd9eb20e72889c","script":"assets/index-C-75zumI.js","assets":["assets/ClosedLinks-Dwjkuszr.js","assets/CodeForm-Diezr4dQ.js","assets/Dialogs-CR0YOguW.js","assets/EmojiPicker-Bmy7hg6m.js","assets/ListPanels-7Xwg-ClW.js","assets/NewPersonForm-BAyYjya5.js","assets/SearchPanel-CmHP3tu9.js","assets/SetupSteps-CYmz0zOi.js","assets/ShortcutsHelp-Bzb7WRSr.js","assets/Switcher-CLUam-Ux.js","assets/TrialGuide-fEfF6Uo2.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DrSd_Phc.js","assets/emoji-DAVj19TV.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-C-75zumI.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"f094f71b301d1e8f","script":"assets/index-FoJ7zyH8.js","assets":["assets/ClosedLinks-DVPg73a2.js","assets/CodeForm-DCyExFOk.js","assets/Dialogs-o8YoPZiF.js","assets/EmojiPicker-Cr1Nn0GL.js","assets/ListPanels-B9DhyTl6.js","assets/NewPersonForm-VzvIq2nI.js","assets/SearchPanel-DNKcSPJM.js","assets/SetupSteps-UUhkwSkP.js","assets/ShortcutsHelp-CHmx-Sfs.js","assets/Switcher-Cg9WF7k0.js","assets/TrialGuide-BhtXzoo3.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BcEF1wWY.js","assets/emoji-CwLWY4wH.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-FoJ7zyH8.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.

@@ -113,7 +113,6 @@ describe("the commands of administrators", () => {
     const names = COMMANDS.map(({ names }) => `/${names[0]}`);
     expect(names).toEqual(expect.arrayContaining(["/silence", "/private"]));
     expect(names).not.toContain("/close");
-    expect(names).not.toContain("/unmute");
   });
 
   test("/close leaves a room or closes a conversation, also for an administrator", () => {

@@ -27,19 +27,22 @@ function submitAndList(client: TestClient, line: string): void {
   client.receive({ type: "people", re: requests[0]?.re ?? 0, people: PEOPLE });
 }
 
-describe.each(["/rename @Bob robert free", "/silence bob 60", "/unmute bob"])("%s names by uid", (line) => {
-  const authors = [wireMessage(1, { uid: "newbob" }), wireMessage(2, { uid: "oldbob" })];
+describe.each(["/rename @Bob robert free", "/silence bob 60", "/silence bob 0"])(
+  "%s names by uid",
+  (line) => {
+    const authors = [wireMessage(1, { uid: "newbob" }), wireMessage(2, { uid: "oldbob" })];
 
-  test.each([
-    ["the person in the room", authors, [{ name: "bob", uid: "newbob" }], "=newbob"],
-    ["the last author with the name", authors, [], "=oldbob"],
-    ["the person whom the server has seen last", [], [], "=newbob"],
-  ])("%s", (_, messages, users, user) => {
-    const client = withRank("administrator", TestClient.inLobby(messages, { users }));
-    submitAndList(client, line);
-    expect(client.state.overlay).toMatchObject({ change: { user } });
-  });
-});
+    test.each([
+      ["the person in the room", authors, [{ name: "bob", uid: "newbob" }], "=newbob"],
+      ["the last author with the name", authors, [], "=oldbob"],
+      ["the person whom the server has seen last", [], [], "=newbob"],
+    ])("%s", (_, messages, users, user) => {
+      const client = withRank("administrator", TestClient.inLobby(messages, { users }));
+      submitAndList(client, line);
+      expect(client.state.overlay).toMatchObject({ change: { user } });
+    });
+  },
+);
 
 test.each([
   ["/ban bob spam, again", { action: "ban", user: "=newbob", reason: "spam, again" }],

@@ -74,6 +74,7 @@ export function listPeople(context: UpdateContext, room: Room): ComposerNote | n
 }
 
 export function mute(context: UpdateContext, commandRoom: Room, argument: string): ComposerNote | null {
+  // `/mute NAME MINUTES` can only mean a person.
   if (/\s/.test(argument)) return silence(context, commandRoom, argument);
   const name = roomNamed(argument);
   const room = argument === "" ? commandRoom : findRoom(context.state, name);

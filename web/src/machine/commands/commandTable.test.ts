@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { COMMANDS, UNLISTED_COMMANDS } from "./commandTable";
+import { COMMANDS } from "./commandTable";
 import { changeDraft } from "../messages/composer";
 import { submitComposer } from "./slashCommands";
 import { COMMAND_HELP, findCommands } from "./commandHelp";
@@ -86,7 +86,7 @@ test("the web app has the commands that the cases say, with their names and argu
   const byName = (a: { names: string[] }, b: { names: string[] }) =>
     a.names.join().localeCompare(b.names.join());
   const expected = cases.commands.filter((command) => command.in.includes("web")).sort(byName);
-  const actual = [...COMMANDS, ...UNLISTED_COMMANDS].sort(byName);
+  const actual = [...COMMANDS].sort(byName);
   expect(actual.map(({ names }) => names)).toEqual(expected.map(({ names }) => names));
   expect(COMMAND_HELP.map(([name]) => name)).toEqual(COMMANDS.map(({ names }) => names[0]));
   for (const [name, args] of COMMAND_HELP) {

@@ -75,7 +75,6 @@ import {
   makePrivate,
   renamePerson,
   silence,
-  unmute,
 } from "./roomCommands";
 import { secondFactor, signOutDevices } from "./securityCommands";
 import { add, invite, message, picture, setFullName, setStatus, showSettings, whois } from "./teamCommands";
@@ -222,6 +221,3 @@ export const COMMANDS = [
   command(["trial"], 1, trial),
   command(["health"], 0, (context) => showList(context, "status")),
 ];
-
-/** Commands that work but are missing from `/help`, because only the web app has them. So is `/mute NAME MINUTES`. */
-export const UNLISTED_COMMANDS = [command(["unmute"], 1, unmute)];

@@ -7,7 +7,7 @@ import { PIN } from "../model/reactionSigns";
 import { TestClient } from "../testClient";
 import { BOB, errorFrame, LENA, MY_UID, notifyFrame, OWN, PHONE, wireMessage } from "../testFrames";
 import { TestNode } from "../testNode";
-import { COMMANDS, UNLISTED_COMMANDS } from "./commandTable";
+import { COMMANDS } from "./commandTable";
 import { submitComposer } from "./slashCommands";
 
 /** A line to type, and the node's answer to its last request. */
@@ -69,7 +69,7 @@ test("each command without arguments", () => {
   expect(
     outcomes(
       () => inRoom("ops"),
-      [...COMMANDS, ...UNLISTED_COMMANDS].map(({ names }) => `/${names[0]}`),
+      COMMANDS.map(({ names }) => `/${names[0]}`),
     ),
   ).toMatchSnapshot();
 });
@@ -110,8 +110,8 @@ test("the node's answers", () => {
         ["/away", errorFrame("unknown_type")],
         ["/read", DONE],
         ["/read", REFUSED],
-        ["/unmute bob", OK],
-        ["/unmute bob", REFUSED],
+        ["/silence bob 0", OK],
+        ["/silence bob 0", REFUSED],
         ["/group oncall bob", { type: "groups", groups: [], warning: "bob has no phone" }],
         ["/notify alarms off", preferences],
         ["/notify alarms on", preferences],
@@ -204,7 +204,7 @@ test("the moderator of a private room", () => {
     outcomes(start, [
       ...split("/audit | /private | /expel | /expel mia | /moderator | /moderator lena"),
       ["/moderator bob", OK],
-      ["/unmute bob", OK],
+      ["/silence bob 0", OK],
     ]),
   ).toMatchSnapshot();
 });

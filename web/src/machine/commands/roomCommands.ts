@@ -158,10 +158,6 @@ export function silence(context: UpdateContext, room: Room, argument: string): C
   return null;
 }
 
-export function unmute(context: UpdateContext, room: Room, name: string): ComposerNote | null {
-  return name === "" ? warningNote("Who may write again? /unmute NAME") : silence(context, room, `${name} 0`);
-}
-
 export function renamePerson(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
   if (isRoom(context.state, wordsOf(argument)[0]))
     return changeRoom(context, room, `rename ${argument.replace(/^(?![#&])/, "#")}`);

@@ -7,7 +7,7 @@ import { composerRoom, currentRoom, type ComposerNote, type Room } from "../mode
 import type { UpdateContext } from "../model/updateContext";
 import { fullNameQuestion, withMentions } from "../people/fullNames";
 import { warningNote } from "./commandParts";
-import { COMMANDS, UNLISTED_COMMANDS } from "./commandTable";
+import { COMMANDS } from "./commandTable";
 import { takeReusedNameWarning } from "./reusedNames";
 import { findMessage } from "../model/mergeMessages";
 import { loadNamed } from "../session/onDemand";
@@ -134,6 +134,6 @@ function runCommand(context: UpdateContext, room: Room, line: string, nonce: str
 
 function parseCommand(line: string) {
   const [, name = "", argument = ""] = /^\s*\/(\S*)\s*([^]*)$/.exec(line) ?? [];
-  const command = [...COMMANDS, ...UNLISTED_COMMANDS].find(({ names }) => names.includes(name.toLowerCase()));
+  const command = COMMANDS.find(({ names }) => names.includes(name.toLowerCase()));
   return { name, command, argument };
 }
