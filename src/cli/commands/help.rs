@@ -110,6 +110,7 @@ fn with_examples(command: Command) -> Command {
                 .eq(["chat", &name, verb.get_name()])
         });
         let text = Vec::from_iter(own).join("\n");
+        let verb = verb.mut_args(|option| option.hide_env(true));
         verb.after_help(format!("Examples:\n{text}"))
     })
 }

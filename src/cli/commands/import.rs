@@ -107,6 +107,9 @@ struct Source {
     /// Show what would be imported and what would be left out, and store nothing
     #[arg(long)]
     dry_run: bool,
+    /// With a `--config` of their own, the formats also take their options from variables and the file.
+    #[arg(id = "config", long = "config", hide = true)]
+    _config: Option<PathBuf>,
 }
 
 impl Source {

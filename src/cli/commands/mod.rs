@@ -10,7 +10,8 @@
 //! 3. Setting what is set already changes nothing.
 //! 4. The value goes to standard output, and advice to standard error. Every list has a heading and `--json`.
 //! 5. `--chat NAME` chooses a known chat.
-//! 6. Settings and variables configure the connection, never the arguments of an action.
+//! 6. Settings and variables configure the connection, never the arguments of an action. Only the formats of
+//!    `chat import` take their options from them too.
 //!
 //! [`spellings`] turns the short forms of a command line into those of the tree, and [`help`] shows them.
 

@@ -6,13 +6,14 @@
 //! | `chat help user` | `chat user --help` |
 //! | `chat --chat acme user` | `chat user --chat acme` |
 //! | `chat user --2fa off` | `chat user list --2fa off` |
+//! | `chat import --dry-run irc x.log` | `chat import irc --dry-run x.log` |
 //! | `chat send ops hi` | `chat send --room ops hi` |
 //! | `chat tail --chat acme` | `chat tail --node ADDRESS --name USER` |
 
 use std::ffi::OsString;
 
 use clap::error::ErrorKind;
-use clap::{Command, CommandFactory};
+use clap::{Arg, Command, CommandFactory};
 
 use super::{Chat, ChatCommand, hints};
 use crate::cli::Program;
@@ -44,6 +45,9 @@ pub(in crate::cli) fn parse(arguments: Vec<OsString>) -> Result<ChatCommand, Exi
     }
     if name == "send" || name == "tail" {
         return with_room_first(line, names_chat);
+    }
+    if name == "import" {
+        put_verb_first(&mut line);
     }
     let layers = Program::Chat.layers();
     let error = match read(&line, layers) {
@@ -93,6 +97,21 @@ fn normalized(mut line: Vec<OsString>) -> Vec<OsString> {
     line
 }
 
+/// Moves the verb in front of its options.
+fn put_verb_first(line: &mut [OsString]) {
+    let chat = Chat::command();
+    let Some(noun) = chat.find_subcommand(word(line, 1)) else {
+        return;
+    };
+    let all = noun.get_subcommands().chain([noun]);
+    let options = Vec::from_iter(all.flat_map(Command::get_arguments));
+    if let Some(at) = first_positional(line, &options)
+        && noun.find_subcommand(word(line, at)).is_some()
+    {
+        line[2..=at].rotate_right(1);
+    }
+}
+
 /// Reads `chat send ROOM TEXT` as `chat send --room ROOM TEXT`, unless a setting names the room and so completes the
 /// line. A setting's room does not count with `--chat`, because it may be meant for another chat.
 fn with_room_first(mut line: Vec<OsString>, names_chat: bool) -> Result<ChatCommand, ExitError> {
@@ -104,7 +123,8 @@ fn with_room_first(mut line: Vec<OsString>, names_chat: bool) -> Result<ChatComm
     let command = chat
         .find_subcommand(word(&line, 1))
         .expect("send and tail are commands");
-    let room = first_positional(&line, command).filter(|_| names_chat || as_typed.is_err());
+    let options = Vec::from_iter(command.get_arguments());
+    let room = first_positional(&line, &options).filter(|_| names_chat || as_typed.is_err());
     let (mut parsed, source) = match room {
         None => (as_typed?, RoomSource::Setting),
         Some(at) => {
@@ -179,10 +199,10 @@ fn asks_for_help(line: &[OsString]) -> bool {
 
 /// Returns the position of the first word that is neither an option nor an option's value. After an unknown option,
 /// nobody can tell.
-fn first_positional(line: &[OsString], command: &Command) -> Option<usize> {
+fn first_positional(line: &[OsString], options: &[&Arg]) -> Option<usize> {
     let mut at = 2;
     while let Some(option) = word(line, at).strip_prefix('-') {
-        let mut known = command.get_arguments();
+        let mut known = options.iter();
         let takes_value = match option.strip_prefix('-') {
             Some("") => return Some(at + 1).filter(|next| *next < line.len()),
             Some(long) if long.contains('=') => false,
@@ -232,6 +252,33 @@ mod tests {
         ] {
             let error = error_of(guess);
             assert!(error.contains(meant), "{guess}: {error}");
+        }
+    }
+
+    #[test]
+    fn an_import_takes_options_before_its_format_and_from_the_file() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("config.toml");
+        std::fs::write(
+            &file,
+            "[chat]\ndry-run = true\nzone = 'Europe/Berlin'\njson = true\n",
+        )
+        .unwrap();
+        let line = format!(
+            "chat import --room old --data n1 irc x.log --config {}",
+            file.display()
+        );
+        let read = parse(line.split(' ').map(Into::into).collect());
+        let read = format!("{:?}", read.unwrap());
+        for part in [
+            "dry_run: true",
+            "Europe/Berlin",
+            "\"old\"",
+            "\"x.log\"",
+            "data: Some(\"n1\")",
+            "json: false",
+        ] {
+            assert!(read.contains(part), "{part}: {read}");
         }
     }
 

@@ -34,10 +34,11 @@ const HIDDEN_IN_HELP: [&str; 7] = [
 ];
 
 /// Options that count only on the command line. A script that has its own `$CHAT_FILE` must not upload that file.
-pub(super) const ONLY_TYPED: [&str; 14] = [
+pub(super) const ONLY_TYPED: [&str; 15] = [
     "chats",
     "save-as",
     "mail",
+    "download",
     "file",
     "file-name",
     "files",
@@ -95,22 +96,22 @@ impl ConfigLayers {
         source: &mut SettingsSource,
     ) -> Result<P, ExitError> {
         let bare = P::command();
-        let part = arguments.get(1).and_then(|part| part.to_str());
-        let part = part.filter(|part| bare.find_subcommand(part).is_some());
+        let (path, command) = named_command(&bare, arguments);
+        let command = &command;
+        let part = path.first().copied();
         let line = CommandLine {
             program: self.program,
             subcommand: part,
             arguments,
         };
         let usage = |error| explain_clap_error(line, self.with_own_help(error, arguments));
-        let command = part
-            .and_then(|part| bare.find_subcommand(part))
-            .unwrap_or(&bare);
         if !has_settings(command) {
             return P::try_parse_from(arguments).map_err(usage);
         }
         let typed = self.parse_arguments(&bare, arguments).map_err(usage)?;
-        let matches = typed.subcommand().map_or(&typed, |(_, inner)| inner);
+        let matches = path.iter().fold(&typed, |outer, name| {
+            outer.subcommand_matches(name).unwrap_or(outer)
+        });
         let mut given = Vec::new();
         self.add_layer(&mut given, command, from_arguments(command, matches))?;
         self.add_layer(&mut given, command, self.read_variables(command)?)?;
@@ -125,7 +126,7 @@ impl ConfigLayers {
             let settings = settings.into_iter().filter_map(|setting| {
                 let mut options = command
                     .get_arguments()
-                    .filter(|arg| arg.get_id() != Send::JSON);
+                    .filter(|arg| arg.get_id() != Send::JSON && !arg.is_global_set());
                 let arg = options.find(|arg| arg.get_long() == Some(setting.key.as_str()))?;
                 let values = setting.values.into_iter().map(OsString::from).collect();
                 Some(LayerValue {
@@ -142,7 +143,7 @@ impl ConfigLayers {
         if part == Some("up") || matches!(self.program, Program::Node | Program::Web) {
             self.name_ignored(command, &given, source.file.as_deref());
         }
-        let whole = merged_arguments(arguments.first(), part, &given);
+        let whole = merged_arguments(arguments.first(), &path, &given);
         P::try_parse_from(whole).map_err(|error| match self.value_error(&error, &given) {
             Some(stop) => stop,
             None => {
@@ -327,7 +328,9 @@ impl ConfigLayers {
     }
 
     fn variable_of(&self, arg: &Arg) -> Option<String> {
-        let long = arg.get_long().filter(|long| !ONLY_TYPED.contains(long));
+        let long = arg
+            .get_long()
+            .filter(|long| !ONLY_TYPED.contains(long) && !arg.is_global_set());
         let long = long
             .filter(|_| ![Export::DATA, Export::ALL, Send::JSON].contains(&arg.get_id().as_str()));
         long.map(|long| self.variable_name(long))
@@ -494,11 +497,11 @@ fn from_arguments<'a>(command: &'a Command, matches: &ArgMatches) -> Vec<LayerVa
 /// Returns one command line with the values of all sources.
 fn merged_arguments(
     program: Option<&OsString>,
-    part: Option<&str>,
+    path: &[&str],
     given: &[LayerValue<'_>],
 ) -> Vec<OsString> {
     let mut line: Vec<OsString> = program.cloned().into_iter().collect();
-    line.extend(part.map(OsString::from));
+    line.extend(path.iter().map(OsString::from));
     let mut positional = vec![OsString::from("--")];
     for given in given {
         match given.arg.get_long() {
@@ -562,29 +565,54 @@ fn parse_flag(value: &OsStr, variable: &str) -> Result<OsString, ExitError> {
     }
 }
 
-/// Returns whether variables and the file set the command's options. They do not for a command without `--config`, such
-/// as `chat man`, nor for a noun, whose global `--config` configures only its connection.
+/// Returns the subcommands with which the arguments begin, such as `import irc`, and the last of them with the global
+/// options that it inherits.
+fn named_command<'a>(program: &Command, arguments: &'a [OsString]) -> (Vec<&'a str>, Command) {
+    let mut path = Vec::new();
+    let mut command = program;
+    let mut inherited = Vec::new();
+    for name in arguments.iter().skip(1).map_while(|word| word.to_str()) {
+        let Some(inner) = command.find_subcommand(name) else {
+            break;
+        };
+        inherited.extend(command.get_arguments().filter(|arg| arg.is_global_set()));
+        path.push(name);
+        command = inner;
+    }
+    inherited.retain(|arg| {
+        command
+            .get_arguments()
+            .all(|own| own.get_id() != arg.get_id())
+    });
+    (path, command.clone().args(inherited))
+}
+
+/// Returns whether variables and the file set the command's own options. That takes a `--config` of its own: the global
+/// one of a noun configures only the connection.
 fn has_settings(command: &Command) -> bool {
     let mut options = command.get_arguments();
     options.any(|arg| arg.get_id() == "config" && !arg.is_global_set())
 }
 
-/// Returns the commands whose options the program's table in the configuration file can set: the program itself, or
-/// some of its subcommands.
-pub(super) fn configurable_commands(program: &Command) -> Vec<&Command> {
-    let all = std::iter::once(program).chain(program.get_subcommands());
-    all.filter(|command| has_settings(command)).collect()
+/// Returns the commands whose options the program's table in the configuration file can set: this one, or some of those
+/// below it.
+pub(super) fn configurable_commands(command: &Command) -> Vec<&Command> {
+    if has_settings(command) {
+        return vec![command];
+    }
+    command
+        .get_subcommands()
+        .flat_map(configurable_commands)
+        .collect()
 }
 
 /// Changes the options of the [`configurable_commands`].
-fn map_args(program: Command, change: &impl Fn(Arg) -> Arg) -> Command {
-    program.mut_args(change).mut_subcommands(|command| {
-        if has_settings(&command) {
-            command.mut_args(change)
-        } else {
-            command
-        }
-    })
+fn map_args(command: Command, change: &dyn Fn(Arg) -> Arg) -> Command {
+    if has_settings(&command) {
+        command.mut_args(change)
+    } else {
+        command.mut_subcommands(|inner| map_args(inner, change))
+    }
 }
 
 /// Adds the default command: `chat` alone means `chat up`.

@@ -76,9 +76,9 @@ impl Server<'_> {
                 if !is_own_option && (self.is_checking || key == "secret-file") =>
             {
                 let all = Program::Chat.options();
-                let readers = configurable_commands(&all)
-                    .into_iter()
-                    .filter(|subcommand| find_option(key, &[subcommand]).is_some());
+                let readers = all.get_subcommands().filter(|subcommand| {
+                    find_option(key, &configurable_commands(subcommand)).is_some()
+                });
                 let names = Vec::from_iter(
                     readers.map(|subcommand| format!("chat {}", subcommand.get_name())),
                 );

@@ -173,12 +173,19 @@ impl CommandLine<'_> {
         let others = [Program::Tui, Program::Node, Program::Web, Program::Chat];
         others.into_iter().find_map(|other| {
             let options = other.options();
-            let part = configurable_commands(&options)
-                .into_iter()
-                .find(|part| has_option(part, &name))?;
+            let has_it = |command: &clap::Command| {
+                let mut readers = configurable_commands(command).into_iter();
+                readers.any(|reader| has_option(reader, &name))
+            };
             let command = match other {
-                Program::Chat => format!("chat {}", part.get_name()),
-                _ => other.name().to_owned(),
+                Program::Chat => format!(
+                    "chat {}",
+                    options
+                        .get_subcommands()
+                        .find(|part| has_it(part))?
+                        .get_name()
+                ),
+                _ => has_it(&options).then_some(other.name())?.to_owned(),
             };
             Some(format!("`{command}` has --{name}"))
         })
