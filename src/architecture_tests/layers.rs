@@ -7,7 +7,7 @@ use super::{code_without_comments, source_files};
 const LAYERS: &[(&str, &str)] = &[
     (
         "node",
-        "support config practice store files clock accounts job_order on_call notify online apps monitoring health rooms room_access shared stats replicator session dispatch jobs transport cluster start",
+        "support config practice store files clock accounts job_order on_call notify online apps monitoring health rooms room_access shared stats replicator session dispatch jobs control transport cluster start",
     ),
     (
         "node::accounts",

@@ -6,7 +6,7 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use chat_node::files::{PreparedFile, prepare_import};
-use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::control::request;
 use chat_protocol::files::{FileId, FileKey, FileLink, FileMessage, FileName, MESSAGE_FILES_MAX};
 use chat_protocol::limits::TEXT_CHARS_MAX;
 
@@ -14,7 +14,7 @@ use super::archive::{Archive, ImportedPost};
 use super::files::{Bundle, BundledFile, ReadError, temporary_file_problem};
 use super::ids;
 use super::skipped::Skipped;
-use super::upload::{ProgressLine, other_version};
+use super::upload::ProgressLine;
 use crate::file_upload;
 use crate::host::{Host, ImportError, Node, failure};
 use crate::options::Import;
@@ -64,10 +64,8 @@ impl Attachments {
 
     pub(super) async fn for_node(host: &impl Host) -> Result<Attachments, ImportError> {
         let mut node = host.connect().await?;
-        match node.control(&ControlRequest::FileRules).await? {
-            ControlAnswer::FileRules { max, page } => Ok(Attachments::new(max, page)),
-            _ => Err(other_version()),
-        }
+        let rules = node.control(request::FileRules {}).await?;
+        Ok(Attachments::new(rules.max, rules.page))
     }
 
     /// Reads files of a bundle, each with its key. `ahead` is the number of bundles that will be kept before this one.

@@ -2,14 +2,13 @@
 
 use std::collections::{HashMap, HashSet};
 
-use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::control::{answer, request};
 use chat_protocol::{MessageId, RoomKey, Uid};
 
 use super::archive::Archive;
 use super::history::{Identity, ImportedHistory, Parent, Posts, StoredPost, Thread};
 use super::placing::{Shares, place_channels, place_closed_channels};
 use super::skipped::Skipped;
-use super::upload::other_version;
 use crate::host::{ImportError, Node, failure};
 use crate::options::ImportFormat;
 
@@ -48,11 +47,7 @@ pub(super) async fn keep_claimed_names(
     archive: &mut Archive,
     node: &mut impl Node,
 ) -> Result<(), ImportError> {
-    let ControlAnswer::ImportedPeople { people } =
-        node.control(&ControlRequest::ImportedPeople).await?
-    else {
-        return Err(other_version());
-    };
+    let answer::ImportedPeople { people } = node.control(request::ImportedPeople {}).await?;
     for person in people
         .into_iter()
         .filter(|person| person.claimed_by.is_some())
@@ -69,16 +64,15 @@ async fn check_other_chat(
     let Some(id) = history.original_id.clone() else {
         return Ok(());
     };
-    match node
-        .control(&ControlRequest::FindImported { ids: vec![id] })
-        .await?
-    {
-        ControlAnswer::Found { rooms } if rooms == [None] => Ok(()),
-        ControlAnswer::Found { .. } => Err(failure(
-            "this chat has the messages of that export already, and would get them twice: import it into a new chat",
-        )),
-        _ => Err(other_version()),
+    let found = node
+        .control(request::FindImported { ids: vec![id] })
+        .await?;
+    if found.rooms == [None] {
+        return Ok(());
     }
+    Err(failure(
+        "this chat has the messages of that export already, and would get them twice: import it into a new chat",
+    ))
 }
 
 /// Lets each post that version 0.2.0 has imported keep its id. Returns, for the rooms of these posts, where they are.
@@ -208,10 +202,8 @@ async fn look_up(
             read.push((at, post, id.is_some()));
             ids.extend(id);
         }
-        let request = ControlRequest::FindImported { ids };
-        let ControlAnswer::Found { rooms } = node.control(&request).await? else {
-            return Err(other_version());
-        };
+        let request = request::FindImported { ids };
+        let answer::Found { rooms } = node.control(request).await?;
         let mut rooms = rooms.into_iter();
         for (at, post, has_id) in read {
             let room = if has_id { rooms.next().flatten() } else { None };

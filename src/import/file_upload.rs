@@ -8,8 +8,9 @@ use std::path::{Path, PathBuf};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use chat_node::store::file_folder::is_intact;
-use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::control::{answer, request};
 use chat_protocol::files::FileKey;
+use chat_protocol::requests::Either;
 
 use crate::host::{Host, ImportError, Node, failure};
 use crate::options::Import;
@@ -92,12 +93,12 @@ async fn send_one(node: &mut impl Node, key: &FileKey, file: File) -> Result<boo
         let mut part = Vec::new();
         let read = (&file).take(PART_BYTES).read_to_end(&mut part);
         read.map_err(|error| failure(format!("the file {key} cannot be read ({error})")))?;
-        let request = ControlRequest::ImportFile {
+        let request = request::ImportFile {
             file: key.clone(),
             offset,
             bytes: STANDARD.encode(part),
         };
-        if node.control(&request).await? != ControlAnswer::Done {
+        if let Either::Second(answer::FileNotWanted {}) = node.control(request).await? {
             return Ok(false);
         }
     }

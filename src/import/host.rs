@@ -1,6 +1,6 @@
 //! The node and the output that an import gets from the program that runs it, and the errors that it returns.
 
-use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::control::{ControlAnswer, ControlRequest, TypedControl};
 
 pub trait Host {
     /// A node closes a connection that is silent for a minute, so each step of an import opens its own.
@@ -15,11 +15,22 @@ pub trait Host {
 
 /// A connection to a node's control socket.
 pub trait Node {
-    /// A refusal becomes an error.
-    fn control(
+    /// Sends a request, and returns whatever answers it.
+    fn exchange(
         &mut self,
-        request: &ControlRequest,
+        request: ControlRequest,
     ) -> impl Future<Output = Result<ControlAnswer, ImportError>>;
+
+    /// Returns the answer of the request's row. A refusal becomes an error.
+    fn control<R: TypedControl>(
+        &mut self,
+        request: R,
+    ) -> impl Future<Output = Result<R::Answer, ImportError>> {
+        async {
+            let answer = self.exchange(request.into()).await?;
+            answer.into_answer().map_err(failure)
+        }
+    }
 }
 
 #[derive(Debug)]

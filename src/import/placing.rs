@@ -2,13 +2,12 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
-use chat_protocol::control::{ControlAnswer, ControlRequest, FoundRoom, OtherRoom};
+use chat_protocol::control::{FoundRoom, OtherRoom, answer, request};
 use chat_protocol::fact::imports::ImportedAccess;
 use chat_protocol::{RoomKey, RoomName, Ts};
 
 use super::history::ImportedHistory;
-use super::upload::other_version;
-use crate::host::{ImportError, Node};
+use crate::host::{ImportError, Node, failure};
 
 /// Maximum channels or rooms in one request.
 const ROOMS_MAX: usize = 1000;
@@ -55,7 +54,11 @@ pub(super) async fn place_channels(
         if earlier.is_none() && kept.contains(&room) {
             for number in 2.. {
                 let found = find_rooms(&[(id.clone(), name.numbered(number))], node).await?;
-                room = found.into_iter().next().ok_or_else(other_version)?.named;
+                room = found
+                    .into_iter()
+                    .next()
+                    .ok_or_else(|| failure("the node has named no room for a channel"))?
+                    .named;
                 if taken.insert(room.clone()) {
                     break;
                 }
@@ -107,12 +110,8 @@ pub(super) async fn place_closed_channels(
             .iter()
             .map(|(id, listing)| (id.clone(), listing.as_of))
             .collect();
-        let ControlAnswer::ClosableRooms { rooms } = node
-            .control(&ControlRequest::ClosableRooms { channels })
-            .await?
-        else {
-            return Err(other_version());
-        };
+        let answer::ClosableRooms { rooms } =
+            node.control(request::ClosableRooms { channels }).await?;
         for ((id, listing), room) in batch.iter_mut().zip(rooms) {
             if let Some(room) = room {
                 listing.id = id.to_string();
@@ -172,13 +171,7 @@ async fn find_rooms(
 ) -> Result<Vec<FoundRoom>, ImportError> {
     let mut found = Vec::new();
     for channels in channels.chunks(ROOMS_MAX).map(<[_]>::to_vec) {
-        match node
-            .control(&ControlRequest::FindRooms { channels })
-            .await?
-        {
-            ControlAnswer::FoundRooms { rooms } => found.extend(rooms),
-            _ => return Err(other_version()),
-        }
+        found.extend(node.control(request::FindRooms { channels }).await?.rooms);
     }
     Ok(found)
 }
@@ -192,10 +185,7 @@ async fn used_rooms(
     let asked = Vec::from_iter(split.flat_map(BTreeMap::keys).cloned());
     let mut used = HashSet::new();
     for rooms in asked.chunks(ROOMS_MAX).map(<[_]>::to_vec) {
-        match node.control(&ControlRequest::UsedRooms { rooms }).await? {
-            ControlAnswer::UsedRooms { rooms } => used.extend(rooms),
-            _ => return Err(other_version()),
-        }
+        used.extend(node.control(request::UsedRooms { rooms }).await?.rooms);
     }
     Ok(used)
 }

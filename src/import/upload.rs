@@ -4,9 +4,10 @@ use std::collections::{BTreeSet, HashSet};
 use std::io::{IsTerminal, Write};
 
 use chat_protocol::control::{
-    ControlAnswer, ControlRequest, ImportCounts, ImportReport, ImportedEvent, REQUEST_BYTES_MAX,
+    ImportCounts, ImportReport, ImportedEvent, REQUEST_BYTES_MAX, answer, request,
 };
 use chat_protocol::fact::ImportedPerson;
+use chat_protocol::requests::Either;
 use chat_protocol::{Body, RoomKey};
 
 use super::history::ImportedHistory;
@@ -83,10 +84,6 @@ pub(super) async fn send(
     }
 }
 
-pub(super) fn other_version() -> ImportError {
-    failure("the node runs a different version than this command: restart the node")
-}
-
 async fn send_batches(
     node: &mut impl Node,
     history: &ImportedHistory,
@@ -95,37 +92,39 @@ async fn send_batches(
     let mut counts = UploadCounts::default();
     let steps = history.events().map_err(failure)?;
     let mut batch = Batch::new(PEOPLE_BATCH);
-    let as_request = |people| ControlRequest::ImportPeople { people, dry_run };
+    let as_request = |people| request::ImportPeople { people, dry_run };
     for person in &history.people {
         if let Some(full) = batch.push(person.clone(), person_bytes(person)) {
-            counts.people.add(ask(node, as_request(full)).await?);
+            counts.people.add(node.control(as_request(full)).await?);
         }
     }
-    counts.people.add(ask(node, as_request(batch.items)).await?);
+    counts
+        .people
+        .add(node.control(as_request(batch.items)).await?);
     send_lists(node, history, dry_run).await?;
     settle(node, false, dry_run).await?;
 
     let mut batch = Batch::new(EVENT_BATCH);
     let total = steps.len();
     let progress = ProgressLine;
-    let as_request = |events| ControlRequest::ImportEvents { events, dry_run };
+    let as_request = |events| request::ImportEvents { events, dry_run };
     let activity = if dry_run { "checking" } else { "importing" };
     for (done, events) in steps.enumerate() {
         for event in events.map_err(failure)? {
             counts.note(&event);
             let bytes = event_bytes(&event);
             if let Some(full) = batch.push(event, bytes) {
-                counts.messages.add(ask(node, as_request(full)).await?);
+                counts.messages.add(node.control(as_request(full)).await?);
                 progress.show(&format!("{activity}: {}%", done * 100 / total));
             }
         }
     }
     counts
         .messages
-        .add(ask(node, as_request(batch.items)).await?);
+        .add(node.control(as_request(batch.items)).await?);
     counts.report = settle(node, true, dry_run).await?;
     // All is stored by now, so a node that cannot name the run is no failure.
-    if let Ok(ControlAnswer::CurrentRun { run }) = node.control(&ControlRequest::CurrentRun).await {
+    if let Ok(answer::CurrentRun { run }) = node.control(request::CurrentRun {}).await {
         counts.run = run;
     }
     Ok(counts)
@@ -141,12 +140,12 @@ async fn send_lists(
         let members = listing.members.as_ref().map_or(0, BTreeSet::len);
         let bytes = EVENT_BYTES + members * MEMBER_BYTES + listing.other_rooms.len() * NAME_BYTES;
         if let Some(rooms) = batch.push(listing.clone(), bytes) {
-            node.control(&ControlRequest::ImportRooms { rooms, dry_run })
+            node.control(request::ImportRooms { rooms, dry_run })
                 .await?;
         }
     }
     let rooms = batch.items;
-    node.control(&ControlRequest::ImportRooms { rooms, dry_run })
+    node.control(request::ImportRooms { rooms, dry_run })
         .await?;
     let recorded: HashSet<_> = history.people.iter().map(|person| &person.uid).collect();
     let profiles = history
@@ -157,7 +156,7 @@ async fn send_lists(
         .chunks(LIST_BATCH.items)
         .map(<[_]>::to_vec)
     {
-        node.control(&ControlRequest::ImportProfiles { profiles, dry_run })
+        node.control(request::ImportProfiles { profiles, dry_run })
             .await?;
     }
     Ok(())
@@ -171,23 +170,15 @@ async fn settle(
     let progress = ProgressLine;
     loop {
         match node
-            .control(&ControlRequest::SettleImport {
+            .control(request::SettleImport {
                 has_messages,
                 dry_run,
             })
             .await?
         {
-            ControlAnswer::Unfinished => progress.show("giving people their rooms"),
-            ControlAnswer::Settled(report) => return Ok(report),
-            _ => return Err(other_version()),
+            Either::First(answer::Unfinished {}) => progress.show("giving people their rooms"),
+            Either::Second(report) => return Ok(report),
         }
-    }
-}
-
-async fn ask(node: &mut impl Node, request: ControlRequest) -> Result<ImportCounts, ImportError> {
-    match node.control(&request).await? {
-        ControlAnswer::Imported(counts) => Ok(counts),
-        _ => Err(other_version()),
     }
 }
 

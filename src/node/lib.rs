@@ -21,6 +21,7 @@ mod apps;
 pub mod clock;
 pub mod cluster;
 pub mod config;
+mod control;
 pub mod dispatch;
 #[cfg(test)]
 mod facts_between_nodes_tests;

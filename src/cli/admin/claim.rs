@@ -4,7 +4,8 @@ use std::io::IsTerminal;
 
 use chat_protocol::ServerFrame;
 use chat_protocol::accounts::{TicketInfo, UserRef};
-use chat_protocol::control::{ClaimObstacles, ControlAnswer, ControlRequest, ImportedPersonInfo};
+use chat_protocol::control::{ControlAnswer, ImportedPersonInfo, answer, request};
+use chat_protocol::requests::Either;
 use chat_protocol::text::clean;
 use serde::Serialize;
 
@@ -47,27 +48,41 @@ pub(crate) async fn run(
     if prints_link || args.links || args.mail {
         keep_output_private();
     }
-    let request = match &args.name {
-        None => return hand_over_all(&mut node, args, json).await,
-        Some(name) if args.undo => ControlRequest::UndoClaim {
-            person: name.to_string(),
-        },
-        Some(name) => {
-            for warning in warnings(&mut node, name, args.by.as_ref()).await? {
-                if json {
-                    print_notice("chat", &warning);
-                } else {
-                    print_lines(&[format!("warning: {warning}")])?;
-                }
-            }
-            claim_request(name, args.by.as_ref(), args.days.unwrap_or(CODE_DAYS))
+    let Some(name) = &args.name else {
+        return hand_over_all(&mut node, args, json).await;
+    };
+    if args.undo {
+        let person = name.to_string();
+        let undone = node.control(request::UndoClaim { person }).await?;
+        return print_answer(&[undone_line(&undone)], undone, json);
+    }
+    for warning in warnings(&mut node, name, args.by.as_ref()).await? {
+        if json {
+            print_notice("chat", &warning);
+        } else {
+            print_lines(&[format!("warning: {warning}")])?;
+        }
+    }
+    let request = claim_request(name, args.by.as_ref(), args.days.unwrap_or(CODE_DAYS));
+    let claimed = node.control(request).await?;
+    let lines = match &claimed {
+        Either::First(answer::Done {}) => vec!["done".to_owned()],
+        Either::Second(answer::Ticket { ticket }) => {
+            ServerFrame::Ticket(ticket.clone()).lines(local_time)
         }
     };
-    let answer = node.control(&request).await?;
+    print_answer(&lines, claimed, json)
+}
+
+fn print_answer(
+    lines: &[String],
+    answer: impl Into<ControlAnswer>,
+    json: bool,
+) -> Result<(), ExitError> {
     if json {
-        print_json(&answer)
+        print_json(&answer.into())
     } else {
-        print_lines(&lines(answer))
+        print_lines(lines)
     }
 }
 
@@ -80,7 +95,12 @@ async fn warnings(
         UserRef::Name(name) => person.name.key() == name.key(),
         UserRef::Uid(uid) => person.uid == *uid,
     };
-    let mut named = people(node).await?.into_iter().filter(is_named);
+    let mut named = node
+        .control(request::ImportedPeople {})
+        .await?
+        .people
+        .into_iter()
+        .filter(is_named);
     let (Some(person), None) = (
         named.next().filter(|person| person.claimed_by.is_none()),
         named.next(),
@@ -93,7 +113,7 @@ async fn warnings(
             "{name} was a guest, and {by} keeps their rights here; chat user external {by} --add ROOM limits them"
         ));
     } else if person.guest
-        && let Some(why) = obstacles(node).await?.external
+        && let Some(why) = node.control(request::ClaimObstacles {}).await?.external
     {
         warnings.push(format!(
             "{name} was a guest, but this code makes a full member: {why}"
@@ -110,11 +130,11 @@ async fn hand_over_all(
     args: &ClaimArgs,
     json: bool,
 ) -> Result<(), ExitError> {
-    let obstacles = obstacles(node).await?;
+    let obstacles = node.control(request::ClaimObstacles {}).await?;
     if let Some(why) = obstacles.mail.as_ref().filter(|_| args.mail) {
         return Err(failure(why));
     }
-    let mut expected = people(node).await?;
+    let mut expected = node.control(request::ImportedPeople {}).await?.people;
     if expected.is_empty() {
         return Err(failure(NOBODY));
     }
@@ -137,7 +157,7 @@ async fn hand_over_all(
         };
         let uid = UserRef::Uid(person.uid.clone());
         if let Some(owner) = owner {
-            node.control(&claim_request(
+            node.control(claim_request(
                 &uid,
                 Some(&UserRef::Name(owner.clone())),
                 CODE_DAYS,
@@ -198,14 +218,14 @@ impl Handover {
     ) -> Result<bool, ExitError> {
         let uid = UserRef::Uid(self.person.uid.clone());
         let request = claim_request(&uid, None, args.days.unwrap_or(LINK_DAYS));
-        let ControlAnswer::Ticket { ticket } = node.control(&request).await? else {
-            return Err(other_answer());
+        let Either::Second(answer::Ticket { ticket }) = node.control(request).await? else {
+            return Err(failure("the node has created no link"));
         };
         let mut notes = Vec::new();
         let mut has_failed = false;
         match self.person.email.clone().filter(|_| args.mail) {
             Some(to) => match node
-                .control(&ControlRequest::MailClaim {
+                .control(request::MailClaim {
                     to,
                     ticket: ticket.clone(),
                 })
@@ -307,54 +327,26 @@ const NO_ADDRESS: &str = "the table has codes, but no links, because no bridge h
 
 const NOBODY: &str = "nobody was imported; see chat import --help";
 
-fn lines(answer: ControlAnswer) -> Vec<String> {
-    match answer {
-        ControlAnswer::Ticket { ticket } => ServerFrame::Ticket(ticket).lines(local_time),
-        ControlAnswer::ClaimUndone { owner: None, .. } => {
-            vec!["nobody had used the codes, which have ended".to_owned()]
-        }
-        ControlAnswer::ClaimUndone {
-            owner: Some(owner),
-            by_code,
-        } => vec![if by_code {
-            format!(
-                "nobody can sign in as {owner} until a new claim; what was written under that name stays"
-            )
-        } else {
-            format!("{owner} has lost the person's messages, conversations and rooms")
-        }],
-        _ => vec!["done".to_owned()],
+fn undone_line(undone: &answer::ClaimUndone) -> String {
+    match &undone.owner {
+        None => "nobody had used the codes, which have ended".to_owned(),
+        Some(owner) if undone.by_code => format!(
+            "nobody can sign in as {owner} until a new claim; what was written under that name stays"
+        ),
+        Some(owner) => format!("{owner} has lost the person's messages, conversations and rooms"),
     }
 }
 
-fn claim_request(person: &UserRef, by: Option<&UserRef>, days: u32) -> ControlRequest {
-    ControlRequest::Claim {
+fn claim_request(person: &UserRef, by: Option<&UserRef>, days: u32) -> request::Claim {
+    request::Claim {
         person: person.to_string(),
         by: by.map(ToString::to_string),
         days: Some(days),
     }
 }
 
-async fn people(node: &mut ControlClient) -> Result<Vec<ImportedPersonInfo>, ExitError> {
-    match node.control(&ControlRequest::ImportedPeople).await? {
-        ControlAnswer::ImportedPeople { people } => Ok(people),
-        _ => Err(other_answer()),
-    }
-}
-
-async fn obstacles(node: &mut ControlClient) -> Result<ClaimObstacles, ExitError> {
-    match node.control(&ControlRequest::ClaimObstacles).await? {
-        ControlAnswer::ClaimObstacles(obstacles) => Ok(obstacles),
-        _ => Err(other_answer()),
-    }
-}
-
 fn print_json(value: &impl Serialize) -> Result<(), ExitError> {
     print_output(&(serde_json::to_string(value).map_err(failure)? + "\n")).map(drop)
-}
-
-fn other_answer() -> ExitError {
-    failure("the node runs a different version than this command: restart the node")
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use chat_client::query::{self, QueryError};
 use chat_common::socket_path::SocketPath;
 use chat_node::CONTROL_SOCKET;
 use chat_protocol::checkup::Checkup;
-use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::control::{ControlAnswer, ControlRequest, TypedControl, request};
 use chat_protocol::{ClientFrame, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
@@ -54,27 +54,26 @@ impl ControlClient {
         Ok(ControlClient(BufReader::new(stream)))
     }
 
-    /// Sends a request that is not in the client protocol. A refusal becomes an error.
-    pub(crate) async fn control(
+    /// Sends a request that is not in the client protocol, and returns its row's answer. A refusal becomes an error.
+    pub(crate) async fn control<R: TypedControl>(
         &mut self,
-        request: &ControlRequest,
-    ) -> Result<ControlAnswer, ExitError> {
-        let mut line = serde_json::to_vec(request).map_err(failure)?;
-        line.push(b'\n');
-        match serde_json::from_str(&self.exchange_lines(&line).await?) {
-            Ok(ControlAnswer::Refused { message }) => Err(failure(message)),
-            Ok(answer) => Ok(answer),
-            Err(_) => Err(failure(
-                "the node runs an older version than this command: restart the node",
-            )),
-        }
+        request: R,
+    ) -> Result<R::Answer, ExitError> {
+        let answer = self.exchange_control(request.into()).await?;
+        answer.into_answer().map_err(failure)
     }
 
     pub(crate) async fn checkup(&mut self) -> Result<Checkup, ExitError> {
-        match self.control(&ControlRequest::Checkup).await? {
-            ControlAnswer::Checkup(checkup) => Ok(*checkup),
-            _ => Err(failure("the node's answer was unexpected")),
-        }
+        Ok(*self.control(request::Checkup {}).await?)
+    }
+
+    pub(super) async fn exchange_control(
+        &mut self,
+        request: ControlRequest,
+    ) -> Result<ControlAnswer, ExitError> {
+        let mut line = serde_json::to_vec(&request).map_err(failure)?;
+        line.push(b'\n');
+        ControlAnswer::decode(&self.exchange_lines(&line).await?).map_err(failure)
     }
 
     async fn exchange_lines(&mut self, request: &[u8]) -> Result<String, ExitError> {

@@ -48,8 +48,8 @@ impl Host for Shell<'_> {
 }
 
 impl Node for ControlClient {
-    async fn control(&mut self, request: &ControlRequest) -> Result<ControlAnswer, ImportError> {
-        let answer = ControlClient::control(self, request).await;
+    async fn exchange(&mut self, request: ControlRequest) -> Result<ControlAnswer, ImportError> {
+        let answer = self.exchange_control(request).await;
         answer.map_err(import_error)
     }
 }

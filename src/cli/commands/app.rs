@@ -4,13 +4,13 @@ use std::path::PathBuf;
 
 use chat_protocol::UserName;
 use chat_protocol::admin::{Action, AppKind, ChangeReport, Credential, ListName};
-use chat_protocol::control::{ControlAnswer, ControlRequest, ForwardInfo};
+use chat_protocol::control::{ForwardInfo, answer, request};
 use clap::{Args, Subcommand};
 
 use super::{Context, ExitError, Filter, output};
 use crate::cli::args::read_secret;
 use crate::cli::exit_error::{failure, usage_error};
-use crate::cli::process::asking::{OLDER_NODE, refused};
+use crate::cli::process::asking::refused;
 use crate::cli::settings::value_parsers::room_name;
 
 const EXAMPLES: &str = "Examples:
@@ -214,10 +214,7 @@ async fn find_outgoing(
     context: &Context,
     name: &UserName,
 ) -> Result<Option<ForwardInfo>, ExitError> {
-    let ControlAnswer::Forwards { forwards } = context.control(&ControlRequest::Forwards).await?
-    else {
-        return Err(failure(OLDER_NODE));
-    };
+    let answer::Forwards { forwards } = context.control(request::Forwards {}).await?;
     Ok(forwards
         .into_iter()
         .find(|forward| forward.name.key() == name.key()))
@@ -257,18 +254,15 @@ async fn create_outgoing(
     let lines = vec![format!(
         "Created the outgoing webhook {name}. Its receiver checks the signatures with this secret."
     )];
-    let ControlAnswer::Forwarding { secret } = context
-        .control(&ControlRequest::Forward {
+    let answer::Forwarding { secret } = context
+        .control(request::Forward {
             name,
             room,
             url,
             word,
             allow,
         })
-        .await?
-    else {
-        return Err(failure(OLDER_NODE));
-    };
+        .await?;
     let secret = Credential {
         label: "Signing secret".to_owned(),
         value: secret,
@@ -299,9 +293,7 @@ async fn revoke_outgoing(context: &Context, name: UserName) -> Result<(), ExitEr
             false,
         )
         .await?;
-    context
-        .control(&ControlRequest::EndForward { name })
-        .await?;
+    context.control(request::EndForward { name }).await?;
     output::done(
         format!("Revoked the outgoing webhook {}.", found.name),
         context.options.json,

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use chat_protocol::admin::{
     Action, ChangeReport, ClientZone, FormValues, ListName, ROWS_MAX, Table,
 };
-use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::control::TypedControl;
 use chat_protocol::{ClientFrame, ServerFrame, Ts, request};
 use clap::Parser;
 use jiff::tz::TimeZone;
@@ -106,10 +106,10 @@ impl Context {
         ControlClient::connect(Some(&self.operator()?)).await
     }
 
-    pub(super) async fn control(
+    pub(super) async fn control<R: TypedControl>(
         &self,
-        request: &ControlRequest,
-    ) -> Result<ControlAnswer, ExitError> {
+        request: R,
+    ) -> Result<R::Answer, ExitError> {
         self.connect_as_operator().await?.control(request).await
     }
 

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use chat_import::{Import, ImportFormat};
 use chat_protocol::RoomName;
 use chat_protocol::admin::Cell;
-use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::control::{answer, request};
 use chat_protocol::zones::find_zone;
 use clap::{Args, Subcommand};
 use encoding_rs::Encoding;
@@ -14,8 +14,7 @@ use jiff::tz::TimeZone;
 use super::{Context, ExitError, output};
 use crate::cli::admin::{claim, import};
 use crate::cli::args::ClaimArgs;
-use crate::cli::exit_error::{failure, usage_error};
-use crate::cli::process::asking::OLDER_NODE;
+use crate::cli::exit_error::usage_error;
 use crate::cli::scripts::stdin::parse_encoding;
 use crate::cli::settings::value_parsers::room_name;
 
@@ -173,13 +172,11 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
 }
 
 async fn undo(context: &Context, id: String, dry_run: bool) -> Result<(), ExitError> {
-    let count = ControlRequest::UndoImport {
+    let count = request::UndoImport {
         run: id.clone(),
         dry_run: true,
     };
-    let ControlAnswer::Undone(counts) = context.control(&count).await? else {
-        return Err(failure(OLDER_NODE));
-    };
+    let counts = context.control(count).await?;
     let what = format!(
         "messages: {}, rooms: {}, unclaimed people: {}",
         counts.messages, counts.rooms, counts.people
@@ -218,10 +215,7 @@ async fn hand_over(context: &Context, args: &ClaimArgs) -> Result<(), ExitError>
 }
 
 async fn list_imports(context: &Context) -> Result<(), ExitError> {
-    let ControlAnswer::ImportRuns { runs } = context.control(&ControlRequest::ImportRuns).await?
-    else {
-        return Err(failure(OLDER_NODE));
-    };
+    let answer::ImportRuns { runs } = context.control(request::ImportRuns {}).await?;
     let columns = [
         ("id", "ID"),
         ("messages", "Messages"),
@@ -244,11 +238,7 @@ async fn list_imports(context: &Context) -> Result<(), ExitError> {
 }
 
 async fn list_people(context: &Context) -> Result<(), ExitError> {
-    let ControlAnswer::ImportedPeople { people } =
-        context.control(&ControlRequest::ImportedPeople).await?
-    else {
-        return Err(failure(OLDER_NODE));
-    };
+    let answer::ImportedPeople { people } = context.control(request::ImportedPeople {}).await?;
     let columns = [
         ("name", "Name"),
         ("id", "ID"),

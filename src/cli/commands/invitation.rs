@@ -1,13 +1,11 @@
 //! `chat invitation`.
 
 use chat_protocol::admin::{Action, ChangeReport, Credential, ListName};
-use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::control::{answer, request};
 use clap::{Args, Subcommand};
 
 use super::{Context, ExitError, Filter, output};
 use crate::cli::admin::printing::local_time;
-use crate::cli::exit_error::failure;
-use crate::cli::process::asking::OLDER_NODE;
 
 const EXAMPLES: &str = "Examples:
   chat invitation list
@@ -122,10 +120,7 @@ async fn owner_link(context: &Context) -> Result<(), ExitError> {
             false,
         )
         .await?;
-    let ControlAnswer::Ticket { ticket } = context.control(&ControlRequest::OwnerLink).await?
-    else {
-        return Err(failure(OLDER_NODE));
-    };
+    let answer::Ticket { ticket } = context.control(request::OwnerLink {}).await?;
     let value = ticket.ticket.unwrap_or_default();
     let link = Credential {
         label: "Link".to_owned(),

@@ -1,7 +1,7 @@
 //! `chat machine`.
 
 use chat_protocol::admin::{Cell, ListName};
-use chat_protocol::control::ControlRequest;
+use chat_protocol::control;
 use chat_protocol::request;
 use chat_protocol::requests::TrialStep;
 use clap::{Args, Subcommand};
@@ -111,8 +111,8 @@ async fn confirm_time(context: &Context) -> Result<(), ExitError> {
         "The node's time is {date}. Messages and sign-ins that have expired by then will be deleted for good."
     );
     context.confirm(&[effect], "Confirm the time", true).await?;
-    let request = ControlRequest::ConfirmTime { time };
-    context.control(&request).await?;
+    let request = control::request::ConfirmTime { time };
+    context.control(request).await?;
     output::done(format!("Confirmed the time {date}."), context.options.json)
 }
 

@@ -1,12 +1,10 @@
 //! `chat signon`.
 
 use chat_protocol::admin::Cell;
-use chat_protocol::control::{ControlAnswer, ControlRequest, SignOnState};
+use chat_protocol::control::{SignOnState, answer, request};
 use clap::{Args, Subcommand};
 
 use super::{Context, ExitError, output};
-use crate::cli::exit_error::failure;
-use crate::cli::process::asking::OLDER_NODE;
 
 const EXAMPLES: &str = "Examples:
   chat signon list
@@ -43,46 +41,43 @@ enum Verb {
 
 pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), ExitError> {
     context.operator()?;
-    let (button, effect, request) = match arguments.verb.unwrap_or(Verb::List) {
+    let report = match arguments.verb.unwrap_or(Verb::List) {
         Verb::List => return list(context).await,
-        Verb::Unlink { user } => (
-            "Unlink",
-            format!(
-                "The account of {user} will stay signed in, even if the provider disables them."
-            ),
-            ControlRequest::Unlink { user },
-        ),
-        Verb::Move { from, to } => (
-            "Move",
-            format!(
-                "People who sign on at {to} will get the accounts that have the same subject at {from}."
-            ),
-            ControlRequest::MoveIssuer { from, to },
-        ),
+        Verb::Unlink { user } => unlink(context, user).await?,
+        Verb::Move { from, to } => move_issuer(context, from, to).await?,
     };
-    context.confirm(&[effect], button, false).await?;
-    output::done(
-        match context.control(&request).await? {
-            ControlAnswer::Unlinked { user } => format!(
-                "Unlinked {user}.\nTo give them a password, run `chat user reset-password {user}`."
-            ),
-            ControlAnswer::IssuerMoved { moved, skipped } if skipped.is_empty() => {
-                format!("Members moved: {moved}.")
-            }
-            ControlAnswer::IssuerMoved { moved, skipped } => format!(
-                "Members moved: {moved}.\nNot moved, because they are linked at the new issuer already: {}.",
-                skipped.join(", ")
-            ),
-            _ => return Err(failure(OLDER_NODE)),
-        },
-        context.options.json,
-    )
+    output::done(report, context.options.json)
+}
+
+async fn unlink(context: &Context, user: String) -> Result<String, ExitError> {
+    let effect =
+        format!("The account of {user} will stay signed in, even if the provider disables them.");
+    context.confirm(&[effect], "Unlink", false).await?;
+    let user = context.control(request::Unlink { user }).await?.user;
+    Ok(format!(
+        "Unlinked {user}.\nTo give them a password, run `chat user reset-password {user}`."
+    ))
+}
+
+async fn move_issuer(context: &Context, from: String, to: String) -> Result<String, ExitError> {
+    let effect = format!(
+        "People who sign on at {to} will get the accounts that have the same subject at {from}."
+    );
+    context.confirm(&[effect], "Move", false).await?;
+    let answer::IssuerMoved { moved, skipped } =
+        context.control(request::MoveIssuer { from, to }).await?;
+    let mut report = format!("Members moved: {moved}.");
+    if !skipped.is_empty() {
+        report += &format!(
+            "\nNot moved, because they are linked at the new issuer already: {}.",
+            skipped.join(", ")
+        );
+    }
+    Ok(report)
 }
 
 async fn list(context: &Context) -> Result<(), ExitError> {
-    let ControlAnswer::SignOns { links } = context.control(&ControlRequest::SignOns).await? else {
-        return Err(failure(OLDER_NODE));
-    };
+    let answer::SignOns { links } = context.control(request::SignOns {}).await?;
     let columns = [
         ("name", "Name"),
         ("status", "Status"),

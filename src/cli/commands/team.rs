@@ -1,14 +1,12 @@
 //! `chat team`.
 
 use chat_protocol::admin::{Action, ListName};
-use chat_protocol::control::EndedAccess;
-use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::control::{EndedAccess, request};
 use clap::{Args, Subcommand};
 
 use super::output;
 use super::{Context, ExitError};
-use crate::cli::exit_error::{failure, usage_error};
-use crate::cli::process::asking::OLDER_NODE;
+use crate::cli::exit_error::usage_error;
 
 const EXAMPLES: &str = "Examples:
   chat team show
@@ -76,12 +74,9 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
         Verb::Show => context.list(ListName::Settings, String::new()).await,
         Verb::Set(asked) => set(context, asked).await,
         Verb::SignOutAll => {
-            let ControlAnswer::AccessEnded(ended) = context
-                .control(&ControlRequest::EndAccess { dry_run: true })
-                .await?
-            else {
-                return Err(failure(OLDER_NODE));
-            };
+            let ended = context
+                .control(request::EndAccess { dry_run: true })
+                .await?;
             context
                 .confirm(
                     &ended_access_lines(&ended, "This will revoke:"),
@@ -90,7 +85,7 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
                 )
                 .await?;
             context
-                .control(&ControlRequest::EndAccess { dry_run: false })
+                .control(request::EndAccess { dry_run: false })
                 .await?;
             output::done(
                 ended_access_lines(&ended, "Signed everybody out, and revoked:").join("\n"),

@@ -19,7 +19,7 @@ use std::time::Duration;
 use chat_common::timers::Timer;
 use chat_protocol::Ts;
 use chat_protocol::checkup::Checkup;
-use chat_protocol::control::ControlRequest;
+use chat_protocol::control::{ControlAnswer, request};
 use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::public_url::PublicUrl;
 use tokio::time::timeout;
@@ -93,10 +93,10 @@ pub(super) async fn run(args: &DoctorArgs) -> Result<(), ExitError> {
 
 async fn send_test_mail(args: &DoctorArgs, to: &str) -> Result<(), ExitError> {
     let mut node = ControlClient::connect(args.data.as_ref()).await?;
-    let request = ControlRequest::TestMail { to: to.to_owned() };
-    let answer = node.control(&request).await?;
+    let request = request::TestMail { to: to.to_owned() };
+    let answer = node.control(request).await?;
     let line = if args.json {
-        serde_json::to_string(&answer).map_err(failure)?
+        serde_json::to_string(&ControlAnswer::from(answer)).map_err(failure)?
     } else {
         format!(
             "the mail server has taken a mail to {to}; see whether it arrives, also among the spam"

@@ -5,8 +5,7 @@ use chat_protocol::{ClientFrame, ErrorCode, Refusal, ServerFrame};
 
 use super::exit_error::{ExitError, failure};
 
-pub(crate) const OLDER_NODE: &str =
-    "the node runs an older version than this command: restart the node";
+const OLDER_NODE: &str = "the node runs an older version than this command: restart the node";
 
 /// The outer error is that of the connection, and the inner one is the node's refusal.
 pub(crate) type Asked<A> = Result<Result<A, Refusal>, ExitError>;

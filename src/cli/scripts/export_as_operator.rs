@@ -3,15 +3,13 @@
 use std::path::PathBuf;
 
 use chat_common::dial::is_loopback;
-use chat_protocol::control::{ControlAnswer, ControlRequest};
+use chat_protocol::control::{TypedControl, answer, request};
 use chat_protocol::server::{Message, RoomInfo};
 use chat_protocol::{RoomName, RoomRef, Ts};
 
 use crate::cli::admin::control_client::ControlClient;
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure};
-
-const OTHER_ANSWER: &str = "the node's answer was unexpected";
 
 /// Returns the data folder of the node at an address, if this user runs that node on this machine.
 pub(super) fn data_of_node_at(address: &str) -> Option<PathBuf> {
@@ -31,9 +29,7 @@ pub(super) async fn choose_rooms(
     data: &PathBuf,
     wanted: &[RoomRef],
 ) -> Result<(Vec<RoomName>, Vec<RoomInfo>), ExitError> {
-    let ControlAnswer::OpenRooms { rooms } = ask(data, ControlRequest::OpenRooms).await? else {
-        return Err(failure(OTHER_ANSWER));
-    };
+    let answer::OpenRooms { rooms } = ask(data, request::OpenRooms {}).await?;
     if wanted.is_empty() {
         return Ok(rooms.into_iter().unzip());
     }
@@ -53,16 +49,14 @@ pub(super) async fn load_page(
     after: Ts,
 ) -> Result<(Vec<Message>, bool), ExitError> {
     let room = room.clone();
-    match ask(data, ControlRequest::Messages { room, after }).await? {
-        ControlAnswer::Messages { messages, more } => Ok((messages, more)),
-        _ => Err(failure(OTHER_ANSWER)),
-    }
+    let page = ask(data, request::Messages { room, after }).await?;
+    Ok((page.messages, page.more))
 }
 
 /// Each request has its own connection, because the node would close one while a slow reader holds up the output.
-async fn ask(data: &PathBuf, request: ControlRequest) -> Result<ControlAnswer, ExitError> {
+async fn ask<R: TypedControl>(data: &PathBuf, request: R) -> Result<R::Answer, ExitError> {
     ControlClient::connect(Some(data))
         .await?
-        .control(&request)
+        .control(request)
         .await
 }

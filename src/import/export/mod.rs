@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use chat_node::store::file_folder::{FileFolder, is_intact};
 use chat_protocol::Ts;
-use chat_protocol::control::{ControlAnswer, ControlRequest, ExportedRoom};
+use chat_protocol::control::{ExportedRoom, request};
 use chat_protocol::files::FileLink;
 use jiff::tz::TimeZone;
 use serde_json::Value;
@@ -22,7 +22,7 @@ use zip::{CompressionMethod, ZipWriter};
 
 use self::directory::Directory;
 use crate::host::{Host, ImportError, Node, failure};
-use crate::upload::{ProgressLine, other_version};
+use crate::upload::ProgressLine;
 
 /// Without a terminal, the progress is printed this often.
 const NOTICE_EVERY: Duration = Duration::from_secs(10);
@@ -56,14 +56,11 @@ pub async fn run(path: &Path, data: &Path, host: &impl Host) -> Result<(), Impor
         .suffix(".part")
         .tempfile_in(path.parent().unwrap_or(Path::new(".")))
         .map_err(unwritable)?;
-    let ControlAnswer::ExportedTeam(mut team) = host
+    let mut team = host
         .connect()
         .await?
-        .control(&ControlRequest::BeginExport)
-        .await?
-    else {
-        return Err(other_version());
-    };
+        .control(request::BeginExport {})
+        .await?;
     team.rooms.sort_by_key(|room| room.kind);
     let mut export = Export {
         zip: ZipWriter::new(BufWriter::new(file.as_file())),
@@ -134,14 +131,11 @@ impl Export<'_> {
                 host.notice(&line);
             }
             // The node would close a connection while a day's files are copied.
-            let request = ControlRequest::ExportMessages {
+            let request = request::ExportMessages {
                 rooms: room.stored.clone(),
                 after,
             };
-            let ControlAnswer::ExportedPage(page) = host.connect().await?.control(&request).await?
-            else {
-                return Err(other_version());
-            };
+            let page = host.connect().await?.control(request).await?;
             self.directory.add_people(page.people);
             for mut message in page.messages {
                 message.replies.retain(|reply| reply.ts <= self.began);

@@ -8,7 +8,6 @@ use std::sync::Arc;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use chat_protocol::Refusal;
-use chat_protocol::control::ControlAnswer;
 use chat_protocol::files::{FileId, FileKey};
 
 use super::incoming::IncomingFile;
@@ -30,17 +29,18 @@ pub struct PreparedFile {
 }
 
 impl FileImport {
-    /// Takes the next part. The part at offset 0 begins a file, and the hash shows whether all have come.
+    /// Takes the next part. The part at offset 0 begins a file, and the hash shows whether all have come. Returns false
+    /// if the node does not want the file.
     pub(crate) async fn take(
         &mut self,
         files: &Arc<Files>,
         key: FileKey,
         offset: u64,
         base64: String,
-    ) -> Result<ControlAnswer, Refusal> {
+    ) -> Result<bool, Refusal> {
         let (file, space) = match self.0.take().filter(|_| offset > 0) {
             Some(begun) => begun,
-            None if !is_wanted(files, &key).await? => return Ok(ControlAnswer::FileNotWanted),
+            None if !is_wanted(files, &key).await? => return Ok(false),
             None => {
                 let space = files.reserve(key.file.size)?;
                 (IncomingFile::begin(files), space)
@@ -51,7 +51,7 @@ impl FileImport {
         let file = file.append(&bytes).await.map_err(not_stored)?;
         if offset.saturating_add(bytes.len() as u64) < key.file.size {
             self.0 = Some((file, space));
-            return Ok(ControlAnswer::Done);
+            return Ok(true);
         }
         let draft = file.finish().await.map_err(not_stored)?;
         if !draft.is(&key.file) {
@@ -59,7 +59,7 @@ impl FileImport {
         }
         files.install(draft, &key).await.map_err(not_stored)?;
         files.spread(&key).await;
-        Ok(ControlAnswer::Done)
+        Ok(true)
     }
 }
 

@@ -1,211 +1,21 @@
-//! Requests that only the operator can make, on the control socket in a node's data folder, and their answers. Each is
-//! one line of JSON. They are not part of the client protocol: `chat` and the node must have the same version.
+//! The requests that only the operator can make, their answers, and the data in both.
+//!
+//! Only a shell can call these rows. They travel on the control socket in a node's data folder, which never leaves the
+//! machine, so they need no columns for rights and secrets. Each is one line of JSON. They are not part of the client
+//! protocol, but a command must reach a running node of the previous version, so their JSON does not change.
 
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
 pub use super::team_export::*;
-use crate::accounts::TicketInfo;
-use crate::checkup::Checkup;
-use crate::fact::ImportedPerson;
-use crate::fact::imports::{ImportedAccess, ImportedProfile};
-use crate::files::FileKey;
-use crate::server::{Message, RoomInfo};
-use crate::{Body, MessageId, Nonce, RoomKey, RoomName, Ts, Uid, UserName};
+use crate::fact::imports::ImportedAccess;
+pub use crate::requests::control_answers::{self as answer, ControlAnswer};
+pub use crate::requests::control_requests::{self as request, ControlRequest, TypedControl};
+use crate::{Body, Nonce, RoomKey, RoomName, Ts, Uid, UserName};
 
 /// Maximum bytes of a request's line.
 pub const REQUEST_BYTES_MAX: usize = 8 * 1024 * 1024;
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(tag = "control", rename_all = "snake_case")]
-pub enum ControlRequest {
-    /// Asks what `chat doctor` needs to know. The answer is `Checkup`, even while the node waits for other nodes.
-    Checkup,
-    /// Records the people of another chat. Send them before their messages. The answer is `Imported`.
-    ImportPeople {
-        people: Vec<ImportedPerson>,
-        dry_run: bool,
-    },
-    /// Asks where open channels go, by their ids and names. The answer is `FoundRooms`.
-    FindRooms { channels: Vec<(String, RoomName)> },
-    /// Asks which of these rooms people have written in or have set up. The answer is `UsedRooms`.
-    UsedRooms { rooms: Vec<RoomName> },
-    /// Asks which of these private channels have a room from when they were open, which an import may make private. Each
-    /// time is that of the channel's list. The answer is `ClosableRooms`.
-    ClosableRooms { channels: Vec<(Uid, Ts)> },
-    /// Records channels and their members, after the people. The answer is `Done`.
-    ImportRooms {
-        rooms: Vec<RoomListing>,
-        dry_run: bool,
-    },
-    /// Records who the people are, after the rooms. The answer is `Done`.
-    ImportProfiles {
-        profiles: Vec<ImportedProfile>,
-        dry_run: bool,
-    },
-    /// Gives the owners of imported people their rooms, once before the events and once after them. The answer is
-    /// `Unfinished` until it is `Settled`.
-    SettleImport { has_messages: bool, dry_run: bool },
-    /// Stores events of another chat. All events on one connection must be in the order of their times. The answer is
-    /// `Imported`.
-    ImportEvents {
-        events: Vec<ImportedEvent>,
-        dry_run: bool,
-    },
-    /// Looks for messages by the ids that follow from their source. The answer is `Found`.
-    FindImported { ids: Vec<MessageId> },
-    /// Asks for the id of this connection's import. The answer is `CurrentRun`.
-    CurrentRun,
-    /// Lists the imports that can be undone. The answer is `ImportRuns`.
-    ImportRuns,
-    /// Decides that all nodes take an import out again. The answer is `Undone`.
-    UndoImport { run: String, dry_run: bool },
-    /// Removes events of undone imports for a moment. The answer is `Undoing` while this node has more, and then `Done`.
-    ContinueUndo,
-    /// Asks what the links to imported files need. The answer is `FileRules`.
-    FileRules,
-    /// Brings the next part of a file that a message links to, in Base64. The answer is `Done`, or `FileNotWanted`.
-    ImportFile {
-        file: FileKey,
-        offset: u64,
-        bytes: String,
-    },
-    /// Lists the open rooms. The answer is `OpenRooms`.
-    OpenRooms,
-    /// Asks for the oldest messages of an open room after a time. The answer is `Messages`.
-    Messages { room: RoomName, after: Ts },
-    /// Records a whole export in the audit log. The answer is `ExportedTeam`.
-    BeginExport,
-    /// Asks for the oldest messages after a time, in the `stored` rooms of an exported room. The answer is `ExportedPage`.
-    ExportMessages { rooms: Vec<RoomKey>, after: Ts },
-    /// Lists the imported people. The answer is `ImportedPeople`.
-    ImportedPeople,
-    /// Hands an imported person's messages to their owner. `person` is a name or `=` and an id. With `by`, the owner is
-    /// that existing user, and the answer is `Done`. Without it, the answer is a `Ticket` for choosing a password.
-    Claim {
-        person: String,
-        by: Option<String>,
-        /// For how long the ticket is valid; one day by default.
-        #[serde(default)]
-        days: Option<u32>,
-    },
-    /// Takes a person back from their owner. The answer is `ClaimUndone`.
-    UndoClaim { person: String },
-    /// The answer is `ClaimObstacles`.
-    ClaimObstacles,
-    /// Mails the link of a claim. The answer is `Done`.
-    MailClaim { to: String, ticket: TicketInfo },
-    /// Makes a link whose first user becomes the owner. The answer is `Ticket`.
-    OwnerLink,
-    /// Creates or replaces an outgoing webhook. The answer is `Forwarding`.
-    Forward {
-        name: UserName,
-        room: RoomName,
-        url: String,
-        word: Option<String>,
-        allow: Vec<String>,
-    },
-    /// Ends an outgoing webhook. The answer is `Done`.
-    EndForward { name: UserName },
-    /// Lists the outgoing webhooks. The answer is `Forwards`.
-    Forwards,
-    /// Lists the members who use single sign-on. The answer is `SignOns`.
-    SignOns,
-    /// Ends a member's links with providers. `user` is a name or `=` and an id. The answer is `Unlinked`.
-    Unlink { user: String },
-    /// Links the members who sign on at `from` with the same people at `to`. The answer is `IssuerMoved`.
-    MoveIssuer { from: String, to: String },
-    /// Ends everybody's access, after a change of the secret. The answer is `AccessEnded`.
-    EndAccess { dry_run: bool },
-    /// Sends a mail with the node's settings. The answer is `Done`.
-    TestMail { to: String },
-    /// Says that `time`, which the operator has read in the `Checkup`, is right. The answer is `Done`.
-    ConfirmTime { time: Ts },
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(tag = "control", rename_all = "snake_case")]
-pub enum ControlAnswer {
-    Done,
-    Refused {
-        message: String,
-    },
-    Checkup(Box<Checkup>),
-    Imported(ImportCounts),
-    FoundRooms {
-        rooms: Vec<FoundRoom>,
-    },
-    UsedRooms {
-        rooms: Vec<RoomName>,
-    },
-    ClosableRooms {
-        rooms: Vec<Option<RoomName>>,
-    },
-    ExportedTeam(ExportedTeam),
-    ExportedPage(ExportedPage),
-    Unfinished,
-    Settled(ImportReport),
-    /// Without `owner`, only codes have ended.
-    ClaimUndone {
-        owner: Option<String>,
-        by_code: bool,
-    },
-    ClaimObstacles(ClaimObstacles),
-    /// `max` is the size of the largest file in bytes, and `page` the base of links.
-    FileRules {
-        max: u64,
-        page: String,
-    },
-    /// Each room has the name by which `Messages` asks for it.
-    OpenRooms {
-        rooms: Vec<(RoomName, RoomInfo)>,
-    },
-    Messages {
-        messages: Vec<Message>,
-        more: bool,
-    },
-    /// No message links to the file, or the node has it already.
-    FileNotWanted,
-    /// The room of each message; `None` if the chat lacks the message.
-    Found {
-        rooms: Vec<Option<RoomKey>>,
-    },
-    /// `run` is `None` if the connection has stored no event.
-    CurrentRun {
-        run: Option<String>,
-    },
-    ImportRuns {
-        runs: Vec<ImportRun>,
-    },
-    Undone(UndoCounts),
-    Undoing,
-    ImportedPeople {
-        people: Vec<ImportedPersonInfo>,
-    },
-    Ticket {
-        ticket: TicketInfo,
-    },
-    /// `secret` is the key with which the receiver checks signatures.
-    Forwarding {
-        secret: String,
-    },
-    Forwards {
-        forwards: Vec<ForwardInfo>,
-    },
-    SignOns {
-        links: Vec<SignOnInfo>,
-    },
-    Unlinked {
-        user: String,
-    },
-    IssuerMoved {
-        moved: usize,
-        /// The members who stay behind, because they or their person are linked at the new issuer already.
-        skipped: Vec<String>,
-    },
-    AccessEnded(EndedAccess),
-}
 
 /// The credentials that end when the operator ends everybody's access.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -416,5 +226,67 @@ impl ImportCounts {
         self.known += other.known;
         self.expired += other.expired;
         self.future += other.future;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::requests::Either;
+
+    #[test]
+    fn requests_keep_their_lines() {
+        let claim = request::Claim {
+            person: "bob".to_owned(),
+            by: None,
+            days: Some(1),
+        };
+        let lines: [(ControlRequest, &str); 3] = [
+            (request::Checkup {}.into(), r#"{"control":"checkup"}"#),
+            (
+                request::EndAccess { dry_run: true }.into(),
+                r#"{"control":"end_access","dry_run":true}"#,
+            ),
+            (
+                claim.into(),
+                r#"{"control":"claim","person":"bob","by":null,"days":1}"#,
+            ),
+        ];
+        for (request, line) in lines {
+            assert_eq!(serde_json::to_string(&request).unwrap(), line);
+            assert_eq!(
+                serde_json::from_str::<ControlRequest>(line).unwrap(),
+                request
+            );
+        }
+    }
+
+    #[test]
+    fn answers_keep_their_lines() {
+        for line in [
+            r#"{"control":"done"}"#,
+            r#"{"control":"file_not_wanted"}"#,
+            r#"{"control":"refused","message":"no"}"#,
+            r#"{"control":"undone","messages":4,"rooms":1,"people":2}"#,
+            r#"{"control":"claim_undone","owner":null,"by_code":true}"#,
+        ] {
+            let answer = ControlAnswer::decode(line).unwrap();
+            assert_eq!(serde_json::to_string(&answer).unwrap(), line);
+        }
+    }
+
+    #[test]
+    fn a_refusal_and_the_answer_of_another_row_are_errors() {
+        type Undo = <request::ContinueUndo as TypedControl>::Answer;
+        let read = |line| ControlAnswer::decode(line).unwrap().into_answer::<Undo>();
+        assert_eq!(
+            read(r#"{"control":"done"}"#),
+            Ok(Either::Second(answer::Done {}))
+        );
+        assert_eq!(
+            read(r#"{"control":"refused","message":"no"}"#),
+            Err("no".to_owned())
+        );
+        assert!(read(r#"{"control":"unfinished"}"#).is_err());
     }
 }

@@ -18,7 +18,7 @@ frames! {
     #[non_exhaustive]
     #[serde(tag = "type")]
     #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
-    enum ServerFrame;
+    enum ServerFrame, rows [#[cfg_attr(test, derive(ts_rs::TS))]];
 
     /// The first line of every connection.
     "connect" Connect(server::Connect),

@@ -1,14 +1,14 @@
 //! The macros that turn a table of frames into types and a parser.
 
-/// Defines an enum of frames, and a type for each of its variants.
+/// Defines an enum of frames, and a type for each of its variants. `rows` has the attributes of the structs among these types.
 macro_rules! frames {
-    (@type $enum:ident $row:ident ($type:ty)) => {
+    (@type $enum:ident $attributes:tt $row:ident ($type:ty)) => {
         pub type $row = $type;
         frames!(@convert $enum $row, (answer), answer);
     };
-    (@type $enum:ident $row:ident { $($(#[$meta:meta])* $field:ident: $type:ty),* $(,)? }) => {
+    (@type $enum:ident [$(#[$row_meta:meta])*] $row:ident { $($(#[$meta:meta])* $field:ident: $type:ty),* $(,)? }) => {
         #[derive(Clone, Debug, PartialEq, serde::Deserialize)]
-        #[cfg_attr(test, derive(ts_rs::TS))]
+        $(#[$row_meta])*
         pub struct $row { $($(#[$meta])* pub $field: $type),* }
         frames!(@convert $enum $row, { $($field),* }, $row { $($field),* });
     };
@@ -26,12 +26,12 @@ macro_rules! frames {
             }
         }
     };
-    ($(#[$enum_meta:meta])* enum $enum:ident; $($(#[$doc:meta])* $name:literal $row:ident $fields:tt,)*) => {
+    ($(#[$enum_meta:meta])* enum $enum:ident, rows $attributes:tt; $($(#[$doc:meta])* $name:literal $row:ident $fields:tt,)*) => {
         #[derive(Clone, Debug, PartialEq, serde::Serialize)]
         $(#[$enum_meta])*
         pub enum $enum { $($(#[$doc])* #[serde(rename = $name)] $row $fields,)* }
 
-        $(frames!(@type $enum $row $fields);)*
+        $(frames!(@type $enum $attributes $row $fields);)*
 
         impl $enum {
             /// Parses a line whose type is `name`.

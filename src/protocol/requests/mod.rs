@@ -3,6 +3,7 @@
 //! - `table` has one row for each request, and `rule` the types of its columns. `fields` and `forms` read and write a
 //!   row's fields.
 //! - `answer` has one row for each frame of a server, and `typed` the traits that pair a request with its answer.
+//! - `control_requests` and `control_answers` are the same two tables for the operator's control socket.
 //! - `frames` writes frames as text for people.
 //! - `entries` has the items of the lists in frames, and `lists` joins the pages of long lists.
 //! - `second_factor` and `credentials` have the frames about two-factor authentication, and about a person's credentials.
@@ -21,6 +22,8 @@ mod alerts;
 pub mod answer;
 mod apps;
 mod attention;
+pub mod control_answers;
+pub mod control_requests;
 mod credentials;
 mod entries;
 mod fields;

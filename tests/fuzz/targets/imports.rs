@@ -72,12 +72,12 @@ impl Host for EmptyChat {
 }
 
 impl Node for EmptyChat {
-    async fn control(&mut self, request: &ControlRequest) -> Result<ControlAnswer, ImportError> {
+    async fn exchange(&mut self, request: ControlRequest) -> Result<ControlAnswer, ImportError> {
         // A request that the node cannot read would end the import in its middle.
-        let line = serde_json::to_string(request).unwrap();
+        let line = serde_json::to_string(&request).unwrap();
         let request = serde_json::from_str(&line).unwrap_or_else(|error| panic!("{error}: {line}"));
         Ok(match request {
-            ControlRequest::FileRules => ControlAnswer::FileRules {
+            ControlRequest::FileRules {} => ControlAnswer::FileRules {
                 max: 4096,
                 page: "https://chat.example/".to_owned(),
             },
@@ -94,13 +94,19 @@ impl Node for EmptyChat {
                     })
                     .collect(),
             },
-            ControlRequest::ImportedPeople => ControlAnswer::ImportedPeople { people: Vec::new() },
+            ControlRequest::ImportedPeople {} => {
+                ControlAnswer::ImportedPeople { people: Vec::new() }
+            }
             ControlRequest::ClosableRooms { channels } => ControlAnswer::ClosableRooms {
                 rooms: vec![None; channels.len()],
             },
             ControlRequest::UsedRooms { .. } => ControlAnswer::UsedRooms { rooms: Vec::new() },
             ControlRequest::SettleImport { .. } => ControlAnswer::Settled(Default::default()),
-            _ => ControlAnswer::Imported(Default::default()),
+            ControlRequest::ImportPeople { .. } | ControlRequest::ImportEvents { .. } => {
+                ControlAnswer::Imported(Default::default())
+            }
+            ControlRequest::CurrentRun {} => ControlAnswer::CurrentRun { run: None },
+            _ => ControlAnswer::Done {},
         })
     }
 }

@@ -1,13 +1,13 @@
 //! Gives the operator's `chat export` the open rooms, which everybody in the chat may read.
 
-use chat_protocol::control::ControlAnswer;
+use chat_protocol::control::answer;
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::server::RoomInfo;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, Ts};
 
 use crate::shared::Shared;
 
-pub(crate) async fn open_rooms(shared: &Shared) -> Result<ControlAnswer, Refusal> {
+pub(crate) async fn open_rooms(shared: &Shared) -> Result<answer::OpenRooms, Refusal> {
     let all = shared.store.read(|log| log.rooms()).await?;
     let open = all.into_iter().filter_map(|summary| match summary.room {
         RoomKey::Room(name) if is_open(shared, &name) => {
@@ -28,14 +28,14 @@ pub(crate) async fn open_rooms(shared: &Shared) -> Result<ControlAnswer, Refusal
         RoomKey::Room(_) | RoomKey::Direct(..) => None,
     });
     let rooms = open.collect();
-    Ok(ControlAnswer::OpenRooms { rooms })
+    Ok(answer::OpenRooms { rooms })
 }
 
 pub(crate) async fn messages(
     shared: &Shared,
     room: RoomName,
     after: Ts,
-) -> Result<ControlAnswer, Refusal> {
+) -> Result<answer::Messages, Refusal> {
     let key = [RoomKey::Room(room.clone())];
     let page = shared
         .store
@@ -51,7 +51,7 @@ pub(crate) async fn messages(
     for message in &mut page.messages {
         message.room.clone_from(&name);
     }
-    Ok(ControlAnswer::Messages {
+    Ok(answer::Messages {
         messages: page.messages,
         more: page.more,
     })

@@ -11,7 +11,7 @@ mod vanished;
 
 use std::sync::Arc;
 
-use chat_protocol::control::{ControlAnswer, ImportCounts, ImportedEvent};
+use chat_protocol::control::{ImportCounts, ImportReport, ImportedEvent};
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::files::{FileKey, FileMessage};
 use chat_protocol::limits::SINCE_ORIGINS_MAX;
@@ -100,29 +100,29 @@ impl ImportState {
         Ok(selected.counts)
     }
 
-    /// Answers `SettleImport`.
+    /// Answers `SettleImport`. Returns `None` while there is more to do.
     pub(crate) async fn settle(
         &mut self,
         shared: &Shared,
         has_messages: bool,
         dry_run: bool,
-    ) -> Result<ControlAnswer, Refusal> {
+    ) -> Result<Option<ImportReport>, Refusal> {
         if has_messages
             && !self
                 .vanished
                 .report(shared, &mut self.lists, self.log.begun())
                 .await?
         {
-            return Ok(ControlAnswer::Unfinished);
+            return Ok(None);
         }
         if !self.lists.settle(shared, has_messages, dry_run).await? {
-            return Ok(ControlAnswer::Unfinished);
+            return Ok(None);
         }
         if let Some(log) = self.log.begun().filter(|_| has_messages) {
             let finished = Change::ImportFinished { log: log.clone() };
             shared.decide(Author::Machine, "", vec![finished]).await?;
         }
-        Ok(ControlAnswer::Settled(self.lists.report.clone()))
+        Ok(Some(self.lists.report.clone()))
     }
 
     /// Returns the name of the import's log.

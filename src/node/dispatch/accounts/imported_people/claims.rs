@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use chat_protocol::accounts::UserRef;
-use chat_protocol::control::ControlAnswer;
+use chat_protocol::accounts::{TicketInfo, UserRef};
+use chat_protocol::control::answer;
 use chat_protocol::fact::imports::{ImportedAccess, ImportedRoom};
 use chat_protocol::fact::{Author, Change, ImportedPerson, PasswordHash, Rank};
 use chat_protocol::register::Register;
@@ -30,7 +30,7 @@ pub(crate) async fn claim(
     person: &UserRef,
     by: Option<&UserRef>,
     days: u32,
-) -> Result<ControlAnswer, Refusal> {
+) -> Result<Option<TicketInfo>, Refusal> {
     let ImportedPerson { uid, name, .. } = find_imported(shared, person)?;
     if let Some(owner) = shared.accounts.look(|accounts| owner(accounts, &uid)) {
         let owner = shared.named_user(&owner).name;
@@ -45,7 +45,7 @@ pub(crate) async fn claim(
         arrive(shared, &Lists::read(shared), &uid).await?;
         introduce(shared, &uid);
         let ticket = tickets::make_for_claim(shared, uid, days).await?;
-        return Ok(ControlAnswer::Ticket { ticket });
+        return Ok(Some(ticket));
     };
     let (owner, _) = find_person(shared, by)?;
     if owner == uid {
@@ -54,7 +54,7 @@ pub(crate) async fn claim(
         )));
     }
     hand_over(shared, &uid, &owner, "").await?;
-    Ok(ControlAnswer::Done)
+    Ok(None)
 }
 
 /// Gets the rooms ready for somebody who becomes this person by single sign-on.
@@ -111,7 +111,7 @@ pub(in crate::dispatch::accounts) async fn hand_over(
 pub(crate) async fn undo_claim(
     shared: &Shared,
     wanted: &UserRef,
-) -> Result<ControlAnswer, Refusal> {
+) -> Result<answer::ClaimUndone, Refusal> {
     let ImportedPerson { uid, name, .. } = find_imported(shared, wanted)?;
     let Some(owner) = shared.accounts.look(|accounts| owner(accounts, &uid)) else {
         let endings = code_endings(shared, &uid);
@@ -122,7 +122,7 @@ pub(crate) async fn undo_claim(
         }
         shared.decide(Author::Machine, "", endings).await?;
         wait_for_confirmations(shared).await;
-        return Ok(ControlAnswer::ClaimUndone {
+        return Ok(answer::ClaimUndone {
             owner: None,
             by_code: true,
         });
@@ -163,7 +163,7 @@ pub(crate) async fn undo_claim(
         take_back(shared, &uid, &owner, undone).await?;
     }
     wait_for_confirmations(shared).await;
-    Ok(ControlAnswer::ClaimUndone {
+    Ok(answer::ClaimUndone {
         owner: Some(owner_name),
         by_code,
     })

@@ -1,7 +1,7 @@
 //! Removes the members whose sign-on has run out, and lists, ends and moves links for `chat signon`.
 
 use chat_protocol::accounts::UserRef;
-use chat_protocol::control::{ControlAnswer, SignOnInfo, SignOnState};
+use chat_protocol::control::{SignOnInfo, SignOnState, answer};
 use chat_protocol::fact::SignedOn;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::{Refusal, Uid};
@@ -115,7 +115,7 @@ pub(crate) async fn move_issuer(
     shared: &Shared,
     from: &str,
     to: &str,
-) -> Result<ControlAnswer, Refusal> {
+) -> Result<answer::IssuerMoved, Refusal> {
     if is_same_issuer(from, to) {
         return Err(forbidden(
             "these are the same issuer; a last slash makes no difference".to_owned(),
@@ -145,7 +145,7 @@ pub(crate) async fn move_issuer(
             .await?;
     }
     wait_for_confirmations(shared).await;
-    Ok(ControlAnswer::IssuerMoved {
+    Ok(answer::IssuerMoved {
         moved: changes.len(),
         skipped,
     })
