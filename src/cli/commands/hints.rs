@@ -11,10 +11,10 @@ pub(in crate::cli) fn advice_for(noun: &str, verb: &str) -> Option<&'static str>
     Some(match (noun, verb) {
         ("user", "add" | "create" | "invite") => "chat invitation create",
         ("people", _) => "chat user list",
-        ("owner", _) => "chat user role NAME owner; chat invitation create --owner",
-        ("ban" | "remove", _) => "chat user ban; chat user unban",
+        ("owner", _) => "chat user role NAME owner; to take the role away, chat user role NAME member; for a link, chat invitation create --owner",
+        ("ban" | "remove", _) => "chat user ban NAME; to lift a ban, chat user unban NAME",
         ("reset-password" | "reset", _) => "chat user reset-password",
-        ("external", _) => "chat user external; chat user list --role external",
+        ("external", _) => "chat user external NAME; chat user list --role external; for a full member, chat user role NAME member",
         ("2fa", _) => "chat user list --2fa off; chat user reset-2fa; chat team set --2fa",
         ("invite" | "invitations" | "codes", _) => "chat invitation create; chat invitation list; chat invitation revoke",
         ("user", "remove" | "delete" | "rm" | "disable") => "chat user ban NAME; to delete their messages too, chat user erase NAME",
@@ -31,7 +31,7 @@ pub(in crate::cli) fn advice_for(noun: &str, verb: &str) -> Option<&'static str>
         ("invite-only" | "close", _) => "chat team set --access invite-only",
         ("end-access", _) => "chat team sign-out-all",
         ("team", "name" | "rooms") => "chat team set --name NAME; chat team set --rooms ROOM,…",
-        ("team", "invite") => "chat invitation create --team",
+        ("team", "invite") => "chat invitation create --team; for a new link, add --replace; chat invitation revoke ID",
         ("signon", "--unlink" | "--move") => "chat signon unlink NAME; chat signon move FROM TO",
         ("audit", _) => "chat audit-log",
         ("claim", _) => "chat import claim",
@@ -65,7 +65,7 @@ pub(in crate::cli) fn advice_for(noun: &str, verb: &str) -> Option<&'static str>
         ("app", verb) if is_meant_as_verb(noun, verb) => return None,
         ("app", _) => "chat app create NAME --room ROOM; chat app revoke NAME",
         ("webhook" | "hook", _) => "chat app create NAME --room ROOM --webhook; chat app list",
-        ("forward", _) => "chat app create NAME --room ROOM --post-to URL; chat app list; chat app revoke",
+        ("forward", _) => "chat app create NAME --room ROOM --post-to URL; chat app list; chat app revoke NAME --outgoing",
         _ => return None,
     })
 }

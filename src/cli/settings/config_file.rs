@@ -148,7 +148,7 @@ impl Source<'_> {
                 let keys = known_keys(commands);
                 let wanted = match nearest(name, keys.iter().map(String::as_str)) {
                     Some(near) => format!("there is \"{near}\""),
-                    None => format!("keys are {}", keys.join(", ")),
+                    None => "remove it, or look up the right key in SETTINGS.md".to_owned(),
                 };
                 let wanted =
                     tables_with(name).map_or(wanted, |tables| format!("it belongs under {tables}"));

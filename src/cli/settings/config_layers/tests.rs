@@ -75,9 +75,7 @@ fn an_invalid_config_file_is_reported_with_line_and_key() {
     );
     let unknown = wrong("[node]\nspeed = 5\n");
     assert!(
-        unknown.starts_with(
-            "config.toml:2: there is no key \"speed\" in [node]; keys are alarm-minute, alarm-room, backup-at,"
-        ),
+        unknown.starts_with("config.toml:2: there is no key \"speed\" in [node]; remove it"),
         "{unknown}"
     );
     assert_eq!(
@@ -200,7 +198,7 @@ fn an_invalid_chat_tui_setting_is_reported_with_the_allowed_values() {
         assert!(theme.contains(named), "{theme}");
     }
     let unknown = wrong("[tui]\ncolour = \"x\"\n");
-    let told = "config.toml:2: there is no key \"colour\" in [tui]; keys are ca, emoji, highlight, images,";
+    let told = "config.toml:2: there is no key \"colour\" in [tui]; remove it";
     assert!(unknown.starts_with(told), "{unknown}");
 }
 
