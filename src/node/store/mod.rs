@@ -206,6 +206,7 @@ impl Store {
             checkpoints: Checkpointer::start(&path)?,
             lock: folder_lock,
         };
+        writer.lock.keep_reserve_if_room();
         let store = Store {
             requests,
             pool: Arc::new(ReaderPool::new(&path, Arc::clone(&shown.counters.damage))),

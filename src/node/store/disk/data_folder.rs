@@ -17,8 +17,8 @@ pub const LOG_FILE: &str = "log.sqlite3";
 pub(super) const LOCK_FILE: &str = "lock";
 /// A new file system has this folder, and still counts as empty.
 pub(super) const LOST_AND_FOUND: &str = "lost+found";
-/// Holds disk space while the store is closed. SQLite deletes its write-ahead log on closing, and cannot even read
-/// without room for a new one.
+/// Holds disk space for the next start, which deletes this file first. SQLite cannot even read without room for a
+/// write-ahead log and its index, and the disk may fill up while the store is open or closed.
 const RESERVE_FILE: &str = "reserve";
 /// Room for the indexes of two write-ahead logs, of the messages and of the search, and as much again as one takes.
 const RESERVE_BYTES: usize = 3 * super::wal::INDEX_BYTES as usize;
@@ -40,8 +40,24 @@ pub(crate) struct FolderLock {
 }
 
 impl FolderLock {
-    /// Releases the lock, and keeps enough space for the next start, in case the disk fills up until then.
+    /// Releases the lock, and keeps as much of the reserve as the disk has room for.
     pub(crate) fn release_with_reserve(self) {
+        let reserve = fs::metadata(self.dir.join(RESERVE_FILE));
+        if !reserve.is_ok_and(|file| file.len() == RESERVE_BYTES as u64) {
+            self.write_reserve();
+        }
+    }
+
+    /// Keeps the reserve while the store is open, unless the running node needs that space.
+    pub(crate) fn keep_reserve_if_room(&self) {
+        let free =
+            rustix::fs::statvfs(&self.dir).map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize));
+        if free.is_ok_and(|free| free >= 2 * RESERVE_BYTES as u64) {
+            self.write_reserve();
+        }
+    }
+
+    fn write_reserve(&self) {
         // A file system that compresses would give zeros no space.
         let mut filler = vec![0; RESERVE_BYTES];
         let _ = getrandom::fill(&mut filler);

@@ -55,18 +55,32 @@ async fn a_full_disk_refuses_writers_serves_readers_and_heals_with_the_next_writ
     assert_eq!(node.texts(), ["before", "sent again"]);
 }
 
-/// A file system of only four MiB, so that a test can fill it quickly. It is unmounted at the end of the test.
+/// A file system of a few MiB, so that a test can fill it quickly. It is unmounted at the end of the test.
 struct SmallDisk(TempDir);
 
 impl SmallDisk {
-    fn mount() -> Option<SmallDisk> {
+    /// Returns `None` if the test has to be skipped.
+    fn mount(mebibytes: u32) -> Option<SmallDisk> {
         let dir = tempfile::tempdir().unwrap();
         let mut mount = std::process::Command::new("mount");
         mount
-            .args(["-t", "tmpfs", "-o", "size=4m", "tmpfs"])
+            .args(["-t", "tmpfs", "-o", &format!("size={mebibytes}m"), "tmpfs"])
             .arg(dir.path());
-        let mounted = mount.output().is_ok_and(|output| output.status.success());
-        mounted.then_some(SmallDisk(dir))
+        if mount.output().is_ok_and(|output| output.status.success()) {
+            return Some(SmallDisk(dir));
+        }
+        assert!(
+            std::env::var_os("CI").is_none(),
+            "mounting a tmpfs needs root"
+        );
+        eprintln!("skipped: mounting a tmpfs needs root");
+        None
+    }
+
+    /// Takes all free space with a file of this name.
+    fn fill(&self, name: &str) {
+        let mut ballast = std::fs::File::create(self.0.path().join(name)).unwrap();
+        std::io::copy(&mut std::io::repeat(1), &mut ballast).unwrap_err();
     }
 }
 
@@ -79,12 +93,7 @@ impl Drop for SmallDisk {
 
 #[tokio::test]
 async fn the_store_recovers_from_a_full_file_system_without_a_restart() {
-    let Some(disk) = SmallDisk::mount() else {
-        assert!(
-            std::env::var_os("CI").is_none(),
-            "mounting a tmpfs needs root"
-        );
-        eprintln!("skipped: mounting a tmpfs needs root");
+    let Some(disk) = SmallDisk::mount(4) else {
         return;
     };
     let dir = disk.0.path().join("n1");
@@ -123,6 +132,37 @@ async fn the_store_recovers_from_a_full_file_system_without_a_restart() {
     drain.await.unwrap();
     let (store, _commits) = Store::open(&dir, marks.path(), "n1", ManualClock::at(START)).unwrap();
     assert_eq!(store.held().get(&store.origin()), stored + 1);
+    store.close().await;
+}
+
+#[tokio::test]
+async fn the_store_opens_again_after_writes_on_a_full_disk_have_filled_the_write_ahead_log() {
+    let Some(disk) = SmallDisk::mount(32) else {
+        return;
+    };
+    let dir = disk.0.path().join("n1");
+    let marks = tempfile::tempdir().unwrap();
+    let (store, mut commits) =
+        Store::open(&dir, marks.path(), "n1", ManualClock::at(START)).unwrap();
+    let drain = tokio::spawn(async move { while commits.next().await.is_some() {} });
+    disk.fill("first");
+    let long = "x".repeat(4_000);
+    let mut stored: u64 = 0;
+    while let Ok(receipt) = store
+        .submit(new_event(ALICE, &stored.to_string(), message_body(&long)))
+        .await
+    {
+        stored = receipt.place.seq;
+    }
+    let origin = store.origin();
+    store.close().await;
+    drain.await.unwrap();
+    disk.fill("second");
+
+    // A reboot loses the marks, so the store also has to write a new origin.
+    let marks = tempfile::tempdir().unwrap();
+    let (store, _commits) = Store::open(&dir, marks.path(), "n1", ManualClock::at(START)).unwrap();
+    assert!(stored > 0 && store.held().get(&origin) >= stored);
     store.close().await;
 }
 
