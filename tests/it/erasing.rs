@@ -148,7 +148,7 @@ async fn chat_erase_counts_first_and_then_removes_what_a_person_has_left() {
         audit.contains("the operator erased the messages, reactions and devices of bob"),
         "{audit}"
     );
-    chat(data(&node), &["user", "unban", "bob"])
+    chat(data(&node), &["user", "unban", "bob", "--yes"])
         .await
         .assert_error(1, &["was erased"]);
     chat(data(&node), &["user", "erase", "olga", "--yes"])

@@ -291,7 +291,7 @@ async fn posting_stops_when_the_room_becomes_private() {
         app_command(data(&node), &[])
             .await
             .assert_success()
-            .contains("the room is private now")
+            .contains("room is private")
     })
     .await;
     app_command(data(&node), &["revoke", "bot", "--outgoing"])
@@ -468,7 +468,9 @@ async fn a_proxy_gets_the_checked_address_and_the_receiver_its_name() {
     let mut refused = proxy.next().await.stream;
     refused.write_all(b"HTTP/1.1 407 X\r\n\r\n").await.unwrap();
     let mut tunnel = proxy.next().await;
-    let listed = app_command(&folder, &[]).await.assert_success();
+    let listed = app_command(&folder, &["show", "bot"])
+        .await
+        .assert_success();
     assert!(
         listed.contains("answers 407") && !listed.contains("hunter"),
         "{listed}"

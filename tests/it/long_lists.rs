@@ -180,7 +180,7 @@ async fn many_calls_of_a_script_are_listed_once() {
 }
 
 #[tokio::test]
-async fn chat_audit_reads_more_entries_than_one_page_has() {
+async fn chat_audit_log_reads_more_entries_than_one_page_has() {
     let node = TestNode::start().await;
     let _gus = node.user("gus").await;
     let socket = tokio::net::UnixStream::connect(data(&node).join(chat_node::CONTROL_SOCKET));
@@ -195,7 +195,7 @@ async fn chat_audit_reads_more_entries_than_one_page_has() {
         shell.read_line(&mut String::new()).await.unwrap();
     }
     let printed = chat(&[
-        "audit",
+        "audit-log",
         "-n",
         "1000",
         "--json",
@@ -204,10 +204,7 @@ async fn chat_audit_reads_more_entries_than_one_page_has() {
     ])
     .await;
     let audit: Value = serde_json::from_str(&printed.assert_success()).unwrap();
-    assert_eq!(
-        (audit["entries"].as_array().unwrap().len(), &audit["more"]),
-        (230, &json!(false))
-    );
+    assert_eq!(audit.as_array().unwrap().len(), 230);
 }
 
 #[tokio::test]

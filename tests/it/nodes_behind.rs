@@ -139,7 +139,8 @@ async fn a_new_node_that_reaches_nobody_says_why_and_begins_a_chat_only_when_tol
     let sign_in = json!({"type": "user_join", "name": "alice"});
     let refused = connect(&one).await.request(sign_in.clone()).await;
     assert_eq!(refused["code"], "unavailable");
-    shell(&space, "n1", &["invitation", "create"]).assert_error(1, &[&nobody, "without --join"]);
+    shell(&space, "n1", &["invitation", "create", "--yes"])
+        .assert_error(1, &[&nobody, "without --join"]);
 
     let token = std::fs::read_to_string(space.path("n1/admin-token")).unwrap();
     let mut operator = connect(&one).await;

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use chat_protocol::UserName;
-use chat_protocol::admin::{Action, AppKind, ChangeReport, Credential, ListName};
+use chat_protocol::admin::{Action, AppKind, Cell, ChangeReport, Credential, ListName};
 use chat_protocol::control::{ForwardInfo, answer, request};
 use clap::{Args, Subcommand};
 
@@ -143,7 +143,7 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
                 .list(ListName::Apps, filter.with([("creator", creator)]))
                 .await
         }
-        Verb::Show { name } => context.show(ListName::Apps, name).await,
+        Verb::Show { name } => show(context, name).await,
         Verb::Create(asked) if asked.post_to.is_some() || asked.post_to_file.is_some() => {
             create_outgoing(context, asked).await
         }
@@ -200,6 +200,26 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
         }
         Verb::Revoke { name, .. } => context.change(Action::RevokeApp { name }).await,
     }
+}
+
+/// For the operator, this adds why an outgoing webhook waits, which only the control socket tells.
+async fn show(context: &Context, id: String) -> Result<(), ExitError> {
+    let name = UserName::parse(id.trim_end_matches("/outgoing"));
+    let mut item = context.item(ListName::Apps, id).await?;
+    let is_outgoing = item
+        .details
+        .iter()
+        .any(|detail| detail.column.key == "posts_to");
+    if is_outgoing
+        && context.is_operator()
+        && let Ok(name) = name
+    {
+        let found = find_outgoing(context, &name).await?;
+        if let Some(problem) = found.and_then(|forward| forward.problem) {
+            item.add("waiting", "Waiting", Cell::Text(problem));
+        }
+    }
+    output::details(&item, context.options.json)
 }
 
 async fn is_only_outgoing(context: &Context, name: &str) -> Result<bool, ExitError> {

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 use chat_protocol::admin::{
-    Action, ChangeReport, ClientZone, FormValues, ListName, ROWS_MAX, Table,
+    Action, ChangeReport, ClientZone, FormValues, ListName, ROWS_MAX, RowDetails, Table,
 };
 use chat_protocol::control::TypedControl;
 use chat_protocol::{ClientFrame, ServerFrame, Ts, request};
@@ -122,6 +122,11 @@ impl Context {
         )
     }
 
+    pub(super) fn is_operator(&self) -> bool {
+        let target = target::choose(CommandKind::Administration, self.named());
+        matches!(target, Ok(Target::Operator(_)))
+    }
+
     pub(super) fn named(&self) -> Named<'_> {
         Named {
             data: self.settings.data.as_ref(),
@@ -168,17 +173,15 @@ impl Context {
         }
     }
 
+    pub(super) async fn item(&self, list: ListName, id: String) -> Result<RowDetails, ExitError> {
+        let zone = Some(zone());
+        let mut node = self.connect().await?;
+        let item = node.ask(request::AdminItem { list, id, zone }).await?;
+        item.map_err(refused)
+    }
+
     pub(super) async fn show(&self, list: ListName, id: String) -> Result<(), ExitError> {
-        let item = self
-            .connect()
-            .await?
-            .ask(request::AdminItem {
-                list,
-                id,
-                zone: Some(zone()),
-            })
-            .await?;
-        output::details(&item.map_err(refused)?, self.options.json)
+        output::details(&self.item(list, id).await?, self.options.json)
     }
 
     pub(super) async fn change(&self, action: Action) -> Result<(), ExitError> {

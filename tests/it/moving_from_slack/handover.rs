@@ -91,7 +91,7 @@ async fn the_operator_is_warned_of_a_second_account_and_of_a_guest_in_an_open_ch
         &chat.run(&["import", "claim", "carl"]).await,
         &["warning: carl may have joined"],
     );
-    chat.try_run(&["import", "claim", "--mail"])
+    chat.try_run(&["import", "claim", "--mail", "--yes"])
         .await
         .assert_error(1, &["--smtp"]);
 }
@@ -118,7 +118,7 @@ async fn neither_a_later_export_nor_a_password_reset_makes_a_guest_a_full_member
         .nth(1)
         .unwrap()
         .to_owned();
-    chat.try_run(&["user", "reset-password", &id])
+    chat.try_run(&["user", "reset-password", &id, "--yes"])
         .await
         .assert_error(1, &["chat import claim"]);
     let mut gus = chat.claim("gus").await;
@@ -167,7 +167,7 @@ async fn an_account_that_has_a_second_person_is_not_handed_on_with_them() {
     chat.claim("bberg").await;
     chat.run(&["import", "claim", "carl", "--by", "bberg"])
         .await;
-    chat.try_run(&["import", "claim", "bberg", "--undo"])
+    chat.try_run(&["import", "claim", "bberg", "--undo", "--yes"])
         .await
         .assert_error(1, &["chat import claim carl --undo"]);
     for name in ["carl", "bberg"] {

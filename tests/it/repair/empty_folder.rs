@@ -39,7 +39,7 @@ async fn a_backup_of_the_node_makes_it_wait_until_that_is_restored() {
         doctor.contains("is empty") && !doctor.contains("open to everybody"),
         "{doctor}"
     );
-    let link = shell(&space, "n1", &["invitation", "create", "--owner"]);
+    let link = shell(&space, "n1", &["invitation", "create", "--owner", "--yes"]);
     assert_eq!((link.code, &link.out[..]), (Some(1), ""));
     let another = backups.join("another");
     shell(&space, "n1", &["backup", path_str(&another)]).assert_error(1, &["is empty"]);

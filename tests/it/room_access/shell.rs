@@ -51,9 +51,9 @@ fn an_operator_tidies_rooms_and_invites_an_external_member() {
     }
     operator("room unarchive desgin").assert_success();
 
-    operator("invitation create --room design --external").assert_error(1, &["invite-only"]);
+    operator("invitation create --room design --external --yes").assert_error(1, &["invite-only"]);
     operator("team set --access invite-only").assert_success();
-    operator("invitation create --room &leads").assert_error(1, &["not a public room"]);
+    operator("invitation create --room &leads --yes").assert_error(1, &["not a public room"]);
     let invitation = operator("invitation create --room design --external --until 2099-03-31");
     for words in ["see only design", "until the end of 2099-03-31"] {
         assert!(invitation.err.contains(words), "{invitation:?}");
