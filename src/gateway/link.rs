@@ -256,6 +256,7 @@ fn report_down(switchboard: &Switchboard, error: &OpenError, told: &mut Option<S
         _ => (LinkState::Down, String::new()),
     };
     switchboard.link.send_replace(state);
+    switchboard.lock().has_only_old_nodes = matches!(error, OpenError::TooOld(_));
     if told.is_none() {
         let core = switchboard.lock();
         core.outboxes()

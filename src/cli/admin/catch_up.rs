@@ -10,8 +10,8 @@ use chat_protocol::text::clean;
 use tokio::time::{sleep, timeout};
 
 use super::backup::other_data::why_stopped_is_behind;
-use super::control_client::ControlClient;
-use crate::cli::process::exit_error::{ExitError, print_notice};
+use super::control_client::{ControlClient, no_answer};
+use crate::cli::process::exit_error::{ExitError, failure, print_notice};
 
 /// A second round covers the files of the messages that came in the first, and announcements that a slow link delayed.
 const ROUNDS: u32 = 2;
@@ -149,15 +149,16 @@ pub(crate) async fn wait_for_local_node(
 
 /// Returns why the data in this folder may lack something that other nodes have.
 pub(crate) async fn why_incomplete(data: &PathBuf) -> Option<String> {
-    let Some(Checkup { stats, health, .. }) = timely_checkup(data).await else {
+    let Ok(Checkup { stats, health, .. }) = timely_checkup(data).await else {
         return why_stopped_is_behind(data);
     };
     Some(clean(&health.why_incomplete(&stats.node)?, false))
 }
 
 /// Returns `None` if the node is stopped, or hangs.
-pub(super) async fn timely_checkup(data: &PathBuf) -> Option<Checkup> {
-    timeout(CHECKUP_WAIT_MAX, checkup(data)).await.ok()?.ok()
+pub(super) async fn timely_checkup(data: &PathBuf) -> Result<Checkup, ExitError> {
+    let asked = timeout(CHECKUP_WAIT_MAX, checkup(data)).await;
+    asked.map_err(|_| failure(no_answer(CHECKUP_WAIT_MAX)))?
 }
 
 /// `what` is the copy that the program makes, such as "the backup".

@@ -10,7 +10,8 @@ use chat_common::socket_path::SocketPath;
 use chat_node::CONTROL_SOCKET;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::control::{ControlAnswer, ControlRequest, TypedControl, request};
-use chat_protocol::{ClientFrame, ServerFrame};
+use chat_protocol::version::check_server;
+use chat_protocol::{ClientFrame, ErrorCode, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 use tokio::time::timeout;
@@ -26,6 +27,9 @@ const ANSWER_WAIT: Duration = Duration::from_secs(65);
 
 /// A node on this machine greets at once, unless it is frozen. The request then reports that.
 const GREETING_WAIT: Duration = Duration::from_millis(500);
+
+/// Nodes before 0.7.0 and later ones do not link, so restarting one node at a time would split the chat.
+pub(crate) const UPGRADE_ALL_AT_ONCE: &str = "stop the nodes on all machines before you start a new one: see \"Upgrade from an earlier version\" in VERSIONS.md";
 
 pub(crate) struct ControlClient(BufReader<UnixStream>);
 
@@ -64,7 +68,9 @@ impl ControlClient {
     }
 
     pub(crate) async fn checkup(&mut self) -> Result<Checkup, ExitError> {
-        Ok(*self.control(request::Checkup {}).await?)
+        let checkup = self.control(request::Checkup {}).await?;
+        check_server(&checkup.stats.server).map_err(too_old)?;
+        Ok(*checkup)
     }
 
     pub(super) async fn exchange_control(
@@ -73,7 +79,20 @@ impl ControlClient {
     ) -> Result<ControlAnswer, ExitError> {
         let mut line = serde_json::to_vec(&request).map_err(failure)?;
         line.push(b'\n');
-        ControlAnswer::decode(&self.exchange_lines(&line).await?).map_err(failure)
+        let answer = ControlAnswer::decode(&self.exchange_lines(&line).await?);
+        if answer.is_err() {
+            self.refuse_too_old().await?;
+        }
+        answer.map_err(failure)
+    }
+
+    /// Call it when the node has not understood a request, or the command not its answer. [`check_version`] misses a
+    /// node that another user has started.
+    async fn refuse_too_old(&mut self) -> Result<(), ExitError> {
+        let checkup = self.exchange_lines(b"{\"control\":\"checkup\"}\n").await?;
+        let checkup: serde_json::Value = serde_json::from_str(&checkup).unwrap_or_default();
+        let server = checkup["stats"]["server"].as_str();
+        server.map_or(Ok(()), check_server).map_err(too_old)
     }
 
     async fn exchange_lines(&mut self, request: &[u8]) -> Result<String, ExitError> {
@@ -97,7 +116,15 @@ impl ControlClient {
 
 impl Ask for ControlClient {
     async fn exchange(&mut self, request: ClientFrame) -> Result<ServerFrame, ExitError> {
-        ServerFrame::decode(&self.exchange_lines(&request.encode(None)).await?).map_err(failure)
+        let answer = ServerFrame::decode(&self.exchange_lines(&request.encode(None)).await?);
+        let is_understood = match &answer {
+            Ok(ServerFrame::Error(error)) => error.code != ErrorCode::UnknownType,
+            other => other.is_ok(),
+        };
+        if !is_understood {
+            self.refuse_too_old().await?;
+        }
+        answer.map_err(failure)
     }
 }
 
@@ -114,9 +141,13 @@ async fn check_version(folder: &Path) -> Result<(), ExitError> {
         return Ok(());
     };
     match timeout(GREETING_WAIT, query::greeting(&node.address)).await {
-        Ok(Err(error @ QueryError::TooOld(_))) => Err(failure(error)),
+        Ok(Err(QueryError::TooOld(sentence))) => Err(too_old(sentence)),
         _ => Ok(()),
     }
+}
+
+fn too_old(sentence: String) -> ExitError {
+    failure(format!("{sentence}. For that, {UPGRADE_ALL_AT_ONCE}"))
 }
 
 pub(crate) fn no_answer(within: Duration) -> String {
@@ -124,4 +155,36 @@ pub(crate) fn no_answer(within: Duration) -> String {
         "the node has not answered within {} s: it is frozen or overloaded",
         within.as_secs()
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use chat_protocol::request;
+
+    use super::*;
+
+    /// Returns the client of a node that gives these answers in turn.
+    async fn client_with_answers(answers: &[&str]) -> (ControlClient, UnixStream) {
+        let (client, mut node) = UnixStream::pair().unwrap();
+        let lines = answers.join("\n") + "\n";
+        node.write_all(lines.as_bytes()).await.unwrap();
+        (ControlClient(BufReader::new(client)), node)
+    }
+
+    #[tokio::test]
+    async fn a_node_that_does_not_know_a_request_is_refused_only_below_the_floor() {
+        let unknown = r#"{"type":"error","code":"unknown_type","message":"no"}"#;
+        let checkup =
+            |server| format!(r#"{{"control":"checkup","stats":{{"server":"{server}"}}}}"#);
+
+        let (mut client, _node) = client_with_answers(&[unknown, &checkup("chat/0.0.9")]).await;
+        let Err(ExitError::Failed(reason)) = client.ask(request::Team {}).await else {
+            panic!("the node is not refused");
+        };
+        assert!(reason.contains("0.0.9") && reason.ends_with(UPGRADE_ALL_AT_ONCE));
+
+        let (mut client, _node) = client_with_answers(&[unknown, &checkup("chat/0.7.0")]).await;
+        let refusal = client.ask(request::Team {}).await.unwrap().unwrap_err();
+        assert_eq!(refusal.code, ErrorCode::UnknownType);
+    }
 }

@@ -17,6 +17,7 @@ pub(super) fn check(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<
     let is_reported = |topic| findings.iter().any(|finding| finding.topic == topic);
     let has_clocks = is_reported(Topic::Clocks);
     let has_disk = is_reported(Topic::Disk);
+    let has_versions = is_reported(Topic::Versions);
     findings.extend((!has_clocks).then(|| clocks(checkup)));
     findings.extend(fullest_disk(checkup).filter(|_| !has_disk));
     if checkup.erases_slowly {
@@ -26,7 +27,8 @@ pub(super) fn check(checkup: &Checkup, url: Option<&PublicUrl>, now: Ts) -> Vec<
             SLOW_ERASING_FIX,
         ));
     }
-    findings.extend([versions(checkup), access(checkup, url)]);
+    findings.extend((!has_versions).then(|| versions(checkup)));
+    findings.push(access(checkup, url));
     findings.extend(bridges(checkup, url, now));
     findings
 }
@@ -37,6 +39,7 @@ fn finding(alarm: &Alarm) -> Option<Finding> {
         AlarmKind::NodeDown | AlarmKind::NoLink => return None,
         AlarmKind::Clock => Topic::Clocks,
         AlarmKind::OtherSecret => Topic::Secret,
+        AlarmKind::TooOld => Topic::Versions,
         AlarmKind::CannotStore
         | AlarmKind::StoreStalled
         | AlarmKind::DiskLow
@@ -187,6 +190,16 @@ mod tests {
             "{finding:?}"
         );
         assert_eq!(versions(&cluster_of(&[SERVER, SERVER])).level, Level::Ok);
+    }
+
+    #[test]
+    fn beside_a_refused_node_the_versions_are_a_problem() {
+        let mut checkup = cluster_of(&[SERVER]);
+        let alarm = Alarm::new(AlarmKind::TooOld, "the node n2 is too old");
+        checkup.health.alarms.push(alarm);
+        let mut findings = check(&checkup, None, Ts(0));
+        findings.retain(|finding| finding.topic == Topic::Versions);
+        assert!(findings.len() == 1 && findings[0].level == Level::Problem);
     }
 
     #[test]

@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use chat_client::query::{self, QUERY_TIMEOUT};
 use chat_common::dial::{self, dialable_address, is_loopback};
 use chat_protocol::checkup::Checkup;
-use chat_protocol::health::{AlarmKind, Presence};
+use chat_protocol::health::{Alarm, AlarmKind, Presence};
 use chat_protocol::stats::{NodeInfo, PeerFigures};
 use chat_protocol::text::clean;
 use futures_util::future::join_all;
@@ -47,8 +47,10 @@ pub(super) async fn check(checkup: &Checkup) -> Vec<Finding> {
         let others = (checkup.join.iter()).filter(|join| Some(*join) != checkup.peer.as_ref());
         unlinked.extend(others.map(|join| (format!("--join {join}"), join.as_str(), None)));
     }
+    let mut alarms = checkup.health.alarms.iter();
+    let too_old = alarms.find(|alarm| alarm.kind == AlarmKind::TooOld);
     let links = unlinked.iter().map(async |(who, at, down)| {
-        let mut finding = explain_no_link(who, at).await;
+        let mut finding = explain_no_link(who, at, too_old).await;
         if checkup.join.iter().any(|join| join == at) && down.is_none() && let Some(fix) = &mut finding.fix {
             *fix += "\nif that machine is gone for good, remove `join` from the settings, and restart this node";
         }
@@ -110,8 +112,8 @@ async fn is_frozen(address: &str) -> bool {
     timeout(QUERY_TIMEOUT, closing).await.is_err()
 }
 
-/// Finds out why there is no link with the peer port at `address`.
-async fn explain_no_link(who: &str, address: &str) -> Finding {
+/// Finds out why there is no link with the peer port at `address`. `too_old` is the alarm about a refused version.
+async fn explain_no_link(who: &str, address: &str, too_old: Option<&Alarm>) -> Finding {
     let port = port_of(address);
     let open_port = format!("open TCP port {port} in its firewall, such as: ufw allow {port}/tcp");
     let (reason, fix) = match timeout(QUERY_TIMEOUT, dial::connect(address)).await {
@@ -123,6 +125,7 @@ async fn explain_no_link(who: &str, address: &str) -> Finding {
             "it accepts connections but does not answer, so it is frozen or overloaded".to_owned(),
             "systemctl restart chat-node     # on that machine".to_owned(),
         ),
+        Ok(Ok(_)) if let Some(alarm) = too_old => (alarm.text.clone(), alarm.fix.clone()),
         Ok(Ok(_)) => {
             let text =
                 format!("{who} is reachable but does not link: it probably has another secret");

@@ -13,11 +13,9 @@ use std::time::{Duration, Instant};
 use chat_protocol::bridge::{Handle, LINK_SESSIONS_MAX, SessionId, ToNode};
 use chat_protocol::decode::{before_user_join, decode};
 use chat_protocol::health::Fitness;
-use chat_protocol::requests::{ Lane, Relay};
+use chat_protocol::requests::{Lane, Relay};
 use chat_protocol::server::{CloseReason, Pong};
-use chat_protocol::{
-    ClientFrame, ErrorCode, Re, Refusal, RoomName,  Ts, Uid, VersionVector,
-};
+use chat_protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomName, Ts, Uid, VersionVector};
 
 use super::RequestError;
 use super::cluster_stats::StatsRequests;
@@ -56,6 +54,8 @@ pub struct Core {
     pub(super) handles: HashMap<Handle, LinkedRoom>,
     link: NodeLink,
     pub(super) fitness: Fitness,
+    /// True while the web bridge has no link because the nodes in reach are too old.
+    pub(crate) has_only_old_nodes: bool,
     /// Whether the web bridge may mark browsers' sessions as secure on the current link. The node accepts passwords
     /// only from secure sessions.
     accepts_secure: bool,
@@ -133,6 +133,7 @@ impl Core {
             handles: HashMap::new(),
             link: NodeLink::Down { since: now },
             fitness: Fitness::NoNode,
+            has_only_old_nodes: false,
             accepts_secure: false,
             clock,
             pongs_sent_at: now,
@@ -266,6 +267,7 @@ impl Core {
     /// Handles a new link: reopens every session on the node, and repeats unanswered requests.
     pub fn link_up(&mut self, now: Instant, terms: LinkTerms) {
         self.link = NodeLink::Up;
+        self.has_only_old_nodes = false;
         self.accepts_secure = terms.accepts_secure;
         self.is_closed = terms.is_closed;
         self.stats_requests = Some(StatsRequests::default());
@@ -335,6 +337,12 @@ impl Core {
             return;
         }
         self.asks.give_up();
+        let mut refusal = unavailable();
+        if self.has_only_old_nodes {
+            refusal.message =
+                "the bridge's nodes are too old: ask the operator to upgrade them".to_owned();
+        }
+        let refusal = encode_frame(&refusal.into());
         let late =
             |asked: &ForwardedRequest| now.duration_since(asked.started_at) >= REQUEST_TIMEOUT;
         for session in self.sessions.values_mut() {
@@ -342,7 +350,7 @@ impl Core {
                 let Some(asked) = session.in_flight.pop_front() else {
                     break;
                 };
-                let frame = with_re(&unavailable_frame(), asked.client_re.as_deref());
+                let frame = with_re(&refusal, asked.client_re.as_deref());
                 self.counts.frames += 1;
                 deliver_answer(session, asked.reply, frame);
                 session.outbox.notify_answered();

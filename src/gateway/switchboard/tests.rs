@@ -293,6 +293,16 @@ fn a_session_that_was_just_joining_resumes_from_its_join_answer() {
 }
 
 #[test]
+fn a_request_learns_that_the_nodes_are_too_old() {
+    let mut bridge = TestBridge::unlinked();
+    bridge.core.has_only_old_nodes = true;
+    let alice = bridge.open_browser();
+    bridge.send_frame(&alice, r#"{"type":"user_join","name":"alice","re":1}"#);
+    bridge.advance_clock(REQUEST_TIMEOUT);
+    assert!(alice.take_frames()[0].contains("too old"));
+}
+
+#[test]
 fn without_a_node_requests_fail_as_unavailable_after_a_timeout() {
     let mut bridge = TestBridge::unlinked();
     let alice = bridge.open_browser();

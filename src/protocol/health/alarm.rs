@@ -355,7 +355,9 @@ impl AlarmKind {
             K::OtherSecret => {
                 "give all nodes and bridges the same secret file (packages: /etc/chat/secret), and restart them"
             }
-            K::TooOld => "upgrade it, or stop it: see \"Upgrade\" in OPERATING.md",
+            K::TooOld => {
+                "upgrade it, or stop it: see \"Upgrade from an earlier version\" in VERSIONS.md"
+            }
             K::LinkUsedTwice => "chat audit-log",
             K::IssuerChanged => "chat signon",
             K::UntrustedProxy => "follow \"Use a proxy\" in HTTPS.md",

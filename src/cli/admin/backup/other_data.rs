@@ -14,7 +14,9 @@ use chat_protocol::text::clean;
 use tokio::time::{Instant, sleep};
 
 use crate::cli::admin::catch_up;
+use crate::cli::admin::control_client::UPGRADE_ALL_AT_ONCE;
 use crate::cli::discovery::local_nodes;
+use crate::cli::process::exit_error::ExitError;
 use crate::cli::settings::bundle::SettingsSource;
 
 /// A node that has just started, or has just connected again, gets this long to catch up.
@@ -27,8 +29,13 @@ pub(super) async fn why_behind(data: &PathBuf) -> Option<String> {
     let began = Instant::now();
     loop {
         let waited = began.elapsed();
-        let Some(checkup) = catch_up::timely_checkup(data).await else {
-            return why_stopped_is_behind(data);
+        let checkup = match catch_up::timely_checkup(data).await {
+            Ok(checkup) => checkup,
+            Err(ExitError::Failed(reason)) if reason.ends_with(UPGRADE_ALL_AT_ONCE) => {
+                let why = "the running node is too old to say whether other nodes have newer data";
+                return why_stopped_is_behind(data).map(|_| why.to_owned());
+            }
+            Err(_) => return why_stopped_is_behind(data),
         };
         let why = why_running_is_behind(&checkup.health, &checkup.stats.node, waited)?;
         if waited >= CATCH_UP_MAX {
