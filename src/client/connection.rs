@@ -337,6 +337,9 @@ impl ClientTask {
                 {
                     // The event that follows notices if nobody reads any more.
                     let _ = self.events.send(ClientEvent::Distrusted).await;
+                } else if dialing::is_too_old(&error) {
+                    let reason = error.to_string();
+                    let _ = self.events.send(ClientEvent::TooOld { reason }).await;
                 }
                 self.apply_input(Input::Lost(describe_io_error(&error)))
                     .await

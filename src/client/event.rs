@@ -164,6 +164,9 @@ pub enum ClientEvent {
     Token(Uid, TokenVerdict),
     /// The server's key or certificate is not trusted. [`ClientEvent::Offline`] follows with the reason.
     Distrusted,
+    /// The server is too old for this client, so waiting does not help. [`ClientEvent::Offline`] follows with the same
+    /// reason.
+    TooOld { reason: String },
     /// The connection is lost or could not be opened. If `retry_in` is zero, the client tries the next node at once.
     Offline { reason: String, retry_in: Duration },
     /// A node has ended the session for good (`kicked`, `banned`, `quit`). No event follows.
@@ -203,6 +206,7 @@ impl ClientEvent {
             | ClientEvent::NameRefused { .. }
             | ClientEvent::Token(..)
             | ClientEvent::Distrusted
+            | ClientEvent::TooOld { .. }
             | ClientEvent::Offline { .. }
             | ClientEvent::Closed { .. }
             | ClientEvent::Sent(_)

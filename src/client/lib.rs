@@ -21,7 +21,6 @@ pub mod ssh_bridge;
 pub mod token_verdict;
 
 pub use connection::{Busy, Client, Handle};
-pub use dialing::says_too_old;
 pub use event::{ClientEvent, Command, Found, Options, Priority, Seek};
 pub use known_keys::KnownKeys;
 pub use resume_point::ResumePoint;

@@ -17,7 +17,6 @@ pub use super::dialing::Route;
 use super::dialing::{self, Purpose, attempt};
 use super::keyring::Server;
 use super::node_stream::{Expectations, Reader, Writer};
-use super::says_too_old;
 
 /// Maximum time for a node to respond.
 pub const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
@@ -151,7 +150,7 @@ async fn open(
         ErrorKind::InvalidData | ErrorKind::UnexpectedEof if !is_bridge(address) => {
             QueryError::NotANode
         }
-        _ if says_too_old(&error.to_string()) => QueryError::TooOld(error.to_string()),
+        _ if dialing::is_too_old(&error) => QueryError::TooOld(error.to_string()),
         _ => error.into(),
     })?;
     if let Some(route) = server

@@ -205,12 +205,12 @@ impl Runtime {
     fn start(&mut self) {
         self.state.monitor.open = self.config.monitor;
         self.state.monitor.is_whole_program = self.config.monitor;
-        let joins = membership::open_initial(
+        let effects = membership::open_initial(
             &mut self.state,
             &self.config.rooms,
             self.config.shown.as_ref(),
         );
-        self.run_effects(joins);
+        self.run_effects(effects);
     }
 
     async fn run(&mut self, guard: &Guard) -> Result<(), TerminalError> {
@@ -329,7 +329,7 @@ impl Runtime {
 
     fn handle_event(&mut self, event: TuiEvent) {
         let effects = update::update(&mut self.state, event);
-        self.needs_draw |= !effects.is_empty();
+        self.needs_draw |= !effects.is_empty() || !self.state.requests.outgoing.is_empty();
         self.run_effects(effects);
     }
 
@@ -339,14 +339,8 @@ impl Runtime {
         }
         // A message in the saved outbox must not lack its files.
         self.save_attachments();
-        let mut commands = Vec::new();
         for effect in effects {
             match effect {
-                Effect::Net(command) => {
-                    if self.commands.len() + commands.len() < COMMANDS_MAX {
-                        commands.push(command);
-                    }
-                }
                 Effect::Keep(unsent) => {
                     // Save a new message or change at once, so that a crash cannot lose it. Removing an acknowledged
                     // entry from the file can wait until the next tick: if the client resends the entry after a crash,
@@ -394,7 +388,14 @@ impl Runtime {
                 Effect::Quit => self.quit = true,
             }
         }
-        self.commands.extend(self.state.take_commands(commands));
+        // A request is never dropped, because a handler waits for its answer.
+        for command in self.state.take_commands() {
+            if self.commands.len() < COMMANDS_MAX
+                || matches!(command, Command::Ask { .. } | Command::Show(_))
+            {
+                self.commands.push_back(command);
+            }
+        }
         self.flush_commands();
         self.run_file_jobs();
         if let Some(uid) = self.state.ssh.key_accepted_by.take() {

@@ -64,7 +64,7 @@ pub fn message(n: u64, from: &str, text: &str) -> Message {
     }
 }
 
-/// The user alice's client: its state, its node, and the effects that the test has not consumed yet.
+/// The user alice's client: its state, its node, and the effects and commands that the test has not consumed yet.
 #[derive(Clone)]
 pub struct TestClient {
     pub state: State,
@@ -72,6 +72,7 @@ pub struct TestClient {
     /// Whether the test carries all commands to a node of its own.
     pub is_detached: bool,
     effects: Vec<Effect>,
+    commands: Vec<Command>,
     traffic: Traffic,
 }
 
@@ -103,6 +104,7 @@ impl TestClient {
         node.enter("bob", "lobby");
         node.enter("carol", "lobby");
         TestClient {
+            commands: std::mem::take(&mut state.requests.outgoing),
             state,
             node,
             is_detached: false,
@@ -128,7 +130,7 @@ impl TestClient {
     pub fn started(mut self, messages: Vec<Message>) -> TestClient {
         self.online("n1");
         self.enter_lobby(messages, false);
-        self.effects.clear();
+        self.take_effects();
         self.forget_answered();
         self
     }
@@ -211,8 +213,8 @@ impl TestClient {
     /// Restores the unsent messages of an earlier run.
     pub fn restore_outbox(&mut self, unsent: &[OutboxEntry]) {
         self.state.unsent = unsent.to_vec();
-        let effects = super::rooms::membership::open_outbox_rooms(&mut self.state);
-        self.exchange(effects);
+        super::rooms::membership::open_outbox_rooms(&mut self.state);
+        self.exchange(Vec::new());
     }
 
     pub fn handle_event(&mut self, event: TuiEvent) {
@@ -318,18 +320,29 @@ impl TestClient {
     }
 
     /// Returns the effects and the commands for the network client that the client has produced since the last call.
+    pub fn take_output(&mut self) -> (Vec<Effect>, Vec<Command>) {
+        (
+            std::mem::take(&mut self.effects),
+            std::mem::take(&mut self.commands),
+        )
+    }
+
     pub fn take_effects(&mut self) -> Vec<Effect> {
-        std::mem::take(&mut self.effects)
+        self.take_output().0
+    }
+
+    pub fn take_commands(&mut self) -> Vec<Command> {
+        self.take_output().1
     }
 
     /// Returns the messages, edits and other writes that the client has sent since the last call of this function or of
     /// [`take_effects`](Self::take_effects). Drops all other effects.
     pub fn sent_writes(&mut self) -> Vec<ClientFrame> {
         let frames = self
-            .take_effects()
+            .take_commands()
             .into_iter()
-            .filter_map(|effect| match effect {
-                Effect::Net(Command::Write(frame)) => Some(frame),
+            .filter_map(|command| match command {
+                Command::Write(frame) => Some(frame),
                 _ => None,
             });
         frames.collect()
@@ -337,9 +350,9 @@ impl TestClient {
 
     /// Consumes the pending effects, and returns the requests among them, with their ids.
     pub fn take_asked(&mut self) -> Vec<(i64, ClientFrame)> {
-        let effects = self.take_effects().into_iter();
-        let asked = effects.filter_map(|effect| match effect {
-            Effect::Net(Command::Ask { re, request, .. }) => Some((re, request)),
+        let commands = self.take_commands().into_iter();
+        let asked = commands.filter_map(|command| match command {
+            Command::Ask { re, request, .. } => Some((re, request)),
             _ => None,
         });
         asked.collect()

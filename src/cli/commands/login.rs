@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use chat_client::keyring::Keyring;
-use chat_client::says_too_old;
 use chat_client::{Client, ClientEvent, Command, Options};
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::admin::Cell;
@@ -237,6 +236,7 @@ async fn open_session(
     client.start();
     let mut needs_code = false;
     let mut has_sent_code = false;
+    let mut too_old = None;
     while let Some(event) = events.recv().await {
         match event {
             ClientEvent::Frame(response) => match response.frame {
@@ -266,13 +266,17 @@ async fn open_session(
             }
             ClientEvent::Online { session, .. } => return Ok(session),
             ClientEvent::Offline { reason, retry_in } if !retry_in.is_zero() => {
-                let advice = if typed_url.contains("://") || says_too_old(&reason) {
+                if let Some(reason) = too_old {
+                    return Err(failure(format!("cannot connect: {reason}")));
+                }
+                let advice = if typed_url.contains("://") {
                     ""
                 } else {
                     "; if you mean the web app's address, begin it with https:// or http://"
                 };
                 return Err(failure(format!("cannot connect: {reason}{advice}")));
             }
+            ClientEvent::TooOld { reason } => too_old = Some(reason),
             ClientEvent::Closed { reason } => return Err(failure(reason)),
             _ => {}
         }

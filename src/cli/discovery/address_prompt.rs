@@ -2,13 +2,30 @@
 
 use std::io::{BufRead, Write};
 
-use chat_client::query;
-use chat_client::says_too_old;
+use chat_client::query::{self, QueryError};
 use chat_common::dial::is_loopback;
 use chat_protocol::text::clean;
 
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::settings::value_parsers;
+
+/// A node to which no connection could be made.
+#[derive(Debug, PartialEq)]
+pub(crate) struct Unreachable {
+    pub address: String,
+    pub reason: String,
+    pub is_too_old: bool,
+}
+
+impl Unreachable {
+    pub(crate) fn new(address: String, error: &QueryError) -> Unreachable {
+        Unreachable {
+            address,
+            reason: error.to_string(),
+            is_too_old: matches!(error, QueryError::TooOld(_)),
+        }
+    }
+}
 
 /// Asks for an address until a node answers there, and returns that address. If the user just presses Enter, returns
 /// the last address typed, so that the client keeps trying it. If the user has typed no address, returns `None`, and
@@ -20,7 +37,7 @@ use crate::cli::settings::value_parsers;
 pub(super) async fn prompt(
     input: &mut impl BufRead,
     is_usual: bool,
-    why: &[(String, String)],
+    why: &[Unreachable],
 ) -> Result<Option<String>, ExitError> {
     println!("{}", unreachable_message(why));
     println!("{}", next_step(is_usual));
@@ -46,7 +63,7 @@ pub(super) async fn prompt(
                 Err(error) => {
                     println!(
                         "{}",
-                        unreachable_message(&[(address.clone(), error.to_string())])
+                        unreachable_message(&[Unreachable::new(address.clone(), &error)])
                     );
                     typed_last = Some(address);
                 }
@@ -64,12 +81,12 @@ fn next_step(is_usual: bool) -> &'static str {
 }
 
 /// Returns one line that names the unreachable nodes, the reason and what to do.
-pub(crate) fn unreachable_error(why: &[(String, String)]) -> ExitError {
-    if why.iter().any(|(_, reason)| says_too_old(reason)) {
+pub(crate) fn unreachable_error(why: &[Unreachable]) -> ExitError {
+    if why.iter().any(|node| node.is_too_old) {
         return failure(unreachable_message(why));
     }
     // For a chat on another machine, `chat up` would only start a second, empty one.
-    let advice = if why.iter().all(|(address, _)| is_loopback(address)) {
+    let advice = if why.iter().all(|node| is_loopback(&node.address)) {
         "start one with `chat up`, or name one with --node ADDR:PORT"
     } else {
         "check the address (--node) and your network, or run `chat doctor` on the server"
@@ -78,19 +95,22 @@ pub(crate) fn unreachable_error(why: &[(String, String)]) -> ExitError {
 }
 
 /// Returns a text that names the unreachable nodes and the reason.
-fn unreachable_message(why: &[(String, String)]) -> String {
-    if let Some((address, reason)) = why.iter().find(|(_, reason)| says_too_old(reason)) {
+fn unreachable_message(why: &[Unreachable]) -> String {
+    if let Some(Unreachable {
+        address, reason, ..
+    }) = why.iter().find(|node| node.is_too_old)
+    {
         return clean(&format!("{address}: {reason}"), false);
     }
-    let all_say = why.first().map_or("nobody is there", |(_, why)| why);
-    let alike = why.iter().all(|(_, other)| other == all_say);
+    let all_say = why.first().map_or("nobody is there", |node| &node.reason);
+    let alike = why.iter().all(|node| node.reason == all_say);
     let said = if alike {
-        let addresses: Vec<&str> = why.iter().map(|(address, _)| address.as_str()).collect();
+        let addresses: Vec<&str> = why.iter().map(|node| node.address.as_str()).collect();
         format!("{}: {all_say}", addresses.join(", "))
     } else {
         let said: Vec<String> = why
             .iter()
-            .map(|(address, why)| format!("{address}: {why}"))
+            .map(|node| format!("{}: {}", node.address, node.reason))
             .collect();
         said.join("; ")
     };
@@ -101,12 +121,16 @@ fn unreachable_message(why: &[(String, String)]) -> String {
 mod tests {
     use super::*;
 
+    fn failed(address: &str, reason: &str) -> Unreachable {
+        Unreachable::new(address.to_owned(), &std::io::Error::other(reason).into())
+    }
+
     #[test]
     fn the_error_lists_the_unreachable_nodes_and_suggests_what_to_do() {
-        let refused = |address: &str| (address.to_owned(), "connection refused".to_owned());
+        let refused = |address: &str| failed(address, "connection refused");
         let line = unreachable_message(&[refused("a:1"), refused("b:2")]);
         assert_eq!(line, "no node answers at a:1, b:2: connection refused");
-        let other = ("b:2".to_owned(), "there is no such host".to_owned());
+        let other = failed("b:2", "there is no such host");
         let line = unreachable_message(&[refused("a:1"), other]);
         assert!(line.ends_with("a:1: connection refused; b:2: there is no such host"));
         for (address, is_here) in [("127.0.0.1:1", true), ("a:1", false), ("https://a", false)] {
@@ -122,8 +146,11 @@ mod tests {
     fn the_error_about_a_server_that_is_too_old_has_no_other_advice() {
         let sentence = chat_protocol::version::check_server("chat/0.6.9").unwrap_err();
         let why = [
-            ("127.0.0.1:1".to_owned(), sentence.clone()),
-            ("127.0.0.1:2".to_owned(), "connection refused".to_owned()),
+            Unreachable::new(
+                "127.0.0.1:1".to_owned(),
+                &QueryError::TooOld(sentence.clone()),
+            ),
+            failed("127.0.0.1:2", "connection refused"),
         ];
         let ExitError::Failed(line) = unreachable_error(&why) else {
             panic!("it is no failure");
@@ -133,7 +160,7 @@ mod tests {
 
     #[tokio::test]
     async fn the_address_prompt_fails_without_input_and_enter_retries_the_last_address() {
-        let why = [("127.0.0.1:1".to_owned(), "connection refused".to_owned())];
+        let why = [failed("127.0.0.1:1", "connection refused")];
         assert!(prompt(&mut &b""[..], true, &why).await.is_err());
         let waits = prompt(&mut &b"127.0.0.1:1\n\n"[..], true, &why).await;
         let typed = Some("127.0.0.1:1".to_owned());

@@ -292,7 +292,7 @@ impl Seek for NodeSearch {
 /// # Errors
 /// If no node answers. The list has each address with the reason, except those whose attempt was still under way after
 /// [`GREETING_TIMEOUT`].
-async fn first_reachable(addresses: &[String]) -> Result<String, Vec<(String, String)>> {
+async fn first_reachable(addresses: &[String]) -> Result<String, Vec<address_prompt::Unreachable>> {
     let attempts = addresses.iter().map(|address| async move {
         let answer = timeout(GREETING_TIMEOUT, query::greeting(address)).await;
         (address.clone(), answer)
@@ -302,7 +302,7 @@ async fn first_reachable(addresses: &[String]) -> Result<String, Vec<(String, St
     while let Some((address, answer)) = attempts.next().await {
         match answer {
             Ok(Ok(_)) => return Ok(address),
-            Ok(Err(error)) => why.push((address, error.to_string())),
+            Ok(Err(error)) => why.push(address_prompt::Unreachable::new(address, &error)),
             Err(_) => {}
         }
     }

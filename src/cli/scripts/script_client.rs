@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use chat_client::fitness_text::fitness_notice;
-use chat_client::says_too_old;
 use chat_client::ssh_bridge::{self, SshBridge};
 use chat_client::token_verdict::{TokenOwner, TokenVerdict};
 use chat_client::{Client, ClientEvent, Command, Handle, Options, Seek};
@@ -24,6 +23,7 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use crate::cli::args::Person;
+use crate::cli::discovery::address_prompt::Unreachable;
 use crate::cli::discovery::chats::names;
 use crate::cli::discovery::identity::{SavedIdentity, token_user};
 use crate::cli::discovery::{address_prompt, local_nodes, node_choice};
@@ -80,7 +80,9 @@ pub(crate) struct ScriptClient {
     sign_in: SignIn,
     events: mpsc::Receiver<ClientEvent>,
     /// The failed connection attempts before the first session: each address with its error.
-    unreachable: Vec<(String, String)>,
+    unreachable: Vec<Unreachable>,
+    /// Whether the server at `current_address` is too old.
+    is_too_old: bool,
     /// The address to which the client is connecting.
     pub(super) current_address: String,
     pub identity: SavedIdentity,
@@ -219,6 +221,7 @@ impl ScriptClient {
             sign_in,
             events,
             unreachable: Vec::new(),
+            is_too_old: false,
             current_address: String::new(),
             identity,
             token_verdict: None,
@@ -264,9 +267,12 @@ impl ScriptClient {
         let known = self
             .unreachable
             .iter()
-            .filter(|(_, reason)| !says_too_old(reason))
-            .find(|(address, _)| self.has_tried_all && self.identity.has_worked_at(address));
-        let Some((address, reason)) = known.filter(|_| !self.is_distrusted) else {
+            .filter(|node| !node.is_too_old)
+            .find(|node| self.has_tried_all && self.identity.has_worked_at(&node.address));
+        let Some(Unreachable {
+            address, reason, ..
+        }) = known.filter(|_| !self.is_distrusted)
+        else {
             return Err(error);
         };
         print_notice(
@@ -342,7 +348,11 @@ impl ScriptClient {
                 }
             }
             ClientEvent::Offline { reason, retry_in } if self.session.is_none() => {
-                let why = (std::mem::take(&mut self.current_address), reason.clone());
+                let why = Unreachable {
+                    address: std::mem::take(&mut self.current_address),
+                    reason: reason.clone(),
+                    is_too_old: std::mem::take(&mut self.is_too_old),
+                };
                 if !self.unreachable.contains(&why) {
                     self.unreachable.push(why);
                 }
@@ -406,6 +416,7 @@ impl ScriptClient {
                 }
             }
             ClientEvent::Distrusted => self.is_distrusted = true,
+            ClientEvent::TooOld { .. } => self.is_too_old = true,
             _ => {}
         }
         Ok(())

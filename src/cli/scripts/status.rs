@@ -50,7 +50,7 @@ pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
         }
         match query::stats(&node).await {
             Ok(stats) => answer = answer.or(Some((node, stats))),
-            Err(error) => silent.push((node, error.to_string())),
+            Err(error) => silent.push(address_prompt::Unreachable::new(node, &error)),
         }
     }
     let Some((asked, mut stats)) = answer else {
@@ -58,7 +58,8 @@ pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
     };
     // An address that did not answer is reported as down only if the user gave it with `--node`. At a default address,
     // a node may never have run.
-    silent.retain(|(node, _)| args.node.contains(node));
+    let mut silent = Vec::from_iter(silent.into_iter().map(|node| node.address));
+    silent.retain(|node| args.node.contains(node));
     mark_unreachable(&mut stats, &silent);
     let progress = Progress::ask(&asked, &stats).await;
     show_dialed_address(&mut stats, &asked);
@@ -226,8 +227,8 @@ fn format_json(stats: &Stats, progress: &Progress) -> serde_json::Result<String>
 }
 
 /// Marks the nodes in `silent`, which did not answer, as down. Adds an entry for each one that `stats` lacks.
-fn mark_unreachable(stats: &mut Stats, silent: &[(String, String)]) {
-    for (address, _) in silent {
+fn mark_unreachable(stats: &mut Stats, silent: &[String]) {
+    for address in silent {
         match stats.nodes.iter_mut().find(|node| node.address == *address) {
             Some(node) => node.up = false,
             None => stats.nodes.push(NodeInfo {
@@ -302,8 +303,7 @@ mod tests {
             nodes: vec![node("n1", "127.0.0.1:9001"), node("n2", "127.0.0.1:9002")],
             ..Stats::default()
         };
-        let silent =
-            ["127.0.0.1:9002", "10.0.0.1:9001"].map(|a| (a.to_owned(), "refused".to_owned()));
+        let silent = ["127.0.0.1:9002", "10.0.0.1:9001"].map(str::to_owned);
         mark_unreachable(&mut stats, &silent);
         let shown = "NODE  ADDRESS         STATE\n\
                      n1    127.0.0.1:9001  up\n\

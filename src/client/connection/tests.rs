@@ -266,7 +266,7 @@ async fn the_client_passes_over_a_server_that_is_too_old_and_keeps_its_message()
         .unwrap();
     assert_eq!(received, "");
     let reason = wait_for_event(&mut events, |event| match event {
-        ClientEvent::Offline { reason, .. } => Some(reason),
+        ClientEvent::TooOld { reason } => Some(reason),
         _ => None,
     });
     assert_eq!(Err(reason.await), check_server(TOO_OLD));

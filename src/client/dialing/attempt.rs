@@ -102,7 +102,7 @@ async fn examine(
         ServerFrame::decode(&String::from_utf8_lossy(&first_line))
         && greeting.protocol == PROTOCOL_VERSION
     {
-        check_server(&greeting.server).map_err(io::Error::other)?;
+        check_server(&greeting.server).map_err(|why| io::Error::other(super::TooOld(why)))?;
         // Anybody can name a key. Only a node on this machine need not prove it.
         let named = greeting.tls.clone().filter(|_| server.stream.is_private);
         server.chat = if is_bridge(address) {

@@ -101,10 +101,13 @@ pub(crate) async fn connect(
         .unwrap_or(first))
 }
 
-/// Returns whether the reason for a failed connection contains the sentence of
-/// [`check_server`](chat_protocol::version::check_server). Neither waiting nor other advice helps then.
-pub fn says_too_old(reason: &str) -> bool {
-    reason.contains("too old for this client")
+/// Holds the sentence of [`check_server`](chat_protocol::version::check_server).
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(crate) struct TooOld(pub String);
+
+pub(crate) fn is_too_old(error: &io::Error) -> bool {
+    error.get_ref().is_some_and(|cause| cause.is::<TooOld>())
 }
 
 /// Returns the fittest server of `chat` that answers at any of the addresses by the deadline.
@@ -136,7 +139,7 @@ pub(crate) async fn fittest_at(expected: &Expectations, purpose: Purpose) -> io:
     }
     let host = resolve(&expected.address).await?;
     let error = match race_machines(&host, expected, purpose).await {
-        Err(error) if host.is_remembered() => error,
+        Err(error) if host.is_remembered() && !is_too_old(&error) => error,
         outcome => return outcome,
     };
     match host.wait_for_dns().await {
@@ -215,6 +218,9 @@ fn grace_after(found: &Candidate, began: Instant) -> Option<Instant> {
 
 /// Names each machine, unless all have failed for the same reason.
 fn combine_errors(mut errors: Vec<(SocketAddr, io::Error)>) -> io::Error {
+    if let Some(at) = errors.iter().position(|(_, error)| is_too_old(error)) {
+        return errors.swap_remove(at).1;
+    }
     // A network without IPv6 is no news, and neither is a server on this machine that listens on IPv4 only.
     let is_news = |(peer, error): &(SocketAddr, io::Error)| match error.kind() {
         io::ErrorKind::NetworkUnreachable | io::ErrorKind::AddrNotAvailable => peer.is_ipv4(),

@@ -44,11 +44,12 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
         && let Some(name) = name
     {
         former_user::leave(state, is_same_person);
-        return Ok(vec![Effect::Net(Command::UseTicket {
+        state.tell_client([Command::UseTicket {
             ticket,
             name,
             password: None,
-        })]);
+        }]);
+        return Ok(Vec::new());
     }
     // Signing in with the code would end the current session, so first only ask the node whether the code is valid. If
     // it is, the response sets `state.ticket`, so that a second `/code CODE` signs in.

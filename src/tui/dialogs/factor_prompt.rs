@@ -14,7 +14,7 @@ use crate::model::state::asking::Failure;
 use crate::model::state::{ConnectionState, State};
 
 /// Sends a new password and the old one. It is an argument because the prompt for passwords uses this module.
-type SendPassword = fn(&mut State, Password, Option<Password>) -> Vec<Effect>;
+type SendPassword = fn(&mut State, Password, Option<Password>);
 
 /// Maximum characters of the input, which may be a password.
 const CHARS_MAX: usize = 200;
@@ -204,12 +204,12 @@ fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
             asking.then(answers::show)
         }
         (attempt, setup) => {
-            state
-                .requests
-                .outgoing
-                .push(Command::OneTimeCode { code, setup: id });
-            let command = repeat(state, attempt.clone(), send_password);
-            state.requests.outgoing.extend(command);
+            state.tell_client([Command::OneTimeCode { code, setup: id }]);
+            match attempt.clone() {
+                FactorPurpose::SignIn(command) => state.tell_client([command]),
+                FactorPurpose::LostPassword(new) => send_password(state, new, None),
+                FactorPurpose::Password | FactorPurpose::TurnOn(_) | FactorPurpose::TurnOff => {}
+            }
             remember(state, attempt);
             state.account.factor.setup = setup;
             state.account.factor.has_sent_code = true;
@@ -220,20 +220,4 @@ fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
         state.flash_error(problem);
         Vec::new()
     })
-}
-
-/// Returns the request as a command, because it has to follow the code, and an effect would precede it.
-fn repeat(
-    state: &mut State,
-    attempt: FactorPurpose,
-    send_password: SendPassword,
-) -> Option<Command> {
-    match attempt {
-        FactorPurpose::SignIn(command) => Some(command),
-        FactorPurpose::LostPassword(new) => match send_password(state, new, None).pop()? {
-            Effect::Net(command) => Some(command),
-            _ => None,
-        },
-        FactorPurpose::Password | FactorPurpose::TurnOn(_) | FactorPurpose::TurnOff => None,
-    }
 }

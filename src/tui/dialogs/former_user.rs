@@ -184,5 +184,6 @@ pub fn sign_in_again(state: &mut State) -> Result<Vec<Effect>, String> {
     let FormerUser { name, token, .. } =
         guest.ok_or("you have not used another guest name here in the last 30 days")?;
     state.former.returning = Some(name.clone());
-    Ok(vec![Effect::Net(Command::SignInAgain { name, token })])
+    state.tell_client([Command::SignInAgain { name, token }]);
+    Ok(Vec::new())
 }

@@ -181,11 +181,12 @@ pub fn use_code(state: &mut State, code: &str, name: UserName) -> Vec<Effect> {
         Ok(ticket) => {
             state.overlay = Overlay::None;
             state.ticket = Some(ticket.clone());
-            vec![Effect::Net(Command::UseTicket {
+            state.tell_client([Command::UseTicket {
                 ticket,
                 name,
                 password: None,
-            })]
+            }]);
+            Vec::new()
         }
         Err(refusal) => {
             match &mut state.overlay {
@@ -355,17 +356,18 @@ fn submit(state: &mut State) -> Vec<Effect> {
             state.overlay = Overlay::None;
             state.chosen_password = Some(new.clone());
             factor_prompt::remember(state, FactorPurpose::LostPassword(new.clone()));
-            send_new(state, new, old)
+            send_new(state, new, old);
+            Vec::new()
         }
     }
 }
 
-pub(crate) fn send_new(state: &mut State, new: Password, old: Option<Password>) -> Vec<Effect> {
+pub(crate) fn send_new(state: &mut State, new: Password, old: Option<Password>) {
     let asking = state.ask_node(request::Password { new, old });
     let sent = asking
         .on_failure(failed)
         .then(|state, session| stored(state, &session));
-    state.flash_if_failed(sent)
+    state.flash_if_failed(sent);
 }
 
 pub(crate) fn failed(state: &mut State, failure: Failure) {
@@ -398,7 +400,8 @@ fn is_confirmed(prompt: &mut PasswordPrompt, password: &Password) -> bool {
 fn sign_in(state: &mut State, command: Command) -> Vec<Effect> {
     state.overlay = Overlay::None;
     factor_prompt::remember(state, FactorPurpose::SignIn(command.clone()));
-    vec![Effect::Net(command)]
+    state.tell_client([command]);
+    Vec::new()
 }
 
 /// Handles the node's confirmation that it has stored the new password.

@@ -1,6 +1,6 @@
 //! The events that the terminal client handles, and the effects that it requests.
 
-use chat_client::{ClientEvent, Command};
+use chat_client::ClientEvent;
 use chat_common::private_file::OnDisk;
 use chat_protocol::text::{parse_emoji, parse_topic};
 use chat_protocol::{ClientFrame, MessageId, Nonce, RoomRef, Text, Ts, Uid, UserName};
@@ -40,8 +40,6 @@ pub enum TuiEvent {
 /// network or terminal.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// Send a command to the task that handles the connection to the node.
-    Net(Command),
     /// Overwrite the saved outbox: the user's messages and changes that no node has acknowledged.
     Keep(Vec<OutboxEntry>),
     /// Save the user's rooms for the next start.

@@ -67,5 +67,6 @@ pub(crate) fn ask_to_sign_in(state: &mut State, name: Option<UserName>) {
 pub(crate) fn keep_waiting(state: &mut State) -> Vec<Effect> {
     state.overlay = Overlay::None;
     state.ticket = None;
-    vec![Effect::Net(Command::Retry)]
+    state.tell_client([Command::Retry]);
+    Vec::new()
 }

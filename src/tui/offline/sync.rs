@@ -327,14 +327,12 @@ fn ask(state: &mut State) {
 
 fn failed(state: &mut State, failure: &Failure) {
     state.offline.sync.overlapped = None;
-    schedule(
-        state,
-        if failure.is_passing() {
-            RETRY_US
-        } else {
-            POLL_US
-        },
-    );
+    if failure.is_passing() {
+        return schedule(state, RETRY_US);
+    }
+    // Without answers, the copy would keep texts that have been deleted since.
+    forget(state);
+    schedule(state, POLL_US);
 }
 
 fn apply(state: &mut State, answer: CopyPage) {

@@ -187,10 +187,6 @@ pub fn close_left(state: &mut State, at: usize) -> Vec<Effect> {
         state.flash_news(format!("you have left {} on another device", room.title()));
     }
     let left = membership::close(state, at, None);
-    let mut effects = Vec::from_iter(
-        left.to_room_ref()
-            .map(|room| Effect::Net(Command::Leave { room })),
-    );
-    effects.push(state.save_rooms());
-    effects
+    state.tell_client(left.to_room_ref().map(|room| Command::Leave { room }));
+    vec![state.save_rooms()]
 }

@@ -33,29 +33,24 @@ pub fn open_initial(state: &mut State, rooms: &[RoomRef], shown: Option<&RoomRef
         room.count.is_marked = state.device.marked_unread.as_ref() == Some(&room.name);
     }
     open_drafted_conversations(state);
-    let mut effects = join_shown(state);
-    effects.extend(open_outbox_rooms(state));
+    let effects = join_shown(state);
+    open_outbox_rooms(state);
     state.number_rooms();
     effects
 }
 
 /// Joins the shown room, unless the client has done so.
 pub(super) fn join_shown(state: &mut State) -> Vec<Effect> {
-    let mut effects = Vec::new();
     let Some(shown) = state.rooms.get_mut(state.active) else {
-        return effects;
+        return Vec::new();
     };
+    shown.note_activity(state.now);
     let plan = shown.join_plan;
     if let Some(name) = shown.to_room_ref().filter(|_| plan != JoinPlan::Done) {
         shown.wants_membership |= plan == JoinPlan::WhenShown;
-        effects.push(join(shown, &name));
+        join(state, state.active, &name);
     }
-    shown.note_activity(state.now);
-    if plan == JoinPlan::WhenShown {
-        effects.push(state.save_rooms());
-    }
-
-    effects
+    Vec::from_iter((plan == JoinPlan::WhenShown).then(|| state.save_rooms()))
 }
 
 /// Shows a room at the user's wish, and joins it if the client is not in it yet.
@@ -67,35 +62,38 @@ pub fn enter(state: &mut State, room: &RoomRef) -> Vec<Effect> {
     let refused = state.rooms[at].membership == Membership::Refused;
     if known.is_none() || refused {
         state.rooms[at].wants_membership = true;
-        return vec![join(&mut state.rooms[at], room), state.save_rooms()];
+        join(state, at, room);
+        return vec![state.save_rooms()];
     }
     Vec::new()
 }
 
 /// Requests to join the rooms that the node has refused, because the user has signed in as somebody else.
-pub fn retry_refused(state: &mut State) -> Vec<Effect> {
-    let is_refused = |room: &&mut TuiRoom| room.membership == Membership::Refused;
-    let retry = |room: &mut TuiRoom| {
-        let name = RoomRef::parse(&room.name).ok()?;
-        Some(join(room, &name))
-    };
-    let refused = state.rooms.iter_mut().filter(is_refused);
-    refused.filter_map(retry).collect()
+pub fn retry_refused(state: &mut State) {
+    for at in 0..state.rooms.len() {
+        let room = &state.rooms[at];
+        if room.membership == Membership::Refused
+            && let Ok(name) = RoomRef::parse(&room.name)
+        {
+            join(state, at, &name);
+        }
+    }
 }
 
-/// Requests to join the room and to get its newest messages.
-pub fn join(room: &mut TuiRoom, name: &RoomRef) -> Effect {
-    join_with(room, name, JOIN_MESSAGES)
+/// Requests to join the room at index `at`, and to get its newest messages.
+pub fn join(state: &mut State, at: usize, name: &RoomRef) {
+    join_with(state, at, name, JOIN_MESSAGES);
 }
 
-pub(super) fn join_with(room: &mut TuiRoom, name: &RoomRef, messages: usize) -> Effect {
+pub(super) fn join_with(state: &mut State, at: usize, name: &RoomRef, messages: usize) {
+    let room = &mut state.rooms[at];
     room.membership = Membership::Joining;
     room.join_plan = JoinPlan::Done;
     room.fresh = true;
-    Effect::Net(Command::Join {
+    state.tell_client([Command::Join {
         room: name.clone(),
         limit: Some(messages),
-    })
+    }]);
 }
 
 /// Returns an error if closing the room would lose text in the composer, or a message or change that no node has
@@ -236,8 +234,7 @@ pub fn open_drafted_conversations(state: &mut State) {
 }
 
 /// Opens the rooms that have unsent messages or changes from an earlier run.
-pub fn open_outbox_rooms(state: &mut State) -> Vec<Effect> {
-    let mut joins = Vec::new();
+pub fn open_outbox_rooms(state: &mut State) {
     for mut own in std::mem::take(&mut state.unsent) {
         let is_open = state.index_of(&own.room).is_some();
         let at = match own.with.take() {
@@ -254,9 +251,8 @@ pub fn open_outbox_rooms(state: &mut State) -> Vec<Effect> {
             && let Ok(name) = RoomRef::parse(&own.room)
             && !name.is_direct()
         {
-            joins.push(join(room, &name));
+            join(state, at, &name);
         }
         state.unsent.push(own);
     }
-    joins
 }

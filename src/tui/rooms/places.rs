@@ -22,9 +22,9 @@ const BACKGROUND_MESSAGES: usize = 1;
 
 /// The client calls this after each event.
 pub fn join_due(state: &mut State) -> Vec<Effect> {
-    let mut effects = membership::join_shown(state);
+    let effects = membership::join_shown(state);
     if state.is_online() {
-        effects.extend(join_waiting(state));
+        join_waiting(state);
     }
     free_places(state);
     effects
@@ -50,19 +50,15 @@ pub fn give_up(state: &mut State, at: usize) {
     state.drop_room_requests(&name);
 }
 
-fn join_waiting(state: &mut State) -> Vec<Effect> {
+fn join_waiting(state: &mut State) {
     let placed = state.rooms.iter().filter(|room| has_place(room));
     let mut conversations = placed.clone().filter(|room| room.is_conversation()).count();
     let mut rooms = placed.count() - conversations;
-    let mut waiting = Vec::from_iter(
-        state
-            .rooms
-            .iter_mut()
-            .filter(|room| room.join_plan == JoinPlan::Soon),
-    );
-    waiting.sort_by_key(|room| rank(room));
-    let mut effects = Vec::new();
-    for room in waiting {
+    let is_waiting = |at: &usize| state.rooms[*at].join_plan == JoinPlan::Soon;
+    let mut waiting = Vec::from_iter((0..state.rooms.len()).filter(is_waiting));
+    waiting.sort_by_key(|at| rank(&state.rooms[*at]));
+    for at in waiting {
+        let room = &mut state.rooms[at];
         let (limit, count) = if room.is_conversation() {
             (PLACES_MAX.saturating_sub(rooms), &mut conversations)
         } else {
@@ -71,10 +67,9 @@ fn join_waiting(state: &mut State) -> Vec<Effect> {
         room.join_plan = JoinPlan::OnDemand;
         if let Some(name) = room.to_room_ref().filter(|_| *count < limit) {
             *count += 1;
-            effects.push(membership::join_with(room, &name, BACKGROUND_MESSAGES));
+            membership::join_with(state, at, &name, BACKGROUND_MESSAGES);
         }
     }
-    effects
 }
 
 fn free_places(state: &mut State) {
@@ -91,7 +86,7 @@ fn free_places(state: &mut State) {
             return;
         };
         let command = quietest.to_room_ref().map(Command::Unsubscribe);
-        state.requests.outgoing.extend(command);
+        state.tell_client(command);
         give_up(state, at);
     }
 }

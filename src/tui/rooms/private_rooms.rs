@@ -82,10 +82,8 @@ pub fn joined_elsewhere(state: &mut State, room: &str) -> Vec<Effect> {
 /// Opens and joins a room in the background, without switching to it.
 pub fn open_behind(state: &mut State, room: &RoomRef) -> Vec<Effect> {
     let at = state.open(&room.to_string());
-    vec![
-        membership::join(&mut state.rooms[at], room),
-        state.save_rooms(),
-    ]
+    membership::join(state, at, room);
+    vec![state.save_rooms()]
 }
 
 /// Closes all private rooms and drops their messages, because an administrator has removed the user from the chat.
@@ -151,10 +149,8 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
     }
     let left = membership::close(state, at, None);
     // Without `Command::Leave`, the network client would join the room again on the next connection.
-    let mut effects = Vec::from_iter(
-        left.to_room_ref()
-            .map(|room| Effect::Net(Command::Leave { room })),
-    );
+    state.tell_client(left.to_room_ref().map(|room| Command::Leave { room }));
+    let mut effects = Vec::new();
     let title = room_title(room);
     match now.and_then(|now| RoomRef::parse(now).ok()) {
         None if was_shown && !state.has_dialog() && !state.monitor.open => {

@@ -26,8 +26,7 @@ pub fn apply(state: &mut State, told: &RoomState) -> Vec<Effect> {
         match (plan, RoomRef::parse(former), RoomRef::parse(&told.room)) {
             // The network task may have events under the former name on their way. Its `expelled` comes after them.
             (Some(JoinPlan::Done), Ok(from), Ok(to)) => {
-                let command = Command::FollowRename { from, to };
-                state.requests.outgoing.push(command);
+                state.tell_client([Command::FollowRename { from, to }]);
             }
             _ => effects.extend(renamed(state, former, &told.room)),
         }
@@ -124,8 +123,7 @@ fn join_entries(state: &mut State, former: usize, kept: usize) -> usize {
 }
 
 /// Closes the archived rooms that are not shown, unless they have unsent text. The client calls this after each event.
-pub fn close_archived(state: &mut State) -> Vec<Effect> {
-    let mut effects = Vec::new();
+pub fn close_archived(state: &mut State) {
     for at in (0..state.rooms.len()).rev() {
         let room = &state.rooms[at];
         if room.is_archived
@@ -134,9 +132,7 @@ pub fn close_archived(state: &mut State) -> Vec<Effect> {
             && membership::check_closable(state, at).is_ok()
         {
             let closed = membership::close(state, at, None);
-            let leave = |room| Effect::Net(Command::Leave { room });
-            effects.extend(closed.to_room_ref().map(leave));
+            state.tell_client(closed.to_room_ref().map(|room| Command::Leave { room }));
         }
     }
-    effects
 }

@@ -54,8 +54,8 @@ impl Runtime {
             own.failed = Some("you wrote this before you signed in".to_owned());
         }
         self.reload_attachments();
-        let joins = membership::open_outbox_rooms(&mut self.state);
-        self.run_effects(joins);
+        membership::open_outbox_rooms(&mut self.state);
+        self.run_effects(Vec::new());
     }
 
     /// Ends the client if another program has signed its account out. It would otherwise save the token and the texts again.

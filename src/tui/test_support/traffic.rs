@@ -153,10 +153,11 @@ impl TestClient {
     /// Records the effects of an event, and passes requests and frames until both sides are silent.
     pub fn exchange(&mut self, mut effects: Vec<Effect>) {
         for _ in 0..FRAMES_MAX {
-            effects.extend(self.state.requests.outgoing.drain(..).map(Effect::Net));
+            let commands = std::mem::take(&mut self.state.requests.outgoing);
             if !self.is_detached {
-                self.send_requests(&effects);
+                self.send_requests(&commands);
             }
+            self.commands.extend(commands);
             self.effects.extend(effects);
             let Some(frame) = self.node.outgoing.pop_front() else {
                 return;
@@ -169,9 +170,9 @@ impl TestClient {
         );
     }
 
-    fn send_requests(&mut self, effects: &[Effect]) {
-        for effect in effects {
-            if let Effect::Net(Command::Ask { re, request, .. }) = effect {
+    fn send_requests(&mut self, commands: &[Command]) {
+        for command in commands {
+            if let Command::Ask { re, request, .. } = command {
                 self.send(*re, request);
             }
         }

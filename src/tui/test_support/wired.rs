@@ -106,15 +106,10 @@ impl Wired {
     /// Passes on the commands of the interface and the frames of the node.
     pub fn flush(&mut self) {
         loop {
-            let mut commands = Vec::new();
-            for effect in self.alice.take_effects() {
-                match effect {
-                    Effect::Net(command) => commands.push(command),
-                    Effect::Bell => self.bells += 1,
-                    _ => {}
-                }
-            }
-            for command in self.alice.state.take_commands(commands) {
+            let (effects, commands) = self.alice.take_output();
+            self.bells += effects.iter().filter(|it| **it == Effect::Bell).count();
+            self.alice.state.tell_client(commands);
+            for command in self.alice.state.take_commands() {
                 self.feed(Input::Command(command));
             }
             let Some(mut next) = self.node.outgoing.pop_front() else {

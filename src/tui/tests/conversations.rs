@@ -505,11 +505,11 @@ fn a_conversation_with_an_unsent_reaction_cannot_be_closed() {
     alice.receive_message(own);
     alice.take_effects();
     alice.submit("/react tada");
-    let reacts = |effect: &Effect| {
-        matches!(effect, Effect::Net(Command::Write(ClientFrame::React { room, .. }))
+    let reacts = |command: &Command| {
+        matches!(command, Command::Write(ClientFrame::React { room, .. })
             if room.to_string() == "@=uidbob")
     };
-    assert!(alice.take_effects().iter().any(reacts));
+    assert!(alice.take_commands().iter().any(reacts));
     alice.submit("/leave");
     assert_eq!(names(&alice), ["lobby", "@bob"]);
 }

@@ -16,7 +16,7 @@ use crossterm::event::KeyCode;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
-use crate::model::event::{Effect, TuiEvent};
+use crate::model::event::TuiEvent;
 use crate::model::room::Membership;
 use crate::model::unsent;
 use crate::test_support::sample_size::sample_size;
@@ -161,16 +161,9 @@ impl Simulation {
     }
 
     fn queue_commands(&mut self) {
-        let commands = self
-            .alice
-            .take_effects()
-            .into_iter()
-            .filter_map(|effect| match effect {
-                Effect::Net(command) => Some(command),
-                _ => None,
-            });
-        self.commands
-            .extend(self.alice.state.take_commands(commands.collect()));
+        let commands = self.alice.take_commands();
+        self.alice.state.tell_client(commands);
+        self.commands.extend(self.alice.state.take_commands());
     }
 
     fn feed_node(&mut self, request: Value) {

@@ -10,9 +10,9 @@ use crate::model::room::Membership;
 use crate::test_support::{TestClient, message, uid};
 
 fn joins(alice: &mut TestClient) -> Vec<RoomRef> {
-    let effects = alice.take_effects().into_iter();
-    let joined = effects.filter_map(|effect| match effect {
-        Effect::Net(Command::Join { room, .. }) => Some(room),
+    let commands = alice.take_commands().into_iter();
+    let joined = commands.filter_map(|command| match command {
+        Command::Join { room, .. } => Some(room),
         _ => None,
     });
     joined.collect()

@@ -118,7 +118,7 @@ fn a_password_that_was_typed_behind_the_command_is_not_remembered() {
     alice.press(KeyCode::Esc);
     alice.press(KeyCode::Up);
     assert!(!alice.screen().contains("sesame"), "{}", alice.screen());
-    let effects = format!("{:?}", alice.take_effects());
+    let effects = format!("{:?}", alice.take_output());
     assert!(!effects.contains("sesame at four"), "{effects}");
 }
 
@@ -134,11 +134,11 @@ fn a_members_name_asks_for_the_password_and_offers_another_name() {
     alice.type_text("sesame at five");
     alice.press(KeyCode::Enter);
     let name = UserName::parse("alice").unwrap();
-    let sign_in = Effect::Net(Command::SignIn {
+    let sign_in = Command::SignIn {
         name,
         password: password("sesame at five"),
-    });
-    assert!(alice.take_effects().contains(&sign_in));
+    };
+    assert!(alice.take_commands().contains(&sign_in));
 
     let wrong = "alice does not sign in with this password";
     name_refused(&mut alice, member_refusal(ErrorCode::BadPassword, wrong));
@@ -177,14 +177,12 @@ fn an_invitation_brings_somebody_into_a_closed_chat() {
     dora.type_text("/code K7QF-2M4Z");
     dora.press(KeyCode::Enter);
     let ticket = TicketCode::parse("K7QF2M4Z").unwrap();
-    let use_ticket = |password: Option<&str>| {
-        Effect::Net(Command::UseTicket {
-            ticket: ticket.clone(),
-            name: UserName::parse("alice").unwrap(),
-            password: password.map(self::password),
-        })
+    let use_ticket = |password: Option<&str>| Command::UseTicket {
+        ticket: ticket.clone(),
+        name: UserName::parse("alice").unwrap(),
+        password: password.map(self::password),
     };
-    assert!(dora.take_effects().contains(&use_ticket(None)));
+    assert!(dora.take_commands().contains(&use_ticket(None)));
     let choose = "choose a password to go with the name";
     name_refused(&mut dora, Refusal::new(ErrorCode::BadPassword, choose));
     assert!(
@@ -194,7 +192,7 @@ fn an_invitation_brings_somebody_into_a_closed_chat() {
     );
     dora.submit(PASSWORD);
     dora.submit(PASSWORD);
-    assert!(dora.take_effects().contains(&use_ticket(Some(PASSWORD))));
+    assert!(dora.take_commands().contains(&use_ticket(Some(PASSWORD))));
 }
 
 #[test]
@@ -228,12 +226,12 @@ fn a_link_with_a_code_can_be_pasted_into_the_name_prompt() {
     );
     alice.handle_event(crate::model::event::TuiEvent::Paste(LINK.to_owned()));
     alice.press(KeyCode::Enter);
-    let uses_code = Effect::Net(Command::UseTicket {
+    let uses_code = Command::UseTicket {
         ticket: TicketCode::parse("K7QF2M4Z").unwrap(),
         name: UserName::parse("alice").unwrap(),
         password: None,
-    });
-    assert!(alice.take_effects().contains(&uses_code));
+    };
+    assert!(alice.take_commands().contains(&uses_code));
 }
 
 fn receive_link(alice: &mut TestClient) {
@@ -326,15 +324,11 @@ fn a_code_takes_the_conversations_of_a_guest_along_and_the_guest_can_come_back()
         assert!(phone.screen().contains("/former"), "{}", phone.screen());
         phone.submit(line);
         let name = UserName::parse("alice").unwrap();
-        assert!(
-            phone
-                .take_effects()
-                .contains(&Effect::Net(Command::UseTicket {
-                    ticket: ticket.clone(),
-                    name,
-                    password: None,
-                }))
-        );
+        assert!(phone.take_commands().contains(&Command::UseTicket {
+            ticket: ticket.clone(),
+            name,
+            password: None,
+        }));
         phone.online_as("zoe", "n1");
     };
     use_code(&mut phone, &format!("/code {code}"));
@@ -353,8 +347,8 @@ fn a_code_takes_the_conversations_of_a_guest_along_and_the_guest_can_come_back()
 
     phone.submit("/former");
     let name = UserName::parse("alice").unwrap();
-    let back = Effect::Net(Command::SignInAgain { name, token });
-    assert!(phone.take_effects().contains(&back));
+    let back = Command::SignInAgain { name, token };
+    assert!(phone.take_commands().contains(&back));
     phone.online("n1");
     assert!(phone.take_effects().contains(&Effect::KeepFormerUser(None)));
     phone.submit("/former");
@@ -400,12 +394,12 @@ fn a_sign_out_during_a_lost_connection_does_not_take_the_rest_of_a_message_for_t
     alice.press(KeyCode::Enter);
     alice.type_text(PASSWORD);
     alice.press(KeyCode::Enter);
-    let mut effects = alice.take_effects();
-    effects.retain(|effect| matches!(effect, Effect::Net(Command::SignIn { .. })));
-    let sign_in = Effect::Net(Command::SignIn {
+    let mut effects = alice.take_commands();
+    effects.retain(|command| matches!(command, Command::SignIn { .. }));
+    let sign_in = Command::SignIn {
         name: UserName::parse("alice").unwrap(),
         password: password(PASSWORD),
-    });
+    };
     assert_eq!(effects, [sign_in]);
 }
 
@@ -422,11 +416,11 @@ fn a_person_signs_in_with_nick_if_the_name_belongs_to_a_member() {
     assert!(screen.contains("bob belongs to somebody"), "{screen}");
     alice.type_text("sesame at five");
     alice.press(KeyCode::Enter);
-    let sign_in = Effect::Net(Command::SignIn {
+    let sign_in = Command::SignIn {
         name: UserName::parse("bob").unwrap(),
         password: password("sesame at five"),
-    });
-    assert!(alice.take_effects().contains(&sign_in));
+    };
+    assert!(alice.take_commands().contains(&sign_in));
 }
 
 #[test]
@@ -439,8 +433,8 @@ fn a_code_that_is_typed_as_a_name_signs_in_and_does_not_become_public() {
     }
     alice.type_text("K7QF2M4Z");
     alice.press(KeyCode::Enter);
-    let effects = alice.take_effects();
-    let uses_code = |effect: &Effect| matches!(effect, Effect::Net(Command::UseTicket { ticket, .. }) if ticket.as_str() == "K7QF2M4Z");
+    let effects = alice.take_commands();
+    let uses_code = |command: &Command| matches!(command, Command::UseTicket { ticket, .. } if ticket.as_str() == "K7QF2M4Z");
     assert!(effects.iter().any(uses_code), "{effects:?}");
 }
 
@@ -457,12 +451,12 @@ fn the_code_of_a_link_signs_in_a_user_whose_former_sign_in_does_not_count_any_mo
         Refusal::new(ErrorCode::BadToken, "sign in again"),
     );
     let password = None;
-    let uses_code = Effect::Net(Command::UseTicket {
+    let uses_code = Command::UseTicket {
         ticket,
         name,
         password,
-    });
-    assert!(alice.take_effects().contains(&uses_code));
+    };
+    assert!(alice.take_commands().contains(&uses_code));
 }
 
 #[test]
@@ -490,10 +484,9 @@ fn the_way_back_to_a_former_user_ends_after_30_days() {
         phone.wait(1);
         phone.take_effects();
         phone.submit("/former");
-        let goes_back =
-            |effect: &Effect| matches!(effect, Effect::Net(Command::SignInAgain { .. }));
+        let goes_back = |command: &Command| matches!(command, Command::SignInAgain { .. });
         assert_eq!(
-            phone.take_effects().iter().any(goes_back),
+            phone.take_commands().iter().any(goes_back),
             is_open,
             "{days}"
         );
@@ -511,8 +504,9 @@ fn a_room_that_was_refused_is_joined_again_after_signing_in_as_somebody_else() {
     });
     guest.take_effects();
     guest.online_as("zoe", "n1");
-    let joins_lobby = |effect: &Effect| matches!(effect, Effect::Net(Command::Join { room, .. }) if *room == lobby);
-    assert!(guest.take_effects().iter().any(joins_lobby));
+    let joins_lobby =
+        |command: &Command| matches!(command, Command::Join { room, .. } if *room == lobby);
+    assert!(guest.take_commands().iter().any(joins_lobby));
 }
 
 #[test]

@@ -45,11 +45,11 @@ fn changes_made_offline_are_sent_with_the_same_nonces_after_a_restart() {
     alice.submit("/edit hello");
     alice.submit("/delete");
     assert!(alice.screen().contains("4 waiting"), "{}", alice.screen());
-    let left = alice.take_effects();
-    let written: Vec<ClientFrame> = left
+    let (left, commands) = alice.take_output();
+    let written: Vec<ClientFrame> = commands
         .iter()
-        .filter_map(|effect| match effect {
-            Effect::Net(chat_client::Command::Write(frame)) => Some(frame.clone()),
+        .filter_map(|command| match command {
+            chat_client::Command::Write(frame) => Some(frame.clone()),
             _ => None,
         })
         .collect();

@@ -8,7 +8,6 @@ use chat_protocol::{
 };
 use crossterm::event::KeyCode;
 
-use crate::model::event::Effect;
 use crate::test_support::{TestClient, user};
 
 fn room_frame(name: &str) -> ServerFrame {
@@ -57,8 +56,8 @@ fn a_room_to_which_somebody_has_added_the_user_opens_behind_the_shown_one() {
     let screen = alice.screen();
     assert!(screen.contains("bob has added you to &leads"), "{screen}");
     let room = RoomRef::parse("&leads").unwrap();
-    let joins = |effect: &Effect| matches!(effect, Effect::Net(Command::Join { room: joined, .. }) if *joined == room);
-    assert!(alice.take_effects().iter().any(joins));
+    let joins = |command: &Command| matches!(command, Command::Join { room: joined, .. } if *joined == room);
+    assert!(alice.take_commands().iter().any(joins));
 }
 
 #[test]

@@ -7,7 +7,6 @@ use chat_protocol::server::{Done, Room};
 use chat_protocol::{ClientFrame, Re, Refusal, RoomRef, ServerFrame, VersionVector};
 use crossterm::event::KeyCode;
 
-use crate::model::event::Effect;
 use crate::test_support::{TestClient, user};
 
 /// Starts in a room that the node created when the user joined it.
@@ -50,8 +49,8 @@ fn a_room_made_by_mistake_is_gone_once_the_node_agrees() {
     // The client must also leave the room. Otherwise it would join the room again on its next connection, and the node
     // would create it again.
     let room = RoomRef::parse("opps").unwrap();
-    let leave = Effect::Net(Command::Leave { room });
-    assert!(alice.take_effects().contains(&leave));
+    let leave = Command::Leave { room };
+    assert!(alice.take_commands().contains(&leave));
 }
 
 #[test]
@@ -63,8 +62,8 @@ fn text_typed_before_the_removal_is_confirmed_keeps_the_room() {
     alice.receive_answer(re, ServerFrame::Ok(Done::default()));
     assert!(alice.screen().contains("wait, this is the one"));
     assert!(alice.screen().contains("#opps is created again"));
-    let is_join = |effect: &Effect| matches!(effect, Effect::Net(Command::Join { .. }));
-    assert!(alice.take_effects().iter().any(is_join));
+    let is_join = |command: &Command| matches!(command, Command::Join { .. });
+    assert!(alice.take_commands().iter().any(is_join));
 }
 
 #[test]

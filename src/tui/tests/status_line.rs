@@ -185,6 +185,8 @@ fn the_whole_sentence_about_a_server_that_is_too_old_is_shown_and_the_message_wa
     let mut alice = TestClient::new(80, 24);
     alice.submit("hello");
     let too_old = chat_protocol::version::check_server("chat/0.6.9").unwrap_err();
+    let reason = too_old.clone();
+    alice.client_event(chat_client::ClientEvent::TooOld { reason });
     for reason in [too_old, "connection refused".to_owned()] {
         let retry_in = std::time::Duration::from_secs(1);
         alice.client_event(chat_client::ClientEvent::Offline { reason, retry_in });

@@ -10,7 +10,7 @@ use serde_json::json;
 
 use crate::input::keymap::{Keymap, Rebinding};
 use crate::layout;
-use crate::model::event::{Effect, TuiEvent};
+use crate::model::event::TuiEvent;
 use crate::model::state::Overlay;
 use crate::test_support::{TestClient, message, user};
 use crate::tests::monitoring::{admin_story, receive_stats, stats};
@@ -150,7 +150,7 @@ fn the_switcher_filters_while_typing_and_enter_opens_the_entry() {
         room: RoomRef::parse("garden").unwrap(),
         limit: Some(100),
     };
-    assert!(alice.take_effects().contains(&Effect::Net(join)));
+    assert!(alice.take_commands().contains(&join));
     assert_eq!(shown_room(&alice), "garden");
 }
 

@@ -143,9 +143,9 @@ fn update(message: &Message, seq: u64, field: &str, content: Value) -> Value {
     with(frame, field, content)
 }
 
-fn joins(effects: Vec<Effect>) -> Vec<(String, usize)> {
-    let joins = effects.into_iter().filter_map(|effect| match effect {
-        Effect::Net(Command::Join { room, limit }) => Some((room.to_string(), limit?)),
+fn joins(commands: Vec<Command>) -> Vec<(String, usize)> {
+    let joins = commands.into_iter().filter_map(|command| match command {
+        Command::Join { room, limit } => Some((room.to_string(), limit?)),
         _ => None,
     });
     joins.collect()

@@ -204,11 +204,16 @@ fn a_refused_edit_is_reported_even_while_reading_older_messages() {
         .messages_newest_first()
         .find(|m| m.from == "alice");
     let id = at.unwrap().id.clone();
-    let effects = crate::writing::sending::edit(&mut alice.state, id, "no").unwrap();
-    let nonce = effects.iter().find_map(|effect| match effect {
-        Effect::Net(Command::Write(ClientFrame::Edit { nonce, .. })) => nonce.clone(),
-        _ => None,
-    });
+    crate::writing::sending::edit(&mut alice.state, id, "no").unwrap();
+    let nonce = alice
+        .state
+        .requests
+        .outgoing
+        .iter()
+        .find_map(|command| match command {
+            Command::Write(ClientFrame::Edit { nonce, .. }) => nonce.clone(),
+            _ => None,
+        });
     alice.client_event(ClientEvent::Failed {
         nonce: nonce.unwrap(),
         error: ErrorFrame {

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use chat_client::ClientEvent;
-use chat_client::says_too_old;
 use chat_protocol::Re;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::server::{ErrorFrame, Role, Session};
@@ -50,10 +49,6 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
             }
             let wait_us = i64::try_from(retry_in.as_micros()).unwrap_or(i64::MAX);
             let retry_at = Ts(state.now.0.saturating_add(wait_us));
-            // The bottom line has no room for the sentence, and would soon show the failure at the next address.
-            if says_too_old(&reason) {
-                state.flash_news(reason.clone());
-            }
             let reason = match &state.link {
                 // If the client has never been connected, the user may have mistyped the address, so the message shows
                 // the address.
@@ -64,6 +59,8 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
             };
             disconnected(state, ConnectionState::Offline { reason, retry_at });
         }
+        // The status line has no room for the sentence, and would soon show the failure at the next address.
+        ClientEvent::TooOld { reason } => state.flash_news(reason),
         ClientEvent::Closed { reason } => disconnected(state, ConnectionState::Closed { reason }),
         ClientEvent::Frame(response) => return node_frames::handle(state, *response),
         ClientEvent::Token(uid, verdict) => return other_server::judged(state, &uid, verdict),
@@ -161,7 +158,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     counts::session_started(state);
     crate::people::team::keep_full_name(state);
     if is_other_user {
-        effects.extend(membership::retry_refused(state));
+        membership::retry_refused(state);
     }
     for room in &session.rooms {
         effects.extend(membership::enter(state, room));
@@ -193,22 +190,6 @@ fn announce_session(state: &mut State, session: &Session, is_first: bool) {
         None => format!("connected to {node}"),
     };
     state.flash_news(text);
-}
-
-/// Handles the move of the session to another node by a web bridge, while the connection to the bridge stays open.
-pub(super) fn moved(state: &mut State, to: String) {
-    let ConnectionState::Online { node, .. } = &mut state.link else {
-        return;
-    };
-    let before = std::mem::replace(node, to.clone());
-    let is_another = before != to;
-    if is_another {
-        state.flash_news(format!("moved from {before} to {to}"));
-    }
-    state.last_node = Some(to);
-    refresh::session_resumed(state, is_another);
-    counts::session_started(state);
-    read_marker::resend_markers(state, is_another);
 }
 
 /// Clears the read markers and the loaded direct messages, because the new session belongs to another user.

@@ -177,7 +177,7 @@ pub(crate) fn update_with_file_event(state: &mut State, event: FileEvent) -> Vec
 fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     effects.extend(switcher::accept_waiting(state));
     effects.extend(places::join_due(state));
-    effects.extend(crate::rooms::room_states::close_archived(state));
+    crate::rooms::room_states::close_archived(state);
     sync::follow_up(state);
     pinned_files::follow_up(state);
     showing::follow_up(state);
@@ -424,11 +424,12 @@ fn submit_name(state: &mut State) -> Vec<Effect> {
         && let Ok(name) = UserName::parse(text.trim())
     {
         state.overlay = Overlay::None;
-        return vec![Effect::Net(Command::UseTicket {
+        state.tell_client([Command::UseTicket {
             ticket,
             name,
             password: None,
-        })];
+        }]);
+        return Vec::new();
     }
     // In the composer, `/nick NAME` and `/signin NAME` choose a name, so people type them into the name prompt too.
     let name = text.trim();
@@ -439,7 +440,8 @@ fn submit_name(state: &mut State) -> Vec<Effect> {
     match UserName::parse(name.trim()) {
         Ok(name) => {
             state.overlay = Overlay::None;
-            vec![Effect::Net(Command::Name(name))]
+            state.tell_client([Command::Name(name)]);
+            Vec::new()
         }
         Err(refusal) => {
             if let Overlay::Name { why, .. } = &mut state.overlay {

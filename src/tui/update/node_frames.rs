@@ -4,21 +4,19 @@ use chat_client::fitness_text::fitness_notice;
 use chat_protocol::accounts::Access;
 use chat_protocol::{Re, Response, ServerFrame};
 
-use super::{
-    attention_sync, client_events, incoming, responses, retention, room_answers, user_activity,
-};
+use super::{attention_sync, incoming, responses, retention, room_answers, user_activity};
 use crate::controls::switcher;
 use crate::dialogs::{answers, factor_prompt};
 use crate::model::event::Effect;
 use crate::model::room::Membership;
 use crate::model::state::asking::{Handler, Pending};
 use crate::model::state::requests::ListPurpose;
-use crate::model::state::{Overlay, State};
+use crate::model::state::{ConnectionState, Overlay, State};
 use crate::model::timeline::HistoryEdge;
 use crate::monitor;
 use crate::notifications::settings;
 use crate::people::{directory, members, notify, team};
-use crate::reading::{refresh, unread};
+use crate::reading::{read_marker, refresh, unread};
 use crate::rooms::{private_rooms, quotes, room_states};
 use crate::threads::summaries;
 use crate::unread::counts;
@@ -59,7 +57,7 @@ fn notice(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
             state.is_secure = connect.secure;
             state.shell.is_chat_open = connect.access == Access::Open;
         }
-        ServerFrame::Session(session) => client_events::moved(state, session.node),
+        ServerFrame::Session(session) => moved(state, session.node),
         ServerFrame::SecondFactorNeeded { setup } => {
             factor_prompt::needed(state, setup.map(|setup| *setup));
         }
@@ -183,6 +181,22 @@ pub(super) fn answer(
         switcher::apply_rooms(state, &rooms);
     }
     effects
+}
+
+/// Handles the move of the session to another node by a web bridge, while the connection to the bridge stays open.
+fn moved(state: &mut State, to: String) {
+    let ConnectionState::Online { node, .. } = &mut state.link else {
+        return;
+    };
+    let before = std::mem::replace(node, to.clone());
+    let is_another = before != to;
+    if is_another {
+        state.flash_news(format!("moved from {before} to {to}"));
+    }
+    state.last_node = Some(to);
+    refresh::session_resumed(state, is_another);
+    counts::session_started(state);
+    read_marker::resend_markers(state, is_another);
 }
 
 fn remind_of_sign_on(state: &mut State, frame: &ServerFrame, is_due: bool) {

@@ -84,13 +84,14 @@ fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {
         state.show_flash(format!(
             "#{room} is created again: you have unsent text there"
         ));
-        return vec![membership::join(&mut state.rooms[at], &name)];
+        membership::join(state, at, &name);
+        return Vec::new();
     }
     membership::close(state, at, None);
-    let mut effects = vec![state.save_outbox(), state.save_rooms()];
+    let effects = vec![state.save_outbox(), state.save_rooms()];
     // Without `Command::Leave`, the network client would rejoin the room on the next connection, which would recreate
     // it.
-    effects.push(Effect::Net(Command::Leave { room: name }));
+    state.tell_client([Command::Leave { room: name }]);
     state.show_flash(format!("#{room} is removed"));
     effects
 }

@@ -19,7 +19,7 @@ impl OutboxEntry {
     }
 
     /// Returns `None` while the message waits for its files.
-    fn send_effect(&mut self, files: &mut Files, now: Ts) -> Option<Effect> {
+    fn write_command(&mut self, files: &mut Files, now: Ts) -> Option<Command> {
         if let (Some(files), OutboxContent::Message { text, .. }) =
             (files.of_message_mut(&self.nonce), &mut self.what)
         {
@@ -42,7 +42,7 @@ impl OutboxEntry {
             },
             OutboxContent::Change { change } => change.frame(room, nonce),
         };
-        Some(Effect::Net(Command::Write(frame)))
+        Some(Command::Write(frame))
     }
 }
 
@@ -107,10 +107,9 @@ pub(crate) fn submit_as(
         failed: None,
         what,
     };
-    let write = own.send_effect(&mut state.files, state.now);
+    let write = own.write_command(&mut state.files, state.now);
     state.unsent.push(own);
-    let effects = write.into_iter().chain([state.save_outbox()]).collect();
-    Ok(hold_until_first_session(state, effects))
+    Ok(send_and_save(state, write))
 }
 
 /// Submits a message or a change in any room, and joins that room if necessary.
@@ -134,11 +133,10 @@ pub(crate) fn submit_in_their_rooms(
 ) -> Vec<Effect> {
     let writes = entries.iter_mut();
     let writes =
-        Vec::from_iter(writes.filter_map(|own| own.send_effect(&mut state.files, state.now)));
+        Vec::from_iter(writes.filter_map(|own| own.write_command(&mut state.files, state.now)));
     state.unsent.extend(entries);
-    let mut effects = membership::open_outbox_rooms(state);
-    effects.extend(writes.into_iter().chain([state.save_outbox()]));
-    hold_until_first_session(state, effects)
+    membership::open_outbox_rooms(state);
+    send_and_save(state, writes)
 }
 
 /// Sends the messages whose files have all been uploaded by now.
@@ -146,7 +144,7 @@ pub(crate) fn send_uploaded(state: &mut State) -> Vec<Effect> {
     let Some(me) = &state.me else {
         return Vec::new();
     };
-    let mut effects = Vec::new();
+    let mut writes = Vec::new();
     let mut has_failed = false;
     for own in state.unsent.iter_mut().filter(|own| own.failed.is_none()) {
         if state
@@ -157,16 +155,16 @@ pub(crate) fn send_uploaded(state: &mut State) -> Vec<Effect> {
             continue;
         }
         if own.uid.as_ref() == Some(&me.uid) {
-            effects.extend(own.send_effect(&mut state.files, state.now));
+            writes.extend(own.write_command(&mut state.files, state.now));
         } else {
             own.failed = Some("you are another user now".to_owned());
         }
         has_failed |= own.failed.is_some();
     }
-    if has_failed || !effects.is_empty() {
-        effects.push(state.save_outbox());
+    if !has_failed && writes.is_empty() {
+        return Vec::new();
     }
-    effects
+    send_and_save(state, writes)
 }
 
 /// Marks a message as failed before any node has seen it.
@@ -182,22 +180,21 @@ pub(crate) fn fail(state: &mut State, nonce: &Nonce, why: String) -> Vec<Effect>
 pub fn resend(state: &mut State, wanted: impl Fn(&OutboxEntry) -> bool) -> Vec<Effect> {
     let room = state.room().map(|room| room.name.clone());
     let uid = state.me.as_ref().map(|me| me.uid.clone());
-    let mut effects = Vec::new();
+    let mut writes = Vec::new();
     for own in &mut state.unsent {
         if own.failed.is_some() && Some(&own.room) == room.as_ref() && wanted(own) {
             own.failed = None;
             // Before the first sign-in of this run, `uid` is `None`, so keep the author's id that was saved with the
             // entry.
             own.uid = uid.clone().or(own.uid.take());
-            effects.extend(own.send_effect(&mut state.files, state.now));
+            writes.extend(own.write_command(&mut state.files, state.now));
         }
     }
-    if effects.is_empty() {
+    if writes.is_empty() {
         state.show_flash("there are no failed messages here");
-        return effects;
+        return Vec::new();
     }
-    effects.push(state.save_outbox());
-    hold_until_first_session(state, effects)
+    send_and_save(state, writes)
 }
 
 /// Drops the shown room's failed outbox entries for which `dropped` returns true, and tells the user how many.
@@ -217,13 +214,13 @@ pub fn discard(state: &mut State, dropped: impl Fn(&OutboxEntry) -> bool) -> Vec
     vec![state.save_outbox()]
 }
 
-/// Holds back new outbox entries until the first sign-in, by removing their send commands from `effects`. At sign-in,
-/// [`send_all`] sends the whole outbox in order, so that the entries of earlier runs go first.
-fn hold_until_first_session(state: &State, mut effects: Vec<Effect>) -> Vec<Effect> {
-    if state.me.is_none() {
-        effects.retain(|effect| !matches!(effect, Effect::Net(Command::Write(_))));
+/// Before the first sign-in, it only saves the outbox. At sign-in, [`send_all`] sends the whole outbox in order, so that
+/// the entries of earlier runs go first.
+fn send_and_save(state: &mut State, writes: impl IntoIterator<Item = Command>) -> Vec<Effect> {
+    if state.me.is_some() {
+        state.tell_client(writes);
     }
-    effects
+    vec![state.save_outbox()]
 }
 
 /// Sends all entries, oldest first. The client calls this when the first session starts.
@@ -232,7 +229,9 @@ fn hold_until_first_session(state: &State, mut effects: Vec<Effect>) -> Vec<Effe
 /// are marked as failed, so that the user decides whether to resend them: nodes deduplicate only messages of the same
 /// author, so resending could create a duplicate.
 pub fn send_all(state: &mut State) -> Vec<Effect> {
-    let mut effects = membership::open_outbox_rooms(state);
+    membership::open_outbox_rooms(state);
+    let mut effects = Vec::new();
+    let mut writes = Vec::new();
     let uid = state.me.as_ref().map(|me| me.uid.clone());
     let is_anothers = |own: &OutboxEntry| own.uid.is_some() && own.uid != uid;
     let before = state.unsent.len();
@@ -248,8 +247,9 @@ pub fn send_all(state: &mut State) -> Vec<Effect> {
             own.failed = Some("you are another user now".to_owned());
         } else if own.failed.is_none() {
             own.uid.clone_from(&uid);
-            effects.extend(own.send_effect(&mut state.files, state.now));
+            writes.extend(own.write_command(&mut state.files, state.now));
         }
     }
+    state.tell_client(writes);
     effects
 }

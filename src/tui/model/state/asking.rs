@@ -21,8 +21,8 @@ const NODE_TOO_OLD: &str = "this node is too old for that: ask the operator to u
 /// The requests on their way to the node and back.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Requests {
-    /// The commands for the network client, such as all requests. The runtime sends them after the effects of the same
-    /// event.
+    /// The commands for the network client, such as all requests, in the order in which the handlers have given
+    /// them. The runtime sends them after it has run the effects of the same event.
     pub outgoing: Vec<Command>,
     /// By request id. The network client answers each request, or reports it as unanswered.
     pub pending: HashMap<i64, Pending>,
@@ -123,6 +123,11 @@ impl State {
         self.push_request(request.into(), None);
     }
 
+    /// Queues commands for the network client.
+    pub(crate) fn tell_client(&mut self, commands: impl IntoIterator<Item = Command>) {
+        self.requests.outgoing.extend(commands);
+    }
+
     /// Returns the request's id.
     fn push_request(&mut self, request: ClientFrame, priority: Option<Priority>) -> i64 {
         let re = self.next_request_id;
@@ -135,8 +140,8 @@ impl State {
         re
     }
 
-    /// Returns all commands for the network client after an event. `of_effects` are those among its effects.
-    pub(crate) fn take_commands(&mut self, of_effects: Vec<Command>) -> Vec<Command> {
+    /// Returns all commands for the network client after an event.
+    pub(crate) fn take_commands(&mut self) -> Vec<Command> {
         let shown = self
             .rooms
             .get(self.active)
@@ -144,7 +149,6 @@ impl State {
         let requests = &mut self.requests;
         let has_moved = requests.shown.replace(shown.clone()).as_ref() != Some(&shown);
         let mut commands = Vec::from_iter(has_moved.then_some(Command::Show(shown)));
-        commands.extend(of_effects);
         commands.append(&mut requests.outgoing);
         commands
     }

@@ -26,7 +26,7 @@ fn the_shown_room_is_joined_first_and_the_others_load_little() {
     let mut alice = connected(&["lobby", "dev"]);
     alice.counted(json!([entry("ops", 1000, 2, None)]), 1);
     assert_eq!(
-        joins(alice.take_effects()),
+        joins(alice.take_commands()),
         [("lobby", 100), ("dev", 1), ("ops", 1)].map(|(room, limit)| (room.to_owned(), limit))
     );
     alice.sees("!2 999+");
@@ -222,12 +222,12 @@ fn mentioned_in_dev() -> TestClient {
 #[test]
 fn a_mention_in_another_room_rings_and_opening_the_room_joins_it() {
     let mut alice = mentioned_in_dev();
-    let effects = alice.take_effects();
+    let (effects, commands) = alice.take_output();
     assert!(effects.contains(&Effect::Bell));
-    assert_eq!(joins(effects), []);
+    assert_eq!(joins(commands), []);
 
     alice.alt(KeyCode::Char('a'));
-    assert_eq!(joins(alice.take_effects()), [("dev".to_owned(), 100)]);
+    assert_eq!(joins(alice.take_commands()), [("dev".to_owned(), 100)]);
     alice.joined("dev", Vec::new(), false);
     assert_eq!(alice.request("add_member").unwrap()["room"], "dev");
 }

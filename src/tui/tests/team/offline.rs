@@ -36,6 +36,17 @@ fn with_copy(retention: Option<u32>) -> TestClient {
     alice
 }
 
+#[test]
+fn only_a_lasting_refusal_deletes_the_copy() {
+    for (code, is_kept) in [("unavailable", true), ("forbidden", false)] {
+        let mut alice = with_copy(None);
+        alice.hear(json!({"type": "offline_copy_changed"}));
+        alice.wait(5);
+        alice.refuse("offline_copy", code, "no");
+        assert_eq!(alice.state.offline.copy.stamp.is_some(), is_kept, "{code}");
+    }
+}
+
 /// Returns a client that starts with the copy of `before`, and finds no server.
 fn restarted(before: &TestClient) -> TestClient {
     let mut client = TestClient::new(80, 24).holding(&["offline_copy", "unread"]);
@@ -163,8 +174,8 @@ fn a_failed_sign_in_at_another_server_leads_back_to_the_copy() {
         error: chat_protocol::server::ErrorFrame::from(refusal),
     });
     alice.ctrl('c');
-    let retry = Effect::Net(chat_client::Command::Retry);
-    assert_eq!(alice.take_effects().last(), Some(&retry));
+    let retry = chat_client::Command::Retry;
+    assert_eq!(alice.take_commands().last(), Some(&retry));
     alice.sees("all is calm");
 }
 
@@ -227,7 +238,7 @@ fn an_unjoined_room_is_checked_every_five_minutes_even_after_an_error() {
         assert_eq!(alice.request("offline_copy"), None);
         alice.wait(10);
         alice.refuse("offline_copy", "forbidden", "no");
-        assert_eq!(alice.state.offline.copy.rooms.len(), 1);
+        assert!(alice.state.offline.copy.rooms.is_empty());
     }
 }
 

@@ -35,8 +35,8 @@ fn a_renamed_room_keeps_its_messages_its_draft_and_what_is_unsent() {
     alice.submit("on its way");
     alice.type_text("half a thought");
     alice.hear(room_state("design", &["desgin"], false));
-    let follows = |effect: &Effect| matches!(effect, Effect::Net(Command::FollowRename { .. }));
-    assert!(alice.take_effects().iter().any(follows));
+    let follows = |command: &Command| matches!(command, Command::FollowRename { .. });
+    assert!(alice.take_commands().iter().any(follows));
     alice.hear(json!({"type": "expelled", "room": "desgin", "now": "design"}));
     for text in [
         "#desgin is called #design now",
@@ -96,4 +96,25 @@ fn an_external_member_is_marked_at_their_messages_and_where_one_writes() {
     alice.hear(json!({"type": "directory", "people": [bob], "apps": []}));
     alice.sees("bob external");
     alice.sees("external members read this: bob");
+}
+
+#[test]
+fn the_read_marker_of_an_archived_room_leaves_before_the_client_does() {
+    let mut alice = in_desgin();
+    alice.hear(room_state("desgin", &[], true));
+    alice.take_commands();
+    alice.state.find("desgin").unwrap().read_lost = true;
+    alice.submit("/join lobby");
+    let order = alice
+        .take_commands()
+        .into_iter()
+        .filter_map(|command| match command {
+            Command::Ask {
+                request: ClientFrame::Read { room, .. } | ClientFrame::ReadUpTo { room, .. },
+                ..
+            } if room.to_string() == "desgin" => Some("read"),
+            Command::Leave { .. } => Some("leave"),
+            _ => None,
+        });
+    assert_eq!(Vec::from_iter(order), ["read", "leave"]);
 }

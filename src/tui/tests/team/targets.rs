@@ -99,7 +99,7 @@ fn a_typo_creates_nothing_and_the_next_line_stays_out_of_the_lobby() {
         assert_eq!(offered, case["offers"].as_str(), "{case}");
         alice.submit("resigning");
         assert_eq!(alice.pending_messages(0), [], "{case}");
-        assert_eq!(joins(alice.take_effects()), [], "{case}");
+        assert_eq!(joins(alice.take_commands()), [], "{case}");
     }
 }
 
@@ -112,7 +112,7 @@ fn a_second_enter_creates_a_room_and_one_that_exists_needs_none() {
     alice.node.room("tea");
     alice.submit("/join tea");
     assert_eq!(
-        joins(alice.take_effects()),
+        joins(alice.take_commands()),
         [("depolys".to_owned(), 100), ("tea".to_owned(), 100)]
     );
 }

@@ -21,10 +21,7 @@ fn a_guest_with_a_full_name_becomes_the_owner_after_choosing_a_password() {
     noor.state.ask_name("", "Your name");
     noor.submit("Noor Haddad");
     let name = chat_protocol::UserName::parse("noor.haddad").unwrap();
-    assert!(
-        noor.take_effects()
-            .contains(&Effect::Net(Command::Name(name)))
-    );
+    assert!(noor.take_commands().contains(&Command::Name(name)));
     noor.online_as("noor.haddad", "n1");
     noor.enter_lobby(Vec::new(), false);
     use_owner_code(&mut noor);

@@ -62,8 +62,9 @@ fn an_invited_person_who_types_a_full_name_gets_a_proposal_and_keeps_the_full_na
 
     client.press(KeyCode::Enter);
     let noor = UserName::parse("noor.haddad").unwrap();
-    let is_noor = |effect: &Effect| matches!(effect, Effect::Net(Command::UseTicket { name, .. }) if *name == noor);
-    assert!(client.take_effects().iter().any(is_noor));
+    let is_noor =
+        |command: &Command| matches!(command, Command::UseTicket { name, .. } if *name == noor);
+    assert!(client.take_commands().iter().any(is_noor));
 
     let session = json!({"user": noor, "uid": uid("noor"), "guest": false, "role": "user", "token": "t", "node": "n1"});
     let session = serde_json::from_value(session).unwrap();
