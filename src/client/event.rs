@@ -150,47 +150,96 @@ pub enum Priority {
 pub enum ClientEvent {
     /// The client is connecting to the address `node`. `attempt` counts the attempts since the last session, this one
     /// included.
-    Connecting { node: String, attempt: u32 },
+    Connecting {
+        /// The address of the node.
+        node: String,
+        /// The number of this attempt.
+        attempt: u32,
+    },
     /// The session is open; `session.node` is the node's name.
     Online {
+        /// The node's answer to the sign-in.
         session: Box<Session>,
+        /// The address of the node.
         address: String,
     },
     /// The node refused this name, and the client waits for [`Command::Name`]. If the error is `name_taken`,
     /// `error.suggestion` holds a free name. If `error.member` is true, the name belongs to a user with a password, and
     /// [`Command::SignIn`] is possible too.
-    NameRefused { name: UserName, error: ErrorFrame },
+    NameRefused {
+        /// The refused name.
+        name: UserName,
+        /// The node's refusal.
+        error: ErrorFrame,
+    },
     /// A server has not accepted this user's token. The event that says how the client goes on follows.
     Token(Uid, TokenVerdict),
     /// The server's key or certificate is not trusted. [`ClientEvent::Offline`] follows with the reason.
     Distrusted,
     /// The server is too old for this client, so waiting does not help. [`ClientEvent::Offline`] follows with the same
     /// reason.
-    TooOld { reason: String },
+    TooOld {
+        /// The reason, for people.
+        reason: String,
+    },
     /// The connection is lost or could not be opened. If `retry_in` is zero, the client tries the next node at once.
-    Offline { reason: String, retry_in: Duration },
+    Offline {
+        /// The reason, for people.
+        reason: String,
+        /// The time until the next attempt.
+        retry_in: Duration,
+    },
     /// A node has ended the session for good (`kicked`, `banned`, `quit`). No event follows.
-    Closed { reason: String },
+    Closed {
+        /// The reason, for people.
+        reason: String,
+    },
     /// A frame from the server: a new event, the response to a `join`, or the response to a [`Command::Ask`].
     Frame(Box<Response>),
     /// The client has now reported all events that it had missed in this room.
-    CaughtUp { room: RoomRef },
+    CaughtUp {
+        /// The room.
+        room: RoomRef,
+    },
     /// The node has stored a message. If that node is cut off from the others, the client sends the message again at
     /// the next node, and reports it a second time with the same nonce.
     Sent(Sent),
     /// The node has stored an edit, a deletion, a reaction or a topic. `place` is the position of this event in the
     /// node's event log.
-    Done { nonce: Nonce, place: Option<Place> },
+    Done {
+        /// The nonce of the write.
+        nonce: Nonce,
+        /// The position of the event.
+        place: Option<Place>,
+    },
     /// A node cannot store a message, an edit or another write at present, for the reason in `error`. The client sends
     /// the write again later, or to another node.
-    PutOff { nonce: Nonce, error: ErrorFrame },
+    PutOff {
+        /// The nonce of the write.
+        nonce: Nonce,
+        /// The node's refusal.
+        error: ErrorFrame,
+    },
     /// A node has refused a message, an edit or another write for good. The client does not send it again.
-    Failed { nonce: Nonce, error: ErrorFrame },
+    Failed {
+        /// The nonce of the write.
+        nonce: Nonce,
+        /// The node's refusal.
+        error: ErrorFrame,
+    },
     /// The node does not let the client join the room.
-    JoinRefused { room: RoomRef, error: ErrorFrame },
+    JoinRefused {
+        /// The room.
+        room: RoomRef,
+        /// The node's refusal.
+        error: ErrorFrame,
+    },
     /// This [`Command::Ask`] gets no response, usually because there is no connection, or because the connection was
     /// lost.
-    Unanswered { re: i64 },
+    Unanswered {
+        /// The id of the request.
+        re: i64,
+    },
 }
 
 impl ClientEvent {

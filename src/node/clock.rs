@@ -67,6 +67,7 @@ pub struct NodeClock {
 }
 
 impl NodeClock {
+    /// Creates a clock that begins at the machine's time.
     pub fn start() -> NodeClock {
         NodeClock::start_wrong(0)
     }
@@ -291,11 +292,6 @@ impl NodeClock {
     /// Returns the number of clocks that determine the time, this node's included.
     pub fn clock_count(&self) -> usize {
         self.clock_count.load(Ordering::Acquire)
-    }
-
-    /// Returns a warning if the wall clock is far from the node's time.
-    pub fn alarm(&self) -> Option<String> {
-        self.machine_alarm().map(|alarm| alarm.text)
     }
 
     fn elapsed(&self) -> Duration {

@@ -23,6 +23,7 @@ pub struct Config {
     /// which of this node's events the peers may have received. If the store lacks any of them, the node starts a new
     /// event log. The folder is `/dev/shm`, except in tests.
     pub marks: PathBuf,
+    /// The secret that all nodes and bridges of the cluster share.
     pub secret: Secret,
     /// Number of nodes, this one included, that must have an event on stable storage before it is acknowledged. If
     /// fewer nodes are reachable, the node acknowledges with fewer copies.

@@ -85,6 +85,7 @@ pub struct Node {
     pub listen: SocketAddr,
     /// The address for other nodes.
     pub peer: Option<SocketAddr>,
+    /// The node's name, such as `n1`.
     pub name: String,
     shared: Arc<Shared>,
     /// The node's permanent tasks: accepting clients, publishing events, and periodic work.
@@ -209,6 +210,7 @@ impl Node {
         backlog.is_some_and(|backlog| backlog.overdue().is_some() && !backlog.is_stuck)
     }
 
+    /// Returns how much of the disk the node uses, and how much it keeps free.
     pub fn space(&self) -> Space {
         let store = self.shared.store.figures();
         let files = &self.shared.files;

@@ -50,23 +50,46 @@ const FIRST_CONTACT_MAX: Duration = Duration::from_millis(500);
 /// Why a node does not start: one line for the person who starts it.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
+    /// Another program listens at the address for clients.
     #[error("port {} is in use ({address}): stop what uses it, or name another with --listen", address.port())]
-    PortInUse { address: SocketAddr },
+    PortInUse {
+        /// The configured address.
+        address: SocketAddr,
+    },
+    /// The system refuses the address for clients for another reason.
     #[error("cannot listen on {address}: {reason}; name another address with --listen")]
     CannotListen {
+        /// The configured address.
         address: SocketAddr,
+        /// The cause, as the system or the database gives it.
         reason: io::Error,
     },
+    /// The engine has refused to start.
     #[error(transparent)]
     Engine(#[from] EngineError),
+    /// The data folder cannot be used.
     #[error(transparent)]
     Store(#[from] StoreError),
+    /// The database cannot be opened.
     #[error("cannot open the database in {}: {reason}; is the disk full, or failing?", folder.display())]
-    Log { folder: PathBuf, reason: String },
+    Log {
+        /// The data folder.
+        folder: PathBuf,
+        /// The cause, as the system or the database gives it.
+        reason: String,
+    },
+    /// The file with the administrator's token cannot be read or written.
     #[error("cannot keep the administrator's token in {}: {reason}", path.display())]
-    AdminToken { path: PathBuf, reason: io::Error },
+    AdminToken {
+        /// The file.
+        path: PathBuf,
+        /// The cause, as the system or the database gives it.
+        reason: io::Error,
+    },
+    /// The key for the connections of clients cannot be created.
     #[error(transparent)]
     Tls(#[from] KeyCreationError),
+    /// The system gives no random numbers.
     #[error("the system gives no random numbers: {0}")]
     NoRandom(String),
 }

@@ -40,6 +40,7 @@ pub struct Fact {
     /// The decisions that were stored on the node when it made this one: for each origin, the highest `seq`.
     #[serde(default, skip_serializing_if = "VersionVector::is_empty")]
     pub knew: VersionVector,
+    /// The author, with the right by which they have decided.
     pub by: Author,
     /// A reason, in the author's words.
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -142,6 +143,7 @@ impl Fact {
         self.knew.covers(&other.origin, other.seq)
     }
 
+    /// Returns whether each of the two facts was made without knowledge of the other.
     pub fn is_concurrent_with(&self, other: &Fact) -> bool {
         let is_same = self.origin == other.origin && self.seq == other.seq;
         !is_same && !self.knew(other) && !other.knew(self)

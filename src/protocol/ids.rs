@@ -49,6 +49,7 @@ macro_rules! text_id {
                 check(text).map(|()| $name(text.into()))
             }
 
+            /// Returns the id as text.
             pub fn as_str(&self) -> &str {
                 &self.0
             }
@@ -173,6 +174,7 @@ impl MessageId {
         Uid(self.0.split_once('.').expect("checked when made").0.into())
     }
 
+    /// Returns the nonce with which the author has sent the message.
     pub fn nonce(&self) -> Nonce {
         Nonce(self.0.split_once('.').expect("checked when made").1.into())
     }
@@ -186,6 +188,7 @@ impl MessageId {
 pub struct VersionVector(Entries);
 
 impl VersionVector {
+    /// Creates a vector that covers no event.
     pub fn new() -> VersionVector {
         VersionVector::default()
     }
@@ -218,14 +221,17 @@ impl VersionVector {
         }
     }
 
+    /// Returns each log with the last event that the vector covers.
     pub fn iter(&self) -> impl Iterator<Item = (&Origin, Seq)> {
         self.0.iter()
     }
 
+    /// Returns the number of logs.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
+    /// Returns whether the vector names no log.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

@@ -54,6 +54,7 @@ pub struct RoomName(Arc<str>);
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(type = "string"))]
 pub enum RoomRef {
+    /// A public room, such as `lobby`.
     Room(RoomName),
     /// `@bob`: the direct conversation with the user who currently has that name.
     Direct(UserName),
@@ -67,7 +68,9 @@ pub enum RoomRef {
 /// `@` and both users' ids, with the smaller id first so that each conversation has only one key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum RoomKey {
+    /// A public or private room.
     Room(RoomName),
+    /// A direct conversation between these two users.
     Direct(Uid, Uid),
 }
 
@@ -98,6 +101,7 @@ impl UserName {
         }
     }
 
+    /// Returns the name as text.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -209,6 +213,7 @@ impl RoomName {
         stored_encoding::encode(&self.0)
     }
 
+    /// Returns the name as text.
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -29,6 +29,7 @@
 //! # }
 //! ```
 
+pub use chat_node::config::PeerPort;
 pub use chat_node::{Config, Node, StartError, Tuning};
 
 /// Links nodes by a transport of your own.
@@ -88,6 +89,7 @@ pub mod replicator {
 /// The data that an engine exchanges with the node's store.
 pub mod store {
     pub use chat_node::store::{
-        BeforeCommit, Committed, Ingested, Outcome, SoftPage, SoftRow, StoreError, WriteReceipt,
+        BeforeCommit, Clock, Committed, Ingested, Outcome, SoftPage, SoftRow, StoreError,
+        UpdateKind, WriteReceipt,
     };
 }

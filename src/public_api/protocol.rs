@@ -19,8 +19,9 @@ pub use chat_protocol::health::{Alarm, AlarmKind, AlarmLevel};
 pub use chat_protocol::peer::Incarnation;
 pub use chat_protocol::public_url::PublicUrl;
 pub use chat_protocol::{
-    Body, ClientFrame, ErrorCode, Event, MessageId, Nonce, Origin, Re, Refusal, Request, Response,
-    RoomName, RoomRef, Seq, ServerFrame, Text, Ts, Uid, UserName, VersionVector, presence, stats,
+    Body, Claim, ClientFrame, ErrorCode, Event, HistoryRange, MessageId, Nonce, Origin, Re,
+    Refusal, Request, Response, RoomKey, RoomName, RoomRef, Seq, ServerFrame, Text, Ts, Uid,
+    UserName, VersionVector, presence, stats,
 };
 
 /// The cluster's secret.
@@ -31,4 +32,9 @@ pub mod cluster_secret {
 /// Parses the line of a request.
 pub mod decode {
     pub use chat_protocol::decode::{Rejected, decode};
+}
+
+/// The frames that [`ClientEvent`](crate::client::ClientEvent) and the store name.
+pub mod server {
+    pub use chat_protocol::server::{ErrorFrame, Place, Sent, Session};
 }

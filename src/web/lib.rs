@@ -75,6 +75,7 @@ const STOP_DEADLINE: Duration = Duration::from_secs(2);
 /// How long the remaining connections may take to end after the web bridge has aborted them.
 const ABORT_DEADLINE: Duration = Duration::from_secs(1);
 
+/// A running bridge, which serves the web app and connects browsers to the nodes.
 #[derive(Debug)]
 pub struct Bridge {
     /// The address at which the web bridge listens.
@@ -97,15 +98,21 @@ enum Purpose {
 /// Why a web bridge did not start, as one line for the user.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
+    /// Another program listens at this address.
     #[error("port {} of {} is taken by another program; choose another with --listen", .0.port(), .0.ip())]
     PortTaken(SocketAddr),
+    /// The system refuses the address for another reason.
     #[error("cannot listen on {address}: {error}; choose another address with --listen")]
     Listen {
+        /// The configured address.
         address: SocketAddr,
+        /// The system's error.
         error: io::Error,
     },
+    /// This entry of `origins` is not a valid origin.
     #[error("{0:?} is not an origin; --origin takes a URL like https://chat.example:8443")]
     BadOrigin(String),
+    /// The configuration names no node.
     #[error("there is no node to connect to; give one with --node HOST:PORT")]
     NoNode,
 }
@@ -271,6 +278,7 @@ impl Bridge {
         })
     }
 
+    /// Returns the ports for SSH and IRC, each with its number of sessions.
     pub fn entrances(&self) -> Vec<EntranceFigures> {
         self.app.gateway.ports.figures()
     }

@@ -52,14 +52,14 @@ fn the_clock_of_an_absent_node_counts_for_a_day() {
 fn a_wrong_machine_clock_raises_an_alarm_once_other_nodes_disagree() {
     let clock = NodeClock::start_wrong(HOUR_US);
     clock.keep();
-    assert_eq!((clock.clock_count(), clock.alarm()), (1, None));
+    assert_eq!((clock.clock_count(), clock.machine_alarm()), (1, None));
     clock.record_offset("n2", -HOUR_US);
     clock.record_offset("n3", -HOUR_US);
     clock.keep();
     assert_eq!(clock.clock_count(), 3);
     assert!((clock.now().0 - wall_us()).abs() < 1_000_000);
     assert_eq!(
-        clock.alarm().as_deref(),
+        clock.machine_alarm().map(|alarm| alarm.text).as_deref(),
         Some("this machine's clock is 3600.0 s ahead of the node's time: correct it")
     );
 }

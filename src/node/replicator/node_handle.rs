@@ -97,6 +97,7 @@ impl NodeHandle {
         &self.shared.config
     }
 
+    /// Returns the node's further settings.
     pub fn tuning(&self) -> &Tuning {
         &self.shared.tuning
     }
@@ -127,7 +128,7 @@ impl NodeHandle {
 
     /// Returns the counters for what the engine has rejected: connections and frames that did not come from a node of
     /// this cluster.
-    pub fn refusals(&self) -> &PeerPortRefusals {
+    pub(crate) fn refusals(&self) -> &PeerPortRefusals {
         &self.shared.metrics.peer_port
     }
 

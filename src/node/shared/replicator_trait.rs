@@ -28,9 +28,13 @@ pub type Later<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 /// A user who is typing, or has stopped.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Typist {
+    /// The room or direct conversation in which the user types.
     pub room: RoomKey,
+    /// The user's id.
     pub uid: Uid,
+    /// The user's present name.
     pub name: UserName,
+    /// False if the user has stopped.
     pub on: bool,
 }
 

@@ -9,28 +9,46 @@ use super::disk::damage::WAY_OUT;
 /// Why the store does not open, or did not carry out a request.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StoreError {
+    /// Another process has locked this data folder.
     #[error(
         "the data folder {} is in use by another process: stop that one, or give this node a folder of its own with --data",
         .0.display()
     )]
     InUse(PathBuf),
+    /// The node may not write to the data folder.
     #[error("cannot write to the data folder {}: {reason}; make it writable, or name another with --data", path.display())]
-    NotWritable { path: PathBuf, reason: String },
+    NotWritable {
+        /// The folder or file.
+        path: PathBuf,
+        /// The cause, as the system or the database gives it.
+        reason: String,
+    },
+    /// A newer version has written the database.
     #[error(
         "{} was written by a newer version of this program (schema {found}, this one knows {known}): start that version, or name another folder with --data",
         path.display()
     )]
     Newer {
+        /// The folder or file.
         path: PathBuf,
+        /// The data format of the file.
         found: i64,
+        /// The newest format that this version reads.
         known: i64,
     },
+    /// The file is no database of a chat, or is damaged.
     #[error(
         "{} is not a chat database: {reason}; name another folder with --data. If this is the right folder, the file is damaged: {}",
         path.display(),
         WAY_OUT
     )]
-    NotALog { path: PathBuf, reason: String },
+    NotALog {
+        /// The folder or file.
+        path: PathBuf,
+        /// The cause, as the system or the database gives it.
+        reason: String,
+    },
+    /// The program was built with this version of SQLite, which can corrupt the database.
     #[error(
         "SQLite {0} is too old, because versions before 3.51.3 can corrupt the database: build with the bundled SQLite"
     )]
@@ -56,6 +74,7 @@ pub enum StoreError {
     /// The log contains data that this program never writes, so the file is damaged.
     #[error("the log is damaged: {0}")]
     Damaged(String),
+    /// The store has stopped.
     #[error("the store is closed")]
     Closed,
 }

@@ -9,9 +9,13 @@ use crate::text::Text;
 /// An entry of the log, as nodes store and exchange it. It never changes, except that its content can be erased.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Event {
+    /// The log that has the event.
     pub origin: Origin,
+    /// The event's number in that log, from 1.
     pub seq: Seq,
+    /// The time that orders the event among those of all logs.
     pub ts: Ts,
+    /// The room or direct conversation.
     pub room: RoomKey,
     /// The user who created the event.
     pub uid: Uid,
@@ -19,6 +23,7 @@ pub struct Event {
     pub name: UserName,
     /// Events with the same `(uid, nonce)` are the same event, whichever node accepted them.
     pub nonce: Nonce,
+    /// The message, or the change.
     pub body: Body,
 }
 
@@ -28,22 +33,38 @@ pub struct Event {
 pub enum Body {
     /// A message; its id follows from the event's `uid` and `nonce`.
     Message {
+        /// The text as its author wrote it.
         text: Text,
+        /// The message that this one answers.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         reply_to: Option<MessageId>,
     },
     /// A new text for the message `id`.
-    Edit { id: MessageId, text: Text },
+    Edit {
+        /// The message that it changes.
+        id: MessageId,
+        /// The text as its author wrote it.
+        text: Text,
+    },
     /// The final deletion of the message `id`.
-    Delete { id: MessageId },
+    Delete {
+        /// The message that it changes.
+        id: MessageId,
+    },
     /// A reaction to the message `id`, added or removed.
     React {
+        /// The message that it changes.
         id: MessageId,
+        /// The reaction.
         emoji: String,
+        /// False removes the reaction.
         on: bool,
     },
     /// The room's new topic.
-    Topic { topic: String },
+    Topic {
+        /// The new topic.
+        topic: String,
+    },
 }
 
 impl Body {
@@ -56,6 +77,7 @@ impl Body {
         }
     }
 
+    /// Returns whether the event has expired, and only keeps its place in the log.
     pub fn is_tombstone(&self) -> bool {
         matches!(self, Body::Message { text, .. } if text.as_str().is_empty())
     }

@@ -13,10 +13,13 @@ use crate::names::{RoomName, UserName};
 /// value of each field wins, so that all nodes converge.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Face {
+    /// The user's id.
     pub uid: Uid,
+    /// The user's present name.
     pub name: UserName,
     /// The time at which this user claimed the name.
     pub named_at: Ts,
+    /// Whether the user is away.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub away: bool,
     /// The time at which the user last went away or came back; 0 for never.
@@ -69,6 +72,7 @@ pub struct PresencePlace {
 pub struct PresenceSnapshot {
     /// The sequence number of the last change that the snapshot includes.
     pub place: PresencePlace,
+    /// The users of this part.
     pub users: Vec<PresentUser>,
     /// Whether more parts follow. They come on the same connection, before any further change.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -78,8 +82,10 @@ pub struct PresenceSnapshot {
 /// A user on one node, with the rooms of the user's sessions there.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PresentUser {
+    /// The user as others see them.
     #[serde(flatten)]
     pub face: Face,
+    /// The rooms that the user's sessions on this node are in.
     pub rooms: Vec<RoomName>,
 }
 
@@ -98,19 +104,33 @@ pub struct PresenceChanges {
 pub enum PresenceChange {
     /// A user has opened their first session on this node, or a user's name or away state has changed.
     Here {
+        /// The user as others see them now.
         #[serde(flatten)]
         face: Face,
     },
     /// The user has entered the room. Further sessions of the same user on this node that enter it are not reported.
-    Entered { uid: Uid, room: RoomName },
+    Entered {
+        /// The user's id.
+        uid: Uid,
+        /// The room's name in the log.
+        room: RoomName,
+    },
     /// The user has left the room: none of the user's sessions on this node is in it any more.
     Left {
+        /// The user's id.
         uid: Uid,
+        /// The room's name in the log.
         room: RoomName,
+        /// The reason that the room is told.
         reason: LeaveReason,
     },
     /// The user's last session on this node has ended, so the user has also left all rooms.
-    Gone { uid: Uid, reason: LeaveReason },
+    Gone {
+        /// The user's id.
+        uid: Uid,
+        /// The reason that the room is told.
+        reason: LeaveReason,
+    },
 }
 
 /// The reason why a user is no longer in a room.
@@ -123,11 +143,17 @@ pub enum LeaveReason {
     Leave,
     /// The connection broke, or the node is unreachable.
     Lost,
+    /// The node stops.
     ShuttingDown,
+    /// The node has ended the session.
     Kicked,
+    /// The user was banned.
     Banned,
+    /// The client has sent far too much.
     Flood,
+    /// The client has too many connections.
     TooManyConnections,
+    /// Another session has taken this one's place.
     Replaced,
 }
 
@@ -153,7 +179,9 @@ impl LeaveReason {
 /// `last_seen` win.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UserRecord {
+    /// The user's id.
     pub uid: Uid,
+    /// The name that the user had last.
     pub name: UserName,
     /// The time at which this user claimed the name. If two users have the same name, the earlier claim wins.
     pub claimed_at: Ts,

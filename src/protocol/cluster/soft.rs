@@ -18,15 +18,22 @@ use crate::register::{Register, Switch};
 #[serde(rename_all = "snake_case")]
 pub enum SoftRow {
     /// The room exists, because a user has joined it.
-    Room { room: RoomName },
+    Room {
+        /// The room or direct conversation.
+        room: RoomName,
+    },
     /// A user's name, and the time at which the user was last online.
     User(UserRecord),
     /// A read marker: the user has read the events of the log `origin` in `room` up to number `seq`. If two nodes have
     /// different numbers, the greater one wins.
     Read {
+        /// The reader.
         uid: Uid,
+        /// The room or direct conversation.
         room: RoomKey,
+        /// The log.
         origin: Origin,
+        /// The last event that the user has read.
         seq: Seq,
     },
     /// A device on which a member has signed in.
@@ -97,6 +104,7 @@ impl SoftRow {
 /// A page of rows of soft state, in the order in which they changed on the sending node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SoftPage {
+    /// The rows of this page.
     pub rows: Vec<SoftRow>,
     /// The sending node's revision number of the last row on this page. The next request passes it as `since`.
     pub rev: u64,

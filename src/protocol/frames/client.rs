@@ -15,6 +15,7 @@ use crate::requests::Lane;
 #[serde(untagged)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub enum Re {
+    /// An integer.
     Number(i64),
     /// A text of at most 64 bytes.
     Text(String),
@@ -53,14 +54,18 @@ impl Request {
 pub enum Claim {
     /// Without a password: a new guest with this name. With a password: the member to whom the name belongs.
     Name {
+        /// The user's name.
         #[serde(serialize_with = "serialize_name")]
         name: UserName,
+        /// The user's password.
         #[serde(skip_serializing_if = "Option::is_none")]
         password: Option<String>,
     },
     /// Signs in with a token from an earlier session, as that session's user. If `name` is set, the user is renamed.
     Token {
+        /// The token from a `session` frame, or that of an app.
         token: String,
+        /// The user's name.
         #[serde(
             skip_serializing_if = "Option::is_none",
             serialize_with = "serialize_optional_name"
@@ -70,13 +75,16 @@ pub enum Claim {
     /// A ticket. Depending on its kind, it signs in another device of a user, lets a new member in (with a name and a
     /// password), or lets a user choose a new password.
     Ticket {
+        /// The ticket's code.
         #[cfg_attr(test, ts(type = "string"))]
         ticket: TicketCode,
+        /// The user's name.
         #[serde(
             skip_serializing_if = "Option::is_none",
             serialize_with = "serialize_optional_name"
         )]
         name: Option<UserName>,
+        /// The user's password.
         #[serde(skip_serializing_if = "Option::is_none")]
         password: Option<String>,
     },
@@ -121,6 +129,7 @@ fn serialize_optional_name<S: Serializer>(
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub enum HistoryRange {
+    /// The newest messages.
     Newest,
     /// The newest messages before this time.
     Before(Ts),

@@ -40,14 +40,17 @@ pub struct Connect {
     pub hint: Option<String>,
 }
 
+/// The answer to a sign-in.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct Session {
     /// The user's visible name.
     pub user: String,
+    /// The user's id, which outlasts changes of the name.
     pub uid: Uid,
     /// Whether the user has no password. The name of a guest is free again ten minutes after the user has left.
     pub guest: bool,
+    /// The user's role in the chat.
     #[serde(skip_serializing_if = "Rank::is_guest", default)]
     #[cfg_attr(test, ts(optional, as = "Option<Rank>"))]
     pub rank: Rank,
@@ -55,6 +58,7 @@ pub struct Session {
     pub role: Role,
     /// A token that opens a session of the same user on any node.
     pub token: String,
+    /// The name of the node that serves the session.
     pub node: String,
     /// For a user who signed in with an invitation: the invitation's rooms, which the client then joins. For an app
     /// (bot): the rooms to which it may send.
@@ -153,8 +157,11 @@ impl Done {
 /// An event's position: its time, the log (`origin`) that contains it, and its number there.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Place {
+    /// The event's time.
     pub ts: Ts,
+    /// The log that has the event.
     pub origin: Origin,
+    /// The event's number in that log.
     pub seq: Seq,
 }
 
@@ -277,14 +284,21 @@ pub struct TopicChanged {
     pub seq: Seq,
 }
 
+/// The acknowledgement of a message.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct Sent {
+    /// The nonce of the request.
     pub nonce: Nonce,
+    /// The room, as the user names it.
     pub room: String,
+    /// The message's id.
     pub id: MessageId,
+    /// The message's time.
     pub ts: Ts,
+    /// The log that has the message.
     pub origin: Origin,
+    /// The message's number in that log.
     pub seq: Seq,
     /// Number of nodes that have the message on stable storage.
     pub copies: u32,
@@ -444,12 +458,15 @@ pub enum CloseReason {
     Replaced,
 }
 
+/// The refusal of a request, as it is on the wire.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct ErrorFrame {
+    /// Programs decide by the code, and never by the message.
     pub code: ErrorCode,
     /// A human-readable explanation.
     pub message: String,
+    /// How long to wait before the request can succeed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub retry_after_ms: Option<u64>,
     /// For `name_taken`: a similar name that is free.

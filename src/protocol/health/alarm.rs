@@ -12,9 +12,11 @@ const TEXT_CHARS_MAX: usize = 500;
 const SMALL_PACKETS_FIX: &str = "ping -M do -s 1472 HOST     # on that machine, tries a packet of 1,500 bytes\n\
     lower the MTU on both machines, or fix the tunnel or the firewall between them";
 
+/// A trouble that needs a person's attention.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Alarm {
+    /// Programs decide by the kind, and never by the text.
     #[cfg_attr(test, ts(type = "string"))]
     pub kind: AlarmKind,
     /// It travels with the alarm, because the reader may not know the kind.
@@ -23,6 +25,7 @@ pub struct Alarm {
     pub node: String,
     /// The subject of the alarm, such as another node or a webhook; otherwise the same as `node`.
     pub subject: String,
+    /// When the trouble began.
     pub since: Ts,
     /// For people. No code decides by it.
     pub text: String,
@@ -54,64 +57,118 @@ pub enum AlarmLevel {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AlarmKind {
+    /// Only small packets pass to another node or to NATS.
     SmallPackets,
+    /// The node reaches no majority of the others.
     Isolated,
+    /// A node is down.
     NodeDown,
+    /// A bridge is down.
     BridgeDown,
+    /// The node cannot write to its disk.
     CannotStore,
+    /// The disk does not answer.
     StoreStalled,
+    /// A background job has panicked.
     JobCrashed,
+    /// The database is damaged.
     LogDamaged,
+    /// A stored account change is damaged.
     DecisionDamaged,
     /// The data folder is empty, although the machine has had a chat. The node also raises `WaitsAsNew`, because it
     /// lets nobody in.
     DataMissing,
     /// The node lets nobody in. This kind and the next two say which data it has started with.
     WaitsAsNew,
+    /// The node has restored data, and lets nobody in.
     WaitsAsRestored,
+    /// The node has its own data, and lets nobody in.
     WaitsAfterRestart,
+    /// The node serves a backup that no other node has confirmed.
     ServesBackup,
+    /// The node deletes no expired messages at the moment.
     RetentionPaused,
+    /// The node has no connection to another one, which is the subject.
     NoLink,
+    /// NATS does not permit the node's subjects.
     NatsRefuses,
+    /// The node has no connection to NATS.
     NatsUnreachable,
+    /// No other node confirms messages in time.
     NoSecondCopy,
+    /// Only one of the two engines reaches a node.
     OneEngineOnly,
+    /// A program with another secret tries to connect.
     OtherSecret,
+    /// A node or bridge is refused because of its version.
     TooOld,
+    /// Two nodes have the same name.
     DuplicateName,
+    /// Two nodes have different copies of one log.
     LogsDiffer,
+    /// The data folder was set back to an earlier state.
     LogRolledBack,
+    /// Nodes begin new logs too often.
     TooManyOrigins,
+    /// A clock is wrong.
     Clock,
+    /// The disk is nearly full.
     DiskLow,
+    /// The nightly backup has failed.
     BackupFailed,
+    /// A bridge's certificate has expired.
     CertificateExpired,
+    /// A bridge cannot renew its certificate.
     CertificateNotRenewed,
+    /// Single sign-on does not work.
     SignOnFails,
+    /// Others can reach the chat, and nobody has decided whether it is to be open.
     OpenToStrangers,
+    /// A group that is paged has no members.
     GroupEmpty,
+    /// The person on call cannot be paged.
     OnCallUnreachable,
+    /// The node does not know a time zone that the chat uses.
     UnknownTimeZone,
+    /// An urgent message has reached nobody.
     NobodyPaged,
+    /// The search index cannot be written.
     SearchFails,
+    /// Notifications cannot be delivered.
     NotificationsFail,
+    /// An outgoing webhook delivers nothing.
     WebhookStopped,
+    /// An app sends faster than it may.
     AppRateLimited,
+    /// Requests come through a proxy that is not trusted.
     UntrustedProxy,
+    /// A link for one use was used twice.
     LinkUsedTwice,
+    /// The provider of single sign-on has changed.
     IssuerChanged,
+    /// A bridge's certificate expires soon.
     CertificateExpires,
+    /// Backups were removed early for lack of space.
     BackupsRemoved,
+    /// Storing a message takes long.
     SlowCommits,
+    /// Passing a message on to clients takes long.
     SlowDeliveries,
+    /// Many requests wait for the store.
     LongQueue,
+    /// Another node lacks many events.
     PeerBehind,
+    /// The node uses nearly a whole core.
     BusyProcessor,
+    /// Requests were rejected by a rate limit.
     Throttling,
+    /// Requests have failed with an internal error.
     InternalErrors,
+    /// Nothing reads the program's log output.
     OutputBlocked,
+    /// Only one of several machines has a bridge.
     SingleBridge,
+    /// The kernel cannot confine SSH sessions.
     NoLandlock,
     /// A kind of a later version, or of an engine that is not built in.
     #[serde(other)]
@@ -149,18 +206,21 @@ impl Alarm {
         Alarm::new(AlarmKind::NoLink, text).about(node)
     }
 
+    /// Names the subject, which tells this alarm from others of its kind.
     #[must_use]
     pub fn about(mut self, subject: impl Into<String>) -> Alarm {
         self.subject = subject.into();
         self
     }
 
+    /// Replaces the usual advice for the alarm's kind.
     #[must_use]
     pub fn with_fix(mut self, fix: impl Into<String>) -> Alarm {
         self.fix = fix.into();
         self
     }
 
+    /// Adds a link to the message that the alarm is about.
     #[must_use]
     pub fn with_link(mut self, link: String) -> Alarm {
         self.text += &format!("; see {link}");
@@ -178,6 +238,7 @@ impl Alarm {
         self
     }
 
+    /// Returns the key by which two reports of one trouble are recognised.
     pub fn key(&self) -> AlarmKey {
         (self.kind, self.subject.clone())
     }
@@ -203,6 +264,7 @@ impl AlarmCount {
 }
 
 impl AlarmLevel {
+    /// Returns the name on the wire.
     pub fn name(self) -> &'static str {
         match self {
             AlarmLevel::Alarm => "alarm",

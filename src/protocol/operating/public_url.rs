@@ -45,6 +45,7 @@ impl PublicUrl {
         urls.min_by_key(|url| (url.0.scheme() != "https", url.to_string()))
     }
 
+    /// Returns the host name or IP address.
     pub fn host(&self) -> &str {
         self.0.host_str().unwrap_or_default()
     }

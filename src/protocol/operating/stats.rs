@@ -5,13 +5,17 @@ use serde::{Deserialize, Serialize};
 use crate::health::NodeReport;
 use crate::ids::Ts;
 
+/// The answer to `stats`: the nodes of the cluster, and their statistics.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct Stats {
     /// The node that answers.
     pub node: String,
+    /// The program and version of the answering node.
     pub server: String,
+    /// Seconds since its start.
     pub uptime_s: u64,
+    /// All nodes that it knows, itself included.
     pub nodes: Vec<NodeInfo>,
     /// Full statistics, for administrators only. Depending on the request, they cover the answering node or all nodes
     /// that it can reach.
@@ -20,12 +24,15 @@ pub struct Stats {
     pub figures: Vec<NodeFigures>,
 }
 
+/// The data about a node that every client may see.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct NodeInfo {
+    /// The node's name.
     pub name: String,
     /// The address at which the node accepts clients.
     pub address: String,
+    /// Whether the node can be reached.
     pub up: bool,
     /// Microseconds that the node took to answer the last health check. Set only in `chat-web`'s response to `GET
     /// /health`.
@@ -42,14 +49,19 @@ pub struct NodeInfo {
 #[serde(default)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct NodeFigures {
+    /// The node's name.
     pub node: String,
+    /// Seconds since its start.
     pub uptime_s: u64,
     /// Open sessions, including those of browsers, which reach the node through a web bridge (`chat-web`).
     pub sessions: u32,
+    /// The open connections of clients.
     pub connections: u32,
     /// Number of open rooms, with or without users.
     pub rooms: u32,
+    /// The rate of new messages.
     pub messages_per_s: f64,
+    /// The rate at which it passes messages on to clients.
     pub deliveries_per_s: f64,
     /// Microseconds from receiving a message to committing it.
     pub commit_us: Quantiles,
@@ -59,12 +71,15 @@ pub struct NodeFigures {
     pub store_queue: u32,
     /// Number of room subscriptions that have fallen behind, so that they read the missed events from the log on disk.
     pub slow_readers: u32,
+    /// The resident memory of its process.
     pub memory_bytes: u64,
     /// Processor time since the start, in milliseconds.
     pub cpu_ms: u64,
+    /// The size of its database.
     pub store_bytes: u64,
     /// Events in the log.
     pub events: u64,
+    /// Its connections to the other nodes.
     pub peers: Vec<PeerFigures>,
     /// Number of connections and frames that the node has rejected on its peer port since it started.
     pub links_refused: u64,
@@ -110,6 +125,7 @@ pub struct NodeFigures {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct BridgeFigures {
+    /// The name that the bridge has given in its handshake.
     pub name: String,
     /// The address from which the web bridge has connected.
     pub address: String,
@@ -122,6 +138,7 @@ pub struct BridgeFigures {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct RoomFigures {
+    /// The room's name.
     pub room: String,
     /// Messages committed in the last minute.
     pub messages: u64,
@@ -133,7 +150,9 @@ pub struct RoomFigures {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Quantiles {
+    /// The median.
     pub p50: u64,
+    /// The 99th percentile.
     pub p99: u64,
 }
 
@@ -141,9 +160,13 @@ pub struct Quantiles {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct PeerFigures {
+    /// The other node's name.
     pub name: String,
+    /// The address at which it accepts other nodes.
     pub address: String,
+    /// Whether there is a connection.
     pub up: bool,
+    /// The time of a round trip, in microseconds.
     pub rtt_us: u64,
     /// Events that the other node has not confirmed yet.
     pub lag_events: u64,

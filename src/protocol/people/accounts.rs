@@ -184,6 +184,7 @@ pub struct PersonInfo {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct UnconfirmedNode {
+    /// The node's name.
     pub name: String,
     /// Seconds since the node last sent anything.
     pub down_s: u64,

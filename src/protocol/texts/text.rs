@@ -14,6 +14,7 @@ use crate::limits::{DEVICE_CHARS_MAX, EMOJI_BYTES_MAX, TEXT_CHARS_MAX, TOPIC_CHA
 pub struct Text(String);
 
 impl Text {
+    /// Checks that the text is neither empty nor too long.
     pub fn parse(text: &str) -> Result<Text, Refusal> {
         if !text.chars().any(is_visible) {
             return Err(Refusal::new(ErrorCode::EmptyText, "the text is empty"));
@@ -34,6 +35,7 @@ impl Text {
         Text(text)
     }
 
+    /// Returns the text.
     pub fn as_str(&self) -> &str {
         &self.0
     }

@@ -12,7 +12,7 @@ pub(super) fn export(name: &str, count: usize) -> Export {
 }
 
 /// Imports as version 0.3.0 does: the messages go to the room of the channel's name, and no list records its id.
-async fn import_as_released(chat: &Move, export: &Export, room: &str) -> String {
+async fn import_by_name(chat: &Move, export: &Export, room: &str) -> String {
     let other = Move::start().await;
     other.import(export, &[]).await;
     let path = other.space.path("export.jsonl");
@@ -23,8 +23,8 @@ async fn import_as_released(chat: &Move, export: &Export, room: &str) -> String 
 
 pub(super) async fn split_chat() -> Move {
     let chat = Move::start().await;
-    import_as_released(&chat, &export("launch", 3), "launch").await;
-    import_as_released(&chat, &export("liftoff", 4), "liftoff").await;
+    import_by_name(&chat, &export("launch", 3), "launch").await;
+    import_by_name(&chat, &export("liftoff", 4), "liftoff").await;
     chat
 }
 
@@ -95,8 +95,8 @@ async fn the_history_goes_where_people_write_and_no_message_of_theirs_moves() {
 #[tokio::test]
 async fn a_topic_keeps_its_room_and_a_run_whose_messages_have_moved_is_not_undone() {
     let chat = Move::start().await;
-    let first = import_as_released(&chat, &export("launch", 3), "launch").await;
-    import_as_released(&chat, &export("liftoff", 4), "liftoff").await;
+    let first = import_by_name(&chat, &export("launch", 3), "launch").await;
+    import_by_name(&chat, &export("liftoff", 4), "liftoff").await;
     for room in ["launch", "liftoff"] {
         let topic = json!({"type": "topic", "room": room, "topic": "ours"});
         accepted(&mut chat.node.user_in(room, room).await, topic).await;

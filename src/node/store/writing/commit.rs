@@ -30,6 +30,7 @@ pub struct NewEvent {
 /// The store's answer to a new event. The store gives this answer only when the event is on stable storage.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WriteReceipt {
+    /// The position of the event in its log.
     pub place: Place,
     /// The message that the event created or changed. For a topic event, which has no message, the id consists of the
     /// event's `uid` and `nonce`.
@@ -45,7 +46,9 @@ pub struct WriteReceipt {
 /// commit, when the event is on stable storage.
 #[derive(Clone, Debug)]
 pub struct Committed {
+    /// The event as it is stored.
     pub event: Arc<Event>,
+    /// The event's effect on the room.
     pub outcome: Outcome,
     /// True if a client of this node sent the event, false if it came from a peer.
     pub local: bool,
@@ -75,7 +78,12 @@ pub enum Outcome {
     /// the duplicate's earlier position in the history.
     Moved(Message),
     /// A message changed; `view` is the whole message after the change.
-    Updated { kind: UpdateKind, view: Message },
+    Updated {
+        /// The kind of change.
+        kind: UpdateKind,
+        /// The message after the change.
+        view: Message,
+    },
     /// An edit or deletion of a message that this node does not have yet. Clients that have read the message on another
     /// node still need to be told about it.
     Early(MessageUpdate),
@@ -89,8 +97,11 @@ pub enum Outcome {
 /// The part of a message that changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UpdateKind {
+    /// The text has changed.
     Edit,
+    /// The message was deleted.
     Delete,
+    /// A reaction was added or removed.
     Reactions,
 }
 

@@ -30,17 +30,18 @@ use crate::shared::Shared;
 /// Serves a connection whose first line was a web bridge's `hello`, until either side ends it or the node
 /// stops.
 pub async fn serve(shared: Arc<Shared>, mut socket: ClientSocket, hello: BridgeHello) {
+    // After a refusal, the socket may no longer tell its peer.
+    let from = socket
+        .tcp()
+        .peer_addr()
+        .map(|address| address.ip().to_string());
+    let from = from.unwrap_or_else(|_| "an address that is gone".to_owned());
     match handshake::authenticate(&shared, &mut socket, &hello).await {
         Ok(input) => {
             shared.note_exposure(hello.exposure);
             link::run(shared, socket, input, &hello.name).await;
         }
         Err(error) => {
-            let from = socket
-                .tcp()
-                .peer_addr()
-                .map(|address| address.ip().to_string());
-            let from = from.unwrap_or_else(|_| "an address that is gone".to_owned());
             if shared.bridge_warnings.should_warn(&from) {
                 tracing::warn!(from, %error, "a bridge's connection was rejected");
             }
