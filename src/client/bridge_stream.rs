@@ -67,6 +67,12 @@ pub fn trust_only(file: &Path) {
     let _ = AUTHORITIES.set(file.to_owned());
 }
 
+/// Returns why the file of [`trust_only`] cannot be used for this address. Only https reads that file.
+pub fn authority_problem(address: &str) -> Option<io::Error> {
+    let is_used = address.starts_with("https://") && AUTHORITIES.get().is_some();
+    is_used.then(tls_config)?.err()
+}
+
 /// Lets this program send passwords and tokens over plain http within these networks. The bridge's own word would not do,
 /// because an eavesdropper could forge it.
 pub fn trust_networks(networks: Vec<IpNet>) {

@@ -47,6 +47,8 @@ fn a_self_signed_certificate_of_the_wrong_kind_is_explained() {
     let address = format!("https://localhost:{}", bridge.port("web").port());
     let refused = space.run("chat", &["status", "--node", &address, "--ca", certificate]);
     refused.assert_error(1, &["not trusted", "CA:FALSE"]);
+    let no_certificate = space.run("chat", &["status", "--node", &address, "--ca", key]);
+    no_certificate.assert_error(2, &["chat: --ca ", "holds no certificate"]);
 }
 
 #[test]

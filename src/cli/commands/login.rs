@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use chat_client::bridge_stream::authority_problem;
 use chat_client::keyring::Keyring;
 use chat_client::{Client, ClientEvent, Command, Options};
 use chat_protocol::accounts::TicketCode;
@@ -268,6 +269,9 @@ async fn open_session(
             ClientEvent::Offline { reason, retry_in } if !retry_in.is_zero() => {
                 if let Some(reason) = too_old {
                     return Err(failure(format!("cannot connect: {reason}")));
+                }
+                if let Some(problem) = authority_problem(typed_url) {
+                    return Err(usage_error(problem));
                 }
                 let advice = if typed_url.contains("://") {
                     ""

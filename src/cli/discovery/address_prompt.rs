@@ -2,11 +2,12 @@
 
 use std::io::{BufRead, Write};
 
+use chat_client::bridge_stream::authority_problem;
 use chat_client::query::{self, QueryError};
 use chat_common::dial::is_loopback;
 use chat_protocol::text::clean;
 
-use crate::cli::process::exit_error::{ExitError, failure};
+use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::settings::value_parsers;
 
 /// A node to which no connection could be made.
@@ -82,6 +83,9 @@ fn next_step(is_usual: bool) -> &'static str {
 
 /// Returns one line that names the unreachable nodes, the reason and what to do.
 pub(crate) fn unreachable_error(why: &[Unreachable]) -> ExitError {
+    if let Some(problem) = why.iter().find_map(|node| authority_problem(&node.address)) {
+        return usage_error(problem);
+    }
     if why.iter().any(|node| node.is_too_old) {
         return failure(unreachable_message(why));
     }

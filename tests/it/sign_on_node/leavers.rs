@@ -84,7 +84,7 @@ async fn no_sign_on_and_no_unlink_lifts_a_ban_before_or_after_a_lapse() {
     chat(&node.node, &["user", "ban", "bob"]).await;
     let node = node.restart().await;
     let mut alice = sign_on_with(&node.node, "alice", json!({"days": 1, "admin": true})).await;
-    assert_says(&try_token(&node.node, &carol).await, "expired");
+    assert_says(&try_token(&node.node, &carol).await, "has run out");
     accepted(&mut alice, json!({"type": "remove", "user": "carol"})).await;
     assert_says(
         &try_token(&node.node, &carol).await,
@@ -159,7 +159,7 @@ async fn a_lowered_limit_removes_nobody_before_three_days_of_warning() {
         }
         node = restart_days_ago(node, 1).await;
         for_a_day(&node.node, "alice").await;
-        assert_says(&try_token(&node.node, &carol).await, "expired");
+        assert_says(&try_token(&node.node, &carol).await, "has run out");
         node.stop().await;
     }
 }
@@ -197,7 +197,7 @@ async fn an_outage_of_the_provider_removes_nobody_until_sign_on_has_worked_for_t
     connect_with(&node.node, &carol).await;
     let node = node.restart().await;
     sign_on(&node.node, "alice").await;
-    assert_says(&try_token(&node.node, &carol).await, "expired");
+    assert_says(&try_token(&node.node, &carol).await, "has run out");
     node.stop().await;
 }
 
@@ -219,7 +219,7 @@ async fn only_a_node_that_is_linked_with_all_others_removes_anybody() {
         try_token(&one.node, &carol).await["type"] == "error"
     })
     .await;
-    assert_says(&on_two.next("disconnect").await, "expired");
+    assert_says(&on_two.next("disconnect").await, "has run out");
     one.stop().await;
     two.stop().await;
 }
