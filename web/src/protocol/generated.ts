@@ -7,7 +7,14 @@ import * as check from "./checks";
  */
 export type Access = "open" | "closed";
 
-export type Alarm = { kind: string, 
+/**
+ * A trouble that needs a person's attention.
+ */
+export type Alarm = { 
+/**
+ * Programs decide by the kind, and never by the text.
+ */
+kind: string, 
 /**
  * It travels with the alarm, because the reader may not know the kind.
  */
@@ -19,7 +26,11 @@ node: string,
 /**
  * The subject of the alarm, such as another node or a webhook; otherwise the same as `node`.
  */
-subject: string, since: Ts, 
+subject: string, 
+/**
+ * When the trouble began.
+ */
+since: Ts, 
 /**
  * For people. No code decides by it.
  */
@@ -57,7 +68,7 @@ export type AlertMessage = { nonce: Nonce, alerts: Array<Firing>,
  */
 urgency?: Urgency, 
 /**
- * The seconds since it was sent, by the node's clock. Nodes up to version 0.6.0 leave out this and `unchanged_s`.
+ * The seconds since it was sent, by the node's clock.
  */
 age_s?: number, 
 /**
@@ -100,7 +111,7 @@ thread?: Ts, emoji?: string,
  */
 thread_uid?: Uid, 
 /**
- * Absent from a node of version 0.4.0.
+ * The place of the event in the log, by which `app_turn` reports its deliveries.
  */
 position?: EventPosition, 
 /**
@@ -224,7 +235,11 @@ rotations?: Array<string>, nodes: Array<UnconfirmedNode>, };
 /**
  * A web bridge (`chat-web`), which connects browsers with this node.
  */
-export type BridgeFigures = { name: string, 
+export type BridgeFigures = { 
+/**
+ * The name that the bridge has given in its handshake.
+ */
+name: string, 
 /**
  * The address from which the web bridge has connected.
  */
@@ -262,7 +277,35 @@ actions: Array<Form>, };
 /**
  * The identity with which a client opens its session.
  */
-export type Claim = { name: UserName, password?: string, } | { token: string, name?: UserName, } | { ticket: string, name?: UserName, password?: string, };
+export type Claim = { 
+/**
+ * The user's name.
+ */
+name: UserName, 
+/**
+ * The user's password.
+ */
+password?: string, } | { 
+/**
+ * The token from a `session` frame, or that of an app.
+ */
+token: string, 
+/**
+ * The user's name.
+ */
+name?: UserName, } | { 
+/**
+ * The ticket's code.
+ */
+ticket: string, 
+/**
+ * The user's name.
+ */
+name?: UserName, 
+/**
+ * The user's password.
+ */
+password?: string, };
 
 export type ClientZone = { 
 /**
@@ -472,11 +515,22 @@ nodes: Array<UnconfirmedNode>, invitations?: EndedInvitations, };
  */
 export type ErrorCode = "bad_json" | "bad_frame" | "unknown_type" | "line_too_long" | "not_utf8" | "not_joined" | "bad_name" | "name_taken" | "bad_password" | "bad_token" | "bad_room" | "no_such_room" | "not_in_room" | "forbidden" | "no_such_message" | "no_such_user" | "empty_text" | "text_too_long" | "bad_nonce" | "rate_limited" | "too_many_connections" | "unavailable" | "internal";
 
-export type ErrorFrame = { code: ErrorCode, 
+/**
+ * The refusal of a request, as it is on the wire.
+ */
+export type ErrorFrame = { 
+/**
+ * Programs decide by the code, and never by the message.
+ */
+code: ErrorCode, 
 /**
  * A human-readable explanation.
  */
-message: string, retry_after_ms?: number, 
+message: string, 
+/**
+ * How long to wait before the request can succeed.
+ */
+retry_after_ms?: number, 
 /**
  * For `name_taken`: a similar name that is free.
  */
@@ -794,15 +848,35 @@ export type NewTicket = { "for": "device" } | { "for": "invite", rooms?: Array<s
 /**
  * One node's statistics. Rates are means over the last full second, quantiles cover the last minute.
  */
-export type NodeFigures = { node: string, uptime_s: number, 
+export type NodeFigures = { 
+/**
+ * The node's name.
+ */
+node: string, 
+/**
+ * Seconds since its start.
+ */
+uptime_s: number, 
 /**
  * Open sessions, including those of browsers, which reach the node through a web bridge (`chat-web`).
  */
-sessions: number, connections: number, 
+sessions: number, 
+/**
+ * The open connections of clients.
+ */
+connections: number, 
 /**
  * Number of open rooms, with or without users.
  */
-rooms: number, messages_per_s: number, deliveries_per_s: number, 
+rooms: number, 
+/**
+ * The rate of new messages.
+ */
+messages_per_s: number, 
+/**
+ * The rate at which it passes messages on to clients.
+ */
+deliveries_per_s: number, 
 /**
  * Microseconds from receiving a message to committing it.
  */
@@ -818,15 +892,27 @@ store_queue: number,
 /**
  * Number of room subscriptions that have fallen behind, so that they read the missed events from the log on disk.
  */
-slow_readers: number, memory_bytes: number, 
+slow_readers: number, 
+/**
+ * The resident memory of its process.
+ */
+memory_bytes: number, 
 /**
  * Processor time since the start, in milliseconds.
  */
-cpu_ms: number, store_bytes: number, 
+cpu_ms: number, 
+/**
+ * The size of its database.
+ */
+store_bytes: number, 
 /**
  * Events in the log.
  */
-events: number, peers: Array<PeerFigures>, 
+events: number, 
+/**
+ * Its connections to the other nodes.
+ */
+peers: Array<PeerFigures>, 
 /**
  * Number of connections and frames that the node has rejected on its peer port since it started.
  */
@@ -892,11 +978,22 @@ top_rooms: Array<RoomFigures>,
  */
 bridges?: Array<BridgeFigures>, };
 
-export type NodeInfo = { name: string, 
+/**
+ * The data about a node that every client may see.
+ */
+export type NodeInfo = { 
+/**
+ * The node's name.
+ */
+name: string, 
 /**
  * The address at which the node accepts clients.
  */
-address: string, up: boolean, 
+address: string, 
+/**
+ * Whether the node can be reached.
+ */
+up: boolean, 
 /**
  * Microseconds that the node took to answer the last health check. Set only in `chat-web`'s response to `GET
  * /health`.
@@ -1014,7 +1111,23 @@ export type Password = string;
 /**
  * Statistics of the connection to another node.
  */
-export type PeerFigures = { name: string, address: string, up: boolean, rtt_us: number, 
+export type PeerFigures = { 
+/**
+ * The other node's name.
+ */
+name: string, 
+/**
+ * The address at which it accepts other nodes.
+ */
+address: string, 
+/**
+ * Whether there is a connection.
+ */
+up: boolean, 
+/**
+ * The time of a round trip, in microseconds.
+ */
+rtt_us: number, 
 /**
  * Events that the other node has not confirmed yet.
  */
@@ -1097,7 +1210,15 @@ export type Presence = "up" | "stopped" | "awaited" | "down";
 /**
  * The median (`p50`) and the 99th percentile (`p99`) of a duration, in microseconds.
  */
-export type Quantiles = { p50: number, p99: number, };
+export type Quantiles = { 
+/**
+ * The median.
+ */
+p50: number, 
+/**
+ * The 99th percentile.
+ */
+p99: number, };
 
 /**
  * Nothing has changed yet. To go on, the client sends `change` with `confirm`.
@@ -1235,7 +1356,11 @@ export type RoomCounts = "none" | "own";
 /**
  * Statistics of one room, from one node.
  */
-export type RoomFigures = { room: string, 
+export type RoomFigures = { 
+/**
+ * The room's name.
+ */
+room: string, 
 /**
  * Messages committed in the last minute.
  */
@@ -1342,7 +1467,34 @@ export type SavedMessage = { message: Message, saved_at: Ts,
  */
 remind_at?: Ts, };
 
-export type Sent = { nonce: Nonce, room: string, id: MessageId, ts: Ts, origin: Origin, seq: number, 
+/**
+ * The acknowledgement of a message.
+ */
+export type Sent = { 
+/**
+ * The nonce of the request.
+ */
+nonce: Nonce, 
+/**
+ * The room, as the user names it.
+ */
+room: string, 
+/**
+ * The message's id.
+ */
+id: MessageId, 
+/**
+ * The message's time.
+ */
+ts: Ts, 
+/**
+ * The log that has the message.
+ */
+origin: Origin, 
+/**
+ * The message's number in that log.
+ */
+seq: number, 
 /**
  * Number of nodes that have the message on stable storage.
  */
@@ -1608,15 +1760,26 @@ after: Ts, since: VersionVector, more: boolean, } | { "type": "app_turn", state:
  */
 url?: string, };
 
+/**
+ * The answer to a sign-in.
+ */
 export type Session = { 
 /**
  * The user's visible name.
  */
-user: string, uid: Uid, 
+user: string, 
+/**
+ * The user's id, which outlasts changes of the name.
+ */
+uid: Uid, 
 /**
  * Whether the user has no password. The name of a guest is free again ten minutes after the user has left.
  */
-guest: boolean, rank?: Rank, 
+guest: boolean, 
+/**
+ * The user's role in the chat.
+ */
+rank?: Rank, 
 /**
  * `admin` if the client has sent the node's administrator token, else `user`.
  */
@@ -1624,7 +1787,11 @@ role: Role,
 /**
  * A token that opens a session of the same user on any node.
  */
-token: string, node: string, 
+token: string, 
+/**
+ * The name of the node that serves the session.
+ */
+node: string, 
 /**
  * For a user who signed in with an invitation: the invitation's rooms, which the client then joins. For an app
  * (bot): the rooms to which it may send.
@@ -1644,15 +1811,26 @@ poll?: string, };
  */
 export type SessionToken = string;
 
+/**
+ * The answer to `stats`: the nodes of the cluster, and their statistics.
+ */
 export type Stats = { 
 /**
  * The node that answers.
  */
-node: string, server: string, uptime_s: number, nodes: Array<NodeInfo>, 
+node: string, 
 /**
- * The addresses of the nodes whose version offers no TLS to clients.
+ * The program and version of the answering node.
  */
-without_tls?: Array<string>, 
+server: string, 
+/**
+ * Seconds since its start.
+ */
+uptime_s: number, 
+/**
+ * All nodes that it knows, itself included.
+ */
+nodes: Array<NodeInfo>, 
 /**
  * Full statistics, for administrators only. Depending on the request, they cover the answering node or all nodes
  * that it can reach.
@@ -1893,7 +2071,11 @@ text: string, };
  * A node that has not yet confirmed receiving a decision, such as the removal of a user. Only nodes that were
  * connected in the last 30 days are listed.
  */
-export type UnconfirmedNode = { name: string, 
+export type UnconfirmedNode = { 
+/**
+ * The node's name.
+ */
+name: string, 
 /**
  * Seconds since the node last sent anything.
  */
@@ -1922,7 +2104,7 @@ export type UrgentMessage = { room: string, id: MessageId, from: string,
  */
 text: string, 
 /**
- * A shorter text that begins with the alert's name. Nodes up to version 0.6.0 do not tell it.
+ * A shorter text that begins with the alert's name.
  */
 headline?: string, 
 /**
@@ -1934,7 +2116,7 @@ people: Array<NamedUser>, since: Ts, state: Urgency,
  */
 round: number, acknowledged_by?: NamedUser, 
 /**
- * Nodes up to version 0.4.0 do not tell it.
+ * How the user's client is to alert them.
  */
 alert?: UrgentAlert, 
 /**
@@ -2394,7 +2576,7 @@ export const FRAME_CHECKS = {
   read: check.objectOf({ room: check.text, since: isVersionVector, re: check.optional(isRe) }),
   results: check.objectOf({ messages: check.arrayOf(isMessage), more: check.boolean, indexed: check.optional(check.boolean), re: check.optional(isRe) }),
   pong: check.objectOf({ time: check.number, stores: check.optional(check.boolean), re: check.optional(isRe) }),
-  stats: check.objectOf({ node: check.text, server: check.text, uptime_s: check.number, nodes: check.arrayOf(isNodeInfo), without_tls: check.optional(check.arrayOf(check.text)), figures: check.anything, re: check.optional(isRe) }),
+  stats: check.objectOf({ node: check.text, server: check.text, uptime_s: check.number, nodes: check.arrayOf(isNodeInfo), figures: check.anything, re: check.optional(isRe) }),
   disconnect: check.objectOf({ reason: check.text, message: check.text, re: check.optional(isRe) }),
   error: check.objectOf({ code: check.text, message: check.text, retry_after_ms: check.optional(check.number), suggestion: check.optional(check.text), member: check.optional(check.boolean), re: check.optional(isRe) }),
   ticket: check.objectOf({ for: check.text, id: check.optional(check.text), ticket: check.optional(check.text), url: check.optional(check.text), user: check.optional(check.text), expires: check.number, re: check.optional(isRe) }),
