@@ -75,7 +75,7 @@ impl Machine {
     pub(super) fn send_later(&mut self, purpose: RequestPurpose, frame: ClientFrame) {
         self.last_re -= 1;
         self.background
-            .push(self.last_re, purpose, frame.into(), Priority::Normal);
+            .push(self.last_re, purpose, frame, Priority::Normal);
     }
 
     /// Sends the requests that are due. `leave` and `join` requests go first, because a node accepts messages only from

@@ -133,7 +133,6 @@ impl Metrics {
                     "peer_links_refused",
                     "Peer connections and frames rejected",
                 ),
-                ..PeerPortRefusals::default()
             },
             delivery: DeliveryLatencies::default(),
             busy_rooms: BusyRooms::default(),

@@ -206,7 +206,7 @@ fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
         (attempt, setup) => {
             state.tell_client([Command::OneTimeCode { code, setup: id }]);
             match attempt.clone() {
-                FactorPurpose::SignIn(command) => state.tell_client([command]),
+                FactorPurpose::SignIn(command) => state.tell_client([*command]),
                 FactorPurpose::LostPassword(new) => send_password(state, new, None),
                 FactorPurpose::Password | FactorPurpose::TurnOn(_) | FactorPurpose::TurnOff => {}
             }

@@ -36,8 +36,10 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
     }
     // A member who has opened an invitation signs in, and keeps the invitation only for another name.
     let attempt = state.account.factor.attempt.take();
-    let signs_in =
-        error.member || matches!(attempt, Some(FactorPurpose::SignIn(Command::SignIn { .. })));
+    let signs_in = match attempt {
+        Some(FactorPurpose::SignIn(command)) if matches!(*command, Command::SignIn { .. }) => true,
+        _ => error.member,
+    };
     let ticket = state.ticket.clone().filter(|_| !signs_in);
     let purpose = match (&ticket, error.code) {
         (Some(ticket), ErrorCode::BadPassword) => PasswordPurpose::Ticket {
@@ -399,7 +401,7 @@ fn is_confirmed(prompt: &mut PasswordPrompt, password: &Password) -> bool {
 
 fn sign_in(state: &mut State, command: Command) -> Vec<Effect> {
     state.overlay = Overlay::None;
-    factor_prompt::remember(state, FactorPurpose::SignIn(command.clone()));
+    factor_prompt::remember(state, FactorPurpose::SignIn(Box::new(command.clone())));
     state.tell_client([command]);
     Vec::new()
 }

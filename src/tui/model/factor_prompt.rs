@@ -18,7 +18,7 @@ pub(crate) struct FactorPrompt {
 #[derive(Clone, Debug)]
 pub(crate) enum FactorPurpose {
     /// Repeats this sign-in.
-    SignIn(Command),
+    SignIn(Box<Command>),
     /// Replaces a lost password by this one.
     LostPassword(Password),
     /// Turning it on begins with the password, which the prompt takes in place of a code.

@@ -333,7 +333,7 @@ impl TuiRoom {
         }
     }
 
-    pub fn to_newest(&mut self) {
+    pub fn scroll_to_newest(&mut self) {
         self.position = ScrollPosition::Newest;
         self.new_below = 0;
         self.found = None;

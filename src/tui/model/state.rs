@@ -524,7 +524,7 @@ impl State {
         match found {
             Some(room) if room.timeline.newer == HistoryEdge::End => {
                 room.timeline.add_note(now, text.into(), false);
-                room.to_newest();
+                room.scroll_to_newest();
             }
             Some(_) | None => self.show_flash(text),
         }

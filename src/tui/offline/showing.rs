@@ -68,7 +68,7 @@ pub(super) fn withdraw(state: &mut State) {
         if let ScrollPosition::At { top, row } = &room.position {
             room.details.resume_at = Some((top.clone(), *row));
         }
-        room.to_newest();
+        room.scroll_to_newest();
         room.details.mark_stale();
         room.first_unread = None;
         room.count.opening = Opening::Due;

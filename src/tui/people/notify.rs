@@ -207,7 +207,7 @@ fn store_ignored(state: &mut State, ignored: IgnoredUsers) -> Vec<Effect> {
         if !room.timeline.ignore(&ignored) {
             // The timeline dropped a user's messages while that user was ignored. Reload it to get them back.
             room.timeline.reset(HistoryEdge::More, HistoryEdge::End);
-            room.to_newest();
+            room.scroll_to_newest();
             emptied.push(room.name.clone());
         }
         if ignored.includes_room(room) {

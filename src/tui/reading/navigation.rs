@@ -34,7 +34,7 @@ pub fn show_room(state: &mut State, at: usize) {
         // The room opens at its first unread message again.
         let has_jumped = std::mem::take(&mut left.count.has_jumped) && left.found.is_some();
         if std::mem::take(&mut left.count.is_marked) || has_jumped {
-            left.to_newest();
+            left.scroll_to_newest();
         }
         reader::forget_found(left);
         left.typing_sent = None;
@@ -63,7 +63,7 @@ pub fn reopen_at_unread(state: &mut State) -> bool {
     if !has_node && room.timeline.newer != HistoryEdge::End {
         return false;
     }
-    room.to_newest();
+    room.scroll_to_newest();
     room.count.opening = Opening::Due;
     room.count.has_jumped = false;
     room.count.read_up_to = None;

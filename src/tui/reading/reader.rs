@@ -1,4 +1,4 @@
-//! Scrolls the shown room. Only this module and `TuiRoom::to_newest` change a room's `position`, `found` and
+//! Scrolls the shown room. Only this module and `TuiRoom::scroll_to_newest` change a room's `position`, `found` and
 //! `new_below`, and the state's `destination`. [`scrolling`](crate::rows::scrolling) computes the
 //! positions.
 //!
@@ -23,7 +23,7 @@ pub fn to_newest(state: &mut State) {
     let Some(room) = state.room_mut() else {
         return;
     };
-    room.to_newest();
+    room.scroll_to_newest();
     room.count.opening = Opening::Done;
     room.timeline.reset_skipped();
     prefetch(state);
@@ -55,7 +55,7 @@ pub(crate) fn scroll_beside_thread(state: &mut State, rows: isize) {
     };
     let room = &mut state.rooms[state.active];
     match position {
-        ScrollPosition::Newest => room.to_newest(),
+        ScrollPosition::Newest => room.scroll_to_newest(),
         ScrollPosition::At { .. } => room.position = position,
     }
     // Pages are requested for the shown room.
@@ -85,7 +85,7 @@ pub(crate) fn put_row_at_top(room: &mut TuiRoom, place: &ItemPosition, row: usiz
 
 /// Returns to a position that the room had before.
 pub(crate) fn restore(room: &mut TuiRoom, position: ScrollPosition) {
-    room.to_newest();
+    room.scroll_to_newest();
     room.position = position;
 }
 
@@ -173,7 +173,7 @@ fn move_view(
     let position = compute(&timeline_view(state)?)?;
     let room = state.room_mut()?;
     match position {
-        ScrollPosition::Newest => room.to_newest(),
+        ScrollPosition::Newest => room.scroll_to_newest(),
         ScrollPosition::At { .. } => room.position = position.clone(),
     }
     Some(position)

@@ -119,7 +119,7 @@ fn messages_before(room: &TuiRoom, before: Ts) -> usize {
 pub(crate) fn reload(state: &mut State, at: usize) {
     let room = &mut state.rooms[at];
     room.timeline.reset(HistoryEdge::More, HistoryEdge::End);
-    room.to_newest();
+    room.scroll_to_newest();
     room.details.mark_stale();
     room.count.opening = Opening::Due;
     room.details.copied_until = None;

@@ -85,7 +85,7 @@ pub(crate) fn fold(state: &mut State) {
             .top_item()
             .is_some_and(|top| room.timeline.from(top).next().is_none())
     {
-        room.to_newest();
+        room.scroll_to_newest();
     }
 }
 

@@ -52,7 +52,7 @@ pub fn mark_read(state: &mut State, only: Option<usize>) -> Outcome {
 fn clear(state: &mut State, at: usize) {
     let room = &mut state.rooms[at];
     if room.unread > 0 {
-        room.to_newest();
+        room.scroll_to_newest();
     }
     room.first_unread = None;
     unread::clear(room);

@@ -72,13 +72,12 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         }
         ClientEvent::Sent(sent) => return sending::sent(state, sent),
         ClientEvent::Done { nonce, place } => return changes::acknowledged(state, &nonce, place),
-        ClientEvent::PutOff { error, .. } => {
+        ClientEvent::PutOff { error, .. }
             // The network client retries the message or change automatically. A rate limit ends soon, so tell the user
             // only about other errors.
-            if error.code != ErrorCode::RateLimited {
+            if error.code != ErrorCode::RateLimited => {
                 state.flash_news(format!("not stored yet: {}", error.message));
             }
-        }
         ClientEvent::Failed { nonce, error } => return sending::failed(state, &nonce, error),
         ClientEvent::JoinRefused { room, error } => return join_refused(state, &room, error),
         ClientEvent::Unanswered { re } => {
@@ -203,7 +202,7 @@ fn forget_previous_user(state: &mut State) {
         room.read_lost = false;
         if room.is_direct() {
             room.timeline.reset(HistoryEdge::More, HistoryEdge::End);
-            room.to_newest();
+            room.scroll_to_newest();
         }
     }
 }

@@ -50,7 +50,7 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
         };
         room.timeline.reset(older, HistoryEdge::End);
         room.again = Refresh::NotNeeded;
-        room.to_newest();
+        room.scroll_to_newest();
         add_first(state, at, frame.messages);
         if is_new {
             // If the user wanted to enter an existing room and misspelt its name, this note makes the typo obvious.

@@ -49,7 +49,7 @@ pub(super) fn drop_expired(state: &mut State, name: Option<&str>, before: Ts) {
         room.details.has_pins &= room.details.oldest_pin.is_none_or(|ts| ts >= before);
         unread::expired(room, before);
         if room.top_item().is_some_and(|top| top.ts < before) {
-            room.to_newest();
+            room.scroll_to_newest();
         }
     }
 }

@@ -211,8 +211,8 @@ pub(crate) async fn close(
                 "{room} must stay public: everybody enters it first"
             )));
         }
-        RoomRef::Room(name) if !shared.access().is_private(&shared.access().log_name(&name)) => {
-            &shared.access().log_name(&name)
+        RoomRef::Room(name) if !shared.access().is_private(&shared.access().log_name(name)) => {
+            &shared.access().log_name(name)
         }
         _ => {
             let message = format!("{room} is not a public room");

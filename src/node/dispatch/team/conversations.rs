@@ -29,8 +29,8 @@ pub(in crate::dispatch) async fn open(
     };
     let mut people = BTreeSet::from([own.clone()]);
     for user in &users {
-        context.find_known_user(&user)?;
-        people.insert(find_person(shared, &user)?.0);
+        context.find_known_user(user)?;
+        people.insert(find_person(shared, user)?.0);
         if people.len() > CONVERSATION_PEOPLE_MAX {
             return Err(too_many());
         }

@@ -82,13 +82,15 @@ pub(super) fn frame(mode: &mut TextMode, response: &Response, out: &mut Vec<u8>)
             mode.show_urgent(messages, out);
         }
         ServerFrame::Expelled { room, now } => {
-            if !lose_room(mode, room, now.as_deref(), out) {
+            let is_told = lose_room(mode, room, now.as_deref(), out);
+            if !is_told {
                 write_lines(mode, &response.frame, out);
             }
         }
         ServerFrame::SignOnDue { until, .. } => {
             // The node repeats a limit whenever one of the user's devices connects.
-            if std::mem::replace(&mut mode.sign_on_until, *until) != *until {
+            let known = std::mem::replace(&mut mode.sign_on_until, *until);
+            if known != *until {
                 write_lines(mode, &response.frame, out);
             }
         }
