@@ -72,12 +72,11 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         }
         ClientEvent::Sent(sent) => return sending::sent(state, sent),
         ClientEvent::Done { nonce, place } => return changes::acknowledged(state, &nonce, place),
-        ClientEvent::PutOff { error, .. }
-            // The network client retries the message or change automatically. A rate limit ends soon, so tell the user
-            // only about other errors.
-            if error.code != ErrorCode::RateLimited => {
-                state.flash_news(format!("not stored yet: {}", error.message));
-            }
+        // The network client retries the message or change automatically. A rate limit ends soon, so tell the user only
+        // about other errors.
+        ClientEvent::PutOff { error, .. } if error.code != ErrorCode::RateLimited => {
+            state.flash_news(format!("not stored yet: {}", error.message));
+        }
         ClientEvent::Failed { nonce, error } => return sending::failed(state, &nonce, error),
         ClientEvent::JoinRefused { room, error } => return join_refused(state, &room, error),
         ClientEvent::Unanswered { re } => {
