@@ -122,13 +122,14 @@ async function wait_until_indexed(node, accounts) {
 }
 
 /**
- * Yields the SQL that fills a log. Everybody has read everything but the alerts.
+ * Yields the SQL that fills a log. Everybody has read everything but the alerts. The facts have no checksums, so the log
+ * is left as one that has had no migration, and the node's next start adds them.
  *
  * @param {Iterable<import("./history/sql.mjs").Row>} rows
  */
 function* statements(rows) {
   yield `PRAGMA journal_mode = OFF; PRAGMA cache_size = -500000; BEGIN;
-    DELETE FROM rooms; DELETE FROM soft_rooms;
+    DELETE FROM rooms; DELETE FROM soft_rooms; DELETE FROM meta WHERE key = 'migrations';
     CREATE TABLE IF NOT EXISTS facts (
       oid INTEGER NOT NULL, seq INTEGER NOT NULL, json TEXT NOT NULL, PRIMARY KEY (oid, seq)) WITHOUT ROWID;
     CREATE TEMP TABLE memberships (uid, key); CREATE TEMP TABLE registers (uid, rid, name, seq);\n`;
