@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use chat_node::replicator::NodeHandle;
-use chat_protocol::presence::PresencePlace;
-use chat_protocol::{Origin, Seq};
+use chat::node::replicator::NodeHandle;
+use chat::protocol::presence::PresencePlace;
+use chat::protocol::{Origin, Seq};
 use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, interval, sleep};
 use tokio_util::sync::CancellationToken;

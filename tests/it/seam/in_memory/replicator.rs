@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use chat_protocol::health::{Alarm, AlarmKind};
-use chat_node::replicator::{COPIES_WAIT_MAX, Later, NodeHandle, Replicator, Typist};
-use chat_node::store::{Committed, WriteReceipt};
-use chat_protocol::presence::PresenceChanges;
-use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
-use chat_protocol::{Event, Origin, Seq};
+use chat::protocol::{Alarm, AlarmKind};
+use chat::node::replicator::{COPIES_WAIT_MAX, Later, NodeHandle, Replicator, Typist};
+use chat::node::store::{Committed, WriteReceipt};
+use chat::protocol::presence::PresenceChanges;
+use chat::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
+use chat::protocol::{Event, Origin, Seq};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
