@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use chat_gateway::switchboard::BrowserSession;
-use chat_protocol::requests::{ TypedRequest, decode_answer};
+use chat_protocol::requests::{TypedRequest, decode_answer};
 use chat_protocol::server::Session;
 use chat_protocol::{ClientFrame, ErrorCode, MessageId, Refusal, answer, request};
 use tokio::time::{Instant, sleep};

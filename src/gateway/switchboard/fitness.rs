@@ -1,7 +1,7 @@
 //! Tells the sessions that have asked how fit the bridge's node is.
 
-use chat_protocol::{Re, ServerFrame};
 use chat_protocol::health::Fitness;
+use chat_protocol::{Re, ServerFrame};
 
 use super::core::Core;
 use super::outbox::{Frame, encode_response};

@@ -4,10 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use chat_protocol::requests::{
-        Lane, Page, Paged, Relay, RoomCounts,
-    RoomUnread, TypedRequest,
-};
+use chat_protocol::requests::{Lane, Page, Paged, Relay, RoomCounts, RoomUnread, TypedRequest};
 use chat_protocol::server::{History, RoomInfo};
 use chat_protocol::{
     ClientFrame, ErrorCode, HistoryRange, Re, Refusal, RoomRef, ServerFrame, request,

@@ -5,7 +5,7 @@ use base64::engine::general_purpose::STANDARD;
 use chat_protocol::accounts::{APP_TOKEN_PREFIX, TicketCode};
 use chat_protocol::password::PASSWORD_CHARS_MIN;
 use chat_protocol::server::Session;
-use chat_protocol::{Claim,  ErrorCode, Refusal, UserName, request};
+use chat_protocol::{Claim, ErrorCode, Refusal, UserName, request};
 
 use super::replies::numeric::*;
 use super::{Me, Translator};

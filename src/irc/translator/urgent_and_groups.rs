@@ -1,7 +1,7 @@
 //! Urgent messages and groups, as commands of `*chat` and as notices.
 
-use chat_protocol::requests::{  UrgentAlert, UrgentMessage};
-use chat_protocol::{ServerFrame, ClientFrame, Refusal, Text, request};
+use chat_protocol::requests::{UrgentAlert, UrgentMessage};
+use chat_protocol::{ClientFrame, Refusal, ServerFrame, Text, request};
 
 use super::Translator;
 use super::service::next_word;

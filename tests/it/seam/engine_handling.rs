@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
-use chat_protocol::health::{Alarm, AlarmKind};
 use chat_node::replicator::{Alone, Engine, EngineError, Later, NodeHandle, Replicator, Typist};
 use chat_node::store::{Committed, SoftRow, WriteReceipt};
 use chat_node::{Config, Node, StartError, Tuning};
+use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::presence::PresenceChanges;
 use chat_protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
 

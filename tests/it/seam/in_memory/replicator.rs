@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use chat::protocol::{Alarm, AlarmKind};
 use chat::node::replicator::{COPIES_WAIT_MAX, Later, NodeHandle, Replicator, Typist};
 use chat::node::store::{Committed, WriteReceipt};
 use chat::protocol::presence::PresenceChanges;
 use chat::protocol::stats::{NodeFigures, NodeInfo, PeerFigures};
+use chat::protocol::{Alarm, AlarmKind};
 use chat::protocol::{Event, Origin, Seq};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
