@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"f094f71b301d1e8f","script":"assets/index-FoJ7zyH8.js","assets":["assets/ClosedLinks-DVPg73a2.js","assets/CodeForm-DCyExFOk.js","assets/Dialogs-o8YoPZiF.js","assets/EmojiPicker-Cr1Nn0GL.js","assets/ListPanels-B9DhyTl6.js","assets/NewPersonForm-VzvIq2nI.js","assets/SearchPanel-DNKcSPJM.js","assets/SetupSteps-UUhkwSkP.js","assets/ShortcutsHelp-CHmx-Sfs.js","assets/Switcher-Cg9WF7k0.js","assets/TrialGuide-BhtXzoo3.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BcEF1wWY.js","assets/emoji-CwLWY4wH.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-FoJ7zyH8.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"c6eba3ff180afcf8","script":"assets/index-C4vItE2D.js","assets":["assets/ClosedLinks-C6xr-Kfq.js","assets/CodeForm-DbwD2ByK.js","assets/Dialogs-DOqz7DQu.js","assets/EmojiPicker-qcD6tOSb.js","assets/ListPanels-DkQvaAAn.js","assets/NewPersonForm-DHX4FvC0.js","assets/SearchPanel-Ch5Bq2x2.js","assets/SetupSteps-CvoDo3yZ.js","assets/ShortcutsHelp-lecw1RRb.js","assets/Switcher-DBfAqCOd.js","assets/TrialGuide-oL8NZ69o.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BsE3TJ54.js","assets/emoji-BlvYlNzc.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-C4vItE2D.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
