@@ -69,8 +69,7 @@ pub enum ToNode<'a> {
     Open {
         id: SessionId,
         address: IpAddr,
-        /// Whether the browser's connection is safe from eavesdropping. If so, the line contains the word `secure`,
-        /// which only nodes with [`BridgeReady::secure`](super::BridgeReady::secure) accept.
+        /// Whether the browser's connection is safe from eavesdropping. If so, the line contains the word `secure`.
         secure: bool,
     },
     Frame {
@@ -148,8 +147,7 @@ pub enum ToBridge<'a> {
     },
     Pong {
         number: u32,
-        /// Whether the chat is closed to strangers. Only bridges with [`ACCESS_MARK`](super::handshake::ACCESS_MARK)
-        /// understand the word `closed` in this line.
+        /// Whether the chat is closed to strangers. If so, the line contains the word `closed`.
         closed: bool,
     },
     Figures {
