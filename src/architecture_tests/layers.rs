@@ -7,7 +7,7 @@ use super::{code_without_comments, source_files};
 const LAYERS: &[(&str, &str)] = &[
     (
         "node",
-        "support config practice store files clock accounts job_order on_call notify online apps monitoring health rooms room_access shared stats replicator session dispatch jobs control transport cluster start",
+        "support config practice store files clock accounts job_order notify online apps monitoring health rooms room_access shared stats replicator session dispatch jobs features control transport cluster start",
     ),
     (
         "node::accounts",
@@ -17,7 +17,7 @@ const LAYERS: &[(&str, &str)] = &[
     ("node::monitoring", "busy_rooms linked_bridges metrics"),
     (
         "node::jobs",
-        "supervision apps erasing files retention import forwarding notifying on_call mention_notices publish housekeeping unused_rooms room_changes restore_record access external_members standing health",
+        "supervision apps erasing files retention import forwarding notifying mention_notices publish housekeeping unused_rooms room_changes restore_record access external_members standing health",
     ),
     (
         "node::transport",
@@ -83,6 +83,9 @@ fn modules_use_only_modules_in_lower_layers() {
         let code = code_without_comments(&file);
         let code = code.split("#[cfg(test)]\nmod tests {").next().unwrap();
         for used in used_paths(&module, code) {
+            if may_use_feature(&module, &used) {
+                continue;
+            }
             for (folder, layers) in LAYERS {
                 let heights = [&module, &used].map(|path| height(path, folder, layers));
                 if matches!(heights, [Some(own), Some(other)] if other > own) {
@@ -92,6 +95,16 @@ fn modules_use_only_modules_in_lower_layers() {
         }
     }
     assert!(upward.is_empty(), "imports from above: {upward:#?}");
+}
+
+/// `Shared` hands out the node's features, so the layers from there on may use their interfaces.
+fn may_use_feature(module: &[String], used: &[String]) -> bool {
+    let (node, layers) = LAYERS[0];
+    let shared = layers
+        .split_whitespace()
+        .position(|layer| layer == "shared");
+    used.starts_with(&[node, "features"].map(String::from))
+        && height(module, node, layers) >= shared
 }
 
 /// Returns the layer of the module of `folder` in which `path` lies, if it lies in one.

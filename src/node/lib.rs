@@ -25,13 +25,13 @@ mod control;
 pub mod dispatch;
 #[cfg(test)]
 mod facts_between_nodes_tests;
+mod features;
 pub mod files;
 pub mod health;
 mod job_order;
 pub(crate) mod jobs;
 pub(crate) mod monitoring;
 pub mod notify;
-mod on_call;
 pub mod online;
 pub mod practice;
 pub mod replicator;

@@ -21,11 +21,12 @@ use super::accounts::account_store::AccountStore;
 use super::accounts::admin::{self, AdminToken};
 use super::clock::NodeClock;
 use super::config::Config;
+use super::features::paging;
 use super::health::ALARM_MINUTE;
 use super::jobs::supervision::start_job;
 use super::jobs::{
     access, erasing, external_members, files, forwarding, health, housekeeping, mention_notices,
-    notifying, on_call, publish, restore_record, retention, room_changes, unused_rooms,
+    notifying, publish, restore_record, retention, room_changes, unused_rooms,
 };
 use super::notify::Waits;
 use super::online::names::Names;
@@ -191,9 +192,7 @@ fn start_upkeep(shared: &Arc<Shared>) {
     start_job(shared, "restore record", restore_record::run);
     start_job(shared, "external members", external_members::run);
     start_job(shared, "standing", standing::run);
-    start_job(shared, "on call", on_call::run);
-    start_job(shared, "moved shifts", on_call::moved_shifts::run);
-    start_job(shared, "heartbeats", on_call::heartbeats::run);
+    paging::start_jobs(shared);
     start_job(shared, "retention", retention::run);
     start_job(shared, "erasing", erasing::run);
     start_job(shared, "files", files::run);

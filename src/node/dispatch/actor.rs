@@ -27,7 +27,7 @@ impl Actor {
         }
     }
 
-    pub(super) fn uid(&self) -> Option<&Uid> {
+    pub(crate) fn uid(&self) -> Option<&Uid> {
         self.user.as_ref().map(|(uid, _)| uid)
     }
 
@@ -36,7 +36,7 @@ impl Actor {
         self.user.as_ref().map_or(Rank::Owner, |(_, rank)| *rank)
     }
 
-    pub(super) fn author(&self) -> Author {
+    pub(crate) fn author(&self) -> Author {
         match self.user.clone() {
             Some((uid, rank)) => Author::Rank { uid, rank },
             None => Author::Machine,

@@ -253,7 +253,7 @@ pub(in crate::dispatch) fn app_of_token(
 }
 
 /// Returns the app with this name; `None` if there is none. Fails if the actor may not change the app.
-pub(super) fn find_app(
+pub(crate) fn find_app(
     shared: &Shared,
     actor: &Actor,
     name: &UserName,

@@ -22,7 +22,7 @@ pub(super) enum Caller<'a> {
 }
 
 /// The data for a handler that also serves a shell.
-pub(super) struct Acting {
+pub(crate) struct Acting {
     pub shared: Arc<Shared>,
     pub actor: Actor,
     /// `None` for a shell.

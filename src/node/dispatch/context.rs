@@ -17,7 +17,7 @@ use crate::store::StoreError;
 
 /// The data of a session that the handler of a request needs. The future of a pending response owns it.
 #[derive(Clone)]
-pub(super) struct RequestContext {
+pub(crate) struct RequestContext {
     pub shared: Arc<Shared>,
     pub user: Arc<User>,
     /// The client's IP address.
@@ -29,7 +29,7 @@ pub(super) struct RequestContext {
 
 impl RequestContext {
     /// Returns the id back if the session has no user yet.
-    pub(super) fn of(session: &NodeSession, re: Option<Re>) -> Result<RequestContext, Option<Re>> {
+    pub(crate) fn of(session: &NodeSession, re: Option<Re>) -> Result<RequestContext, Option<Re>> {
         let Some(user) = session.user().cloned() else {
             return Err(re);
         };
@@ -43,7 +43,7 @@ impl RequestContext {
     }
 
     /// Runs the rest of a request alone, and answers with an `error` frame if it fails.
-    pub(super) fn run_alone<A: 'static, F>(
+    pub(crate) fn run_alone<A: 'static, F>(
         &self,
         rest: impl FnOnce(RequestContext) -> F,
     ) -> Started<A>
@@ -60,16 +60,16 @@ impl RequestContext {
         })
     }
 
-    pub(super) fn reply<A: Into<ServerFrame>>(&self, answer: A) -> Reply<A> {
+    pub(crate) fn reply<A: Into<ServerFrame>>(&self, answer: A) -> Reply<A> {
         Reply::to(self.re.clone(), answer)
     }
 
-    pub(super) fn refuse<A: 'static>(self, refusal: Refusal) -> Started<A> {
+    pub(crate) fn refuse<A: 'static>(self, refusal: Refusal) -> Started<A> {
         Started::refused(self.re, refusal)
     }
 
     /// Returns the refusal that tells the client about a store error. Logs the error if the disk or a bug has caused it.
-    pub(super) fn store_failure(&self, error: StoreError) -> Refusal {
+    pub(crate) fn store_failure(&self, error: StoreError) -> Refusal {
         let refusal = Refusal::from(error);
         if matches!(refusal.code, ErrorCode::Internal | ErrorCode::Unavailable) {
             self.shared.metrics.faults.inc();
@@ -78,14 +78,14 @@ impl RequestContext {
         refusal
     }
 
-    pub(super) fn refusal_reply<A>(self, refusal: Refusal) -> Reply<A> {
+    pub(crate) fn refusal_reply<A>(self, refusal: Refusal) -> Reply<A> {
         tracing::debug!(code = ?refusal.code, "a request was rejected");
         self.shared.metrics.refusals.inc();
         Reply::refused(self.re, refusal)
     }
 
     /// Returns the room that the user refers to, if the user may read and write there.
-    pub(super) fn authorize_room(&self, room: &RoomRef) -> Result<RoomKey, RequestError> {
+    pub(crate) fn authorize_room(&self, room: &RoomRef) -> Result<RoomKey, RequestError> {
         match self.shared.access().find_room(room, &self.user.uid)? {
             RoomKey::Room(name) if !self.user.is_in(&name) => Err(RequestError::NotInRoom(name)),
             key => Ok(key),
@@ -94,13 +94,13 @@ impl RequestContext {
 
     /// Returns the room's name as the session sees it. The two users of a direct conversation see
     /// different names.
-    pub(super) fn room_label(&self, room: &RoomKey) -> String {
+    pub(crate) fn room_label(&self, room: &RoomKey) -> String {
         self.joined_name(room)
             .unwrap_or_else(|| self.shared.access().room_label(room, &self.user.uid))
     }
 
     /// Returns the name by which the session has joined the room, which may be a former one.
-    pub(super) fn joined_name(&self, room: &RoomKey) -> Option<String> {
+    pub(crate) fn joined_name(&self, room: &RoomKey) -> Option<String> {
         match room {
             RoomKey::Room(name) => self.user.channel(name)?.room_label(),
             RoomKey::Direct(..) => None,
@@ -108,7 +108,7 @@ impl RequestContext {
     }
 
     /// Finds a user who exists for this one.
-    pub(super) fn find_known_user(&self, user: &UserRef) -> Result<(Uid, UserName), Refusal> {
+    pub(crate) fn find_known_user(&self, user: &UserRef) -> Result<(Uid, UserName), Refusal> {
         let found = accounts::find_user(&self.shared, user)?;
         if self.shared.access().may_know(&self.user.uid, &found.0) {
             Ok(found)
@@ -119,7 +119,7 @@ impl RequestContext {
 
     /// Checks once more that the user may see the room. Call it after reading a room for an answer, because meanwhile
     /// somebody may have taken the user out of it.
-    pub(super) fn check_still_visible(&self, room: &RoomKey) -> Result<(), Refusal> {
+    pub(crate) fn check_still_visible(&self, room: &RoomKey) -> Result<(), Refusal> {
         if self.shared.access().may_see(room, &self.user.uid) {
             Ok(())
         } else {
@@ -132,7 +132,7 @@ impl RequestContext {
 
     /// Returns what is needed to show the room to this user: the room's name as the user sees it, and which message
     /// authors are the user's former guest accounts.
-    pub(super) fn view(&self, room: &RoomKey) -> RoomView {
+    pub(crate) fn view(&self, room: &RoomKey) -> RoomView {
         let joined = self
             .joined_name(room)
             .map(|name| self.shared.access().named_view(name));
@@ -141,19 +141,19 @@ impl RequestContext {
 
     /// Returns the storage keys of the messages that the user sees in `room`. A direct conversation can have several
     /// keys: one for the user's current account, and more for guest accounts that the same person used earlier.
-    pub(super) fn stored_rooms(&self, room: &RoomKey) -> Vec<RoomKey> {
+    pub(crate) fn stored_rooms(&self, room: &RoomKey) -> Vec<RoomKey> {
         self.shared.people().stored_rooms(room, &self.user.uid)
     }
 
     /// Refuses a request before any of its work has begun.
-    pub(super) fn deny<A: 'static>(self, error: RequestError) -> Started<A> {
+    pub(crate) fn deny<A: 'static>(self, error: RequestError) -> Started<A> {
         match error {
             RequestError::Refused(refusal) => self.refuse(refusal),
             error => Started::alone(self.error_reply(error)),
         }
     }
 
-    pub(super) async fn error_reply<A>(self, error: RequestError) -> Reply<A> {
+    pub(crate) async fn error_reply<A>(self, error: RequestError) -> Reply<A> {
         let refusal = match error {
             RequestError::Refused(refusal) => refusal,
             RequestError::Store(error) => self.store_failure(error),
@@ -179,7 +179,7 @@ impl RequestContext {
 }
 
 /// Why a request has failed.
-pub(super) enum RequestError {
+pub(crate) enum RequestError {
     Refused(Refusal),
     /// The session is not in the room. The node has not looked up yet whether the room exists.
     NotInRoom(RoomName),

@@ -13,7 +13,7 @@ use crate::shared::Shared;
 
 /// With these limits, all groups fit into one frame.
 const GROUPS_MAX: usize = 100;
-pub(super) const MEMBERS_MAX: usize = 50;
+pub(crate) const MEMBERS_MAX: usize = 50;
 
 pub(super) async fn list(
     shared: &Shared,
@@ -103,7 +103,7 @@ pub(super) fn check_not_needed(shared: &Shared, name: &str) -> Result<(), Refusa
         .accounts
         .look(|accounts| accounts.groups.for_paging());
     users.retain(|user| {
-        let roster = shared.roster(user);
+        let roster = shared.paging().roster(user);
         let rotations = roster.schedule().rotations_since(now);
         let mut links = rotations.flat_map(Rotation::linked_groups);
         links.any(|linked| linked == key)
@@ -120,8 +120,8 @@ pub(super) fn check_not_needed(shared: &Shared, name: &str) -> Result<(), Refusa
     ))
 }
 
-pub(super) fn device_warnings(shared: &Shared, people: &[Uid]) -> Vec<String> {
-    let lacking = people.iter().filter(|uid| !shared.has_device(uid));
+pub(crate) fn device_warnings(shared: &Shared, people: &[Uid]) -> Vec<String> {
+    let lacking = people.iter().filter(|uid| !shared.paging().has_device(uid));
     lacking
         .map(|uid| format!("{} has no notification device", shared.named_user(uid).name))
         .collect()
@@ -145,7 +145,7 @@ fn find_members(shared: &Shared, users: &[UserRef]) -> Result<(Vec<Uid>, Vec<Str
     Ok((members, banned))
 }
 
-pub(super) fn check_new(
+pub(crate) fn check_new(
     shared: &Shared,
     name: &str,
     is_empty: bool,

@@ -70,7 +70,7 @@ pub(super) async fn message_at(
 
 /// Returns a message, which may be deleted, and its room. The refusal is the same for a message that does not exist and
 /// for one that the user may not read.
-pub(super) async fn readable_message(
+pub(crate) async fn readable_message(
     context: &RequestContext,
     id: &MessageId,
 ) -> Result<(RoomKey, Message), RequestError> {
@@ -84,7 +84,7 @@ pub(super) async fn readable_message(
 }
 
 /// Returns the message with its room, if the user may see that.
-pub(super) fn visible_message(
+pub(crate) fn visible_message(
     context: &RequestContext,
     message: Option<Message>,
 ) -> Result<(RoomKey, Message), RequestError> {

@@ -3,20 +3,20 @@
 //!
 //! A handler takes its request's struct, and returns the answer that the table names, or a `RequestError`.
 
-mod accounts;
+pub(crate) mod accounts;
 mod actor;
-mod admin;
-mod apps;
+pub(crate) mod admin;
+pub(crate) mod apps;
 mod audit;
 mod bots;
 mod call;
 mod context;
 pub(crate) mod files;
-mod groups;
+pub(crate) mod groups;
 mod health;
 mod incoming;
 mod login;
-mod message_links;
+pub(crate) mod message_links;
 mod node_status;
 mod pages;
 mod pins;
@@ -31,7 +31,7 @@ mod rooms;
 mod routes;
 mod search;
 mod session_requests;
-mod team;
+pub(crate) mod team;
 pub(crate) mod team_export;
 #[cfg(test)]
 pub(super) mod tests;
@@ -39,8 +39,7 @@ mod threads;
 mod trial;
 mod uncalled;
 mod unread;
-mod urgent;
-mod writes;
+pub(crate) mod writes;
 
 use accounts::deleter;
 pub use accounts::team::owner_link;
@@ -49,7 +48,7 @@ pub(super) use accounts::{
 };
 pub(super) use accounts::{imported_people, random_uid};
 use actor::Actor;
-use context::{RequestContext, RequestError};
+pub(crate) use context::{RequestContext, RequestError};
 pub(crate) use incoming::{
     handle_at_shell, handle_line, handle_request, handle_skipped, repeated_stats,
 };
@@ -61,4 +60,3 @@ pub(super) use rooms::{leave_room, resume};
 pub(super) use unread::{
     ReplyEffect, count_mentions, is_read_apart, reply_effect, states_for_followers,
 };
-pub(super) use urgent::button::press_button;

@@ -9,7 +9,7 @@ use futures_util::FutureExt;
 use crate::session::{Answer, Effect, Handling};
 
 /// An answer of the type `A` or a refusal, with the notices around it and its effects on the session.
-pub(super) struct Reply<A> {
+pub(crate) struct Reply<A> {
     answer: Answer,
     of: PhantomData<fn() -> A>,
 }
@@ -75,7 +75,7 @@ impl<A> IntoReply<A> for Reply<A> {
 }
 
 /// A request that has begun, and will have a [`Reply`]. [`Handling`] explains the three kinds.
-pub(super) struct Started<A> {
+pub(crate) struct Started<A> {
     handling: Handling,
     of: PhantomData<fn() -> A>,
 }

@@ -25,12 +25,12 @@ use super::team::{
     conversations, directory, offline_copy, preferences, receipts, room_members, saved, settings,
     targets,
 };
-use super::urgent::{acknowledging, monitoring};
 use super::{
     Reply, Started, apps, audit, bots, groups, health, login, message_links, node_status, pins,
     questions, reads, retention, room_list, rooms, search, session_requests, threads, trial,
-    uncalled, unread, urgent, writes,
+    uncalled, unread, writes,
 };
+use crate::features::paging;
 use crate::session::Handling;
 
 macro_rules! routes {
@@ -163,15 +163,15 @@ routes! {
     Groups => actor groups::list,
     SetGroup => actor groups::set,
     Uncalled => member uncalled::words,
-    Urgent => member urgent::messages::change,
-    Unreached => member urgent::messages::unreached,
-    UrgentMessages => member urgent::messages::list,
-    Acknowledge => member acknowledging::acknowledge,
-    Unpageable => member monitoring::unpageable,
-    OpenAlerts => member monitoring::open_alerts,
-    RecordAlerts => member monitoring::record_alerts,
-    EndAlerts => member monitoring::end_alerts,
-    Alive => member monitoring::alive,
+    Urgent => member paging::messages::change,
+    Unreached => member paging::messages::unreached,
+    UrgentMessages => member paging::messages::list,
+    Acknowledge => member paging::acknowledging::acknowledge,
+    Unpageable => member paging::monitoring::unpageable,
+    OpenAlerts => member paging::monitoring::open_alerts,
+    RecordAlerts => member paging::monitoring::record_alerts,
+    EndAlerts => member paging::monitoring::end_alerts,
+    Alive => member paging::monitoring::alive,
 
     // The user's account
     UndoPassword => member password::undo,

@@ -1,7 +1,6 @@
 //! The request `trial`: the steps of the trial's guide.
 
 use chat_protocol::fact::Rank;
-use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::requests::{PIN, TrialStep, URGENT_SIGN};
 use chat_protocol::{ErrorCode, Refusal, Uid, answer, request};
 
@@ -57,12 +56,8 @@ async fn page(shared: &Shared, uid: &Uid) -> Result<(), Refusal> {
     );
     let (room, id) = shared.post_in_lobby(&text).await?;
     shared
-        .make_urgent(
-            id.clone(),
-            room.clone(),
-            vec![uid.clone()],
-            PageCause::default(),
-        )
+        .paging()
+        .page_person(id.clone(), room.clone(), uid.clone())
         .await?;
     shared.react_as_chat(room, id, URGENT_SIGN, true).await
 }

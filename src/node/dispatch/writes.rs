@@ -560,6 +560,6 @@ fn build_event(
 
 /// Creates a nonce for a request that has none. These nonces increase with time, so they are inserted at the end of the
 /// store's index.
-pub(super) fn new_nonce() -> Nonce {
+pub(crate) fn new_nonce() -> Nonce {
     Nonce::parse(&ulid::Ulid::generate().to_string()).expect("26 letters and digits")
 }

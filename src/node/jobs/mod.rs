@@ -12,7 +12,6 @@ pub(super) mod housekeeping;
 pub(super) mod import;
 pub(super) mod mention_notices;
 pub(super) mod notifying;
-pub(super) mod on_call;
 pub(crate) mod publish;
 pub(super) mod restore_record;
 pub(super) mod retention;

@@ -1,7 +1,7 @@
 //! Notifications for people who are not looking: Web Push, ntfy and e-mail. `jobs::notifying` connects these parts with
 //! the log.
 //!
-//! Reading order: `audience` and `preferences` (whom a message notifies), `schedule` and `pager` (which node sends, and when),
+//! Reading order: `audience` and `preferences` (whom a message notifies), `schedule` (which node sends, and when),
 //! `content` (what it says), `delivery` with `web_push`, `ntfy` and `mail` (one attempt), `health` (problems and alarms).
 //!
 //! Every node notes each new message for the targets that it concerns. It looks the words up in a `WordIndex`, so a
@@ -10,8 +10,7 @@
 //!
 //! Targets, keywords, quiet hours and the key for Web Push are facts; those of a removed target or an erased person are
 //! overwritten. Levels, pauses, and what was seen and sent change often, and so are registers. Groups are facts with
-//! all their earlier members, so a message notifies the same people on every node and at any later time. A fact makes a
-//! message urgent, and a reaction acknowledges it.
+//! all their earlier members, so a message notifies the same people on every node and at any later time.
 
 mod audience;
 mod content;
@@ -20,10 +19,8 @@ mod health;
 mod mail;
 mod ntfy;
 mod options;
-mod pager;
 mod preferences;
 mod recent_mentions;
-mod rejected_pages;
 mod schedule;
 mod waits;
 mod web_push;
@@ -42,7 +39,6 @@ pub(crate) use self::delivery::{Failure, FailureKind, Sending};
 pub use self::mail::MailServer;
 pub(crate) use self::mail::{check_mail_address, check_server, send_now};
 pub use self::options::{MailOptions, NotifyOptions};
-pub(crate) use self::pager::{Bundle, Page, Pager, end_of_rounds, round_at};
 pub(crate) use self::preferences::Preferences;
 pub(crate) use self::recent_mentions::RecentMentions;
 pub(crate) use self::schedule::{Attempt, MAIL_FRESH_US, Note, QueueKey, Schedule};
@@ -56,8 +52,6 @@ pub(crate) struct Notifier {
     waits: OnceLock<Waits>,
     pub preferences: Preferences,
     pub health: Arc<health::Health>,
-    pub pager: Mutex<Pager>,
-    pub rejected_pages: rejected_pages::RejectedPages,
     tokens: web_push::Tokens,
     /// When users have last asked for a test, or given a wrong code.
     tried_at: Mutex<HashMap<Uid, Instant>>,

@@ -60,7 +60,7 @@ impl Shared {
         alarms.extend(too_old);
         self.sweep_target_problems();
         alarms.extend(self.notifier.health.alarms(self.now()));
-        alarms.extend(self.notifier.rejected_pages.alarms());
+        alarms.extend(self.paging().alarms());
         alarms.extend(self.health.job_alarms());
         alarms.extend(self.search_alarm());
         alarms.extend(crashes::alarm());

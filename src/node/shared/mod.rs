@@ -23,7 +23,6 @@ mod team;
 mod timekeeping;
 pub(crate) mod trial;
 mod tuning;
-pub(super) mod urgent;
 mod versions;
 pub(crate) mod watchers;
 
@@ -62,6 +61,7 @@ use super::accounts::sign_in_pauses::SignInPauses;
 use super::accounts::tokens::Tokens;
 use super::clock::NodeClock;
 use super::config::Config;
+use super::features::paging::{Paging, PagingState};
 use super::files::Files;
 use super::health::HealthWatch;
 use super::monitoring::metrics::Metrics;
@@ -124,6 +124,7 @@ pub struct Shared {
     pub(crate) room_index: RoomIndex,
     shared_rooms: SharedRooms,
     pub(super) notifier: Notifier,
+    paging: PagingState,
     pub passwords: Passwords,
     pub(super) failed_sign_ins: Mutex<FailedSignIns>,
     pub(super) sign_in_pauses: Mutex<SignInPauses>,
@@ -207,6 +208,7 @@ impl Shared {
             awaited_messages: Mutex::default(),
             shared_rooms: SharedRooms::default(),
             notifier: Notifier::default(),
+            paging: PagingState::default(),
             passwords: Passwords::default(),
             failed_sign_ins: Mutex::default(),
             sign_in_pauses: Mutex::default(),
@@ -292,6 +294,10 @@ impl Shared {
     /// (which owns the rooms' ring buffers), never after it.
     pub fn people(&self) -> std::sync::MutexGuard<'_, People> {
         lock(&self.people)
+    }
+
+    pub(crate) fn paging(&self) -> Paging<'_> {
+        Paging::new(self, &self.paging)
     }
 
     /// Returns the rules for who may see which room.

@@ -55,7 +55,7 @@ impl Shared {
             only_urgent: target.only_urgent,
             this_device: device == Some(target.signed_in_at),
             unconfirmed: target.address.awaited_code().is_some(),
-            confirmed_at: self.confirmed_at(uid, id),
+            confirmed_at: self.paging().confirmed_at(uid, id),
             problem: notifier.health.problem(id),
         });
         NotifySettings {
@@ -208,7 +208,7 @@ impl Shared {
         let is_new = health.fail(uid, id, &host, failure, self.now());
         if failure.kind == FailureKind::Gone {
             tracing::info!(%uid, host, answer, "a notification device is no longer registered");
-            self.tell_of_ended_device(uid, id, target).await;
+            self.paging().tell_of_ended_device(uid, id, target).await;
             let removal = Change::target_removed(uid.clone(), id.clone());
             let removed = self.decide(Author::Machine, "", vec![removal]);
             if let Err(error) = removed.await {

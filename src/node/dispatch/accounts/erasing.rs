@@ -97,7 +97,7 @@ async fn keep_pins_and_acknowledgements(shared: &Shared, people: &[Uid]) -> Resu
         let Some(page) = shared.accounts.urgent(&message.id).await? else {
             continue;
         };
-        let responders = shared.responders(&page).may_acknowledge;
+        let responders = shared.paging().may_acknowledge(&page);
         if people.iter().any(|uid| responders.contains(uid)) {
             shared
                 .react_as_chat(page.room, page.id, ACKNOWLEDGED, true)

@@ -23,7 +23,7 @@ use chat_protocol::{ErrorCode, Refusal, Uid, UserName};
 pub(super) use devices::make_room_for_device;
 pub(super) use external_members::check_internal;
 pub(super) use former_user::{return_to_guest, returning_guest};
-pub(super) use moderation::wait_for_confirmations;
+pub(crate) use moderation::wait_for_confirmations;
 pub(super) use muting::deleter;
 pub(crate) use new_secret::end_everybodys;
 pub(super) use password::{not_secure, undo_until, when_queue_has_room};
@@ -60,7 +60,7 @@ pub(super) fn no_such_user(user: &UserRef) -> Refusal {
 ///
 /// # Errors
 /// `no_such_user`. For a replaced guest account, the error message names the new account.
-pub(super) fn find_person(shared: &Shared, user: &UserRef) -> Result<(Uid, UserName), Refusal> {
+pub(crate) fn find_person(shared: &Shared, user: &UserRef) -> Result<(Uid, UserName), Refusal> {
     let (uid, name) = find_user(shared, user)?;
     let people = shared.people();
     let successor = people.names.successor(&uid, &people.presence);

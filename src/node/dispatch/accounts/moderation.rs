@@ -16,7 +16,7 @@ use crate::accounts::facts::{Accounts, DeviceSignIn, Occasion};
 use crate::dispatch::actor::{Actor, forbidden};
 use crate::dispatch::pages::{self, PAGE_ITEMS_MAX, Page};
 use crate::dispatch::rooms::managers::appoint_in_rooms_of;
-use crate::on_call::empty_groups;
+use crate::features::paging::empty_groups;
 use crate::shared::Shared;
 
 /// Microseconds for which a guest who has left stays in the list of people.
@@ -279,7 +279,7 @@ pub(in crate::dispatch) async fn set_ban(
         let own = empty_groups(accounts, now).filter(|(_, members)| members.contains(&uid));
         own.map(|(name, _)| name.to_owned()).collect()
     });
-    let mut rotations = shared.rotations_of(&uid);
+    let mut rotations = shared.paging().rotations_of(&uid);
     rotations.retain(|group| !emptied_groups.contains(group));
     Ok(Banned {
         user: name.to_string(),
@@ -400,7 +400,7 @@ pub(crate) async fn end_access(
 
 /// Waits up to two seconds until all reachable nodes have confirmed that they have this node's account facts. Returns
 /// the nodes that have not confirmed, including the unreachable ones.
-pub(in crate::dispatch) async fn wait_for_confirmations(shared: &Shared) -> Vec<UnconfirmedNode> {
+pub(crate) async fn wait_for_confirmations(shared: &Shared) -> Vec<UnconfirmedNode> {
     let held = shared.accounts.held();
     let until = tokio::time::Instant::now() + CONFIRMATION_MAX;
     loop {

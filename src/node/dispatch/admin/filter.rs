@@ -13,7 +13,7 @@ const WORDS_MAX: usize = 20;
 /// The columns that `key:value` can name besides a list's own filters. Times and counts would match nothing.
 const TEXT_COLUMNS: [&str; 4] = ["name", "rooms", "creator", "retention"];
 
-pub(super) struct Query {
+pub(crate) struct Query {
     pub words: Vec<String>,
     pub after: Option<String>,
     pub limit: usize,
@@ -45,7 +45,7 @@ impl Query {
     }
 
     /// Removes a word `key:value` that the list applies itself, and returns the value.
-    pub(super) fn take(&mut self, key: &str) -> Option<String> {
+    pub(crate) fn take(&mut self, key: &str) -> Option<String> {
         let at = self
             .words
             .iter()
@@ -103,7 +103,7 @@ impl Query {
 
     /// Fills the table with the matching rows, in the order of their unique keys, and returns their items. It builds only as
     /// many rows as that takes.
-    pub(super) fn fill<T>(
+    pub(crate) fn fill<T>(
         &self,
         table: &mut Table,
         mut all: Vec<(String, T)>,

@@ -3,10 +3,9 @@
 //!
 //! Reading a list changes nothing, and no list contains a credential.
 
-mod changes;
-mod filter;
-mod lists;
-mod on_call;
+pub(crate) mod changes;
+pub(crate) mod filter;
+pub(crate) mod lists;
 
 use std::sync::Arc;
 
@@ -25,7 +24,7 @@ use crate::dispatch::RequestContext;
 use crate::shared::Shared;
 
 /// The person who looks at a list or makes a change.
-pub(in crate::dispatch) struct Admin<'a> {
+pub(crate) struct Admin<'a> {
     pub shared: &'a Arc<Shared>,
     pub actor: &'a Actor,
     /// `None` for a shell on the node's machine.
@@ -47,12 +46,12 @@ impl Admin<'_> {
         self.actor.uid().is_none()
     }
 
-    fn require_administrator(&self) -> Result<(), Refusal> {
+    pub(crate) fn require_administrator(&self) -> Result<(), Refusal> {
         self.actor
             .require(Rank::Administrator, "use this part of the administration")
     }
 
-    fn is_external(&self) -> bool {
+    pub(crate) fn is_external(&self) -> bool {
         let viewer = self.actor.uid();
         viewer.is_some_and(|uid| self.shared.access().is_external(uid))
     }
@@ -113,11 +112,11 @@ impl Admin<'_> {
         )
     }
 
-    fn format_time(&self, time: Ts) -> String {
+    pub(crate) fn format_time(&self, time: Ts) -> String {
         time.format(&self.zone, "%Y-%m-%d %H:%M")
     }
 
-    fn format_day(&self, time: Ts) -> String {
+    pub(crate) fn format_day(&self, time: Ts) -> String {
         time.format(&self.zone, "%Y-%m-%d")
     }
 }
@@ -126,6 +125,6 @@ fn parse_room(typed: &str) -> Result<RoomRef, Refusal> {
     RoomRef::parse(typed.trim().trim_start_matches('#'))
 }
 
-fn invalid(message: impl Into<String>) -> Refusal {
+pub(crate) fn invalid(message: impl Into<String>) -> Refusal {
     Refusal::new(ErrorCode::BadFrame, message.into())
 }

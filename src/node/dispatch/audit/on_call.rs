@@ -6,7 +6,7 @@ use chat_protocol::fact::Change;
 use chat_protocol::fact::on_call::{ScheduleChange, ScheduleEdit};
 use jiff::tz::TimeZone;
 
-use crate::on_call::hours;
+use crate::features::paging::hours;
 
 pub(super) fn describe(
     change: &Change,

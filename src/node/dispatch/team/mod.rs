@@ -22,7 +22,7 @@ use crate::accounts::facts::{Accounts, DeviceSignIn};
 use crate::shared::Shared;
 
 /// Finds a person who can get into the chat, and so can read what others write to them.
-pub(super) fn find_recipient(shared: &Shared, user: &UserRef) -> Result<Uid, Refusal> {
+pub(crate) fn find_recipient(shared: &Shared, user: &UserRef) -> Result<Uid, Refusal> {
     let (uid, name) = find_person(shared, user)?;
     let why = shared.accounts.look(|accounts| {
         let is_shut_out = || {

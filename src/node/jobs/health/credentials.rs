@@ -10,7 +10,7 @@ use chat_protocol::health::{Alarm, AlarmKind};
 
 use crate::accounts::facts::{Accounts, AppStop, Ticket, is_same_issuer};
 use crate::dispatch::short_id;
-use crate::on_call::empty_groups;
+use crate::features::paging::empty_groups;
 use crate::shared::Shared;
 
 /// Maximum alarms of each kind, because a member may have made many apps.

@@ -58,8 +58,7 @@ pub async fn answer_peers(shared: Arc<Shared>) {
                 continue;
             }
             NodeFrame::Paging(news) => {
-                let now = shared.now();
-                lock(&shared.notifier.pager).hear(news, now);
+                shared.paging().hear(news);
                 continue;
             }
             NodeFrame::App(news) => {

@@ -2,15 +2,14 @@
 //! waits for it. It stores no queue: a starting node reads the end of its log again.
 //!
 //! Reading order: `follower` (the new messages), `noting` (whom each notifies), `sending` (the attempts),
-//! `recording` (their results). Beside them, `paging` repeats urgent messages, and `reminding` sends reminders.
+//! `recording` (their results). Beside them, `reminding` sends reminders.
 
 mod follower;
 mod noting;
-mod paging;
 mod recording;
 mod reminding;
 mod sending;
-mod slots;
+pub(crate) mod slots;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -48,7 +47,6 @@ const ATTEMPTS_QUEUED_MAX: usize = 1024;
 pub(crate) fn start(shared: Arc<Shared>) -> (MessageQueue, impl Future<Output = ()>) {
     let (queue, follower) = follower::new();
     start_job(&shared, "quiet hours", announce_quiet_hours);
-    start_job(&shared, "paging", paging::run);
     start_job(&shared, "reminders", reminding::run);
     let task = async move {
         let follower = tokio::sync::Mutex::new(follower);

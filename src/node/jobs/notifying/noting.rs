@@ -9,9 +9,9 @@ use chat_protocol::notify::{NotifyLevel, TargetKind};
 use chat_protocol::server::Message;
 use chat_protocol::{Body, Event, MessageId, RoomKey, Ts, Uid};
 
-use super::paging::is_unanswered_reply;
 use crate::clock::{is_future, unless_future};
 use crate::dispatch::{ReplyEffect, reply_effect};
+use crate::features::paging::is_unanswered_reply;
 use crate::notify::{
     Audience, MAIL_FRESH_US, Note, QueueKey, Reason, RecentMentions, Recipient, Schedule,
 };

@@ -10,7 +10,7 @@ use tokio::sync::Semaphore;
 const REQUESTS_MAX: usize = 32;
 const HOST_REQUESTS_MAX: usize = 8;
 
-pub(super) struct Slots {
+pub(crate) struct Slots {
     pub requests: Semaphore,
     by_host: Mutex<HashMap<String, Weak<Semaphore>>>,
     /// Lets the checks take one of the store's readers, and leaves the others to people.
@@ -18,7 +18,7 @@ pub(super) struct Slots {
 }
 
 impl Slots {
-    pub(super) fn new() -> Slots {
+    pub(crate) fn new() -> Slots {
         Slots {
             requests: Semaphore::new(REQUESTS_MAX),
             by_host: Mutex::default(),
@@ -26,7 +26,7 @@ impl Slots {
         }
     }
 
-    pub(super) fn of_host(&self, host: String) -> Arc<Semaphore> {
+    pub(crate) fn of_host(&self, host: String) -> Arc<Semaphore> {
         let mut by_host = lock(&self.by_host);
         by_host
             .get(&host)

@@ -19,6 +19,7 @@ use tokio::task::JoinHandle;
 
 use super::link::BridgeLink;
 use crate::dispatch;
+use crate::features::paging;
 use crate::shared::Shared;
 
 /// The own name of a bridge that is gone may pass to a stranger, so browsers lose it after this many microseconds: a week.
@@ -85,7 +86,7 @@ async fn answer(shared: Arc<Shared>, ask: Ask, is_link_secure: bool) -> Result<S
             Ok(serde_json::json!(AddressProof { proof }).to_string())
         }
         Ask::Acknowledge { token } => {
-            let acknowledged = dispatch::press_button(&shared, &token.0).await?;
+            let acknowledged = paging::press_button(&shared, &token.0).await?;
             Ok(serde_json::json!(acknowledged).to_string())
         }
         Ask::Erased { known } => {

@@ -25,7 +25,7 @@ fn find(attempt: &Attempt<'_>, name: &UserName) -> Result<Option<(Uid, AppAccoun
     }))
 }
 
-pub(super) fn existing(
+pub(crate) fn existing(
     attempt: &Attempt<'_>,
     name: &UserName,
 ) -> Result<(Uid, AppAccount), Refusal> {

@@ -1,14 +1,12 @@
 //! The changes. Each one first checks its input, returns early if there is nothing to do, asks if it cannot be undone or
 //! widens access, and then calls the handler of the single request.
 
-mod apps;
+pub(crate) mod apps;
 mod groups;
-mod heartbeats;
 mod invitations;
 mod people;
 mod roles;
 mod rooms;
-mod rotations;
 mod team;
 
 use chat_protocol::accounts::{UnconfirmedNode, UserRef};
@@ -19,24 +17,25 @@ use chat_protocol::{Refusal, RoomRef, Ts, Uid, UserName, request};
 
 use super::{Admin, invalid, parse_room};
 use crate::dispatch::accounts::{find_person, not_secure};
+use crate::features::paging::{expectations, rotations};
 
 /// A list in a change has at most this many names. Each can take a decision.
 const NAMES_MAX: usize = 1_000;
 
 /// One request for a change.
-struct Attempt<'a> {
-    admin: &'a Admin<'a>,
+pub(crate) struct Attempt<'a> {
+    pub admin: &'a Admin<'a>,
     values: FormValues,
     is_confirmed: bool,
 }
 
 /// Why a change was not made.
-enum Stop {
+pub(crate) enum Stop {
     Refused(Refusal),
     Unconfirmed(Box<ChangeReport>),
 }
 
-type Outcome = Result<ChangeReport, Stop>;
+pub(crate) type Outcome = Result<ChangeReport, Stop>;
 
 /// The person whom a change is about.
 struct Target {
@@ -170,7 +169,7 @@ async fn run(attempt: &Attempt<'_>, action: Action) -> Outcome {
         Action::ReplaceToken { name } => apps::replace(attempt, UserName::parse(&name)?).await,
         Action::ChangeAppRooms { name, add, remove } => apps::change_rooms(attempt, UserName::parse(&name)?, &add, &remove).await,
         Action::RevokeApp { name } => apps::revoke(attempt, &UserName::parse(&name)?).await,
-        Action::ExpectHeartbeat { name, every, urgent } => heartbeats::expect(attempt, &UserName::parse(&name)?, &every, &urgent).await,
+        Action::ExpectHeartbeat { name, every, urgent } => expectations::expect(attempt, &UserName::parse(&name)?, &every, &urgent).await,
 
         Action::SetTeamName { name } => team::set_name(attempt, name).await,
         Action::SetTeamRooms { rooms } => team::set_rooms(attempt, &rooms).await,
@@ -184,7 +183,7 @@ async fn run(attempt: &Attempt<'_>, action: Action) -> Outcome {
 
 impl Attempt<'_> {
     /// Stops with the question, unless the user has confirmed it. Each line of `effects` is a paragraph.
-    fn confirm(&self, button: &str, effects: &str) -> Result<(), Stop> {
+    pub(crate) fn confirm(&self, button: &str, effects: &str) -> Result<(), Stop> {
         self.ask(button, effects, false)
     }
 
@@ -279,14 +278,14 @@ impl From<Refusal> for Stop {
     }
 }
 
-fn report(text: impl AsRef<str>) -> ChangeReport {
+pub(crate) fn report(text: impl AsRef<str>) -> ChangeReport {
     ChangeReport {
         lines: text.as_ref().lines().map(str::to_owned).collect(),
         ..ChangeReport::default()
     }
 }
 
-fn unchanged(state: impl std::fmt::Display) -> ChangeReport {
+pub(crate) fn unchanged(state: impl std::fmt::Display) -> ChangeReport {
     report(format!("Nothing changed: {state}."))
 }
 
@@ -311,7 +310,7 @@ fn line_with(introduction: &str, names: &[String]) -> String {
     }
 }
 
-fn unconfirmed_line(nodes: &[UnconfirmedNode]) -> String {
+pub(crate) fn unconfirmed_line(nodes: &[UnconfirmedNode]) -> String {
     line_with(
         "These nodes have not confirmed the change, so it may not apply there until they reconnect",
         &Vec::from_iter(nodes.iter().map(|node| node.name.clone())),

@@ -8,10 +8,11 @@ use chat_protocol::fact::Forward;
 use chat_protocol::health::AlarmKind;
 use chat_protocol::{Refusal, Uid};
 
-use super::{PRIVATE_ROOMS_NOTE, heartbeats};
+use super::PRIVATE_ROOMS_NOTE;
 use crate::accounts::facts::{AppAccount, AppStop};
 use crate::dispatch::admin::filter::Query;
 use crate::dispatch::admin::{Admin, invalid};
+use crate::features::paging::heartbeat_list;
 
 const COLUMNS: &[(&str, &str)] = &[
     ("name", "Name"),
@@ -262,7 +263,7 @@ async fn last_message(admin: &Admin<'_>, entry: &Entry) -> Result<Cell, Refusal>
 
 async fn heartbeat(admin: &Admin<'_>, entry: &Entry) -> Result<Option<Cell>, Refusal> {
     match &entry.kind {
-        EntryKind::App(uid, _) => heartbeats::describe(admin, uid).await,
+        EntryKind::App(uid, _) => heartbeat_list::describe(admin, uid).await,
         EntryKind::Outgoing(_) => Ok(None),
     }
 }
@@ -359,7 +360,7 @@ fn forms(admin: &Admin<'_>, uid: &Uid, app: &AppAccount, name: &str) -> Vec<Form
         admin
             .require_administrator()
             .is_ok()
-            .then(|| heartbeats::form(admin, uid, name())),
+            .then(|| heartbeat_list::form(admin, uid, name())),
     );
     forms
 }

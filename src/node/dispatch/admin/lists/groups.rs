@@ -9,9 +9,9 @@ use chat_protocol::requests::Group;
 use chat_protocol::zones::zone_name;
 
 use crate::dispatch::admin::filter::Query;
-use crate::dispatch::admin::on_call::{DAY_S, DAYS_DEFAULT, ESCALATE_DEFAULT_S, duration_text};
 use crate::dispatch::admin::{Admin, invalid};
-use crate::on_call::hours;
+use crate::features::paging::hours;
+use crate::features::paging::{DAY_S, DAYS_DEFAULT, ESCALATE_DEFAULT_S, duration_text};
 
 const COLUMNS: &[(&str, &str)] = &[("name", "Name"), ("members", "Members")];
 
@@ -45,10 +45,7 @@ pub(super) fn list(admin: &Admin<'_>, query: &Query) -> Result<Table, Refusal> {
     Ok(table)
 }
 
-pub(in crate::dispatch::admin) fn find_group(
-    admin: &Admin<'_>,
-    name: &str,
-) -> Result<Group, Refusal> {
+pub(crate) fn find_group(admin: &Admin<'_>, name: &str) -> Result<Group, Refusal> {
     let key = fold_name(name.trim().trim_start_matches('@'));
     let found = admin
         .shared
@@ -120,7 +117,9 @@ fn rotate_form(admin: &Admin<'_>, group: &Group, old: Option<&Rotation>) -> Form
     };
     let working = old.and_then(|rotation| rotation.hours.as_ref());
     let linked = |name: Option<&String>| {
-        name.map_or("off".to_owned(), |name| admin.shared.group_spelling(name))
+        name.map_or("off".to_owned(), |name| {
+            admin.shared.paging().group_spelling(name)
+        })
     };
     let action = Action::RotateGroup {
         name: group.name.clone(),

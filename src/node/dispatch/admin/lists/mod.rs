@@ -3,20 +3,19 @@
 mod apps;
 mod audit_log;
 mod groups;
-mod heartbeats;
 mod invitations;
 mod people;
 mod rooms;
-mod shifts;
 mod team;
 
 use chat_protocol::admin::{Cell, FieldKind, FormField, ListName, RowDetails, Table};
 use chat_protocol::{Refusal, counted, request};
 
-pub(super) use self::groups::find_group;
+pub(crate) use self::groups::find_group;
 pub(super) use self::invitations::describe_invitation;
 use super::filter::Query;
 use super::{Admin, invalid};
+use crate::features::paging::shifts;
 
 const PRIVATE_ROOMS_NOTE: &str = "Private rooms are shown only to their members.";
 /// The details of a row name this many people, devices or apps, and count the others.

@@ -1,0 +1,96 @@
+//! Reads and checks the options by which a rotation passes pages to other groups: `--then`, `--hours` and `--otherwise`.
+
+use chat_markup::fold_name;
+use chat_protocol::Refusal;
+use chat_protocol::fact::on_call::{Rotation, WorkingHours};
+
+use super::Options;
+use crate::dispatch::admin::lists::find_group;
+use crate::dispatch::admin::{Admin, invalid};
+use crate::features::paging::admin::fields::Rotating;
+use crate::features::paging::on_call;
+
+pub(super) fn then(
+    admin: &Admin<'_>,
+    old: Option<&Rotation>,
+    typed: &Options,
+) -> Result<Option<String>, Refusal> {
+    let kept = old.and_then(|rotation| rotation.then.as_deref());
+    linked_group(admin, "--then", &typed.then, kept)
+}
+
+pub(super) fn hours(
+    admin: &Admin<'_>,
+    old: Option<&Rotation>,
+    typed: &Options,
+) -> Result<Option<WorkingHours>, Refusal> {
+    let old = old.and_then(|rotation| rotation.hours.as_ref());
+    let windows = match typed.hours.trim() {
+        "" => old.map(|hours| hours.windows.clone()),
+        "off" => None,
+        text => Some(on_call::hours::parse(text).map_err(|wrong| {
+            invalid(format!(
+                "cannot read the hours: {wrong}. Write them like 'mon-fri 08:00-16:00'"
+            ))
+        })?),
+    };
+    let kept = old.map(|hours| hours.otherwise.as_str());
+    let otherwise = linked_group(admin, "--otherwise", &typed.otherwise, kept)?;
+    match (windows, otherwise) {
+        (Some(windows), Some(otherwise)) => Ok(Some(WorkingHours { windows, otherwise })),
+        (Some(_), None) => Err(invalid(
+            "working hours need a group that is on call at all other times: add --otherwise GROUP, or --hours off",
+        )),
+        (None, Some(otherwise)) if Some(otherwise.as_str()) != kept => Err(invalid(
+            "--otherwise names the group for the time outside the working hours: add --hours, such as 'mon-fri 08:00-16:00'",
+        )),
+        (None, _) => Ok(None),
+    }
+}
+
+/// `group` has its new rotation.
+pub(super) fn check(admin: &Admin<'_>, group: &Rotating) -> Result<(), Refusal> {
+    if group.rotation.then.is_some() && group.rotation.escalate_s.is_none() {
+        return Err(invalid(
+            "a rotation that never escalates cannot have --then: add --then off, or a time such as --escalate 10m",
+        ));
+    }
+    let roster = &group.roster;
+    let now = admin.shared.now();
+    for linked in group.rotation.linked_groups() {
+        let name = &group.name;
+        if linked == roster.group() {
+            return Err(invalid(format!(
+                "@{name} cannot pass pages to itself, which would be a cycle"
+            )));
+        }
+        if roster.linked_to(linked, now).contains(roster.group()) {
+            let linked = admin.group_label(roster, linked);
+            return Err(invalid(format!(
+                "that would be a cycle, because the pages of {linked} lead back to @{name} by --then or --otherwise"
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// Returns the group's folded name.
+fn linked_group(
+    admin: &Admin<'_>,
+    option: &str,
+    typed: &str,
+    kept: Option<&str>,
+) -> Result<Option<String>, Refusal> {
+    match typed.trim() {
+        "" => Ok(kept.map(str::to_owned)),
+        "off" => Ok(None),
+        name => {
+            let group = find_group(admin, name).map_err(|_| {
+                invalid(format!(
+                    "there is no group {name} for {option}. Create it first, with `chat group set` or `chat group rotate`"
+                ))
+            })?;
+            Ok(Some(fold_name(&group.name)))
+        }
+    }
+}

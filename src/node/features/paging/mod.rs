@@ -1,0 +1,141 @@
+//! Paging: urgent messages that ring phones until somebody acknowledges them, and the rotations that say whose.
+//!
+//! A page is an ordinary message. A fact makes it urgent, a reaction acknowledges it, and another fact resolves it. Its state
+//! follows from those and the time, so every node can ring, and no node has to hand anything over when it fails.
+//!
+//! | folder | job |
+//! |---|---|
+//! | `pages` | the state of a page, whom it reaches, and the facts that begin and end it |
+//! | `ringing` | the job that repeats open pages on devices, and tells of unanswered ones |
+//! | `on_call` | who is on call, escalation, and handovers |
+//! | `heartbeats` | pages when an app has stopped reporting |
+//! | `requests`, `admin` | the handlers of requests, and the forms for administrators |
+//!
+//! The rest of the node uses only this file. `accounts/facts/paging.rs` folds the facts, and `notify` talks to the devices.
+
+mod admin;
+mod heartbeats;
+mod on_call;
+mod pages;
+mod requests;
+mod ringing;
+
+use std::collections::HashSet;
+use std::sync::{Arc, Mutex};
+
+use chat_common::lock::lock;
+use chat_protocol::fact::on_call::PageCause;
+use chat_protocol::fact::targets::{Target, TargetId};
+use chat_protocol::health::{Alarm, PagingNews};
+use chat_protocol::{MessageId, Refusal, RoomKey, Ts, Uid};
+
+pub(crate) use self::admin::fields::{DAY_S, DAYS_DEFAULT, ESCALATE_DEFAULT_S, duration_text};
+pub(crate) use self::admin::{expectations, heartbeat_list, rotations, shifts};
+pub(crate) use self::on_call::{Roster, empty_groups, hours};
+use self::pages::rejected_pages::RejectedPages;
+pub(crate) use self::requests::button::press_button;
+pub(crate) use self::requests::{acknowledging, messages, monitoring};
+pub(crate) use self::ringing::is_unanswered_reply;
+use self::ringing::pager::Pager;
+use crate::accounts::facts::Urgent;
+use crate::clock::is_future;
+use crate::jobs::supervision::start_job;
+use crate::shared::Shared;
+
+/// The handle that [`Shared::paging`] returns.
+#[derive(Clone, Copy)]
+pub(crate) struct Paging<'a> {
+    shared: &'a Shared,
+    state: &'a PagingState,
+}
+
+/// All of it can be lost in a restart.
+#[derive(Default)]
+pub(crate) struct PagingState {
+    pager: Mutex<Pager>,
+    rejected_pages: RejectedPages,
+}
+
+pub(crate) fn start_jobs(shared: &Arc<Shared>) {
+    start_job(shared, "paging", ringing::run);
+    start_job(shared, "on call", on_call::jobs::run);
+    start_job(shared, "moved shifts", on_call::jobs::moved_shifts::run);
+    start_job(shared, "heartbeats", heartbeats::run);
+}
+
+impl<'a> Paging<'a> {
+    pub(crate) fn new(shared: &'a Shared, state: &'a PagingState) -> Paging<'a> {
+        Paging { shared, state }
+    }
+
+    /// Lets one of the chat's own messages page this person.
+    pub(crate) async fn page_person(
+        &self,
+        id: MessageId,
+        room: RoomKey,
+        uid: Uid,
+    ) -> Result<(), Refusal> {
+        self.make_urgent(id, room, vec![uid], PageCause::default())
+            .await
+    }
+
+    /// Returns the people whose reaction acknowledges the page.
+    pub(crate) fn may_acknowledge(&self, page: &Urgent) -> HashSet<Uid> {
+        self.responders(page).may_acknowledge
+    }
+
+    /// Takes what another node says about a page.
+    pub(crate) fn hear(&self, news: PagingNews) {
+        let now = self.shared.now();
+        lock(&self.state.pager).hear(news, now);
+    }
+
+    /// Returns the alarms about messages of apps that could not page.
+    pub(crate) fn alarms(&self) -> Vec<Alarm> {
+        self.state.rejected_pages.alarms()
+    }
+
+    pub(crate) fn roster(&self, group: &str) -> Roster {
+        let now = self.shared.now();
+        self.shared
+            .accounts
+            .look(|accounts| Roster::from_facts(accounts, group, now))
+    }
+
+    /// Returns the name of a group as people have typed it. Rosters have folded names.
+    pub(crate) fn group_spelling(&self, group: &str) -> String {
+        self.shared
+            .accounts
+            .look(|accounts| accounts.groups.spelling(group).to_owned())
+    }
+
+    /// Returns the rotations in which the person has a place or a cover.
+    pub(crate) fn rotations_of(&self, uid: &Uid) -> Vec<String> {
+        let now = self.shared.now();
+        let mut groups = self
+            .shared
+            .accounts
+            .look(|accounts| accounts.groups.for_paging());
+        groups.retain(|group| self.roster(group).schedule().takes_part(uid, now));
+        groups
+    }
+
+    pub(crate) fn has_device(&self, uid: &Uid) -> bool {
+        !self.shared.usable_targets(uid).is_empty()
+    }
+
+    /// Returns when a notification's button was last pressed on the device, unless a wrong clock has dated that ahead.
+    pub(crate) fn confirmed_at(&self, uid: &Uid, device: &TargetId) -> Option<Ts> {
+        let stored = self
+            .shared
+            .accounts
+            .look(|accounts| accounts.target_confirmed_at(uid, device));
+        stored.filter(|at| !is_future(*at, self.shared.now()))
+    }
+
+    /// Call this before a device is removed because its service has ended it.
+    pub(crate) async fn tell_of_ended_device(&self, uid: &Uid, id: &TargetId, target: &Target) {
+        self.tell_paged_person_of_ended_device(uid, id, target)
+            .await;
+    }
+}

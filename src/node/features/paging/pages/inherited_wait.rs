@@ -1,0 +1,70 @@
+//! Lets an app's new page inherit the wait of its open ones. An alert that moves between pods gets a new message each
+//! time, and would otherwise never be old enough to escalate.
+
+use chat_protocol::requests::ACKNOWLEDGED;
+use chat_protocol::{Ts, Uid};
+
+use super::Addressees;
+use crate::accounts::ALARMS_APP;
+use crate::features::paging::Paging;
+use crate::features::paging::ringing::pager::end_of_rounds;
+use crate::job_order::after;
+use crate::store::Reader;
+
+impl Paging<'_> {
+    /// Returns for how many microseconds nobody has answered the app's open pages to the same addressees.
+    ///
+    /// An acknowledgement of any of them starts the count again. So does the hour after which the owners are told.
+    pub(in crate::features::paging) async fn inherited_wait(
+        &self,
+        app: &Uid,
+        to: &Addressees,
+    ) -> Option<i64> {
+        let now = self.shared.now();
+        let waits = self.shared.notifier.waits();
+        let mut earlier = self.recent_urgent();
+        for page in &mut earlier {
+            page.since = self.shared.clock.beginning_of(&page.id, page.since);
+        }
+        earlier.retain(|page| {
+            let has_same_people = || page.people.iter().all(|uid| to.people.contains(uid));
+            page.id.uid() == *app
+                && now < end_of_rounds(page.since, waits)
+                && page.cause.groups == to.groups
+                && (!to.groups.is_empty() || has_same_people())
+        });
+        if earlier.iter().all(|page| page.is_resolved()) {
+            return None;
+        }
+        let read = move |reader: &Reader| {
+            let mut found = Vec::new();
+            for page in earlier {
+                let reacted = reader.reacted_by(&page.id, ACKNOWLEDGED)?;
+                let message = reader.readable_message(&page.id)?;
+                found.push((page, reacted, message.is_some_and(|kept| !kept.deleted)));
+            }
+            Ok(found)
+        };
+        let mut answered_after = Ts(0);
+        let mut starts = Vec::new();
+        // A damaged database must not keep the message from paging.
+        for (page, reacted, exists) in self.shared.store.read(read).await.ok()? {
+            let counts = |(uid, _)| {
+                uid == *ALARMS_APP || self.responders(&page).may_acknowledge.contains(&uid)
+            };
+            if reacted.into_iter().any(counts) {
+                answered_after = answered_after.max(page.since);
+            } else if exists && !page.is_resolved() {
+                // The extra round lets a page be open when the owners are due to hear of it.
+                let over = after(end_of_rounds(page.waiting_since(), waits), waits.urgent);
+                starts.push(if now < over {
+                    page.waiting_since()
+                } else {
+                    page.since
+                });
+            }
+        }
+        let start = starts.into_iter().min()?.max(answered_after);
+        Some(now.0 - start.0).filter(|waited| *waited > 0)
+    }
+}

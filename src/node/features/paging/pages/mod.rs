@@ -1,0 +1,220 @@
+//! The state of urgent messages, which follows from their facts, their reactions and the time.
+
+mod alarms;
+mod changes;
+pub(crate) mod devices;
+pub(crate) mod forgotten_alerts;
+mod inherited_wait;
+pub(super) mod rejected_pages;
+mod responders;
+
+use chat_common::lock::lock;
+use chat_markup::{excerpt, headline};
+use chat_protocol::requests::{ACKNOWLEDGED, Urgency, UrgentAlert, UrgentMessage};
+use chat_protocol::time_units::DAY_US;
+use chat_protocol::{RoomKey, Uid};
+
+pub(crate) use self::responders::{Addressees, Responders};
+use super::Paging;
+use crate::accounts::ALARMS_APP;
+use crate::accounts::facts::Urgent;
+use crate::features::paging::ringing::pager::round_at;
+use crate::store::{Reader, StoreError};
+
+/// An unreadable message pages with this text, because its fact says who is needed, and where.
+const UNREADABLE: &str = "(This server cannot read the message, because its database is damaged.)";
+
+/// A frame holds so many messages, each with so many people.
+pub(crate) const LISTED_MAX: usize = 100;
+const NAMED_MAX: usize = 50;
+
+#[derive(Clone)]
+pub(crate) struct UrgentState {
+    pub urgent: Urgent,
+    pub responders: Responders,
+    pub author: String,
+    pub text: String,
+    pub state: Urgency,
+    pub round: u32,
+    pub acknowledged_by: Option<Uid>,
+    /// False if the reactions are unreadable. An acknowledgement among them then does not count.
+    pub knows_reactions: bool,
+}
+
+impl UrgentState {
+    /// Returns the people for whom the message waits; once it is over, those whom it has named.
+    pub(crate) fn people(&self) -> Vec<&Uid> {
+        if self.state.waits() {
+            self.responders.paged.iter().map(|(uid, _)| uid).collect()
+        } else {
+            self.urgent.people.iter().collect()
+        }
+    }
+}
+
+impl Paging<'_> {
+    /// Returns the urgent messages of the last day. A forward step of the clock makes none of them older.
+    pub(in crate::features::paging) fn recent_urgent(&self) -> Vec<Urgent> {
+        let now = self.shared.now();
+        let earliest = self.shared.clock.earliest_date(DAY_US);
+        let mut all = self
+            .shared
+            .accounts
+            .look(|accounts| accounts.urgent.after(earliest));
+        all.retain(|urgent| {
+            urgent.is_resolved()
+                || self.shared.clock.beginning_of(&urgent.id, urgent.since).0 > now.0 - DAY_US
+        });
+        all
+    }
+
+    /// Leaves out the messages that this node does not have.
+    pub(in crate::features::paging) async fn urgent_states(
+        &self,
+        all: Vec<Urgent>,
+    ) -> Result<Vec<UrgentState>, StoreError> {
+        let node = self.shared.to_arc().ok_or(StoreError::Closed)?;
+        let read = move |reader: &Reader| {
+            let states = all
+                .into_iter()
+                .map(|urgent| node.paging().urgent_state(reader, urgent));
+            states.filter_map(Result::transpose).collect()
+        };
+        self.shared.store.read(read).await
+    }
+
+    fn urgent_state(
+        &self,
+        reader: &Reader,
+        mut urgent: Urgent,
+    ) -> Result<Option<UrgentState>, StoreError> {
+        urgent.since = self.shared.clock.beginning_of(&urgent.id, urgent.since);
+        let (author, text) = match reader.unless_damaged(reader.readable_message(&urgent.id))? {
+            Some(Some(message)) => (message.from, message.text),
+            Some(None) => return Ok(None),
+            None => (
+                self.shared.named_user(&urgent.id.uid()).name,
+                Some(UNREADABLE.to_owned()),
+            ),
+        };
+        let reactions = reader.unless_damaged(reader.reacted_by(&urgent.id, ACKNOWLEDGED))?;
+        let knows_reactions = reactions.is_some();
+        let mut acknowledged = reactions.into_iter().flatten().map(|(uid, _)| uid);
+        let responders = self.responders(&urgent);
+        // The chat's own reaction stands for that of an erased person.
+        let stored = acknowledged
+            .find(|uid| responders.may_acknowledge.contains(uid) || *uid == *ALARMS_APP);
+        let heard = lock(&self.state.pager).news(&urgent.id);
+        if stored.is_some() {
+            lock(&self.state.pager).acknowledgement_is_stored(&urgent.id);
+        }
+        let acknowledged_by = stored.or(heard.acknowledged_by);
+        let round = round_at(
+            urgent.since,
+            self.shared.notifier.waits(),
+            self.shared.now(),
+        );
+        let is_deleted = text.is_none();
+        let state = match round {
+            _ if acknowledged_by.is_some() => Urgency::Acknowledged,
+            _ if urgent.is_resolved() || heard.is_resolved || is_deleted => Urgency::Resolved,
+            Some(_) => Urgency::Open,
+            None => Urgency::Unanswered,
+        };
+        let round = round.filter(|_| state == Urgency::Open).unwrap_or_default();
+        Ok(Some(UrgentState {
+            urgent,
+            responders,
+            author,
+            text: text.unwrap_or_default(),
+            state,
+            round,
+            acknowledged_by,
+            knows_reactions,
+        }))
+    }
+
+    /// Returns `None` if the user may not read the message.
+    pub(in crate::features::paging) fn show_urgent(
+        &self,
+        urgent_state: &UrgentState,
+        uid: &Uid,
+    ) -> Option<UrgentMessage> {
+        self.shared
+            .access()
+            .may_see(&urgent_state.urgent.room, uid)
+            .then(|| UrgentMessage {
+                room: self
+                    .shared
+                    .access()
+                    .room_label(&urgent_state.urgent.room, uid),
+                id: urgent_state.urgent.id.clone(),
+                from: urgent_state.author.clone(),
+                text: excerpt(&urgent_state.text),
+                headline: Some(headline(&urgent_state.text)),
+                people: urgent_state
+                    .people()
+                    .into_iter()
+                    .take(NAMED_MAX)
+                    .map(|uid| self.shared.named_user(uid))
+                    .collect(),
+                since: urgent_state.urgent.since,
+                state: urgent_state.state,
+                round: urgent_state.round,
+                alert: Some(self.urgent_alert(urgent_state, uid)),
+                may_acknowledge: (urgent_state.state.waits()
+                    && urgent_state.responders.may_acknowledge.contains(uid)
+                    && !urgent_state.responders.pages(uid))
+                .then_some(true),
+                acknowledged_by: urgent_state
+                    .acknowledged_by
+                    .as_ref()
+                    .map(|uid| self.shared.named_user(uid)),
+            })
+    }
+
+    /// Decides how the message alerts the user, in all clients and on all devices.
+    pub(in crate::features::paging) fn urgent_alert(
+        &self,
+        urgent_state: &UrgentState,
+        uid: &Uid,
+    ) -> UrgentAlert {
+        if !urgent_state.state.waits()
+            || !urgent_state.responders.pages(uid)
+            || self.is_blocked_by(uid, urgent_state)
+        {
+            return UrgentAlert::None;
+        }
+        match self.alert_by_settings(
+            uid,
+            &urgent_state.urgent.id.uid(),
+            &urgent_state.urgent.room,
+        ) {
+            UrgentAlert::Notify if urgent_state.state == Urgency::Unanswered => UrgentAlert::Show,
+            alert => alert,
+        }
+    }
+
+    /// Ignoring protects from a person who pages the user by name. A monitor's page rings all the same, and so does
+    /// a page that reaches the user through a group.
+    fn is_blocked_by(&self, uid: &Uid, page: &UrgentState) -> bool {
+        let author = page.urgent.id.uid();
+        self.shared.accounts.look(|accounts| {
+            let is_personal = !page.responders.on_call.contains(uid) && !accounts.is_app(&author);
+            let ignored = accounts.settings(uid).ignore.unwrap_or_default();
+            is_personal && ignored.iter().any(|ignored| ignored.uid == author)
+        })
+    }
+
+    fn alert_by_settings(&self, uid: &Uid, author: &Uid, room: &RoomKey) -> UrgentAlert {
+        let settings = self.shared.accounts.look(|accounts| accounts.settings(uid));
+        if uid == author || !self.shared.can_be_notified(uid, room) {
+            UrgentAlert::None
+        } else if settings.forbids_urgent_when_quiet && self.shared.undisturbed_until(uid).is_some()
+        {
+            UrgentAlert::Show
+        } else {
+            UrgentAlert::Notify
+        }
+    }
+}

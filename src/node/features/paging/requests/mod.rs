@@ -1,0 +1,6 @@
+//! The requests that send, list and acknowledge urgent messages, and those with which monitoring tools page people.
+
+pub(crate) mod acknowledging;
+pub(crate) mod button;
+pub(crate) mod messages;
+pub(crate) mod monitoring;

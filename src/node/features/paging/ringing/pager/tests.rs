@@ -1,0 +1,146 @@
+//! When the pager takes a page for rejected. The simulations beside this file test when it sends.
+
+use super::*;
+use crate::features::paging::on_call::tests::uid;
+use crate::job_order::Candidate;
+
+const START: Ts = Ts(1_799_000_000_000_000);
+
+fn at(seconds: i64) -> Ts {
+    Ts(START.0 + seconds * 1_000_000)
+}
+
+fn page_id() -> MessageId {
+    MessageId::parse("p3x9q8hd72nb.5b1c").unwrap()
+}
+
+fn bundle(device: &str) -> Bundle {
+    Bundle {
+        target: uid(device),
+        is_mail: false,
+        pages: vec![Page {
+            id: page_id(),
+            since: START,
+            from: START,
+            is_continued: false,
+        }],
+    }
+}
+
+/// A single node, with one page for a person who has a phone.
+struct Scene {
+    pager: Pager,
+    job_order: JobOrder,
+}
+
+impl Scene {
+    fn new() -> Scene {
+        let mut job_order = JobOrder::new("n1", Waits::default().settle, at(-100));
+        let fit = Candidate {
+            stores: true,
+            ..Candidate::FIT
+        };
+        job_order.observe([("n1".to_owned(), fit)].into(), at(-100));
+        Scene {
+            pager: Pager::default(),
+            job_order,
+        }
+    }
+
+    fn look(&mut self, device: &str, second: i64) -> Option<Bundle> {
+        self.pager.begin(
+            bundle(device),
+            &self.job_order,
+            Waits::default(),
+            at(second),
+        )
+    }
+
+    fn send(&mut self, device: &str, second: i64, result: Result<(), FailureKind>) {
+        let sent = self.look(device, second).expect("the page is due");
+        self.pager
+            .finish(&sent, result, Waits::default(), at(second));
+        self.look(device, second + 1);
+    }
+
+    fn rejected_until(&self) -> Option<Ts> {
+        self.pager.rejected_until(&page_id(), &[uid("phone")])
+    }
+}
+
+#[test]
+fn a_page_is_rejected_only_once_all_devices_of_the_person_have_failed() {
+    let mut scene = Scene::new();
+    let of_both = |scene: &Scene| {
+        scene
+            .pager
+            .rejected_until(&page_id(), &["phone", "laptop"].map(uid))
+    };
+    scene.send("laptop", 0, Err(FailureKind::Unauthorized));
+    assert_eq!(
+        of_both(&scene),
+        None,
+        "the phone may be waiting for its next notification"
+    );
+    scene.send("phone", 2, Err(FailureKind::Rejected));
+    assert_eq!(of_both(&scene), Some(at(30)));
+}
+
+#[test]
+fn a_device_to_which_no_node_can_send_counts_as_rejecting() {
+    let mut scene = Scene::new();
+    scene.pager.skip(&bundle("phone"), Waits::default(), START);
+    assert_eq!(scene.rejected_until(), Some(at(30)));
+}
+
+#[test]
+fn a_success_within_thirty_seconds_ends_the_rejection_and_a_later_one_does_not() {
+    for (second, expected) in [(29, None), (30, Some(at(30)))] {
+        let mut scene = Scene::new();
+        scene.send("phone", 0, Err(FailureKind::Passing(None)));
+        scene.send("phone", second, Ok(()));
+        assert_eq!(scene.rejected_until(), expected);
+    }
+}
+
+#[test]
+fn a_request_that_hangs_counts_as_rejected_from_its_start() {
+    let mut scene = Scene::new();
+    scene.look("phone", 0);
+    scene.look("phone", 5);
+    assert_eq!(scene.rejected_until(), None);
+    scene.look("phone", 6);
+    assert_eq!(scene.rejected_until(), Some(at(30)));
+}
+
+#[test]
+fn a_pause_that_the_service_has_asked_for_counts_as_a_rejection() {
+    let mut scene = Scene::new();
+    let held = PagedTarget {
+        rounds: 0,
+        not_before: at(3000),
+    };
+    let news = PagingNews {
+        paged: vec![(uid("phone"), held)],
+        ..PagingNews::about(&page_id())
+    };
+    scene.pager.hear(news, START);
+    assert!(scene.look("phone", 0).is_none());
+    assert_eq!(scene.rejected_until(), Some(at(30)));
+}
+
+#[test]
+fn a_failed_repeat_is_no_rejection() {
+    let mut scene = Scene::new();
+    scene.send("phone", 0, Ok(()));
+    scene.send("phone", 300, Err(FailureKind::Unauthorized));
+    assert_eq!(scene.rejected_until(), None);
+}
+
+#[test]
+fn a_first_attempt_that_comes_late_leaves_the_next_node_its_turn() {
+    let mut scene = Scene::new();
+    scene.pager.hear(PagingNews::about(&page_id()), START);
+    scene.send("phone", 30, Err(FailureKind::Passing(None)));
+    assert_eq!(scene.rejected_until(), Some(at(51)));
+}
