@@ -36,6 +36,8 @@ use crate::support::injected_faults::{InjectedFault, is_injected};
 pub enum DecideError {
     #[error("an administrator has banned you from this chat")]
     AuthorRemoved,
+    #[error("this chat has just become invite-only: ask an administrator for an invitation")]
+    Closed,
     #[error("you have reached the daily limit for this; try again tomorrow")]
     TooMany,
     #[error(transparent)]
@@ -334,7 +336,7 @@ impl AccountStore {
     /// on disk but not in memory.
     ///
     /// # Errors
-    /// The author was removed or has reached the daily limit of facts, or the store has failed. Nothing has changed
+    /// The author was removed, is locked out or has reached the daily limit of facts, or the store has failed. Nothing has changed
     /// then.
     pub async fn decide(
         &self,
@@ -399,12 +401,21 @@ impl AccountStore {
         Err(StoreError::Busy.into())
     }
 
-    /// Checks that no administrator has removed the user, and that the user has not made too many changes in the last
-    /// 24 hours.
+    /// Checks that no administrator has removed the user or locked them out, and that the user has not made too many
+    /// changes in the last 24 hours.
     fn check_author(&self, uid: &Uid, now: Ts, changes: &[Change]) -> Result<(), DecideError> {
         let facts = lock(&self.facts);
         if facts.accounts().is_removed(uid) {
             return Err(DecideError::AuthorRemoved);
+        }
+        // The session was checked before its password was hashed, and the chat may have been closed since.
+        let sets_password = |change: &Change| matches!(change, Change::Password { .. });
+        let uses_ticket = |change: &Change| matches!(change, Change::TicketUsed { .. });
+        if changes.iter().any(sets_password)
+            && !changes.iter().any(uses_ticket)
+            && facts.accounts().is_locked_out(uid)
+        {
+            return Err(DecideError::Closed);
         }
         if daily_limits::is_exceeded(&facts, uid, now, changes) {
             return Err(DecideError::TooMany);

@@ -503,7 +503,7 @@ impl Shared {
 
 fn refusal(error: DecideError) -> Refusal {
     let code = match error {
-        DecideError::AuthorRemoved => ErrorCode::Forbidden,
+        DecideError::AuthorRemoved | DecideError::Closed => ErrorCode::Forbidden,
         DecideError::TooMany => ErrorCode::RateLimited,
         DecideError::Store(error) => return Refusal::from(error),
     };

@@ -163,11 +163,16 @@ impl Accounts {
         if let Some(account) = self.get(uid) {
             self.check_account(account, sign_in)?;
         }
-        if self.is_guest(uid) && self.access() == Access::Closed && !self.is_kept(uid) {
+        if self.is_locked_out(uid) {
             Err(SignedOut::Closed)
         } else {
             Ok(())
         }
+    }
+
+    /// Returns whether the user is a guest whom the closed chat has not kept.
+    pub(in crate::accounts) fn is_locked_out(&self, uid: &Uid) -> bool {
+        self.is_guest(uid) && self.access() == Access::Closed && !self.is_kept(uid)
     }
 
     fn check_account(&self, account: &Account, sign_in: DeviceSignIn) -> Result<(), SignedOut> {
