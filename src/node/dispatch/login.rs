@@ -441,6 +441,7 @@ pub(super) fn session_frame(shared: &Shared, record: &UserRecord, user: &User) -
         former,
         poll: None,
         node_key: None,
+        time: matches!(user.rights, Rights::App { .. }).then(|| shared.now()),
     }
 }
 

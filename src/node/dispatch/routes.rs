@@ -168,6 +168,7 @@ routes! {
     UrgentMessages => member paging::messages::list,
     Acknowledge => member paging::acknowledging::acknowledge,
     Unpageable => member paging::monitoring::unpageable,
+    ReportAlerts => member paging::monitoring::report_alerts,
     OpenAlerts => member paging::monitoring::open_alerts,
     RecordAlerts => member paging::monitoring::record_alerts,
     EndAlerts => member paging::monitoring::end_alerts,

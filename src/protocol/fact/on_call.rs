@@ -105,6 +105,12 @@ pub struct PageCause {
     /// How long earlier pages had gone unanswered when it began. Its escalation counts that time too.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub waited_us: Option<i64>,
+    /// It rings until it is acknowledged or resolved. Pages of the releases before 0.8.0 stopped after an hour.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub rings_on: bool,
+    /// The group of the alerts that it is about, as in [`AlertGroup::key`](crate::register::AlertGroup::key).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub alerts: Option<crate::requests::AlertKey>,
 }
 
 /// The app has sent no heartbeat since `last`.

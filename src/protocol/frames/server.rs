@@ -65,6 +65,9 @@ pub struct Session {
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[cfg_attr(test, ts(optional, as = "Option<Vec<String>>"))]
     pub rooms: Vec<RoomRef>,
+    /// For an app: the node's time, with which a bridge dates the reports of alerts.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub time: Option<Ts>,
     /// The user's previous name, if it is still reserved. Other people can still mention the user by that name.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub former: Option<String>,

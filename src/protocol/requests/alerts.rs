@@ -1,4 +1,4 @@
-//! The alerts that an app's messages show, as the node knows them. Their texts stay with the app.
+//! The alerts that an app's messages show, as the node records them.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +9,7 @@ use crate::{Nonce, Refusal, Ts};
 pub const RECORDED_ALERTS_MAX: usize = 500;
 
 /// A hash that identifies a group of alerts, or the labels of one alert.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(type = "string"))]
 #[serde(try_from = "String")]
 pub struct AlertKey(String);
@@ -50,6 +50,17 @@ pub struct Replacement {
     pub new: String,
 }
 
+/// A node's answer to the last part of a report.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+pub struct StoredReport {
+    /// Why its alerts cannot page now. They page as soon as they can.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub waiting: Option<String>,
+    /// The names in its `urgent` that would page nobody in the room.
+    pub unpageable: Vec<String>,
+}
+
 impl AlertKey {
     /// The number of its hexadecimal digits.
     pub const DIGITS: usize = 10;
@@ -85,7 +96,27 @@ impl Replacement {
 
 impl Firing {
     /// A time in the year 2248.
-    pub const START_MAX: Ts = Ts((1 << 43) * 1000);
+    pub const START_MAX: Ts = Ts(((1 << 43) - 1) * 1000);
+
+    /// The start that is recorded if none is known. The record has no room for 0.
+    pub const UNDATED: Ts = Ts(1000);
+
+    /// The same for an alert that pages. A bridge of the previous release tells a rise to critical by the later start.
+    pub const UNDATED_PAGING: Ts = Ts(2000);
+
+    /// Returns the nearest time that a record can hold.
+    pub fn storable(time: Ts) -> Ts {
+        Ts(time.0 / 1000 * 1000).clamp(Firing::UNDATED, Firing::START_MAX)
+    }
+
+    pub fn is_undated(&self) -> bool {
+        self.start <= Firing::UNDATED_PAGING
+    }
+
+    /// Returns whether both began at the same time, as far as that is known. Their senders are then replicas.
+    pub fn has_same_start(&self, other: &Firing) -> bool {
+        self.start == other.start || (self.is_undated() && other.is_undated())
+    }
 }
 
 pub(crate) fn is_hex(text: &str, digits: usize) -> bool {

@@ -406,6 +406,11 @@ frames! {
     /// Answers `urgent`, `urgent_messages` and `acknowledge`. Without `re`, it has those that have changed.
     "urgent_messages" UrgentMessages { messages: Vec<UrgentMessage> },
     "unpageable" Unpageable { names: Vec<String> },
+    /// Answers `report_alerts`. `stored` is absent while further parts have to come.
+    "reported" Reported {
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        stored: Option<super::StoredReport>,
+    },
     "open_alerts" OpenAlerts { messages: Vec<super::AlertMessage> },
     /// Answers `find`, the newest first.
     "found" Found {

@@ -263,6 +263,10 @@ requests! {
     /// Finds those of these people and groups that would page nobody in the room.
     "unpageable" Unpageable { room: RoomRef, names: Vec<String> }
         -> Unpageable => AppSends, NoShell, Plain, Other, Joined(room), Forward;
+    /// Carries the bytes from `offset` on of a [report](crate::paging::report::Report), whose JSON has `length` bytes. The
+    /// node applies it when the last part has come. It is `unavailable` if an earlier part is missing, as after a failover.
+    "report_alerts" ReportAlerts { room: RoomRef, offset: usize, length: usize, json: String }
+        -> Reported => AppSends, NoShell, Plain, Page, Names(room), Forward;
     /// Lists an app's messages that have open alerts of this group, the oldest first.
     "open_alerts" OpenAlerts { room: RoomRef, group: AlertKey }
         -> OpenAlerts => AppSends, NoShell, Plain, Other, Joined(room), Forward;

@@ -44,6 +44,7 @@ fn online_as(alice: &mut TestClient, node: &str, role: Role) {
             former: None,
             poll: None,
             node_key: None,
+            time: None,
         }),
         address: "127.0.0.1:9001".to_owned(),
     });

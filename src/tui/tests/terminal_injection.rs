@@ -272,6 +272,7 @@ fn fill_all_fields(alice: &mut TestClient, payload: &str) {
             former: None,
             poll: None,
             node_key: None,
+            time: None,
         }),
         address: text(),
     });

@@ -4,6 +4,7 @@
 mod unloading;
 
 use std::collections::BTreeMap;
+use std::ops::Bound::{Excluded, Included};
 use std::ops::Range;
 
 use chat_markup::fold_name;
@@ -221,6 +222,7 @@ impl GroupHistory {
 
 impl Urgent {
     /// Takes a message's changes with their times, the oldest first. If two nodes have made it urgent, the earlier one counts.
+    /// A later change only adds what a page of the previous release lacks.
     pub(in crate::accounts) fn new<'a>(
         id: &MessageId,
         changes: impl Iterator<Item = (Ts, &'a Change)>,
@@ -236,14 +238,16 @@ impl Urgent {
                     cause,
                     ..
                 } => {
-                    first = first.or_else(|| {
-                        Some((
+                    let (.., counted) = first.get_or_insert_with(|| {
+                        (
                             room.clone(),
                             people.clone(),
                             since.unwrap_or(ts),
                             cause.clone(),
-                        ))
+                        )
                     });
+                    counted.rings_on |= cause.rings_on;
+                    counted.alerts = counted.alerts.take().or_else(|| cause.alerts.clone());
                 }
                 _ => resolved_at = resolved_at.or(Some(ts)),
             }
@@ -298,6 +302,15 @@ impl UrgentMessages {
 
     pub(crate) fn get(&self, id: &MessageId) -> Option<&Urgent> {
         self.0.get(id)
+    }
+
+    pub(crate) fn of_author<'a>(&'a self, uid: &Uid) -> impl Iterator<Item = &'a Urgent> + use<'a> {
+        // An id begins with its author's, and `/` follows the dot.
+        let (first, end) = (format!("{uid}."), format!("{uid}/"));
+        let own = self
+            .0
+            .range::<str, _>((Included(first.as_str()), Excluded(end.as_str())));
+        own.map(|(_, urgent)| urgent)
     }
 
     /// Returns the unresolved messages about overdue heartbeats, of any age.

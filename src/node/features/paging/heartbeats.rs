@@ -251,7 +251,7 @@ impl Heartbeats {
                 app: watched.app.clone(),
                 last: watched.last,
             }),
-            waited_us: None,
+            ..PageCause::default()
         };
         shared
             .paging()

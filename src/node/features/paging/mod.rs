@@ -20,7 +20,7 @@ mod pages;
 mod requests;
 mod ringing;
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Mutex};
 
 use chat_common::lock::lock;
@@ -53,6 +53,10 @@ pub(crate) struct Paging<'a> {
 #[derive(Default)]
 pub(crate) struct PagingState {
     pager: Mutex<Pager>,
+    /// A task holds it from reading whether a message is a page until it has made it one, or resolved it.
+    beginning: tokio::sync::Mutex<()>,
+    /// For each app that is over a limit, the refusal and the steady time until which it holds.
+    recent_refusals: Mutex<HashMap<Uid, (Ts, Refusal)>>,
     rejected_pages: RejectedPages,
 }
 

@@ -5,6 +5,7 @@ use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Uid};
 
+use crate::accounts::facts::Urgent;
 use crate::features::paging::Paging;
 
 impl Paging<'_> {
@@ -33,6 +34,28 @@ impl Paging<'_> {
             room,
             people,
             since: Some(self.shared.now()),
+            cause: PageCause {
+                rings_on: true,
+                ..cause
+            },
+        };
+        self.shared
+            .decide(Author::Machine, "", vec![urgent])
+            .await
+            .map(drop)
+    }
+
+    /// Adds `rings_on` or `alerts` to a page that a program of the previous release has made.
+    pub(in crate::features::paging) async fn adopt(
+        &self,
+        page: &Urgent,
+        cause: PageCause,
+    ) -> Result<(), Refusal> {
+        let urgent = Change::Urgent {
+            id: page.id.clone(),
+            room: page.room.clone(),
+            people: page.people.clone(),
+            since: Some(page.since),
             cause,
         };
         self.shared

@@ -1,6 +1,7 @@
 //! The state of urgent messages, which follows from their facts, their reactions and the time.
 
 mod alarms;
+pub(super) mod beginning;
 mod changes;
 pub(crate) mod devices;
 pub(crate) mod forgotten_alerts;

@@ -1,35 +1,19 @@
 //! The requests about urgent messages. A fact makes a message urgent, so every node can repeat it; a reaction
 //! acknowledges it, so every client can.
 
-use std::sync::Arc;
-
-use chat_markup::signed_mentions;
 use chat_protocol::fact::Rank;
-use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::requests::{URGENT_SIGN, Urgency};
-use chat_protocol::server::Message;
-use chat_protocol::time_units::HOUR_US;
-use chat_protocol::{
-    Body, ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid, UserName, answer, request,
-};
+use chat_protocol::{Body, ErrorCode, MessageId, Refusal, RoomKey, Uid, UserName, answer, request};
 
 use crate::accounts::facts::Urgent;
 use crate::dispatch::accounts::wait_for_confirmations;
 use crate::dispatch::message_links::{readable_message, visible_message};
 use crate::dispatch::writes::new_nonce;
 use crate::dispatch::{RequestContext, RequestError};
+use crate::features::paging::pages::beginning::{APP_OPEN_MAX, NewPage};
 use crate::features::paging::pages::{Addressees, LISTED_MAX, UrgentState, forgotten_alerts};
 use crate::shared::Shared;
 use crate::store::NewEvent;
-
-pub(super) const PEOPLE_MAX: usize = 50;
-
-/// Maximum urgent messages in an hour. That of an app only stops a runaway sender, whose facts would stay for good.
-const PERSON_PER_HOUR_MAX: usize = 10;
-const APP_PER_HOUR_MAX: usize = 2_000;
-
-/// Maximum messages of an app that page at one time. A client can acknowledge so many within its rate limit.
-const APP_OPEN_MAX: usize = 300;
 
 /// An answer with more than [`LISTED_MAX`] messages names only so many people for each.
 const NAMED_IN_STORM: usize = 10;
@@ -54,12 +38,20 @@ pub(crate) async fn change(
         .store
         .read(move |reader| reader.readable_message(&sought));
     let (room, message) = visible_message(context, message.await?)?;
-    let alone = shared.redeeming.lock().await;
+    let alone = shared.paging().state.beginning.lock().await;
     let before = shared.accounts.urgent(&id).await?;
     match &before {
-        None if on => begin(shared, &room, &message, is_continued)
-            .await
-            .inspect_err(|refusal| raise_alarm(shared, &room, &message, refusal))?,
+        None if on => {
+            let page = NewPage {
+                id: &id,
+                room: &room,
+                text: message.text.as_deref().unwrap_or_default(),
+                continued: is_continued,
+                alerts: None,
+            };
+            let begun = shared.paging().begin(&page).await;
+            begun.inspect_err(|refusal| shared.paging().note_rejected(&id, &room, refusal))?;
+        }
         Some(urgent) if !on && !urgent.is_resolved() => {
             shared.paging().resolve_urgent(&id, is_continued).await?
         }
@@ -80,113 +72,8 @@ pub(crate) async fn change(
     {
         tracing::warn!(%error, "cannot remind of an alert that is still firing");
     }
-    shared.paging().state.rejected_pages.remove(&id);
+    shared.paging().forget_rejected(&id);
     answer(context, Vec::from_iter(urgent)).await
-}
-
-async fn begin(
-    shared: &Arc<Shared>,
-    room: &RoomKey,
-    message: &Message,
-    continued: bool,
-) -> Result<(), Refusal> {
-    let author = &message.id.uid();
-    shared.paging().check_may_page(author, room)?;
-    check_limits(shared, author).await?;
-    let to = addressees(shared, room, message);
-    let people = shared.paging().first_paged(&to, room, author);
-    let is_app = shared.accounts.look(|accounts| accounts.is_app(author));
-    let waited_us = if is_app && !continued {
-        shared.paging().inherited_wait(author, &to).await
-    } else {
-        None
-    };
-    let cause = PageCause {
-        groups: to.groups,
-        continued,
-        overdue: None,
-        waited_us,
-    };
-    match people.len() {
-        0 => Err(forbidden(
-            "a page has to mention somebody else who can read it, such as @ann, or a group that has such a member",
-        )),
-        1..=PEOPLE_MAX => {
-            shared
-                .paging()
-                .make_urgent(message.id.clone(), room.clone(), people, cause)
-                .await
-        }
-        _ => Err(forbidden(&format!(
-            "a page can mention {PEOPLE_MAX} people at most"
-        ))),
-    }
-}
-
-fn addressees(shared: &Shared, room: &RoomKey, message: &Message) -> Addressees {
-    match shared.conversation_people(room, &message.id.uid()) {
-        Some(others) => Addressees {
-            people: others.into_iter().map(|other| other.uid).collect(),
-            groups: Vec::new(),
-        },
-        None => shared.paging().addressees(
-            signed_mentions(message.text.as_deref().unwrap_or_default())
-                .into_iter()
-                .flatten(),
-        ),
-    }
-}
-
-fn raise_alarm(shared: &Shared, room: &RoomKey, message: &Message, refusal: &Refusal) {
-    if shared
-        .accounts
-        .look(|accounts| accounts.is_app(&message.uid))
-    {
-        // The reason may name the room. Administrators see all apps, and need the name to find the sender.
-        let why = if shared.paging().alarms_may_name(room) {
-            refusal.message.as_str()
-        } else if shared.is_public(room) {
-            "it was rejected, for example because its group is empty"
-        } else {
-            "it was rejected in a private room"
-        };
-        let which = format!("a message of {}", message.from);
-        let alarm = shared.paging().nobody_paged(&message.id, room, &which, why);
-        shared.paging().state.rejected_pages.add(&message.id, alarm);
-    }
-}
-
-async fn check_limits(shared: &Arc<Shared>, uid: &Uid) -> Result<(), Refusal> {
-    let hour_ago = Ts(shared.now().0 - HOUR_US);
-    let (mut recent, is_app) = shared
-        .accounts
-        .look(|accounts| (accounts.urgent.after(hour_ago), accounts.is_app(uid)));
-    recent.retain(|urgent| {
-        urgent.id.uid() == *uid && shared.clock.beginning_of(&urgent.id, urgent.since) > hour_ago
-    });
-    let limit = if is_app {
-        APP_PER_HOUR_MAX
-    } else {
-        PERSON_PER_HOUR_MAX
-    };
-    if recent.len() >= limit {
-        return Err(forbidden(&format!("the limit is {limit} pages in an hour")));
-    }
-    recent.retain(|urgent| !urgent.is_resolved());
-    if recent.len() >= APP_OPEN_MAX {
-        let states = shared.paging().urgent_states(recent).await?;
-        if states
-            .iter()
-            .filter(|urgent_state| urgent_state.state == Urgency::Open)
-            .count()
-            >= APP_OPEN_MAX
-        {
-            return Err(forbidden(&format!(
-                "this app has {APP_OPEN_MAX} open pages, which is the limit: acknowledge some of them"
-            )));
-        }
-    }
-    Ok(())
 }
 
 /// Answers `unreached`. It leaves out the people who cannot read the page, whom `uncalled` names.
@@ -203,7 +90,9 @@ pub(crate) async fn unreached(
     let Addressees {
         mut people,
         mut groups,
-    } = addressees(shared, &room, &message);
+    } = shared
+        .paging()
+        .addressees_of(&room, author, message.text.as_deref().unwrap_or_default());
     people.retain(|uid| {
         uid != author
             && shared.can_be_notified(uid, &room)

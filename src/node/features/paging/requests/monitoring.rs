@@ -8,9 +8,10 @@ use chat_protocol::{
     Body, MessageId, Nonce, Refusal, RoomRef, Text, Ts, UserName, answer, request,
 };
 
-use super::messages::{self, PEOPLE_MAX, forbidden};
+use super::messages::{self, forbidden};
 use crate::clock::AGREEMENT_US;
 use crate::dispatch::{RequestContext, RequestError};
+use crate::features::paging::pages::beginning::PEOPLE_MAX;
 use crate::store::{NewEvent, Reader, StoreError};
 
 /// Maximum alerts in `open_alerts`, the newest. They fit into a frame, and are more than a report can list.
@@ -225,4 +226,11 @@ fn count_write(context: &RequestContext, message: &Nonce) -> Result<MessageId, R
     }
     lock(&shared.app_limits).count(&user.uid, write, now);
     Ok(id)
+}
+
+pub(crate) async fn report_alerts(
+    _: &RequestContext,
+    _: request::ReportAlerts,
+) -> Result<answer::Reported, RequestError> {
+    Err(forbidden("this node takes no reports yet").into())
 }

@@ -142,6 +142,7 @@ fn session(user: &str) -> ServerFrame {
         former: None,
         poll: None,
         node_key: None,
+        time: None,
     })
 }
 
