@@ -267,6 +267,11 @@ impl Urgent {
         Ts(self.since.0 - self.cause.waited_us.unwrap_or(0))
     }
 
+    /// Returns whether only a fact ends the page. Any other page is from before 0.8.0, and counts as resolved after a day.
+    pub(crate) fn lasts(&self) -> bool {
+        self.cause.rings_on || self.cause.alerts.is_some() || self.cause.overdue.is_some()
+    }
+
     pub(crate) fn is_resolved(&self) -> bool {
         self.resolved_at.is_some()
     }
@@ -322,15 +327,13 @@ impl UrgentMessages {
         about.cloned().collect()
     }
 
-    /// Returns those that have become urgent after this time, the oldest first.
-    pub(crate) fn after(&self, time: Ts) -> Vec<Urgent> {
-        let mut recent = Vec::from_iter(
-            self.0
-                .values()
-                .filter(|urgent| urgent.since > time)
-                .cloned(),
-        );
-        recent.sort_by_key(|urgent| urgent.since);
-        recent
+    /// Returns those that have begun after this time, and the lasting ones that were not resolved by then, the oldest first.
+    pub(crate) fn current_after(&self, time: Ts) -> Vec<Urgent> {
+        let is_current = |page: &&Urgent| {
+            page.since > time || (page.lasts() && page.resolved_at.is_none_or(|at| at > time))
+        };
+        let mut current = Vec::from_iter(self.0.values().filter(is_current).cloned());
+        current.sort_by_key(|page| page.since);
+        current
     }
 }

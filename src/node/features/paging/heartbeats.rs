@@ -22,7 +22,7 @@ use crate::accounts::facts::Urgent;
 use crate::features::paging::on_call::silent_since;
 use crate::features::paging::pages::Addressees;
 use crate::features::paging::pages::forgotten_alerts;
-use crate::features::paging::ringing::pager::end_of_rounds;
+use crate::features::paging::ringing::rhythm::end_of_first_hour;
 use crate::job_order::after;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
@@ -187,7 +187,7 @@ impl Heartbeats {
         match shared.paging().urgent_states(vec![newest]).await?.pop() {
             Some(page)
                 if page.state == Urgency::Unanswered
-                    && has_turn(end_of_rounds(page.urgent.since, waits)) =>
+                    && has_turn(end_of_first_hour(page.urgent.since, waits)) =>
             {
                 self.page(watched, Some(&page.urgent.id)).await
             }

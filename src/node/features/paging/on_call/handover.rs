@@ -114,7 +114,7 @@ impl Paging<'_> {
 
     /// Returns the group's waiting pages that the person may read, and those that have come to them from other groups.
     async fn open_pages_for(&self, group: &str, person: &Uid) -> Result<Vec<MessageId>, Refusal> {
-        let mut pages = self.recent_urgent();
+        let mut pages = self.listed_pages();
         pages.retain(|page| {
             !page.is_resolved()
                 && !page.cause.groups.is_empty()

@@ -7,7 +7,7 @@ use chat_protocol::{Ts, Uid};
 use super::Addressees;
 use crate::accounts::ALARMS_APP;
 use crate::features::paging::Paging;
-use crate::features::paging::ringing::pager::end_of_rounds;
+use crate::features::paging::ringing::rhythm::end_of_first_hour;
 use crate::job_order::after;
 use crate::store::Reader;
 
@@ -22,14 +22,14 @@ impl Paging<'_> {
     ) -> Option<i64> {
         let now = self.shared.now();
         let waits = self.shared.notifier.waits();
-        let mut earlier = self.recent_urgent();
+        let mut earlier = self.listed_pages();
         for page in &mut earlier {
             page.since = self.shared.clock.beginning_of(&page.id, page.since);
         }
         earlier.retain(|page| {
             let has_same_people = || page.people.iter().all(|uid| to.people.contains(uid));
             page.id.uid() == *app
-                && now < end_of_rounds(page.since, waits)
+                && now < end_of_first_hour(page.since, waits)
                 && page.cause.groups == to.groups
                 && (!to.groups.is_empty() || has_same_people())
         });
@@ -56,7 +56,7 @@ impl Paging<'_> {
                 answered_after = answered_after.max(page.since);
             } else if exists && !page.is_resolved() {
                 // The extra round lets a page be open when the owners are due to hear of it.
-                let over = after(end_of_rounds(page.waiting_since(), waits), waits.urgent);
+                let over = after(end_of_first_hour(page.waiting_since(), waits), waits.urgent);
                 starts.push(if now < over {
                     page.waiting_since()
                 } else {

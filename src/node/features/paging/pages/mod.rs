@@ -11,7 +11,7 @@ mod responders;
 
 use chat_common::lock::lock;
 use chat_markup::{excerpt, headline};
-use chat_protocol::requests::{ACKNOWLEDGED, Urgency, UrgentAlert, UrgentMessage};
+use chat_protocol::requests::{ACKNOWLEDGED, URGENT_ROUNDS, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::time_units::DAY_US;
 use chat_protocol::{RoomKey, Uid};
 
@@ -19,7 +19,7 @@ pub(crate) use self::responders::{Addressees, Responders};
 use super::Paging;
 use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::Urgent;
-use crate::features::paging::ringing::pager::round_at;
+use crate::features::paging::ringing::rhythm::round_at;
 use crate::store::{Reader, StoreError};
 
 /// An unreadable message pages with this text, because its fact says who is needed, and where.
@@ -37,6 +37,7 @@ pub(crate) struct UrgentState {
     pub text: String,
     pub state: Urgency,
     pub round: u32,
+    /// It stays when the page is resolved.
     pub acknowledged_by: Option<Uid>,
     /// False if the reactions are unreadable. An acknowledgement among them then does not count.
     pub knows_reactions: bool,
@@ -54,19 +55,22 @@ impl UrgentState {
 }
 
 impl Paging<'_> {
-    /// Returns the urgent messages of the last day. A forward step of the clock makes none of them older.
-    pub(in crate::features::paging) fn recent_urgent(&self) -> Vec<Urgent> {
-        let now = self.shared.now();
+    /// Returns the pages that clients list, the oldest first: those of the last day, and of any age each
+    /// [lasting](Urgent::lasts) one, until a day after it was resolved. A forward step of the clock makes none of them older.
+    pub(in crate::features::paging) fn listed_pages(&self) -> Vec<Urgent> {
         let earliest = self.shared.clock.earliest_date(DAY_US);
         let mut all = self
             .shared
             .accounts
-            .look(|accounts| accounts.urgent.after(earliest));
-        all.retain(|urgent| {
-            urgent.is_resolved()
-                || self.shared.clock.beginning_of(&urgent.id, urgent.since).0 > now.0 - DAY_US
-        });
+            .look(|accounts| accounts.urgent.current_after(earliest));
+        all.retain(|page| page.is_resolved() || !self.has_lapsed(page));
         all
+    }
+
+    /// Returns whether the page counts as resolved because of its age alone.
+    pub(in crate::features::paging) fn has_lapsed(&self, page: &Urgent) -> bool {
+        let beginning = || self.shared.clock.beginning_of(&page.id, page.since);
+        !page.lasts() && beginning().0 <= self.shared.now().0 - DAY_US
     }
 
     /// Leaves out the messages that this node does not have.
@@ -89,6 +93,7 @@ impl Paging<'_> {
         reader: &Reader,
         mut urgent: Urgent,
     ) -> Result<Option<UrgentState>, StoreError> {
+        let has_lapsed = self.has_lapsed(&urgent);
         urgent.since = self.shared.clock.beginning_of(&urgent.id, urgent.since);
         let (author, text) = match reader.unless_damaged(reader.readable_message(&urgent.id))? {
             Some(Some(message)) => (message.from, message.text),
@@ -116,13 +121,16 @@ impl Paging<'_> {
             self.shared.now(),
         );
         let is_deleted = text.is_none();
-        let state = match round {
-            _ if acknowledged_by.is_some() => Urgency::Acknowledged,
-            _ if urgent.is_resolved() || heard.is_resolved || is_deleted => Urgency::Resolved,
-            Some(_) => Urgency::Open,
-            None => Urgency::Unanswered,
+        let state = if urgent.is_resolved() || heard.is_resolved || is_deleted || has_lapsed {
+            Urgency::Resolved
+        } else if acknowledged_by.is_some() {
+            Urgency::Acknowledged
+        } else if urgent.cause.rings_on || round < URGENT_ROUNDS {
+            Urgency::Open
+        } else {
+            Urgency::Unanswered
         };
-        let round = round.filter(|_| state == Urgency::Open).unwrap_or_default();
+        let round = if state == Urgency::Open { round } else { 0 };
         Ok(Some(UrgentState {
             urgent,
             responders,

@@ -19,7 +19,7 @@ pub(crate) async fn acknowledge(
     context: &RequestContext,
     request::Acknowledge { id }: request::Acknowledge,
 ) -> Result<answer::UrgentMessages, RequestError> {
-    let mut own = context.shared.paging().recent_urgent();
+    let mut own = context.shared.paging().listed_pages();
     own.retain(|urgent| match &id {
         Some(id) => {
             *id == urgent.id

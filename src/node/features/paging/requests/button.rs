@@ -76,7 +76,7 @@ fn check_token(shared: &Shared, text: &str) -> Result<AckToken, Refusal> {
 /// Returns how many pages were still waiting.
 async fn acknowledge_pages(shared: &Arc<Shared>, token: &AckToken) -> Result<usize, Refusal> {
     let listed: HashSet<_> = token.pages.iter().copied().collect();
-    let mut pages = shared.paging().recent_urgent();
+    let mut pages = shared.paging().listed_pages();
     pages.retain(|page| listed.contains(&token.mark_of(&page.id)));
     let mut unknown = listed.len().saturating_sub(pages.len());
     pages.retain(|page| !page.is_resolved() && shared.access().may_see(&page.room, &token.uid));

@@ -111,7 +111,7 @@ pub(crate) async fn list(
     _: request::UrgentMessages,
 ) -> Result<answer::UrgentMessages, RequestError> {
     context.shared.watchers.add(&context.user.uid);
-    answer(context, context.shared.paging().recent_urgent()).await
+    answer(context, context.shared.paging().listed_pages()).await
 }
 
 /// Of too many messages, it keeps those that wait, and then the newest. So past alerts hide no open one.

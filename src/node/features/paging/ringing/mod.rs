@@ -2,6 +2,7 @@
 //! and `unanswered` tells its room if nobody has acknowledged it.
 
 pub(super) mod pager;
+pub(super) mod rhythm;
 mod rounds;
 mod unanswered;
 
@@ -22,7 +23,7 @@ use self::rounds::Rounds;
 pub(crate) use self::unanswered::is_unanswered_reply;
 use crate::accounts::facts::Urgent;
 use crate::features::paging::pages::{LISTED_MAX, UrgentState};
-use crate::features::paging::ringing::pager::end_of_rounds;
+use crate::features::paging::ringing::rhythm::end_of_first_hour;
 use crate::job_order::JobOrder;
 use crate::jobs::notifying::slots::Slots;
 use crate::shared::Shared;
@@ -118,7 +119,7 @@ impl Ringing {
             urgent.is_resolved()
                 && is_told
                 && !has_other_nodes
-                && now < end_of_rounds(urgent.since, waits)
+                && now < end_of_first_hour(urgent.since, waits)
         };
         let changing = Vec::from_iter(self.watched.iter().filter(|urgent| !rests(urgent)).cloned());
         let states = if changing.is_empty() {
@@ -139,12 +140,12 @@ impl Ringing {
             let is_new = self.told.get(&urgent_state.urgent.id) != Some(&told);
             self.told.insert(urgent_state.urgent.id.clone(), told);
             changed.extend(is_new.then(|| urgent_state.clone()));
-            let end = end_of_rounds(urgent_state.urgent.since, waits);
+            let end = end_of_first_hour(urgent_state.urgent.since, waits);
             if (is_new || has_other_nodes) && now < end {
                 tell_nodes(&shared, &urgent_state);
             }
             if urgent_state.state == Urgency::Open {
-                let wait_ends = end_of_rounds(urgent_state.urgent.waiting_since(), waits);
+                let wait_ends = end_of_first_hour(urgent_state.urgent.waiting_since(), waits);
                 if is_caught_up
                     && self.job_order.has_turn(wait_ends, waits.turn, now)
                     && self.reported_waits.insert(urgent_state.urgent.id.clone())
@@ -175,7 +176,7 @@ impl Ringing {
     fn update_watched(&mut self, now: Ts) {
         let revision = Some(self.shared.accounts.facts_revision());
         if std::mem::replace(&mut self.revision, revision) != revision {
-            self.watched = self.shared.paging().recent_urgent();
+            self.watched = self.shared.paging().listed_pages();
             let recent: HashSet<&MessageId> =
                 self.watched.iter().map(|urgent| &urgent.id).collect();
             self.over.retain(|id| recent.contains(id));

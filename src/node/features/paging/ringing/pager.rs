@@ -1,7 +1,8 @@
 //! Decides when this node pages a device. It does no I/O and reads no clock.
 //!
 //! One notification stands for all of the device's open pages, and counts as the present round of each. So a storm of alerts
-//! costs one notification in a round.
+//! costs one notification in a round. After their first hour, pages wait until all of them have begun a new round, so
+//! pages of any number of ages cost one notification in half an hour.
 //!
 //! It remembers what was sent and acknowledged, and the nodes tell each other that directly. So the rounds keep their
 //! pace, and stop, whatever happens to a disk. The registers serve a node that restarts.
@@ -21,6 +22,7 @@ use chat_protocol::health::{PagedTarget, PagingNews};
 use chat_protocol::requests::URGENT_ROUNDS;
 use chat_protocol::{MessageId, Ts, Uid};
 
+use super::rhythm::{long_round, round_at, start_of_round};
 use crate::clock::{AGREEMENT_US, unless_future};
 use crate::job_order::{JobOrder, Order, after};
 use crate::notify::{FailureKind, Waits};
@@ -160,7 +162,7 @@ impl Pager {
             let is_over = messages
                 .get(&page.id)
                 .is_some_and(|paged| paged.acknowledged_by.is_some() || paged.is_resolved);
-            !is_over && round_at(page.since, waits, now).is_some()
+            !is_over
         });
         // The first page goes out at once. The more pages the person has left open, the longer new ones are collected.
         let open = bundle
@@ -179,17 +181,28 @@ impl Pager {
         let turns = job_order.turns(Order::ByName, waits.turn)?;
         device.retry.take_if(|retry| retry.round_ends <= now);
         let is_new = |page: &Page| progress(page).rounds == 0 && !page.is_continued;
+        // The rounds that a wrong clock has counted would silence the page until their time has come.
+        let next_round = |page: &Page| {
+            Some(progress(page).rounds).filter(|next| *next <= round_at(page.since, waits, now) + 2)
+        };
+        let next_long_rounds = bundle.pages.iter().filter_map(|page| {
+            let next = next_round(page).filter(|next| *next > URGENT_ROUNDS)?;
+            Some(start_of_round(page.since, waits, next))
+        });
+        let next_long_round = next_long_rounds.max().unwrap_or_default();
         let is_due = |page: &Page| {
-            let round = round_at(page.since, waits, now).unwrap_or_default();
-            let done = progress(page);
-            let pace = if is_new(page) {
-                after(device.reached_at, collecting)
-            } else {
-                device.next_repeat
+            let round = round_at(page.since, waits, now);
+            let pace = match next_round(page) {
+                _ if is_new(page) => after(device.reached_at, collecting),
+                Some(next) if next > URGENT_ROUNDS => device.next_repeat.max(next_long_round),
+                None if round > URGENT_ROUNDS => {
+                    after(device.next_repeat, long_round(waits) - waits.urgent)
+                }
+                Some(_) | None => device.next_repeat,
             };
-            let due = after(page.since, waits.urgent * round)
+            let due = start_of_round(page.since, waits, round)
                 .max(page.from)
-                .max(done.not_before)
+                .max(progress(page).not_before)
                 .max(pace);
             let first_turn = if job_order.is_unchanged_since(page.since) {
                 due
@@ -200,7 +213,8 @@ impl Pager {
             if is_new(page) && page.from > device.tried_at {
                 retry_at = retry_at.min(after(device.tried_at, waits.retry));
             }
-            done.rounds <= round && turns.next(first_turn, retry_at) <= now
+            next_round(page).is_none_or(|next| next <= round)
+                && turns.next(first_turn, retry_at) <= now
         };
         if device.is_sending || !bundle.pages.iter().any(is_due) {
             return None;
@@ -223,10 +237,10 @@ impl Pager {
         let device = self.devices.entry(sent.target.clone()).or_default();
         let oldest = &sent.pages[0];
         let tried_at = device.tried_at;
-        let rounds = |page: &Page| {
-            round_at(page.since, waits, tried_at).map_or(URGENT_ROUNDS, |round| round + 1)
-        };
-        let round_ends = after(oldest.since, waits.urgent * rounds(oldest));
+        let rounds = |page: &Page| round_at(page.since, waits, tried_at) + 1;
+        let round_ends = start_of_round(oldest.since, waits, rounds(oldest));
+        // The pause holds for all pages of the device, so a long round must not lengthen it.
+        let round_ends = round_ends.min(after(tried_at, waits.urgent));
         device.is_sending = false;
         let mut retry = device.retry.take().unwrap_or(Retry {
             round_ends,
@@ -379,16 +393,4 @@ impl Pager {
             }
         }
     }
-}
-
-/// Returns the round of a message that has become urgent at `since`; `None` after the last one.
-pub(crate) fn round_at(since: Ts, waits: Waits, now: Ts) -> Option<u32> {
-    let round = (now.0 - since.0).max(0) / (waits.urgent.as_micros() as i64).max(1);
-    u32::try_from(round)
-        .ok()
-        .filter(|round| *round < URGENT_ROUNDS)
-}
-
-pub(crate) fn end_of_rounds(since: Ts, waits: Waits) -> Ts {
-    after(since, waits.urgent * URGENT_ROUNDS)
 }

@@ -12,7 +12,7 @@ use tokio::time::sleep;
 use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::Urgent;
 use crate::features::paging::pages::UrgentState;
-use crate::features::paging::ringing::pager::end_of_rounds;
+use crate::features::paging::ringing::rhythm::end_of_first_hour;
 use crate::job_order::after;
 use crate::shared::Shared;
 use crate::shared::own_messages::{nonce_of, reply_id};
@@ -54,7 +54,7 @@ async fn try_reply(shared: &Arc<Shared>, urgent: &Urgent) -> Result<(), Refusal>
         return Ok(());
     };
     // After a start, unreadable reactions would make all of the last day's messages seem unanswered.
-    let end = end_of_rounds(urgent_state.urgent.since, shared.notifier.waits());
+    let end = end_of_first_hour(urgent_state.urgent.since, shared.notifier.waits());
     if !urgent_state.knows_reactions && end < shared.health.started() {
         return Ok(());
     }
@@ -123,7 +123,7 @@ async fn tell_owners(shared: &Shared, urgent_state: &UrgentState, end: Ts) -> Re
         });
         Vec::from_iter(owners.map(|(uid, _)| uid.clone()))
     });
-    let hour = end.0 / end_of_rounds(Ts(0), shared.notifier.waits()).0.max(1);
+    let hour = end.0 / end_of_first_hour(Ts(0), shared.notifier.waits()).0.max(1);
     for owner in owners {
         // Push services get this text.
         let text = if shared.is_public(room) {
