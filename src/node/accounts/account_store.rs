@@ -336,8 +336,8 @@ impl AccountStore {
     /// on disk but not in memory.
     ///
     /// # Errors
-    /// The author was removed, is locked out or has reached the daily limit of facts, or the store has failed. Nothing has changed
-    /// then.
+    /// The author was removed, is locked out or has reached the daily limit of facts, or the store has failed. Nothing
+    /// has changed then.
     pub async fn decide(
         &self,
         store: &impl FactLog,
@@ -532,5 +532,53 @@ async fn run_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'stat
         Err(error) if error.is_panic() => std::panic::resume_unwind(error.into_panic()),
         // The runtime shuts down, and is about to drop this task.
         Err(_) => std::future::pending().await,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use chat_protocol::accounts::Access;
+    use chat_protocol::fact::TicketId;
+
+    use super::*;
+    use crate::store::ManualClock;
+
+    const NOW: Ts = Ts(1_763_800_000_000_000);
+
+    #[tokio::test]
+    async fn a_closed_chat_refuses_the_first_password_of_a_guest_without_an_invitation() {
+        let folder = tempfile::tempdir().unwrap();
+        let (store, _commits) =
+            Store::open(folder.path(), folder.path(), "n1", ManualClock::at(NOW)).unwrap();
+        let accounts = AccountStore::load(&store).unwrap();
+        let [early, late] = ["uidann", "uidkim"].map(|uid| Uid::parse(uid).unwrap());
+        let set_password = |uid: &Uid, mut changes: Vec<Change>| {
+            changes.push(Change::Password {
+                uid: uid.clone(),
+                hash: PasswordHash("hash".to_owned()),
+                replaces_lost_on: None,
+            });
+            let by = Author::Self_ { uid: uid.clone() };
+            accounts.decide(&store, NOW, by, "", changes)
+        };
+        set_password(&early, Vec::new()).await.unwrap();
+        let closing = vec![Change::Access {
+            access: Access::Closed,
+            kept: Vec::new(),
+        }];
+        let closed = accounts.decide(&store, NOW, Author::Machine, "", closing);
+        closed.await.unwrap();
+
+        let refused = set_password(&late, Vec::new()).await;
+        assert!(matches!(refused, Err(DecideError::Closed)), "{refused:?}");
+        assert!(accounts.look(|accounts| accounts.is_guest(&late)));
+
+        // A member still changes their password, and an invited guest still sets one.
+        set_password(&early, Vec::new()).await.unwrap();
+        let invitation = Change::TicketUsed {
+            id: TicketId("invitation".to_owned()),
+            uid: late.clone(),
+        };
+        set_password(&late, vec![invitation]).await.unwrap();
     }
 }
