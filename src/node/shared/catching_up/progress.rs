@@ -112,7 +112,8 @@ impl Progress {
     /// run. Only the machine's clock, `wall`, goes on while the machine is suspended.
     pub(crate) fn heartbeat(&mut self, now: Moment, wall: Ts) {
         let (last, last_wall) = self.heartbeat.replace((now, wall)).unwrap_or((now, wall));
-        let by_wall = Duration::from_micros((wall.0 - last_wall.0).max(0) as u64);
+        // A clock that was set back may hide a suspension, so a step back counts as a pause too.
+        let by_wall = Duration::from_micros(wall.0.abs_diff(last_wall.0));
         let passed = now.saturating_sub(last);
         if passed.max(by_wall) < PAUSE_MIN || is_injected(InjectedFault::OverlooksPauses) {
             self.wait_left = self.wait_left.saturating_sub(passed);

@@ -7,8 +7,8 @@ struct Node {
     progress: Progress,
     own: OwnState,
     now: Moment,
-    /// How long the machine was suspended.
-    suspended: Duration,
+    /// How far the machine's clock is ahead of `now`. A suspension adds to it.
+    clock_ahead: Duration,
 }
 
 fn origin(name: &str) -> Origin {
@@ -25,7 +25,7 @@ impl Node {
             progress: Progress::default(),
             own: OwnState::default(),
             now: Moment::ZERO,
-            suspended: Duration::ZERO,
+            clock_ahead: 3_600 * SECOND,
         };
         node.own.roster = roster
             .iter()
@@ -37,7 +37,7 @@ impl Node {
     }
 
     fn look(&mut self) -> &Progress {
-        let wall = Ts((self.now + self.suspended).as_micros() as i64);
+        let wall = Ts((self.now + self.clock_ahead).as_micros() as i64);
         self.progress.heartbeat(self.now, wall);
         self.progress.compare(self.now, self.own.clone());
         &self.progress
@@ -142,8 +142,9 @@ fn a_node_counts_towards_the_majority_only_while_this_one_has_its_facts_and_its_
 #[test]
 fn after_a_pause_the_announcements_that_waited_in_the_socket_do_not_count() {
     let stopped = |node: &mut Node| node.now += 60 * SECOND;
-    let suspended = |node: &mut Node| node.suspended += 60 * SECOND;
-    for pause in [stopped, suspended] {
+    let suspended = |node: &mut Node| node.clock_ahead += 60 * SECOND;
+    let suspended_and_set_back = |node: &mut Node| node.clock_ahead -= 600 * SECOND;
+    for pause in [stopped, suspended, suspended_and_set_back] {
         let mut node = Node::knowing(&["n2"]);
         assert!(!node.hears("n2", [0; 3]).holds_jobs());
         pause(&mut node);
