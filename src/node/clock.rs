@@ -39,8 +39,9 @@ use super::store::Clock;
 /// `CLOCK_AHEAD_MAX_US` in the future.
 pub const OWN_LOG_AHEAD_US: i64 = 2 * CLOCK_AHEAD_MAX_US;
 
-/// Maximum number of urgent messages whose beginning the clock remembers. Far fewer are ever open at once.
-const BEGINNINGS_MAX: usize = 4096;
+/// Maximum number of urgent messages whose beginning the clock remembers. The older half makes room, so reading
+/// any number of old pages costs little, and leaves the newest ones.
+const BEGINNINGS_MAX: usize = 8192;
 
 /// The clock of a running node.
 #[derive(Debug)]
@@ -209,8 +210,9 @@ impl NodeClock {
         let mut beginnings = lock(&self.beginnings);
         let adjustment_us = self.adjustment_us();
         if beginnings.len() >= BEGINNINGS_MAX && !beginnings.contains_key(id) {
-            let oldest = beginnings.values().min().copied();
-            beginnings.retain(|_, began| Some(*began) != oldest);
+            let mut times = Vec::from_iter(beginnings.values().copied());
+            let (_, median, _) = times.select_nth_unstable(BEGINNINGS_MAX / 2 - 1);
+            beginnings.retain(|_, began| *began > *median);
         }
         let first_seen = Ts(recorded.0 - adjustment_us).min(self.steady());
         let began = beginnings.entry(id.clone()).or_insert(first_seen).0 + adjustment_us;

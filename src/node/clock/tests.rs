@@ -263,6 +263,10 @@ fn an_urgent_message_keeps_its_age_through_steps() {
     clock.prepare(Duration::ZERO, false);
     let recorded = Ts(clock.now().0 - HOUR_US);
     assert_eq!(clock.beginning_of(&id, recorded), recorded);
+    for number in 0..2 * BEGINNINGS_MAX as i64 {
+        let older = MessageId::parse(&format!("k7q2m4zt5a3c.{number}")).unwrap();
+        clock.beginning_of(&older, Ts(recorded.0 - 1 - number));
+    }
     for error_us in [24 * HOUR_US, -24 * HOUR_US] {
         clock.set_error(error_us);
         clock.keep();

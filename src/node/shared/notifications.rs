@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::clock::is_future;
 use chat_protocol::accounts::TicketInfo;
 use chat_protocol::fact::targets::{Target, TargetAddress, TargetId};
-use chat_protocol::fact::{Author, Change};
+use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::health::is_alarm_message;
 use chat_protocol::notify::{NotifySettings, TargetInfo, TargetKind};
 use chat_protocol::paging::AckToken;
@@ -17,6 +17,7 @@ use chat_protocol::{ErrorCode, MessageId, Refusal, ServerFrame, Ts, Uid};
 use jiff::tz::TimeZone;
 
 use super::Shared;
+use super::own_messages::PAGE_ALARM_NONCE_PREFIX;
 use crate::notify::MailOptions;
 use crate::notify::{
     Content, Failure, FailureKind, QuietTime, Sending, check_mail_address, send_now,
@@ -100,12 +101,17 @@ impl Shared {
         quiet_until.max(self.paused_until(uid))
     }
 
-    /// Returns whether the message is an alarm, and the user wants those also in quiet hours and pauses.
+    /// Returns whether the message is an alarm that the user wants also in quiet hours and pauses. For an owner, an alarm
+    /// about a page passes if pages do.
     pub(crate) fn passes_quiet_hours(&self, id: &MessageId, uid: &Uid) -> bool {
         is_alarm_message(id)
-            && self
-                .accounts
-                .look(|accounts| accounts.settings(uid).alarms_when_quiet)
+            && self.accounts.look(|accounts| {
+                let settings = accounts.settings(uid);
+                let counts_as_page = id.nonce().as_str().starts_with(PAGE_ALARM_NONCE_PREFIX)
+                    && accounts.rank(uid) == Rank::Owner;
+                settings.alarms_when_quiet
+                    || (counts_as_page && !settings.forbids_urgent_when_quiet)
+            })
     }
 
     /// Leaves out the mail addresses that wait for their code.

@@ -12,6 +12,10 @@ use super::Shared;
 use crate::accounts::ALARMS_APP;
 use crate::store::NewEvent;
 
+/// The nonce of an alarm about a page that nobody has got or answered begins with this, and so with
+/// [`ALARM_NONCE_PREFIX`](chat_protocol::health::ALARM_NONCE_PREFIX).
+pub(crate) const PAGE_ALARM_NONCE_PREFIX: &str = "alarm-page-";
+
 /// The app has the first of these names that is free.
 static NAMES: LazyLock<Vec<UserName>> = LazyLock::new(|| {
     let others = (2..100).map(|number| format!("alarms-{number}"));

@@ -1,4 +1,4 @@
-//! An alert that reaches nobody raises an alarm, and an owner can let alarms pass quiet hours.
+//! The owners hear of a page that reaches nobody, or that nobody answers, also in their quiet hours.
 
 use serde_json::{Value, json};
 
@@ -69,17 +69,12 @@ async fn a_page_that_the_service_rejects_is_an_alarm_until_somebody_acknowledges
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_page_for_somebody_without_a_phone_wakes_the_owner_who_lets_alarms_pass() {
+async fn a_page_for_somebody_without_a_phone_wakes_the_owner_through_a_pause() {
     let space = Workspace::new();
     let service = Service::start().await;
     let (_n1, mut olga, mut ann) = team(&space).await;
     add_phone(&mut olga, &service).await;
     accepted(&mut olga, json!({"type": "notify", "pause": 60})).await;
-    accepted(
-        &mut olga,
-        json!({"type": "preferences", "alarms_when_quiet": true}),
-    )
-    .await;
     ann.say("@olga", "this can wait").await;
     page(&mut olga).await;
     let push = service.take().await.text;
@@ -87,6 +82,22 @@ async fn a_page_for_somebody_without_a_phone_wakes_the_owner_who_lets_alarms_pas
         push.contains("notification device") || push.contains("nobody was paged"),
         "{push}"
     );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_unanswered_page_wakes_the_owner_through_a_pause() {
+    let space = Workspace::new();
+    let service = Service::start().await;
+    let waits = format!("{},urgent=200", PUSHING[3]);
+    let n1 = node(&space, "n1", &[&PUSHING[..3], &[waits.as_str()]].concat());
+    let mut olga = person(&space, &n1, "olga", "owner").await;
+    let _ann = person(&space, &n1, "ann", "member").await;
+    let mut bo = person(&space, &n1, "bo", "member").await;
+    accepted(&mut olga, on_call(&["ann"])).await;
+    add_phone(&mut olga, &service).await;
+    accepted(&mut olga, json!({"type": "notify", "pause": 60})).await;
+    page(&mut bo).await;
+    while !service.take().await.text.contains("keeps ringing") {}
 }
 
 #[tokio::test(flavor = "multi_thread")]

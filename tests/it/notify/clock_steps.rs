@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::service::Service;
+use super::urgent::{next_page, states};
 use super::{add_topic, notify};
 use crate::cluster::{history, wait_until};
 use crate::moderation::at_shell;
@@ -176,6 +177,43 @@ async fn after_a_start_a_day_ahead_an_alarm_explains_the_dates_until_the_operato
             .unwrap()
     ));
     assert_eq!(service.take().await.text, "@oncall today");
+    machine.node.stop().await;
+}
+
+/// Returns the page's id.
+async fn page(client: &mut Client, text: &str) -> Value {
+    let id = client.say("ops", text).await["id"].take();
+    accepted(client, json!({"type": "urgent", "id": id})).await;
+    id
+}
+
+#[tokio::test]
+async fn days_later_a_page_still_rings_and_it_is_resolved_a_day_after_its_acknowledgement() {
+    let machine = Machine::start("n1", 0, &[]).await;
+    let service = Service::start().await;
+    let mut ann = machine.member("ann").await;
+    let mut bob = machine.member("bob").await;
+    let token = json!({"token": ann.session["token"]});
+    add_topic(&mut ann, &service.url("ann")).await;
+    let id = page(&mut bob, "@ann the shop is down").await;
+
+    let machine = machine.restart(3 * DAY_US, false).await;
+    let later = Service::start().await;
+    let mut ann = machine.client(token.clone()).await;
+    add_topic(&mut ann, &later.url("ann")).await;
+    assert_eq!(next_page(&later).await, "@ann the shop is down");
+    assert_eq!(states(&mut ann).await, ["open"]);
+    accepted(&mut ann, json!({"type": "acknowledge", "id": id})).await;
+    assert_eq!(states(&mut ann).await, ["acknowledged"]);
+
+    let machine = machine.restart(4 * DAY_US + DAY_US / 24, false).await;
+    let mut ann = machine.client(token).await;
+    wait_until("the page is resolved", async || {
+        states(&mut ann).await == ["resolved"]
+    })
+    .await;
+    let list = accepted(&mut ann, json!({"type": "urgent_messages"})).await;
+    assert_eq!(list["messages"][0]["acknowledged_by"]["name"], "ann");
     machine.node.stop().await;
 }
 

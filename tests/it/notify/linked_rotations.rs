@@ -132,7 +132,6 @@ async fn the_owner_hears_of_an_alert_that_has_moved_unanswered_for_an_hour() {
         accepted(&mut team.olga, search).await["messages"][0].is_object()
     })
     .await;
-    assert!(!team.states().await.contains(&json!("unanswered")));
 }
 
 #[tokio::test]

@@ -176,7 +176,7 @@ async fn an_ignored_colleague_cannot_page_somebody_by_also_naming_another_group(
 }
 
 #[tokio::test]
-async fn a_missing_heartbeat_pages_each_hour_until_a_real_one_comes() {
+async fn a_missing_heartbeat_rings_on_until_a_real_one_comes() {
     let mut team = Team::start(200).await;
     team.run("app expect alerts 1s --urgent oncall");
     assert!(
@@ -187,9 +187,8 @@ async fn a_missing_heartbeat_pages_each_hour_until_a_real_one_comes() {
     );
     team.post("/alive", json!({"status": "resolved"})).await;
     assert!(team.run("app list").contains("overdue: never heard"));
-    for _ in 0..2 {
-        is_told(&mut team.bo, "No heartbeat").await;
-    }
+    is_told(&mut team.bo, "keeps ringing").await;
+    assert_eq!(team.states().await, ["open"]);
     team.post("/alive", json!({"status": "firing"})).await;
     is_told(&mut team.bo, "heartbeat has arrived").await;
 

@@ -238,7 +238,8 @@ async fn the_room_is_told_if_nobody_answers_and_who_has_forbidden_it_sleeps_on()
         .next_where("the chat's reply", |it| it["from"] == "alarms")
         .await;
     assert_eq!(told["reply_to"], urgent["messages"][0]["id"]);
-    assert_eq!(states(&mut scene.bob).await, ["unanswered"]);
+    assert!(told["text"].to_string().contains("keeps ringing"), "{told}");
+    assert_eq!(states(&mut scene.bob).await, ["open"]);
     assert!(!scene.service.has_connection());
     accepted(
         &mut scene.ann,

@@ -1,7 +1,7 @@
-//! Pages when an app's heartbeat is overdue, again each hour while nobody answers, and resolves the page at the next beat.
+//! Pages when an app's heartbeat is overdue, and resolves the page at the next beat.
 //!
-//! The id of the first page follows from the last beat, and that of each further one from the page before it. So the
-//! pages of several nodes are one.
+//! The id of the page follows from the last beat, so the pages of several nodes are one. A page of 0.7.0 may have
+//! stopped unanswered. A page that rings on then replaces it, with an id that follows from the old one.
 
 use std::collections::HashMap;
 use std::sync::Arc;

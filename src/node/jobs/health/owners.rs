@@ -22,6 +22,7 @@ use crate::job_order::Order;
 use crate::notify::{Content, Excerpt};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
+use crate::shared::own_messages::PAGE_ALARM_NONCE_PREFIX;
 
 /// A message explains this many alarms, and lists this many ends. Both fit into its 4,000 characters.
 const EXPLAINED_MAX: usize = 3;
@@ -294,8 +295,11 @@ fn nonce(
     );
     let period = health.time.0 / (10 * minute_us);
     let hash = digest(&serde_json::json!([about, room.to_string(), period]).to_string());
+    let mut kinds = notice.begun.iter().map(|(_, told)| &told.key.0);
     let prefix = if notice.begun.is_empty() {
         ""
+    } else if kinds.any(|kind| *kind == AlarmKind::NobodyPaged) {
+        PAGE_ALARM_NONCE_PREFIX
     } else {
         ALARM_NONCE_PREFIX
     };

@@ -161,7 +161,7 @@ impl Noting {
             .record(&id, event.ts, mentioned, self.shared.now());
         add_reason(&mut notified, self.followers(&event.room), Reason::Written);
         notified.remove(&event.uid);
-        // The paged people have had twelve notifications about that message, and the owners get their own.
+        // That page still rings for its people, and the owners get their own.
         if let Some(page) = reply_to.filter(|page| is_unanswered_reply(&id, page)) {
             notified.retain(|uid, _| *uid == page.uid());
         }

@@ -2,6 +2,7 @@
 //! time, and would otherwise never be old enough to escalate.
 
 use chat_protocol::requests::ACKNOWLEDGED;
+use chat_protocol::time_units::DAY_US;
 use chat_protocol::{Ts, Uid};
 
 use super::Addressees;
@@ -14,7 +15,8 @@ use crate::store::Reader;
 impl Paging<'_> {
     /// Returns for how many microseconds nobody has answered the app's open pages to the same addressees.
     ///
-    /// An acknowledgement of any of them starts the count again. So does the hour after which the owners are told.
+    /// An acknowledgement of any of them starts the count again. So does the hour after which the owners are told:
+    /// an older page still rings, but would make each new one wake the whole rotation at once.
     pub(in crate::features::paging) async fn inherited_wait(
         &self,
         app: &Uid,
@@ -22,14 +24,17 @@ impl Paging<'_> {
     ) -> Option<i64> {
         let now = self.shared.now();
         let waits = self.shared.notifier.waits();
-        let mut earlier = self.listed_pages();
+        let earliest = self.shared.clock.earliest_date(DAY_US);
+        let mut earlier = self.shared.accounts.look(|accounts| {
+            let own = accounts.urgent.of_author(app);
+            Vec::from_iter(own.filter(|page| page.since > earliest).cloned())
+        });
         for page in &mut earlier {
             page.since = self.shared.clock.beginning_of(&page.id, page.since);
         }
         earlier.retain(|page| {
             let has_same_people = || page.people.iter().all(|uid| to.people.contains(uid));
-            page.id.uid() == *app
-                && now < end_of_first_hour(page.since, waits)
+            now < end_of_first_hour(page.since, waits)
                 && page.cause.groups == to.groups
                 && (!to.groups.is_empty() || has_same_people())
         });

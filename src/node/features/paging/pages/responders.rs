@@ -80,14 +80,24 @@ impl Paging<'_> {
         let since = urgent.since;
         let room = &urgent.room;
         let author = urgent.id.uid();
-        // After a day, no client lists the message.
-        let now = self.shared.now().clamp(since, Ts(since.0 + DAY_US));
+        let now = self.shared.now().max(since);
+        let first_day_ends = Ts(since.0 + DAY_US);
         let mut added = Vec::new();
         let mut may_acknowledge = HashSet::from_iter(urgent.people.clone());
         for group in &urgent.cause.groups {
             let roster = self.roster(group);
             let reach = |uid: &Uid| self.page_reach(uid, &author, room, Some(&urgent.id));
-            added.extend(roster.paged(since, urgent.waiting_since(), now, reach));
+            added.extend(roster.paged(
+                since,
+                urgent.waiting_since(),
+                now.min(first_day_ends),
+                reach,
+            ));
+            // Going through all shifts since then would cost more with each day. The group's versions have their people.
+            if now > first_day_ends {
+                let day_ago = Ts(now.0 - DAY_US);
+                added.extend(roster.paged(day_ago, day_ago, now, reach));
+            }
             self.shared.accounts.look(|accounts| {
                 let present = accounts.groups.members_at(group, NEVER);
                 for (uid, from) in accounts.groups.set_after(group, since) {

@@ -61,7 +61,7 @@ pub(crate) async fn acknowledge(
     if own.is_empty() {
         let why = match id {
             Some(_) => {
-                "you can acknowledge only a page that somebody else has sent to you or your group in the last day; to stop your own page, resolve it"
+                "you can acknowledge only an unresolved page that somebody else has sent to you or your group; to stop your own page, resolve it"
             }
             None => "you have no page to acknowledge",
         };

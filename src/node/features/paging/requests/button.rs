@@ -100,8 +100,8 @@ async fn acknowledge_pages(shared: &Arc<Shared>, token: &AckToken) -> Result<usi
     let (own, not_yet_own): (Vec<_>, Vec<_>) = pages.into_iter().partition(may_acknowledge);
     unknown += not_yet_own.len();
     acknowledge_as(shared, &token.uid, &own).await?;
-    // Pages repeat for an hour and are listed for a day, so one that is missing later has merely become too old.
-    if unknown > 0 && shared.now().0 - token.sent_at.0 < HOUR_US {
+    // A page is listed for longer than its token lasts. Only one of 0.7.0, which rang for an hour, may go an hour earlier.
+    if unknown > 0 && shared.now().0 - token.sent_at.0 < DAY_US - HOUR_US {
         let message = format!(
             "this server has not heard of {} of this notification yet: try again in a moment",
             counted(unknown, "page")

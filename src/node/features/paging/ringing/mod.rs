@@ -1,31 +1,40 @@
-//! Follows the urgent messages, and tells clients and other nodes of each change. `rounds` repeats an open message,
-//! and `unanswered` tells its room if nobody has acknowledged it.
+//! Follows the pages, and tells clients and other nodes of each change. `rounds` repeats an open page, `unanswered`
+//! tells its room if nobody has acknowledged it within an hour, and `ending` resolves those that nothing else would.
+//!
+//! A node of 0.7.0 rings each page only for an hour. Its turn then passes unused, and the next node rings.
 
+mod ending;
 pub(super) mod pager;
 pub(super) mod rhythm;
 mod rounds;
 mod unanswered;
+mod watchlist;
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use chat_common::backoff::Backoff;
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_common::ticks;
-use chat_protocol::health::{NodeFrame, PagingNews};
+use chat_protocol::fact::on_call::PageCause;
+use chat_protocol::health::NodeFrame;
 use chat_protocol::requests::Urgency;
 use chat_protocol::time_units::DAY_US;
-use chat_protocol::{MessageId, ServerFrame, Ts, Uid};
-use tokio::time::{sleep_until, timeout_at};
+use chat_protocol::{MessageId, Refusal, ServerFrame, Ts, Uid};
+use tokio::time::{sleep, sleep_until, timeout_at};
 
+use self::rhythm::end_of_first_hour;
 use self::rounds::Rounds;
 pub(crate) use self::unanswered::is_unanswered_reply;
+use self::watchlist::Watchlist;
 use crate::accounts::facts::Urgent;
+use crate::features::paging::on_call::NEVER;
 use crate::features::paging::pages::{LISTED_MAX, UrgentState};
-use crate::features::paging::ringing::rhythm::end_of_first_hour;
-use crate::job_order::JobOrder;
+use crate::job_order::{JobOrder, Order, after};
 use crate::jobs::notifying::slots::Slots;
+use crate::notify::Waits;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::store::StoreError;
@@ -43,14 +52,28 @@ struct Ringing {
     rounds: Rounds,
     job_order: JobOrder,
     revision: Option<u64>,
-    /// The urgent messages of the last day that are not `over`. An unanswered message stays, because an acknowledgement
-    /// may come late, or from a node that was cut off.
-    watched: Vec<Urgent>,
-    over: HashSet<MessageId>,
-    reported: HashSet<MessageId>,
-    /// The open messages whose inherited wait has been reported to the owners.
-    reported_waits: HashSet<MessageId>,
-    told: HashMap<MessageId, Told>,
+    watchlist: Watchlist<Notes>,
+}
+
+/// This node's memory of one page.
+#[derive(Default)]
+struct Notes {
+    told: Option<Told>,
+    /// The last look at which the page was waiting for an acknowledgement.
+    waited_at: Option<Ts>,
+    begun: HashSet<Chore>,
+}
+
+/// A node does each of these once for a page. Repeating one after a restart, or at another node, changes nothing.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Chore {
+    /// Lets a page that a node of 0.7.0 has made ring on.
+    Adopt,
+    /// Tells the owners of the hour that the page has completed together with earlier ones.
+    ReportInheritedWait,
+    ReportUnanswered,
+    /// Corrects that report.
+    ReportLateAnswer,
 }
 
 /// The parts of a message whose changes the watchers get at once. An edit waits for the next round, because IRC and
@@ -75,11 +98,7 @@ pub(super) async fn run(shared: Arc<Shared>) {
         },
         shared,
         revision: None,
-        watched: Vec::new(),
-        over: HashSet::new(),
-        reported: HashSet::new(),
-        reported_waits: HashSet::new(),
-        told: HashMap::new(),
+        watchlist: Watchlist::default(),
     };
     loop {
         let began = Instant::now();
@@ -88,7 +107,7 @@ pub(super) async fn run(shared: Arc<Shared>) {
             tracing::debug!(%error, "cannot look at the urgent messages yet");
         }
         let look_at = ticks::after(LOOK_INTERVAL.min(waits.urgent / 4));
-        if ringing.watched.is_empty() && ringing.shared.replicator().nodes().is_empty() {
+        if ringing.watchlist.is_at_rest() && ringing.shared.replicator().nodes().is_empty() {
             let _ = timeout_at(
                 ticks::after(ticks::IDLE),
                 ringing.shared.accounts.changed_since(revision),
@@ -108,64 +127,61 @@ impl Ringing {
         let waits = shared.notifier.waits();
         let now = shared.now();
         let was_caught_up = shared.is_up_to_date(Need::CaughtUp);
-        let has_other_nodes = self.job_order.observe(shared.candidates(), now);
-        self.update_watched(now);
-        // A resolved message cannot change, so until its hour is over, only a node that joins needs to hear of it.
-        let rests = |urgent: &&Urgent| {
-            let is_told = self
-                .told
-                .get(&urgent.id)
-                .is_some_and(|told| !told.state.waits());
-            urgent.is_resolved()
-                && is_told
-                && !has_other_nodes
-                && now < end_of_first_hour(urgent.since, waits)
+        let candidates = shared.candidates();
+        let is_any_damaged = candidates.values().any(|node| node.is_damaged);
+        let has_other_nodes = self.job_order.observe(candidates, now);
+        self.update_watchlist(now);
+        // A node that joins may lack the latest news. A damaged one may also have lost an old acknowledgement.
+        let is_missed = |page: &Urgent, notes: &Notes| {
+            has_other_nodes
+                && (notes.is_recent(page, waits, now) || (is_any_damaged && !page.is_resolved()))
         };
-        let changing = Vec::from_iter(self.watched.iter().filter(|urgent| !rests(urgent)).cloned());
-        let states = if changing.is_empty() {
-            Vec::new()
-        } else {
-            shared.paging().urgent_states(changing).await?
-        };
-        let mut open = Vec::new();
+        if has_other_nodes {
+            self.watchlist.wake_if(is_missed);
+        }
+        let due = self.watchlist.due(shared.steady());
+        let mut states = HashMap::<MessageId, UrgentState>::new();
+        if !due.is_empty() {
+            let read = shared.paging().urgent_states(due.clone()).await?;
+            states.extend(
+                read.into_iter()
+                    .map(|state| (state.urgent.id.clone(), state)),
+            );
+        }
         let is_caught_up = was_caught_up && shared.is_up_to_date(Need::CaughtUp);
+        let mut open = Vec::new();
         let mut changed = Vec::new();
-        for urgent_state in states {
-            let told = Told {
-                state: urgent_state.state,
-                round: urgent_state.round,
-                people: urgent_state.people().into_iter().cloned().collect(),
-                is_deleted: urgent_state.text.is_empty(),
+        for page in due {
+            let Some(notes) = self.watchlist.notes(&page.id) else {
+                continue;
             };
-            let is_new = self.told.get(&urgent_state.urgent.id) != Some(&told);
-            self.told.insert(urgent_state.urgent.id.clone(), told);
-            changed.extend(is_new.then(|| urgent_state.clone()));
-            let end = end_of_first_hour(urgent_state.urgent.since, waits);
-            if (is_new || has_other_nodes) && now < end {
-                tell_nodes(&shared, &urgent_state);
-            }
-            if urgent_state.state == Urgency::Open {
-                let wait_ends = end_of_first_hour(urgent_state.urgent.waiting_since(), waits);
-                if is_caught_up
-                    && self.job_order.has_turn(wait_ends, waits.turn, now)
-                    && self.reported_waits.insert(urgent_state.urgent.id.clone())
-                {
-                    let state = urgent_state.clone();
-                    self.spawn(unanswered::report_wait(
-                        Arc::clone(&shared),
-                        state,
-                        wait_ends,
-                    ));
+            let Some(state) = states.remove(&page.id) else {
+                // The message of a recent page may still be on its way.
+                if is_caught_up && now.0 - page.since.0 >= DAY_US {
+                    self.rest(page, None);
                 }
-                open.push(urgent_state);
-            } else if is_caught_up && self.job_order.has_turn(end, waits.turn, now) {
-                self.close(urgent_state);
+                continue;
+            };
+            let is_new = notes.take(&state, now);
+            let is_recent = notes.is_recent(&state.urgent, waits, now);
+            if (is_new && is_recent) || is_missed(&state.urgent, notes) {
+                tell_nodes(&shared, &state);
+            }
+            changed.extend(is_new.then(|| state.clone()));
+            self.begin_chores(&page, &state, is_caught_up, now);
+            match state.state {
+                Urgency::Open => open.push(state),
+                Urgency::Unanswered => {}
+                // Removing the reaction opens the page again.
+                Urgency::Acknowledged if is_recent => {}
+                Urgency::Acknowledged | Urgency::Resolved => self.rest(page, Some(&state)),
             }
         }
         changed
             .chunks(LISTED_MAX)
             .for_each(|chunk| tell_watchers(&shared, chunk));
         if is_caught_up {
+            open.sort_by_key(|state| state.urgent.since);
             let alarms = self.rounds.page(&self.job_order, &open).await?;
             let newest = alarms.into_iter().rev().take(ALARMS_MAX);
             shared.health.set_alarms("paging", newest);
@@ -173,29 +189,64 @@ impl Ringing {
         Ok(())
     }
 
-    fn update_watched(&mut self, now: Ts) {
+    fn update_watchlist(&mut self, now: Ts) {
         let revision = Some(self.shared.accounts.facts_revision());
         if std::mem::replace(&mut self.revision, revision) != revision {
-            self.watched = self.shared.paging().listed_pages();
-            let recent: HashSet<&MessageId> =
-                self.watched.iter().map(|urgent| &urgent.id).collect();
-            self.over.retain(|id| recent.contains(id));
-            self.reported.retain(|id| recent.contains(id));
-            self.reported_waits.retain(|id| recent.contains(id));
-            self.told.retain(|id, _| recent.contains(id));
+            let paging = self.shared.paging();
+            self.watchlist.update(paging.listed_pages());
+            let is_listed = |id: &MessageId| self.watchlist.contains(id);
+            lock(&paging.state.pager).forget_before(Ts(now.0 - DAY_US), is_listed);
         }
-        self.watched
-            .retain(|urgent| !self.over.contains(&urgent.id));
-        lock(&self.shared.paging().state.pager).forget_before(Ts(now.0 - DAY_US));
     }
 
-    fn close(&mut self, urgent_state: UrgentState) {
-        let closed = match urgent_state.state {
-            Urgency::Unanswered => &mut self.reported,
-            _ => &mut self.over,
+    /// `page` is as its facts have it, and `state` has its beginning by this node's time.
+    fn begin_chores(&mut self, page: &Urgent, state: &UrgentState, is_caught_up: bool, now: Ts) {
+        let Some(notes) = self.watchlist.notes(&page.id) else {
+            return;
         };
-        if closed.insert(urgent_state.urgent.id.clone()) {
-            self.spawn(unanswered::reply(Arc::clone(&self.shared), urgent_state));
+        let waits = self.shared.notifier.waits();
+        let has_turn = |due| is_caught_up && self.job_order.has_turn(due, waits.turn, now);
+        let is_open = state.state == Urgency::Open;
+        let hour_ends = end_of_first_hour(state.urgent.since, waits);
+        let wait_ends = end_of_first_hour(state.urgent.waiting_since(), waits);
+        // A node that starts catches up on the reports of the last day only.
+        let is_timely = now.0 - hour_ends.0 < DAY_US;
+        let is_answered_late = state.acknowledged_by.is_some()
+            && hour_ends <= now
+            && (is_timely || notes.waited_at.is_some());
+        let mut due = Vec::new();
+        if is_open && !page.cause.rings_on && has_turn(state.urgent.since) {
+            due.push(Chore::Adopt);
+        }
+        if is_open && is_timely && wait_ends < hour_ends && has_turn(wait_ends) {
+            due.push(Chore::ReportInheritedWait);
+        }
+        if state.state.waits() && is_timely && has_turn(hour_ends) {
+            due.push(Chore::ReportUnanswered);
+        }
+        if is_answered_late {
+            due.push(Chore::ReportLateAnswer);
+        }
+        due.retain(|chore| notes.begun.insert(*chore));
+        for chore in due {
+            self.spawn(keep_trying(Arc::clone(&self.shared), chore, page.clone()));
+        }
+    }
+
+    /// A resolved page cannot change. Another one is read again after a round.
+    fn rest(&mut self, page: Urgent, state: Option<&UrgentState>) {
+        let shared = &self.shared;
+        let until = if page.is_resolved() {
+            NEVER
+        } else {
+            after(shared.steady(), shared.notifier.waits().urgent)
+        };
+        self.watchlist.rest(&page.id, until);
+        if ending::may_be_over(shared, &page, state)
+            && self.job_order.leads(Order::ByName)
+            && shared.is_up_to_date(Need::CaughtUp)
+        {
+            self.spawn(ending::resolve_if_over(Arc::clone(shared), page));
         }
     }
 
@@ -204,6 +255,60 @@ impl Ringing {
         self.shared
             .tasks
             .spawn_boxed(self.shared.stop.clone().run_until_cancelled_owned(writing));
+    }
+}
+
+impl Notes {
+    /// Returns whether the watchers have to be told of the page.
+    fn take(&mut self, state: &UrgentState, now: Ts) -> bool {
+        if state.state.waits() {
+            self.waited_at = Some(now);
+        }
+        let told = Some(Told {
+            state: state.state,
+            round: state.round,
+            people: state.people().into_iter().cloned().collect(),
+            is_deleted: state.text.is_empty(),
+        });
+        let is_new = self.told != told;
+        self.told = told;
+        is_new
+    }
+
+    /// Returns whether the page has begun or waited in the last hour.
+    fn is_recent(&self, page: &Urgent, waits: Waits, now: Ts) -> bool {
+        now < end_of_first_hour(self.waited_at.unwrap_or(page.since), waits)
+    }
+}
+
+/// Tries until the chore's result is stored, or cannot be.
+async fn keep_trying(shared: Arc<Shared>, chore: Chore, page: Urgent) {
+    let mut backoff = Backoff::new(shared.notifier.waits().retry);
+    while let Err(error) = try_chore(&shared, chore, &page).await {
+        if shared.store.is_damage(&error) {
+            return tracing::warn!(%error, "cannot store the progress of a page");
+        }
+        tracing::debug!(%error, "cannot store the progress of a page yet");
+        sleep(backoff.fail(None)).await;
+    }
+}
+
+async fn try_chore(shared: &Shared, chore: Chore, page: &Urgent) -> Result<(), Refusal> {
+    let paging = shared.paging();
+    let Some(state) = paging.urgent_states(vec![page.clone()]).await?.pop() else {
+        return Ok(());
+    };
+    match chore {
+        Chore::Adopt => {
+            let cause = PageCause {
+                rings_on: true,
+                ..page.cause.clone()
+            };
+            paging.adopt(page, cause).await
+        }
+        Chore::ReportInheritedWait => unanswered::report_inherited_wait(shared, &state).await,
+        Chore::ReportUnanswered => unanswered::report(shared, &state).await,
+        Chore::ReportLateAnswer => unanswered::report_late_answer(shared, &state).await,
     }
 }
 
@@ -220,11 +325,11 @@ fn tell_watchers(shared: &Shared, changed: &[UrgentState]) {
     }
 }
 
-fn tell_nodes(shared: &Shared, urgent_state: &UrgentState) {
-    let news = PagingNews {
-        acknowledged_by: urgent_state.acknowledged_by.clone(),
-        is_resolved: urgent_state.state == Urgency::Resolved,
-        ..lock(&shared.paging().state.pager).news(&urgent_state.urgent.id)
-    };
+fn tell_nodes(shared: &Shared, state: &UrgentState) {
+    let mut news = lock(&shared.paging().state.pager).news(&state.urgent.id);
+    news.acknowledged_by.clone_from(&state.acknowledged_by);
+    // A page that only counts as resolved may still turn out to be about an open alert.
+    news.is_resolved =
+        state.state == Urgency::Resolved && !shared.paging().has_lapsed(&state.urgent);
     shared.health.peers.send_to_all(&NodeFrame::Paging(news));
 }

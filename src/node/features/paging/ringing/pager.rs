@@ -133,10 +133,14 @@ impl Pager {
         }
     }
 
-    pub(crate) fn forget_before(&mut self, time: Ts) {
-        self.messages.retain(|_, paged| paged.known_since >= time);
+    /// Keeps the listed pages at any age. News of another page may have come before its fact.
+    pub(crate) fn forget_before(&mut self, time: Ts, is_listed: impl Fn(&MessageId) -> bool) {
+        self.messages
+            .retain(|id, paged| paged.known_since >= time || is_listed(id));
         self.devices.retain(|_, device| {
-            device.is_sending || device.reached_at.max(device.tried_at) >= time
+            device.is_sending
+                || !device.resolved.is_empty()
+                || device.reached_at.max(device.tried_at) >= time
         });
     }
 

@@ -1,6 +1,6 @@
 //! Three nodes page for a month, through partitions, deaths, covers, bans and people who sleep. The team has lists for days
 //! and nights, a secondary and a lead, and the bans leave two of those empty. Each node runs
-//! the real [`Roster`], [`Pager`] and [`JobOrder`]. Replication, the bridge and Alertmanager, with `repeat_interval: 5m`, are models.
+//! the real [`Roster`], [`Pager`] and [`JobOrder`]. Replication, the reports and Alertmanager, with `repeat_interval: 5m`, are models.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -26,8 +26,10 @@ const ROUND: i64 = 5 * MINUTE;
 const HOUR: i64 = 60 * MINUTE;
 const DAY: i64 = 24 * HOUR;
 
-/// The last round, the wait for the next report and that for the phone's next round, and the turns of all nodes.
-const SILENCE_MAX: i64 = 3 * ROUND + MINUTE;
+const LONG_ROUND: i64 = 30 * MINUTE;
+
+/// A round, the wait for the next report, and the turns of all nodes.
+const SILENCE_MAX: i64 = 2 * ROUND + MINUTE;
 
 /// One day's incident. Its times count from shortly before the handover.
 #[derive(Clone, Debug, Default)]
@@ -46,11 +48,11 @@ enum Change {
     Ban(&'static str),
 }
 
-/// A node's database. A page is known by its alert and its number.
+/// A node's database. A page is known by its alert.
 #[derive(Clone, Default)]
 struct Stored {
-    pages: BTreeMap<(usize, usize), i64>,
-    ended: BTreeSet<(usize, usize)>,
+    pages: BTreeMap<usize, i64>,
+    ended: BTreeSet<usize>,
     changes: BTreeMap<i64, Change>,
 }
 
@@ -66,7 +68,7 @@ struct Push {
     node: usize,
     person: Uid,
     is_repeat: bool,
-    pages: Vec<(usize, usize)>,
+    pages: Vec<usize>,
 }
 
 struct Simulation {
@@ -172,12 +174,7 @@ impl Simulation {
         let now = self.at(self.today + step);
         for from in day.side_of(to, step).into_iter().filter(|it| *it != to) {
             let [from, to] = self.nodes.get_disjoint_mut([from, to]).unwrap();
-            for (page, since) in from
-                .stored
-                .pages
-                .iter()
-                .filter(|(_, since)| step <= *since + HOUR + 2 * ROUND)
-            {
+            for (page, since) in &from.stored.pages {
                 let known = to.stored.pages.entry(*page).or_insert(*since);
                 *known = (*known).min(*since);
                 to.pager.hear(from.pager.news(&id_of(*page)), now);
@@ -240,7 +237,7 @@ impl Simulation {
         let now = self.at(self.today + step);
         let waits = Waits::default();
         let mut by_person = BTreeMap::<Uid, Vec<Page>>::new();
-        let open = self.nodes[own].stored.open(step);
+        let open = self.nodes[own].stored.open();
         for (page, begun) in &open {
             let since = self.at(self.today + begun);
             for (person, from) in self.people(own, *begun, now) {
@@ -248,7 +245,7 @@ impl Simulation {
                     id: id_of(*page),
                     since,
                     from,
-                    is_continued: page.1 > 0,
+                    is_continued: false,
                 });
             }
         }
@@ -275,13 +272,11 @@ impl Simulation {
                 continue;
             };
             let is_known = |page: &Page| {
-                page.is_continued
-                    || node
-                        .pager
-                        .news(&page.id)
-                        .paged
-                        .iter()
-                        .any(|it| it.0 == person)
+                node.pager
+                    .news(&page.id)
+                    .paged
+                    .iter()
+                    .any(|it| it.0 == person)
             };
             let pages = open
                 .iter()
@@ -306,41 +301,31 @@ impl Simulation {
 }
 
 impl Stored {
-    /// Does what a bridge does with a report.
+    /// Does what a node does with a report.
     fn report(&mut self, alert: usize, step: i64, is_firing: bool) {
-        match self
-            .pages
-            .range((alert, 0)..(alert + 1, 0))
-            .next_back()
-            .map(|(page, since)| (*page, *since))
-        {
-            last if !is_firing => self.ended.extend(last.map(|it| it.0)),
-            None => drop(self.pages.insert((alert, 0), step)),
-            Some((page, since)) if step >= since + HOUR && !self.ended.contains(&page) => {
-                self.pages.insert((alert, page.1 + 1), step);
-            }
-            Some(_) => {}
+        if is_firing {
+            self.pages.entry(alert).or_insert(step);
+        } else {
+            self.ended.insert(alert);
         }
     }
 
     /// Returns the open pages with their beginnings, the oldest first.
-    fn open(&self, step: i64) -> Vec<((usize, usize), i64)> {
+    fn open(&self) -> Vec<(usize, i64)> {
         let mut open = Vec::from_iter(self.pages.clone());
-        open.retain(|(page, since)| step < since + HOUR && !self.ended.contains(page));
+        open.retain(|(page, _)| !self.ended.contains(page));
         open.sort_by_key(|it| it.1);
         open
     }
 }
 
-fn id_of((alert, number): (usize, usize)) -> MessageId {
-    MessageId::parse(&format!("alerts.{alert}-{number}")).unwrap()
+fn id_of(alert: usize) -> MessageId {
+    MessageId::parse(&format!("alerts.{alert}")).unwrap()
 }
 
 fn check_every_alert_pages_until_it_is_taken(day: &Day, pushes: &[Push]) {
     for (alert, firing) in day.alerts.iter().enumerate() {
-        let own = pushes
-            .iter()
-            .filter(|push| push.pages.iter().any(|it| it.0 == alert));
+        let own = pushes.iter().filter(|push| push.pages.contains(&alert));
         let end = own
             .clone()
             .find(|it| day.acknowledges(it))
@@ -354,8 +339,10 @@ fn check_every_alert_pages_until_it_is_taken(day: &Day, pushes: &[Push]) {
         for gap in steps.windows(2) {
             // A node can die with the only copy of a page, which the next report replaces.
             let faults = day.faults.range(gap[0]..gap[1]).count() as i64;
+            let is_old = gap[0] >= firing.start + HOUR;
+            let slower = if is_old { LONG_ROUND - ROUND } else { 0 };
             assert!(
-                gap[1] - gap[0] <= SILENCE_MAX + faults * ROUND,
+                gap[1] - gap[0] <= SILENCE_MAX + slower + faults * ROUND,
                 "alert {alert} is silent in {gap:?}: {day:?}"
             );
         }
@@ -397,7 +384,7 @@ fn check_each_side_repeats_once_in_a_round(day: &Day, pushes: &[Push]) {
 fn day() -> impl Strategy<Value = Day> {
     let minute_before = |end: i64| (0..end / MINUTE).prop_map(|it| it * MINUTE);
     let alert =
-        (minute_before(HOUR), 1..2 * HOUR).prop_map(|(start, length)| start..start + length);
+        (minute_before(HOUR), 1..3 * HOUR).prop_map(|(start, length)| start..start + length);
     let sides = prop::array::uniform3(prop::option::weighted(0.7, any::<bool>()))
         .prop_filter("one node survives", |it| *it != [None; NODES]);
     let covers = prop::collection::btree_map(
@@ -439,7 +426,8 @@ proptest! {
 }
 
 #[test]
-fn thirty_alerts_that_stay_open_for_eight_hours_cost_a_phone_about_one_notification_a_round() {
+fn thirty_alerts_that_stay_open_for_eight_hours_cost_a_phone_about_one_notification_in_each_of_26_rounds()
+ {
     let day = Day {
         alerts: (0..30).map(|it| it % MINUTE..8 * HOUR).collect(),
         wakes_at: [DAY; PEOPLE.len()],
@@ -454,6 +442,6 @@ fn thirty_alerts_that_stay_open_for_eight_hours_cost_a_phone_about_one_notificat
         .map(|name| pushes.iter().filter(|it| it.person == uid(name)).count())
         .into_iter()
         .max();
-    assert!(matches!(most, Some(85..=104)), "{most:?}");
+    assert!(matches!(most, Some(26..=32)), "{most:?}");
     assert_eq!(pushes[0].step, 0);
 }

@@ -1,4 +1,4 @@
-//! Three nodes page one phone for an hour, while their machines fall sick and recover at any second. Each node runs the
+//! Three nodes page one phone for two hours, while their machines fall sick and recover at any second. Each node runs the
 //! real [`Pager`] and [`JobOrder`]; the databases and the network are models.
 
 use std::time::Duration;
@@ -13,6 +13,8 @@ use crate::support::sample_size::sample_size;
 const NODES: usize = 3;
 const ROUND_S: i64 = 300;
 const HOUR_S: i64 = ROUND_S * URGENT_ROUNDS as i64;
+const LONG_ROUND_S: i64 = 1800;
+const END_S: i64 = 2 * HOUR_S;
 
 /// The time in which a stall or a lost node is noticed, and that which a slow disk needs for a write.
 const NOTICED_S: i64 = 5;
@@ -85,6 +87,10 @@ fn page() -> Page {
     }
 }
 
+fn round_of(push: &Push) -> u32 {
+    round_at(at(0), Waits::default(), at(push.second))
+}
+
 impl Story {
     fn machine(&self, node: usize, second: i64) -> Machine {
         let last = self.faults[node]
@@ -119,7 +125,7 @@ impl Story {
             database: Pager::default(),
         }));
         let mut pushes = Vec::new();
-        for second in 0..HOUR_S + ROUND_S {
+        for second in 0..END_S {
             let running = Vec::from_iter((0..NODES).filter(|it| self.machine(*it, second).runs()));
             // News arrives after all have decided, so two nodes with the same turn both send.
             let news = Vec::from_iter(
@@ -226,7 +232,7 @@ fn faults() -> impl Strategy<Value = Vec<(i64, Machine)>> {
         ReadOnlyDisk,
         Mute,
     ];
-    let changes = prop::collection::btree_map(0..HOUR_S, prop::sample::select(all.to_vec()), 0..6);
+    let changes = prop::collection::btree_map(0..END_S, prop::sample::select(all.to_vec()), 0..9);
     changes.prop_map(Vec::from_iter)
 }
 
@@ -237,9 +243,8 @@ proptest! {
     fn no_page_is_missing_and_none_repeats_faster_than_its_round(faults in prop::array::uniform3(faults())) {
         let story = Story { faults, ..Story::default() };
         let pushes = story.run();
-        prop_assert!(pushes.iter().all(|it| it.second < HOUR_S));
-        for begin in (0..HOUR_S).step_by(ROUND_S as usize) {
-            let round = begin..=begin + ROUND_S - 1;
+        for begin in (0..HOUR_S).step_by(ROUND_S as usize).chain([HOUR_S, HOUR_S + LONG_ROUND_S]) {
+            let round = begin..=begin + if begin < HOUR_S { ROUND_S } else { LONG_ROUND_S } - 1;
             let always = |node, test| story.always(node, round.clone(), test);
             let sent = Vec::from_iter(pushes.iter().filter(|it| round.contains(&it.second)));
             let is_none_mute = (0..NODES).all(|node| always(node, |it| it != Mute));
@@ -250,7 +255,7 @@ proptest! {
             for earlier in &pushes[..place] {
                 let is_told = story.side(earlier.node, earlier.second).contains(&later.node)
                     && story.always(later.node, earlier.second..=later.second, |it| it != Dead);
-                let keeps_pace = earlier.second / ROUND_S < later.second / ROUND_S && later.second - earlier.second >= ROUND_S / 2;
+                let keeps_pace = round_of(earlier) < round_of(later) && later.second - earlier.second >= ROUND_S / 2;
                 prop_assert!(keeps_pace || !is_told, "{earlier:?} and {later:?}");
             }
         }
@@ -259,7 +264,7 @@ proptest! {
     #[test]
     fn an_acknowledgement_stops_every_node_that_can_learn_of_it(
         faults in prop::array::uniform3(faults()),
-        (second, node) in (0..HOUR_S, 0..NODES),
+        (second, node) in (0..END_S, 0..NODES),
     ) {
         let story = Story { faults, acknowledged: Some((second, node)), failure: None };
         prop_assume!(story.machine(node, second).runs());
@@ -290,12 +295,12 @@ fn all_nodes_keep_the_pause_that_the_service_asks_for() {
 }
 
 #[test]
-fn each_node_tries_a_rejected_page_once_in_a_round() {
+fn each_node_tries_a_rejected_page_every_five_minutes() {
     let failure = Some(FailureKind::Rejected);
     let pushes = Story {
         failure,
         ..Story::default()
     }
     .run();
-    assert_eq!(pushes.len(), NODES * URGENT_ROUNDS as usize);
+    assert_eq!(pushes.len(), NODES * (END_S / ROUND_S) as usize);
 }

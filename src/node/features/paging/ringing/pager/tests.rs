@@ -1,4 +1,6 @@
-//! When the pager takes a page for rejected. The simulations beside this file test when it sends.
+//! When the pager takes a page for rejected, and how it repeats old pages. The simulations beside this file add faults.
+
+use std::ops::Range;
 
 use super::*;
 use crate::features::paging::on_call::tests::uid;
@@ -61,6 +63,30 @@ impl Scene {
         self.pager
             .finish(&sent, result, Waits::default(), at(second));
         self.look(device, second + 1);
+    }
+
+    /// Returns the minutes at which a device is notified of pages that begin at the minutes `begins`.
+    fn ring(&mut self, begins: &[i64], minutes: Range<i64>, is_mail: bool) -> Vec<i64> {
+        let is_notified = |minute: &i64| {
+            let now = at(minute * 60);
+            let begun = begins.iter().filter(|begin| *begin <= minute);
+            let pages = begun.map(|begin| Page {
+                id: MessageId::parse(&format!("p3x9q8hd72nb.{begin}")).unwrap(),
+                since: at(begin * 60),
+                from: at(begin * 60),
+                is_continued: false,
+            });
+            let bundle = Bundle {
+                target: uid("phone"),
+                is_mail,
+                pages: pages.collect(),
+            };
+            let waits = Waits::default();
+            let sent = self.pager.begin(bundle, &self.job_order, waits, now);
+            sent.map(|sent| self.pager.finish(&sent, Ok(()), waits, now))
+                .is_some()
+        };
+        minutes.filter(is_notified).collect()
     }
 
     fn rejected_until(&self) -> Option<Ts> {
@@ -143,4 +169,62 @@ fn a_first_attempt_that_comes_late_leaves_the_next_node_its_turn() {
     scene.pager.hear(PagingNews::about(&page_id()), START);
     scene.send("phone", 30, Err(FailureKind::Passing(None)));
     assert_eq!(scene.rejected_until(), Some(at(51)));
+}
+
+#[test]
+fn a_page_rings_every_five_minutes_for_an_hour_and_then_every_half_hour() {
+    let expected = (0..60).step_by(5).chain((60..3_000).step_by(30));
+    assert_eq!(
+        Scene::new().ring(&[0], 0..3_000, false),
+        Vec::from_iter(expected)
+    );
+}
+
+#[test]
+fn old_pages_of_different_ages_share_one_notification_in_half_an_hour() {
+    let mut scene = Scene::new();
+    let begins = [0, 7, 19, 43, 58, 101];
+    scene.ring(&begins, 0..170, false);
+    assert_eq!(scene.ring(&begins, 170..300, false), [191, 221, 251, 281]);
+}
+
+#[test]
+fn an_old_page_does_not_slow_a_new_one() {
+    let mut scene = Scene::new();
+    scene.ring(&[0], 0..121, false);
+    assert_eq!(scene.ring(&[0, 122], 121..135, false), [122, 127, 132]);
+}
+
+#[test]
+fn mail_gets_each_page_once_however_long_it_stays_open() {
+    let mut scene = Scene::new();
+    assert_eq!(scene.ring(&[0, 100], 0..200, true), [0, 100]);
+    scene.pager.forget_before(at(3_000 * 60), |_| true);
+    assert!(scene.ring(&[0, 100], 3_000..3_100, true).is_empty());
+}
+
+#[test]
+fn the_rounds_that_a_wrong_clock_has_counted_do_not_silence_a_page() {
+    let mut scene = Scene::new();
+    let in_a_year = PagedTarget {
+        rounds: 17_530,
+        not_before: Ts(0),
+    };
+    let news = PagingNews {
+        paged: vec![(uid("phone"), in_a_year)],
+        ..PagingNews::about(&MessageId::parse("p3x9q8hd72nb.0").unwrap())
+    };
+    scene.pager.hear(news, START);
+    assert_eq!(scene.ring(&[0], 100..170, false), [100, 130, 160]);
+}
+
+#[test]
+fn the_second_node_rings_in_its_turn_when_the_first_has_given_up() {
+    let mut scene = Scene::new();
+    let nodes = ["n0", "n1"].map(|name| (name.to_owned(), Candidate::FIT));
+    scene.job_order.observe(nodes.into(), at(-100));
+    assert!(scene.look("phone", 0).is_none());
+    scene.send("phone", 3_610, Ok(()));
+    assert!(scene.look("phone", 5_409).is_none());
+    assert!(scene.look("phone", 5_410).is_some());
 }

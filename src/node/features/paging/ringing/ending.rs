@@ -1,0 +1,71 @@
+//! Resolves the pages that nothing else would end, so that the unresolved ones stay few.
+
+use std::sync::Arc;
+
+use chat_protocol::health::Fitness;
+use chat_protocol::requests::{ACKNOWLEDGED, Urgency};
+use chat_protocol::time_units::DAY_US;
+use chat_protocol::{Refusal, Ts};
+
+use crate::accounts::facts::Urgent;
+use crate::features::paging::pages::UrgentState;
+use crate::shared::Shared;
+
+/// Returns whether [`resolve_if_over`] may have work. `state` is `None` if this node lacks the page's message.
+pub(super) fn may_be_over(shared: &Shared, page: &Urgent, state: Option<&UrgentState>) -> bool {
+    // The state of its alerts decides about such a page.
+    if page.is_resolved() || page.cause.alerts.is_some() {
+        return false;
+    }
+    match state {
+        Some(state) if state.state == Urgency::Acknowledged => {
+            page.cause.rings_on && page.cause.overdue.is_none() && is_a_day_ago(shared, page.since)
+        }
+        Some(state) => state.state == Urgency::Resolved && state.text.is_empty(),
+        // The message has expired, unless this node may only have missed it.
+        None => {
+            let is_cut_off = matches!(
+                shared.health.fitness(),
+                Fitness::Isolated | Fitness::Minority
+            );
+            is_a_day_ago(shared, page.since) && !is_cut_off && !shared.store.is_damaged()
+        }
+    }
+}
+
+/// It tries only once, because the job looks at the page again after a round.
+pub(super) async fn resolve_if_over(shared: Arc<Shared>, page: Urgent) {
+    if let Err(error) = try_to_resolve(&shared, page).await {
+        tracing::debug!(%error, "cannot resolve a page that is over yet");
+    }
+}
+
+async fn try_to_resolve(shared: &Shared, page: Urgent) -> Result<(), Refusal> {
+    let paging = shared.paging();
+    let _alone = paging.state.beginning.lock().await;
+    let Some(page) = shared.accounts.urgent(&page.id).await? else {
+        return Ok(());
+    };
+    let state = paging.urgent_states(vec![page.clone()]).await?.pop();
+    if !may_be_over(shared, &page, state.as_ref()) {
+        return Ok(());
+    }
+    let acknowledged = state.filter(|state| state.state == Urgency::Acknowledged);
+    if let Some(by) = acknowledged.and_then(|state| state.acknowledged_by) {
+        let id = page.id.clone();
+        let acknowledged_at = shared
+            .store
+            .read(move |reader| reader.reacted_at(&id, ACKNOWLEDGED, &by))
+            .await?;
+        if !acknowledged_at.is_some_and(|at| is_a_day_ago(shared, at)) {
+            return Ok(());
+        }
+    }
+    paging.resolve_urgent(&page.id, true).await
+}
+
+fn is_a_day_ago(shared: &Shared, time: Ts) -> bool {
+    shared
+        .expiry_time()
+        .is_some_and(|now| now.0 - time.0 >= DAY_US)
+}
