@@ -12,7 +12,8 @@
 //! list of the sessions that must not get it.
 //!
 //! The gateway learns the addresses of all nodes from its own node. It fails over when the connection breaks, after
-//! five seconds of silence, or when another node has been fitter for two seconds. Then it reopens all sessions:
+//! five seconds of silence, or when another node has been fitter for two seconds. Of equally fit nodes, it leaves one
+//! that is older than itself. Then it reopens all sessions:
 //!
 //! 1. Each session signs in with its token, which every node accepts, because a key from the secret has signed it.
 //! 2. For each room, the gateway sends the version vector of its sessions, and the node reads what they missed from its
@@ -59,6 +60,9 @@ const SSH_KEY_TIMEOUT: Duration = Duration::from_secs(3);
 /// How long a node may take to sign a challenge. The client gives the bridge up after three seconds.
 const PROOF_TIMEOUT: Duration = Duration::from_millis(1500);
 
+/// How long the link may take to move to an upgraded node: two seconds for the decision, and two for the handshake.
+const MOVE_TIMEOUT: Duration = Duration::from_secs(5);
+
 /// The state that an entrance shares with the tasks that keep its link.
 #[derive(Debug)]
 pub struct Gateway {
@@ -90,6 +94,27 @@ impl Gateway {
             ports: Arc::default(),
             exposure: Exposure::default(),
         }
+    }
+
+    /// Waits while the link moves from an older node to an upgraded one. Returns false if it stays at an older node.
+    pub async fn wait_for_upgraded_node(&self) -> bool {
+        let mut link = self.switchboard.link.subscribe();
+        let moving = async {
+            loop {
+                if let LinkState::Up { address, .. } = &*link.borrow_and_update() {
+                    let Some(probed) = self.nodes.probed(address) else {
+                        return false;
+                    };
+                    if probed.is_upgraded || self.nodes.better_than(probed).is_empty() {
+                        return probed.is_upgraded;
+                    }
+                }
+                if link.changed().await.is_err() {
+                    return false;
+                }
+            }
+        };
+        timeout(MOVE_TIMEOUT, moving).await.unwrap_or(false)
     }
 
     /// Gets a token for a person whom a provider or a proxy has vouched for.

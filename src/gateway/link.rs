@@ -42,8 +42,8 @@ const RETRY_DELAY_MAX: Duration = Duration::from_secs(1);
 /// How often the web bridge checks for requests that have waited too long for a node.
 const TICK: Duration = Duration::from_millis(250);
 
-/// Another node must be fitter for this long before the bridge moves. Equally slow nodes stall within less time.
-const FITTER_FOR: Duration = Duration::from_secs(2);
+/// Another node must be better for this long before the bridge moves. Equally slow nodes stall within less time.
+const BETTER_FOR: Duration = Duration::from_secs(2);
 
 /// Maximum number of bytes of one read from the node.
 const READ_BYTES: usize = 64 * 1024;
@@ -103,7 +103,7 @@ async fn keep_linked(gateway: &Gateway, secret: &Secret) {
     let mut delay = RETRY_DELAY_MIN;
     // The last logged reason why there is no link, so that the web bridge does not log the same reason again.
     let mut told = None;
-    // A link to a node that is fitter, or answers a question which the linked node does not know.
+    // A link to a node that is better, or answers a question which the linked node does not know.
     let mut next = None;
     loop {
         let addresses = gateway.nodes.starting_after(lost.as_deref());
@@ -136,7 +136,7 @@ async fn keep_linked(gateway: &Gateway, secret: &Secret) {
         let ended = tokio::select! {
             ended = read(switchboard, open.reader) => ended,
             ended = write(switchboard, open.writer, open.announcements) => ended,
-            found = fitter_node(gateway, secret, &address) => {
+            found = better_node(gateway, secret, &address) => {
                 next = Some(found);
                 Ok(())
             }
@@ -154,27 +154,35 @@ async fn keep_linked(gateway: &Gateway, secret: &Secret) {
     }
 }
 
-/// Passes the linked node's fitness on to the sessions, and returns a link to a node that is fitter.
-async fn fitter_node(gateway: &Gateway, secret: &Secret, linked: &str) -> (String, OpenLink) {
+/// Passes the linked node's fitness on to the sessions, and returns a link to a node that is fitter, or as fit and upgraded.
+async fn better_node(gateway: &Gateway, secret: &Secret, linked: &str) -> (String, OpenLink) {
     let mut best_at = Instant::now();
     loop {
         ticks::pause(TICK).await;
-        let Some(fitness) = gateway.nodes.fitness(linked) else {
+        let Some(probed) = gateway.nodes.probed(linked) else {
             best_at = Instant::now();
             continue;
         };
-        let fitter = gateway.nodes.fitter_than(fitness);
-        if !fitter.is_empty() {
+        let fitness = probed.fitness;
+        let better = gateway.nodes.better_than(probed);
+        if !better.is_empty() {
             // The sessions are not told yet, because they need not move if the bridge does.
-            if best_at.elapsed() < FITTER_FOR {
+            if best_at.elapsed() < BETTER_FOR {
                 continue;
             }
-            if let Ok(found) = first_reachable(gateway, &fitter, secret).await {
-                tracing::warn!(
-                    address = linked,
-                    ?fitness,
-                    "the node is unfit; failing over"
-                );
+            if let Ok(found) = first_reachable(gateway, &better, secret).await {
+                if gateway.nodes.fitness(&found.0) > Some(fitness) {
+                    tracing::warn!(
+                        address = linked,
+                        ?fitness,
+                        "the node is unfit; failing over"
+                    );
+                } else {
+                    tracing::info!(
+                        address = linked,
+                        "the node is older than this bridge; switching to an upgraded node"
+                    );
+                }
                 return found;
             }
         }

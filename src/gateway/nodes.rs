@@ -39,7 +39,15 @@ pub struct Nodes {
     discovered: watch::Sender<Vec<String>>,
     cluster: watch::Sender<Vec<String>>,
     /// By address, for the nodes that have answered their last probe.
-    fitness: Mutex<HashMap<String, Fitness>>,
+    probed: Mutex<HashMap<String, Probed>>,
+}
+
+/// The result of a node's probe. The bridge moves to a node whose result is greater.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Probed {
+    pub fitness: Fitness,
+    /// Whether the node is at least as new as this bridge, and so knows all its requests.
+    pub is_upgraded: bool,
 }
 
 impl Nodes {
@@ -49,7 +57,7 @@ impl Nodes {
             configured: named.to_vec(),
             discovered: watch::Sender::new(Vec::new()),
             cluster: watch::Sender::new(Vec::new()),
-            fitness: Mutex::default(),
+            probed: Mutex::default(),
         };
         nodes.set_discovered(others);
         nodes
@@ -74,21 +82,26 @@ impl Nodes {
     }
 
     /// Takes the result of a probe; `None` if the node has not answered.
-    pub fn set_fitness(&self, address: &str, fitness: Option<Fitness>) {
+    pub fn set_probed(&self, address: &str, probed: Option<Probed>) {
         let all = self.all();
-        let mut known = lock(&self.fitness);
+        let mut known = lock(&self.probed);
         known.retain(|other, _| other != address && all.contains(other));
-        known.extend(fitness.map(|fitness| (address.to_owned(), fitness)));
+        known.extend(probed.map(|probed| (address.to_owned(), probed)));
+    }
+
+    pub fn probed(&self, address: &str) -> Option<Probed> {
+        lock(&self.probed).get(address).copied()
     }
 
     pub fn fitness(&self, address: &str) -> Option<Fitness> {
-        lock(&self.fitness).get(address).copied()
+        self.probed(address).map(|probed| probed.fitness)
     }
 
-    /// Returns the addresses of the nodes that are fitter, the fittest first.
-    pub fn fitter_than(&self, fitness: Fitness) -> Vec<String> {
-        let mut all = self.starting_after(None);
-        all.retain(|address| self.fitness(address) > Some(fitness));
+    /// Returns the addresses of the nodes that are fitter, or as fit and upgraded. The best comes first.
+    pub fn better_than(&self, probed: Probed) -> Vec<String> {
+        let mut all = self.all();
+        all.retain(|address| self.probed(address) > Some(probed));
+        all.sort_by_cached_key(|address| Reverse(self.probed(address)));
         all
     }
 
@@ -236,6 +249,25 @@ mod tests {
         alone.uptime_s = JUST_STARTED_S;
         nodes.update_from_stats(all[0], &alone, &[]);
         assert_eq!(nodes.all(), all[..1]);
+    }
+
+    #[test]
+    fn an_upgraded_node_is_better_than_an_old_one_unless_it_is_less_fit() {
+        let addresses = ["old:1", "new:2", "isolated:3"].map(str::to_owned);
+        let nodes = Nodes::new(&addresses, Vec::new());
+        let probed = |fitness, is_upgraded| Probed {
+            fitness,
+            is_upgraded,
+        };
+        nodes.set_probed("old:1", Some(probed(Fitness::Fit, false)));
+        nodes.set_probed("new:2", Some(probed(Fitness::Fit, true)));
+        nodes.set_probed("isolated:3", Some(probed(Fitness::Isolated, true)));
+        assert_eq!(nodes.better_than(probed(Fitness::Fit, false)), ["new:2"]);
+        assert_eq!(
+            nodes.better_than(probed(Fitness::Isolated, true)),
+            ["new:2", "old:1"]
+        );
+        assert!(nodes.better_than(probed(Fitness::Fit, true)).is_empty());
     }
 
     #[test]

@@ -66,13 +66,9 @@ impl AppSession {
     pub async fn ask<R: TypedRequest>(&self, request: R) -> Result<R::Answer, Refusal> {
         let is_write = Into::<ClientFrame>::into(request.clone()).is_write();
         let may_wait = !is_write || self.has_written.swap(true, Ordering::Relaxed);
-        let line = encode(request);
         let deadline = Instant::now() + RATE_WAIT_MAX;
         loop {
-            let answer = ask(&self.session, &line)
-                .await
-                .map_err(|error| error.refusal())?;
-            let refusal = match decode_answer(&answer) {
+            let refusal = match self.ask_once(request.clone()).await {
                 Err(refusal) if refusal.code == ErrorCode::RateLimited && may_wait => refusal,
                 answer => return answer,
             };
@@ -84,6 +80,13 @@ impl AppSession {
                 _ => return Err(refusal),
             }
         }
+    }
+
+    /// Asks without waiting at a rate limit.
+    pub async fn ask_once<R: TypedRequest>(&self, request: R) -> Result<R::Answer, Refusal> {
+        let line = encode(request);
+        let answer = ask(&self.session, &line).await;
+        decode_answer(&answer.map_err(|error| error.refusal())?)
     }
 }
 

@@ -10,11 +10,12 @@ use axum::http::{Response, StatusCode};
 use chat_common::dial;
 use chat_common::lock::lock;
 use chat_common::ticks;
+use chat_gateway::nodes::Probed;
 use chat_gateway::switchboard::LinkState;
 use chat_protocol::ServerFrame;
 use chat_protocol::health::{AlarmCount, AlarmLevel, Fitness};
 use chat_protocol::stats::NodeInfo;
-use chat_protocol::version::check_server;
+use chat_protocol::version::{Version, check_server};
 use futures_util::future::join_all;
 use serde::Serialize;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
@@ -98,6 +99,7 @@ struct Report {
 struct Probe {
     stream: BufReader<TcpStream>,
     node: String,
+    is_upgraded: bool,
     connected_at: Instant,
     fitness: Fitness,
     is_waiting: bool,
@@ -160,7 +162,6 @@ impl Health {
 struct ProbeResult {
     node: String,
     rtt: Duration,
-    fitness: Fitness,
     stores: Option<bool>,
     is_waiting: bool,
 }
@@ -244,9 +245,11 @@ async fn probe_loop(app: &App, address: &str) {
         let asking = timeout(PROBE_TIMEOUT, probe_once(address, connected.take()));
         let (probe, answer) = asking.await.ok().flatten().unzip();
         app.health.record(address, answer.as_ref());
-        app.gateway
-            .nodes
-            .set_fitness(address, answer.map(|answer| answer.fitness));
+        let probed = probe.as_ref().map(|probe| Probed {
+            fitness: probe.fitness,
+            is_upgraded: probe.is_upgraded,
+        });
+        app.gateway.nodes.set_probed(address, probed);
         connected = probe.filter(|probe| probe.connected_at.elapsed() < CONNECTION_AGE_MAX);
     }
 }
@@ -270,6 +273,7 @@ impl Probe {
         let mut probe = Probe {
             stream: BufReader::with_capacity(1024, stream),
             node: String::new(),
+            is_upgraded: false,
             connected_at: Instant::now(),
             fitness: Fitness::Fit,
             is_waiting: false,
@@ -277,7 +281,9 @@ impl Probe {
         match ServerFrame::decode(&probe.line().await?) {
             // A node that is too old serves this bridge no better than one that is down.
             Ok(ServerFrame::Connect(connect)) if check_server(&connect.server).is_ok() => {
-                probe.node = connect.node
+                let own = Version::of_server(concat!("chat/", env!("CARGO_PKG_VERSION")));
+                probe.is_upgraded = Version::of_server(&connect.server) >= own;
+                probe.node = connect.node;
             }
             _ => return None,
         }
@@ -309,7 +315,6 @@ impl Probe {
         Some(ProbeResult {
             node: self.node.clone(),
             rtt: began.elapsed(),
-            fitness: self.fitness,
             stores,
             is_waiting: self.is_waiting,
         })

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use serde_json::{Value, json};
 
@@ -360,7 +361,7 @@ async fn sending_app(node: &TestNode) -> String {
 async fn relay_replacing(
     node: &TestNode,
     part: &'static str,
-    replace: fn(&str) -> String,
+    replace: impl Fn(&str) -> String + Send + Sync + 'static,
 ) -> Relay {
     let relay = Relay::start(node.node.listen).await;
     relay.set_filter(Arc::new(move |bytes: &mut Vec<u8>| {
@@ -444,16 +445,122 @@ async fn a_post_whose_session_ends_gets_503() {
 }
 
 #[tokio::test]
-async fn an_alert_gets_503_if_the_node_that_should_page_lacks_its_message() {
+async fn a_page_gets_503_if_the_node_that_should_page_lacks_its_message() {
     let node = TestNode::start().await;
     let token = sending_app(&node).await;
-    // The alert names nobody, so the node rejects its page.
+    // The text names nobody, so the node rejects its page.
     let lacks_message = |line: &str| line.replace("forbidden", "no_such_message");
     let relay = relay_replacing(&node, r#""code":"forbidden""#, lacks_message).await;
     let bridge = bridge_to(&[relay.address]).await;
-    let line = format!("POST /hook/{token}?urgent=nobody");
-    let body = r#"{"event_action":"trigger","dedup_key":"shop"}"#;
+    let line = format!("POST /hook/{token}?urgent=nobody&when=always");
+    let body = r#"{"text":"the shop is down"}"#;
     assert_eq!(request(bridge.address, &line, &[], body).await.status, 503);
+    bridge.stop().await;
+    node.stop().await;
+}
+
+const REPORTED: &str = r#""type":"reported""#;
+
+/// Returns a report of three megabytes, with characters that are escaped and others that take several bytes.
+fn large_report() -> String {
+    let alert = |host: usize| {
+        let description = "the \"disk\" C:\\ is 🔥 ".repeat(125);
+        json!({"labels": {"alertname": "DiskFull", "host": host}, "annotations": {"description": description},
+            "startsAt": "2026-12-24T10:00:00Z"})
+    };
+    json!({"groupKey": "disks", "alerts": Vec::from_iter((0..1000).map(alert))}).to_string()
+}
+
+async fn assert_one_message_about_all_alerts(node: &TestNode) {
+    let mut alice = node.user_in("alice", "ops").await;
+    let texts = texts(&mut alice).await;
+    assert!(
+        texts.len() == 1 && texts[0].starts_with("🔥 firing (1000)"),
+        "{texts:?}"
+    );
+}
+
+#[tokio::test]
+async fn a_report_of_several_megabytes_is_applied_whole_and_costs_no_join() {
+    let node = TestNode::start().await;
+    let token = sending_app(&node).await;
+    let relay = Relay::start(node.node.listen).await;
+    let bridge = bridge_to(&[relay.address]).await;
+    let line = format!("POST /hook/{token}");
+    assert_eq!(
+        request(bridge.address, &line, &[], &large_report())
+            .await
+            .status,
+        200
+    );
+    assert!(relay.has_read(REPORTED) && !relay.has_read(r#""type":"room""#));
+    assert_one_message_about_all_alerts(&node).await;
+    bridge.stop().await;
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_report_begins_again_after_a_failover_between_its_parts() {
+    let node = TestNode::start().await;
+    let token = sending_app(&node).await;
+    let answers = Arc::new(AtomicUsize::new(0));
+    let counted = Arc::clone(&answers);
+    let lose_third = move |line: &str| match counted.fetch_add(1, Ordering::Relaxed) {
+        2 => String::new(),
+        _ => line.to_owned(),
+    };
+    let relay = relay_replacing(&node, REPORTED, lose_third).await;
+    let bridge = bridge_to(&[relay.address, node.node.listen]).await;
+    let line = format!("POST /hook/{token}");
+    let body = large_report();
+    let (answer, ()) = tokio::join!(request(bridge.address, &line, &[], &body), async {
+        wait_until("an answer is lost", async || {
+            answers.load(Ordering::Relaxed) > 2
+        })
+        .await;
+        relay.set_fault(Fault::Cut);
+    });
+    assert_eq!(answer.status, 200);
+    assert_one_message_about_all_alerts(&node).await;
+    bridge.stop().await;
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_report_whose_answer_is_lost_in_a_failover_is_one_message() {
+    let node = TestNode::start().await;
+    let token = sending_app(&node).await;
+    let relay = relay_replacing(&node, REPORTED, |_| String::new()).await;
+    let bridge = bridge_to(&[relay.address, node.node.listen]).await;
+    let line = format!("POST /hook/{token}");
+    let body = r#"{"event_action":"trigger","payload":{"summary":"an alert without a key"}}"#;
+    let (answer, ()) = tokio::join!(request(bridge.address, &line, &[], body), async {
+        wait_until("the answer is lost", async || relay.has_read(REPORTED)).await;
+        relay.set_fault(Fault::Cut);
+    });
+    assert_eq!(answer.status, 202);
+    let mut alice = node.user_in("alice", "ops").await;
+    assert_eq!(texts(&mut alice).await.len(), 1);
+    bridge.stop().await;
+    node.stop().await;
+}
+
+#[tokio::test]
+async fn a_trigger_in_broken_json_pages_and_gets_no_error_that_would_make_it_page_again() {
+    let node = TestNode::start().await;
+    let token = sending_app(&node).await;
+    let bridge = bridge_to(&[node.node.listen]).await;
+    let line = format!("POST /hook/{token}?urgent=olga");
+    for (action, status) in [("trigger", 202), ("resolve", 400)] {
+        let body = format!(r#"{{"event_action":"{action}","payload":{{"summary":"the "shop""}}}}"#);
+        assert_eq!(
+            request(bridge.address, &line, &[], &body).await.status,
+            status
+        );
+    }
+    let mut alice = node.user_in("alice", "ops").await;
+    let pages = alice.request(json!({"type": "urgent_messages"})).await;
+    assert_eq!(pages["messages"].as_array().unwrap().len(), 1, "{pages}");
     bridge.stop().await;
     node.stop().await;
 }

@@ -6,13 +6,15 @@
 
 use axum::http::HeaderMap;
 use blake3::Hash;
+use chat_gateway::Gateway;
 use chat_protocol::{ErrorCode, MessageId, Nonce, RoomRef, Text, request};
+use tokio::sync::OnceCell;
 use tokio::time::Instant;
 
-use super::memory::{Memory, random_number};
+use super::memory::Memory;
 use super::mistakes::Mistake;
-use super::urgency::{Paged, Paging};
-use super::{HookNotice, Post, incidents};
+use super::urgency::Paged;
+use super::{HookNotice, Post};
 use crate::app::App;
 use crate::app_session::{AppSession, Presence, bot_names};
 use crate::http_error::HttpError;
@@ -34,6 +36,7 @@ const NONCE_CHARS: usize = 24;
 
 /// The session of an app, for one request.
 pub(super) struct Hook<'a> {
+    pub(super) gateway: &'a Gateway,
     pub(super) memory: &'a Memory,
     pub(super) paged: Paged,
     pub(super) session: AppSession,
@@ -42,6 +45,7 @@ pub(super) struct Hook<'a> {
     token: &'a str,
     /// The first of the rooms that were assigned to the app at its creation.
     pub(super) room: RoomRef,
+    joined: OnceCell<()>,
 }
 
 impl<'a> Hook<'a> {
@@ -62,59 +66,87 @@ impl<'a> Hook<'a> {
             )
         })?;
         Ok(Hook {
+            gateway: &app.gateway,
             memory: &app.hooks.memory,
             bots: bot_names(&session.session).await?,
             paged,
             session,
             token,
             room,
+            joined: OnceCell::new(),
         })
     }
 
     /// # Errors
     /// If no node can store the notice now.
-    pub(super) async fn deliver(&self, headers: &HeaderMap, post: Post) -> Result<(), HttpError> {
-        self.session.ask(joining(self.room.clone())).await?;
-        let key = self.hash(&[]);
-        let id = REQUEST_IDS.iter().find_map(|name| headers.get(*name));
-        let id = id.map(|id| id.as_bytes());
-        let request = self.hash(&[id.unwrap_or_default(), post.body.as_bytes()]);
-        let attempt = self.memory.attempt(key, request, Instant::now());
-        let is_urgent = self.paged.pages_for_text(&post.notice);
-        let mistake = Mistake::of(&post, &self.paged);
-        match post.notice {
+    pub(super) async fn deliver(
+        &self,
+        headers: &HeaderMap,
+        mut post: Post,
+    ) -> Result<(), HttpError> {
+        if let HookNotice::Alerts { report, .. } = &mut post.notice {
+            self.paged.apply_to(report);
+            report.time = self.session.user.time;
+        }
+        let stored = match &post.notice {
             HookNotice::Text(parts) | HookNotice::Urgent(parts) => {
-                let number = attempt.number.to_le_bytes();
-                let id = id.unwrap_or(&number);
-                for (at, part) in (0_u32..).zip(&parts) {
-                    let nonce = &self.nonce(&[id, post.body.as_bytes(), &at.to_le_bytes()]);
-                    if is_urgent && at == 0 {
-                        self.send(nonce, &self.paged.before(part.as_str())).await?;
-                        self.set_urgent(nonce, Paging::Begin).await?;
-                    } else {
-                        self.send(nonce, part.as_str()).await?;
-                    }
-                }
+                self.send_text(headers, &post, parts).await?;
+                None
             }
-            HookNotice::Alerts(mut report) => {
-                report.arrive(attempt.arrival, |alert| self.paged.pages_for(alert));
-                incidents::show(self, report).await?;
-            }
-            HookNotice::OtherEvent(_) => {}
-        }
-        // A request with an id can be retried also after its success.
-        if id.is_none() {
-            self.memory.note_delivered(key, attempt);
-        }
+            HookNotice::Alerts { report, .. } => self.report(report).await?,
+            HookNotice::OtherEvent(_) => None,
+        };
         // The post is stored, so a failure here must not make its sender repeat it.
-        if let Err(error) = self.warn_of_mistakes(mistake).await {
+        let mistake = Mistake::of(&post, &self.paged);
+        if let Err(error) = self.warn_of_mistakes(mistake, stored).await {
             tracing::debug!(error = %error.refusal(), "cannot check a webhook's URL");
         }
         Ok(())
     }
 
+    async fn send_text(
+        &self,
+        headers: &HeaderMap,
+        post: &Post,
+        parts: &[Text],
+    ) -> Result<(), HttpError> {
+        let key = self.hash(&[]);
+        let id = REQUEST_IDS.iter().find_map(|name| headers.get(*name));
+        let id = id.map(|id| id.as_bytes());
+        let request = self.hash(&[id.unwrap_or_default(), post.body.as_bytes()]);
+        let attempt = self.memory.attempt(key, request, Instant::now());
+        let number = attempt.number.to_le_bytes();
+        let is_urgent = self.paged.pages_for_text(post);
+        for (at, part) in (0_u32..).zip(parts) {
+            let nonce = &self.nonce(&[
+                id.unwrap_or(&number),
+                post.body.as_bytes(),
+                &at.to_le_bytes(),
+            ]);
+            if is_urgent && at == 0 {
+                self.send(nonce, &self.paged.before(part.as_str())).await?;
+                self.make_urgent(nonce).await?;
+            } else {
+                self.send(nonce, part.as_str()).await?;
+            }
+        }
+        // A request with an id can be retried also after its success.
+        if id.is_none() {
+            self.memory.note_delivered(key, attempt);
+        }
+        Ok(())
+    }
+
+    /// Joins the room, unless the session is in it. A report needs no join.
+    pub(super) async fn join(&self) -> Result<(), HttpError> {
+        let join = || async { self.session.ask(joining(self.room.clone())).await.map(drop) };
+        self.joined.get_or_try_init(join).await?;
+        Ok(())
+    }
+
     /// Sends a message, unless one with this nonce exists or has existed.
     pub(super) async fn send(&self, nonce: &Nonce, text: &str) -> Result<(), HttpError> {
+        self.join().await?;
         let send = request::Send {
             room: self.room.clone(),
             text: Text::parse(text)?,
@@ -126,32 +158,6 @@ impl<'a> Hook<'a> {
         Ok(())
     }
 
-    /// Replaces the text of the message that was sent with the nonce `message`. Returns false if the room does not have
-    /// that message. If an edit with `nonce` was stored before, nothing changes and the result is true.
-    pub(super) async fn edit(
-        &self,
-        message: &Nonce,
-        nonce: &Nonce,
-        text: &str,
-    ) -> Result<bool, HttpError> {
-        let edit = request::Edit {
-            room: self.room.clone(),
-            id: self.id_of(message),
-            text: Text::parse(text)?,
-            nonce: Some(nonce.clone()),
-            after: None,
-        };
-        match self.session.ask(edit).await {
-            Err(error) if error.code != ErrorCode::NoSuchMessage => Err(error.into()),
-            answer => Ok(answer.is_ok()),
-        }
-    }
-
-    /// Returns whether a message with this nonce exists or has existed.
-    pub(super) async fn has_sent(&self, message: &Nonce) -> Result<bool, HttpError> {
-        Ok(self.session.has_sent(self.id_of(message)).await?)
-    }
-
     pub(super) fn id_of(&self, message: &Nonce) -> MessageId {
         MessageId::new(&self.session.user.uid, message)
     }
@@ -159,10 +165,6 @@ impl<'a> Hook<'a> {
     pub(super) fn nonce(&self, parts: &[&[u8]]) -> Nonce {
         Nonce::parse(&self.hash(parts).to_hex()[..NONCE_CHARS])
             .expect("hexadecimal digits are a nonce")
-    }
-
-    pub(super) fn random_nonce(&self) -> Nonce {
-        self.nonce(&[&random_number().to_le_bytes()])
     }
 
     /// Returns a hash of these parts and the hook's token. Thanks to the token, two hooks never use the same nonce.

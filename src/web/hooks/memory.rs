@@ -1,6 +1,5 @@
 //! The web bridge's memory of earlier requests. A restart loses it, and a second bridge does not share it. Then a
-//! retry may be shown twice, a message no longer names the alerts that have left it, and a report that leaves out
-//! alerts gets a new message.
+//! retried text may be shown twice.
 
 use std::collections::HashMap;
 use std::sync::Mutex;
@@ -8,30 +7,20 @@ use std::time::Duration;
 
 use blake3::Hash;
 use chat_common::lock::lock;
-use chat_protocol::Nonce;
-use jiff::Timestamp;
 use tokio::time::Instant;
 
 /// How long after a request that did not get `ok` the same body counts as its retry.
 const RETRY_WITHIN: Duration = Duration::from_secs(60);
 
-/// The web bridge remembers at least this many hooks, and at most twice as many.
+/// The web bridge remembers at least this many hooks and notes, and at most twice as many.
 const REMEMBERED_MIN: usize = 20_000;
-
-/// The same for groups of alerts, and for the messages whose alerts are remembered by name.
-const MESSAGES_MIN: usize = 1_000;
-
-/// Maximum number of alerts that are remembered by name for one message.
-const NAMES_MAX: usize = 50;
 
 #[derive(Debug, Default)]
 pub(super) struct Memory {
-    /// Each hook's last request, until it is delivered. The key is the hash of the hook's token.
-    last_requests: Mutex<Recent<Attempt, REMEMBERED_MIN>>,
-    /// For a message, the ids and names of the other alerts that have stood in it.
-    other_alerts: Mutex<Recent<Vec<(Hash, String)>, MESSAGES_MIN>>,
-    /// For a group, the number of alerts that its last report left out.
-    left_out: Mutex<Recent<usize, MESSAGES_MIN>>,
+    /// Each hook's last request with a text, until it is delivered. The key is the hash of the hook's token.
+    last_requests: Mutex<Recent<Attempt>>,
+    /// The notes about mistakes that a node has stored.
+    notes: Mutex<Recent<()>>,
 }
 
 /// A request and its retries.
@@ -39,8 +28,6 @@ pub(super) struct Memory {
 pub(super) struct Attempt {
     body: Hash,
     first_seen: Instant,
-    /// The same moment, as the start of alerts that have none.
-    pub(super) arrival: Timestamp,
     /// The random number from which the nonces of its messages are made.
     pub(super) number: u64,
 }
@@ -55,7 +42,6 @@ impl Memory {
         let attempt = retried.unwrap_or_else(|| Attempt {
             body,
             first_seen: now,
-            arrival: Timestamp::now(),
             number: random_number(),
         });
         last_requests.insert(hook, attempt);
@@ -72,37 +58,13 @@ impl Memory {
         }
     }
 
-    pub(super) fn other_alerts(&self, message: &Nonce) -> Vec<(Hash, String)> {
-        lock(&self.other_alerts)
-            .get(&key_of(message))
-            .unwrap_or_default()
+    pub(super) fn has_sent_note(&self, note: &Hash) -> bool {
+        lock(&self.notes).get(note).is_some()
     }
 
-    pub(super) fn note_other_alerts(
-        &self,
-        message: &Nonce,
-        others: impl Iterator<Item = (Hash, String)>,
-    ) {
-        let mut known = self.other_alerts(message);
-        for other in others.take(NAMES_MAX) {
-            if known.len() < NAMES_MAX && known.iter().all(|(id, _)| *id != other.0) {
-                known.push(other);
-            }
-        }
-        lock(&self.other_alerts).insert(key_of(message), known);
+    pub(super) fn remember_note(&self, note: Hash) {
+        lock(&self.notes).insert(note, ());
     }
-
-    pub(super) fn left_out(&self, group: &Hash) -> usize {
-        lock(&self.left_out).get(group).unwrap_or_default()
-    }
-
-    pub(super) fn note_left_out(&self, group: Hash, count: usize) {
-        lock(&self.left_out).insert(group, count);
-    }
-}
-
-fn key_of(message: &Nonce) -> Hash {
-    blake3::hash(message.as_str().as_bytes())
 }
 
 pub(super) fn random_number() -> u64 {
@@ -111,12 +73,12 @@ pub(super) fn random_number() -> u64 {
 
 /// A map that drops the entries which have not been written for longest, many at a time.
 #[derive(Debug)]
-struct Recent<T, const KEPT: usize> {
+struct Recent<T> {
     newer: HashMap<Hash, T>,
     older: HashMap<Hash, T>,
 }
 
-impl<T, const KEPT: usize> Default for Recent<T, KEPT> {
+impl<T> Default for Recent<T> {
     fn default() -> Self {
         Recent {
             newer: HashMap::new(),
@@ -125,13 +87,13 @@ impl<T, const KEPT: usize> Default for Recent<T, KEPT> {
     }
 }
 
-impl<T: Clone, const KEPT: usize> Recent<T, KEPT> {
+impl<T: Clone> Recent<T> {
     fn get(&self, key: &Hash) -> Option<T> {
         self.newer.get(key).or_else(|| self.older.get(key)).cloned()
     }
 
     fn insert(&mut self, key: Hash, value: T) {
-        if self.newer.len() >= KEPT {
+        if self.newer.len() >= REMEMBERED_MIN {
             self.older = std::mem::take(&mut self.newer);
         }
         self.newer.insert(key, value);
@@ -163,13 +125,11 @@ mod tests {
     }
 
     #[test]
-    fn groups_that_are_no_longer_reported_are_forgotten() {
+    fn the_oldest_notes_are_forgotten() {
         let memory = Memory::default();
-        let group = |n: usize| blake3::hash(&n.to_le_bytes());
-        (0..=2 * MESSAGES_MIN).for_each(|n| memory.note_left_out(group(n), 7));
-        assert_eq!(
-            [0, MESSAGES_MIN].map(|n| memory.left_out(&group(n))),
-            [0, 7]
-        );
+        let note = |n: usize| blake3::hash(&n.to_le_bytes());
+        (0..=2 * REMEMBERED_MIN).for_each(|n| memory.remember_note(note(n)));
+        assert!(!memory.has_sent_note(&note(0)));
+        assert!(memory.has_sent_note(&note(REMEMBERED_MIN)));
     }
 }

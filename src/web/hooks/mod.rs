@@ -2,18 +2,20 @@
 //! app, a bot user that `TOKEN` identifies.
 //!
 //! [`intake`] reads the body, [`formats`] turns it into a [`HookNotice`], and [`delivery`] sends that. The formats get
-//! the body without its [`secrets`].
+//! the body without its [`secrets`]. Alerts go to a node as one report ([`reports`]), and the node decides about their
+//! messages and pages.
 //!
-//! Invariant: the answer is a success only if the room has a message for the request, or a note that says why it has none.
+//! Invariant: the answer is a success only if a node has stored the post, or the room has a note that says why not.
 
 mod delivery;
 mod formats;
 pub mod heartbeat;
-mod incidents;
 mod intake;
 mod json;
 mod memory;
 mod mistakes;
+mod previous_release;
+mod reports;
 pub(crate) mod secrets;
 #[cfg(test)]
 mod tests;
@@ -27,11 +29,11 @@ use axum::extract::{Path, State};
 use axum::http::{HeaderMap, Response, StatusCode, Uri};
 use axum::response::IntoResponse;
 use blake3::Hash;
+use chat_protocol::paging::report::Report;
 use chat_protocol::{ErrorCode, Text};
 use delivery::Hook;
 pub use delivery::is_hook_nonce;
 use formats::Markup;
-use formats::alerts::Report;
 use formats::monitors::Monitor;
 use formats::pagerduty::OtherEvent;
 use intake::Upload;
@@ -57,7 +59,11 @@ enum HookNotice {
     /// The same, of which the first message is urgent.
     Urgent(Vec<Text>),
     /// The state of a group of alerts, which may change earlier messages.
-    Alerts(Report),
+    Alerts {
+        report: Box<Report>,
+        /// Only an event of PagerDuty's API has one.
+        dedup_key: Option<String>,
+    },
     /// An event of PagerDuty's API that neither begins nor ends its alert.
     OtherEvent(OtherEvent),
 }
@@ -68,19 +74,35 @@ struct Post {
     /// The hash of the body.
     body: Hash,
     monitor: Option<Monitor>,
-    is_broken_json: bool,
-    /// Whether that JSON was meant for PagerDuty's API, whose senders expect an error.
-    is_broken_event: bool,
+    broken: Option<BrokenJson>,
 }
 
-impl HookNotice {
-    /// Returns the key of the alert, if the sender speaks PagerDuty's API.
-    fn dedup_key(&self) -> Option<&str> {
-        match self {
-            HookNotice::Text(_) | HookNotice::Urgent(_) => None,
-            HookNotice::Alerts(report) => report.dedup_key.as_deref(),
-            HookNotice::OtherEvent(event) => Some(&event.dedup_key),
+/// The visible purpose of a body that looks like JSON and is none.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum BrokenJson {
+    /// A `trigger` of PagerDuty's API.
+    Trigger,
+    OtherEvent,
+    NoEvent,
+}
+
+impl Post {
+    /// Returns the key for the answer, if the sender speaks PagerDuty's API.
+    fn dedup_key(&self) -> Option<String> {
+        match &self.notice {
+            HookNotice::Text(_) | HookNotice::Urgent(_) => self
+                .is_broken_event()
+                .then(|| self.body.to_hex().to_string()),
+            HookNotice::Alerts { dedup_key, .. } => dedup_key.clone(),
+            HookNotice::OtherEvent(event) => Some(event.dedup_key.clone()),
         }
+    }
+
+    fn is_broken_event(&self) -> bool {
+        matches!(
+            self.broken,
+            Some(BrokenJson::Trigger | BrokenJson::OtherEvent)
+        )
     }
 }
 
@@ -107,11 +129,11 @@ pub async fn receive(
         let read =
             move |headers: &HeaderMap, text: String| formats::read(headers, text, markup, &bots);
         let post = upload.finish(&app.hooks.budget, read).await?;
-        let dedup_key = post.notice.dedup_key().map(str::to_owned);
-        // After an error, the sender may try again, which must not page again.
-        let is_broken_event = post.is_broken_event && !hook.paged.pages_for_text(&post.notice);
+        let dedup_key = post.dedup_key();
+        // A sender tries again after an error, and would page each time.
+        let is_rejected = post.is_broken_event() && !hook.paged.pages_for_text(&post);
         hook.deliver(&headers, post).await?;
-        if is_broken_event {
+        if is_rejected {
             let message = "this event is not valid JSON, so the room shows it only as text";
             return Err(HttpError::new(ErrorCode::BadFrame, message));
         }

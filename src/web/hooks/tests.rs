@@ -1,14 +1,17 @@
 //! Converts request bodies in the format of each tool, and checks the resulting messages.
 
+mod alerts;
 mod monitors;
 mod secrets;
 
 use axum::http::{HeaderMap, HeaderName};
 use chat_markup::Mentions;
 use chat_protocol::limits::TEXT_CHARS_MAX;
+use chat_protocol::paging::report::Report;
 use serde_json::{Value, json};
 
 use super::formats::{Markup, read};
+use super::urgency::Paged;
 use super::{HookNotice, Post};
 
 const FORM: (&str, &str) = ("content-type", "application/x-www-form-urlencoded");
@@ -21,12 +24,22 @@ fn post(headers: &[(&'static str, &str)], body: &str) -> Option<Post> {
     read(&headers, body.to_owned(), Markup::Slack, &[]).ok()
 }
 
+/// Returns the report of a body that is posted to a URL with this query.
+pub(super) fn report_at(query: &str, body: &Value) -> Report {
+    let HookNotice::Alerts { mut report, .. } = post(&[], &body.to_string()).unwrap().notice else {
+        panic!("no report: {body}");
+    };
+    Paged::of_query(Some(query)).unwrap().apply_to(&mut report);
+    *report
+}
+
+/// Returns the messages of a body, or the JSON of its report.
 fn parts(headers: &[(&'static str, &str)], body: &str) -> Option<Vec<String>> {
     Some(match post(headers, body)?.notice {
         HookNotice::Text(parts) | HookNotice::Urgent(parts) => {
             parts.iter().map(|part| part.as_str().to_owned()).collect()
         }
-        HookNotice::Alerts(report) => vec![report.message(None, &[])],
+        HookNotice::Alerts { report, .. } => vec![serde_json::to_string(&report).unwrap()],
         HookNotice::OtherEvent(_) => Vec::new(),
     })
 }
@@ -52,15 +65,6 @@ fn from_gitlab(mut body: Value) -> String {
     line.strip_prefix("[c/d](https://g.example): ")
         .unwrap()
         .to_owned()
-}
-
-fn alert(host: &str) -> Value {
-    json!({
-        "status": "firing",
-        "labels": {"alertname": "DiskFull", "host": host, "job": "disks", "severity": "critical"},
-        "annotations": {"summary": "*nearly* full", "description": format!("{host} is at 95 %"), "runbook_url": "https://wiki.example"},
-        "startsAt": "2026-12-24T10:00:00Z",
-    })
 }
 
 #[test]
@@ -154,63 +158,6 @@ fn discord_teams_and_apprise_are_understood() {
     let apprise =
         json!({"title": "Backup", "message": "failed", "type": "failure", "attachments": []});
     assert_eq!(shown(apprise), "🔴 **Backup**\nfailed");
-}
-
-#[test]
-fn an_alert_has_its_severity_its_description_and_its_runbook() {
-    let report = json!({"externalURL": "https://am.example", "groupLabels": {"job": "disks"}, "alerts": [alert("db1")]});
-    let expected = "🔥 firing: **[DiskFull](https://am.example/#/alerts?filter=%7Bjob%3D%22disks%22%7D)** (critical)\n\
-                    \\*nearly\\* full\ndb1 is at 95 %\nhost=db1, job=disks\n\
-                    since 2026-12-24 10:00 UTC · [runbook](https://wiki.example)";
-    assert_eq!(shown(report), expected);
-}
-
-#[test]
-fn each_line_of_a_group_has_what_tells_its_alert_apart() {
-    let mut first = alert("db1");
-    let mut second = alert("db2");
-    first["values"] = json!({"A": 97});
-    second["status"] = json!("resolved");
-    second["endsAt"] = json!("2026-12-24T11:02:00Z");
-    let text =
-        shown(json!({"title": "[FIRING:1]", "message": "Call storage", "alerts": [first, second]}));
-    let expected = "(critical)\nCall storage\n\\*nearly\\* full\njob=disks\n\
-                    - host=db1 · db1 is at 95 % · values: A=97\n\
-                    - ~~host=db2 · db2 is at 95 %~~ ended 2026-12-24 11:02 UTC, after 1 h 2 min\n";
-    assert!(text.contains(expected), "{text}");
-}
-
-#[test]
-fn a_large_group_has_whole_lines_and_counts_the_rest() {
-    let with_graph = |n: usize| {
-        let mut alert = alert(&format!("db{n}"));
-        alert["generatorURL"] = json!(format!("https://p.example/{n}/{}", "x".repeat(300)));
-        alert
-    };
-    for (count, truncated) in [(30, 0), (2, 28), (5_000, 0)] {
-        let alerts: Vec<Value> = (0..count).map(with_graph).collect();
-        let text = shown(json!({"alerts": alerts, "truncatedAlerts": truncated}));
-        let total = count + truncated;
-        let listed = text.matches("x)\n").count();
-        assert!(text.starts_with(&format!("🔥 firing ({total})")), "{text}");
-        assert!(
-            text.contains(&format!("- … and {} more\n", total - listed)),
-            "{text}"
-        );
-        assert!(listed >= 2 && text.chars().count() <= TEXT_CHARS_MAX);
-    }
-}
-
-#[test]
-fn an_alert_with_huge_texts_keeps_its_runbook() {
-    let mut alert = alert("db1");
-    for name in ["summary", "description", "message", "impact"] {
-        alert["annotations"][name] = json!(name.repeat(2_000));
-    }
-    let text = shown(json!({"alerts": [alert]}));
-    assert!(
-        text.ends_with("[runbook](https://wiki.example)") && text.chars().count() <= TEXT_CHARS_MAX
-    );
 }
 
 #[test]
@@ -376,7 +323,7 @@ fn every_part_of_a_made_up_body_is_shown() {
 }
 
 #[test]
-fn a_forge_mentions_nobody_but_an_alert_does() {
+fn a_forge_mentions_nobody() {
     let mentions_somebody = |text: &str| {
         let mentions = Mentions::of(text, &["cy".to_owned()], &[]);
         mentions.signed_name || mentions.room || mentions.here
@@ -403,14 +350,4 @@ fn a_forge_mentions_nobody_but_an_alert_does() {
         let push = json!({"ref": "refs/heads/@all", "commits": [{"id": "0f", "message": said}]});
         assert!(!mentions_somebody(&from_github("push", push)), "{said}");
     }
-    let mut alert = alert("db1");
-    alert["annotations"]["summary"] = json!("@cy is on call");
-    assert!(mentions_somebody(&shown(json!({"alerts": [alert]}))));
-}
-
-#[test]
-fn a_summary_that_begins_with_a_comparison_is_no_quote() {
-    let mut alert = alert("db1");
-    alert["annotations"]["summary"] = json!("> 90 % of requests fail");
-    assert!(shown(json!({"alerts": [alert]})).contains("\n\\> 90 % of requests fail\n"));
 }

@@ -1,14 +1,31 @@
 //! Makes a webhook's messages urgent: those that its address chooses by `?urgent=NAME` and `&when=`, and bodies with
 //! Mattermost's `priority`.
 
+use std::collections::BTreeSet;
+
 use chat_protocol::cutting::cut_to_one_message;
-use chat_protocol::requests::Urgency;
+use chat_protocol::paging::report::{Alert, Report};
+use chat_protocol::requests::AlertKey;
 use chat_protocol::{ErrorCode, Nonce, UserName, request};
 
-use super::HookNotice;
 use super::delivery::Hook;
-use super::formats::alerts::Alert;
+use super::{BrokenJson, HookNotice, Post};
 use crate::http_error::HttpError;
+
+/// Nobody expects an alert of these severities to page. Any other word may be a team's name for an emergency.
+const LOW_SEVERITIES: [&str; 11] = [
+    "warning",
+    "warn",
+    "minor",
+    "low",
+    "ticket",
+    "notice",
+    "info",
+    "information",
+    "informational",
+    "debug",
+    "none",
+];
 
 const ALWAYS: &str = "always";
 
@@ -18,14 +35,6 @@ pub(super) struct Paged {
     pub(super) names: Vec<String>,
     /// Severities in lower case, or [`ALWAYS`].
     pub(super) when: Vec<String>,
-}
-
-#[derive(Clone, Copy, PartialEq)]
-pub(super) enum Paging {
-    Begin,
-    /// The message replaces one that nobody has answered.
-    Continue,
-    End,
 }
 
 impl Paged {
@@ -57,20 +66,39 @@ impl Paged {
         Ok(paged)
     }
 
-    pub(super) fn pages_for(&self, alert: &Alert) -> bool {
-        self.chooses(
-            &alert.severity(),
-            alert.is_event || !alert.has_low_severity(),
-        )
+    /// Adds the URL's options to a report, and marks the alerts that page.
+    pub(super) fn apply_to(&self, report: &mut Report) {
+        report.url = self.key();
+        report.urgent.clone_from(&self.names);
+        // The senders of PagerDuty's API report only what should page.
+        let is_event = report.is_event();
+        for alert in &mut report.alerts {
+            alert.pages = self.chooses(&severity(alert), is_event || !has_low_severity(alert));
+        }
     }
 
-    /// Returns whether a notice pages that is posted as plain messages, which nothing resolves.
-    pub(super) fn pages_for_text(&self, notice: &HookNotice) -> bool {
-        match notice {
+    /// Returns whether a post pages that is shown as plain messages, which nothing resolves.
+    pub(super) fn pages_for_text(&self, post: &Post) -> bool {
+        match post.notice {
             HookNotice::Urgent(_) => true,
+            // Its severity cannot be read, so it pages in doubt.
+            HookNotice::Text(_) if post.broken == Some(BrokenJson::Trigger) => {
+                !self.names.is_empty()
+            }
             HookNotice::Text(_) => self.chooses("", false),
-            HookNotice::Alerts(_) | HookNotice::OtherEvent(_) => false,
+            HookNotice::Alerts { .. } | HookNotice::OtherEvent(_) => false,
         }
+    }
+
+    /// Identifies the URL, whatever the order and spelling of its options. Nodes store the result, so it must not change.
+    fn key(&self) -> AlertKey {
+        let names = self
+            .names
+            .iter()
+            .filter_map(|name| UserName::parse(name).ok());
+        let names: BTreeSet<String> = names.map(|name| name.key().as_str().to_owned()).collect();
+        let when = BTreeSet::from_iter(&self.when);
+        AlertKey::of(&serde_json::json!([names, when]).to_string())
     }
 
     /// `by_default` is the answer for a URL without `when`.
@@ -93,47 +121,39 @@ impl Paged {
     }
 }
 
-impl Hook<'_> {
-    /// Makes the message urgent if it is not, and returns its state. After a failure, the caller tries [`Hook::set_urgent`].
-    pub(super) async fn urgency(&self, message: &Nonce) -> Option<Urgency> {
-        let asked = request::Urgent {
-            id: self.id_of(message),
-            on: None,
-            continued: None,
-        };
-        Some(self.session.ask(asked).await.ok()?.messages.first()?.state)
-    }
+/// In lower case; empty if the alert has none.
+fn severity(alert: &Alert) -> String {
+    let severity = alert.labels.get("severity");
+    severity.map_or(String::new(), |severity| severity.to_lowercase())
+}
 
+pub(super) fn has_low_severity(alert: &Alert) -> bool {
+    LOW_SEVERITIES.contains(&severity(alert).as_str())
+}
+
+impl Hook<'_> {
     /// If the node rejects it, the room hears of each reason once in an hour.
     ///
     /// # Errors
     /// If a retry may succeed.
-    pub(super) async fn set_urgent(
-        &self,
-        message: &Nonce,
-        paging: Paging,
-    ) -> Result<(), HttpError> {
+    pub(super) async fn make_urgent(&self, message: &Nonce) -> Result<(), HttpError> {
         let asked = request::Urgent {
             id: self.id_of(message),
-            on: Some(paging != Paging::End),
-            continued: (paging == Paging::Continue).then_some(true),
+            on: Some(true),
+            continued: None,
         };
         match self.session.ask(asked).await {
+            Ok(_) => Ok(()),
             Err(error) if error.code.is_passing() => Err(error.into()),
             // The bridge has failed over to a node that has no copy yet. A retry sends the message there.
-            Err(error) if error.code == ErrorCode::NoSuchMessage && paging != Paging::End => {
+            Err(error) if error.code == ErrorCode::NoSuchMessage => {
                 let message = "the message has not reached this node yet; try again";
                 Err(HttpError::new(ErrorCode::Unavailable, message))
             }
-            Err(error) if paging != Paging::End => {
-                let hour = jiff::Timestamp::now().as_second() / 3600;
-                self.note_once(
-                    &hour.to_string(),
-                    &format!("That message is not urgent: `{}`", error.message),
-                )
-                .await
+            Err(error) => {
+                let note = format!("That message is not urgent: `{}`", error.message);
+                self.note_hourly(&note).await
             }
-            _ => Ok(()),
         }
     }
 }

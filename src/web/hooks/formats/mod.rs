@@ -1,7 +1,6 @@
 //! Recognises the format of a body, and turns it into a notice.
 
-mod alert_text;
-pub(super) mod alerts;
+mod alerts;
 mod cards;
 mod forge_line;
 mod form;
@@ -20,7 +19,7 @@ use serde_json::Value;
 
 use self::monitors::Monitor;
 use super::json::{self, Limits, Parsed};
-use super::{HookNotice, Post, secrets};
+use super::{BrokenJson, HookNotice, Post, secrets};
 use crate::body;
 use crate::http_error::HttpError;
 
@@ -64,21 +63,20 @@ pub(super) fn read(
     let parsed = json::parse(&body, DATA_LIMITS);
     let json = parsed.as_ref().map_or(&Value::Null, |parsed| &parsed.json);
     let monitor = Monitor::recognize(headers, json);
-    let is_broken_json = parsed.is_err() && looks_like_json(&body);
+    let broken = (parsed.is_err() && looks_like_json(&body)).then(|| kind_of_broken(&body));
     let notice = match parsed {
         Ok(parsed)
             if parsed.json.is_object() || parsed.json.is_array() || parsed.json.is_string() =>
         {
             json_notice(headers, &body, parsed, markup, bots)
         }
-        _ => plain_notice(body.trim(), is_broken_json),
+        _ => plain_notice(body.trim(), broken.is_some()),
     };
     Ok(Post {
         notice: notice?,
         body: hash,
         monitor,
-        is_broken_event: is_broken_json && body.contains("\"event_action\""),
-        is_broken_json,
+        broken,
     })
 }
 
@@ -99,8 +97,11 @@ fn json_notice(
     markup: Markup,
     bots: &[String],
 ) -> Result<HookNotice, HttpError> {
-    if let Some(report) = alerts::Report::read(&parsed) {
-        return Ok(HookNotice::Alerts(report));
+    if let Some(report) = alerts::read(&parsed) {
+        return Ok(HookNotice::Alerts {
+            report: Box::new(report),
+            dedup_key: None,
+        });
     }
     if pagerduty::is_event(&parsed.json) {
         return pagerduty::read(&parsed);
@@ -177,6 +178,16 @@ fn looks_like_json(body: &str) -> bool {
     inside.is_some_and(|inside| inside.trim_start().starts_with('"'))
 }
 
+fn kind_of_broken(body: &str) -> BrokenJson {
+    if pagerduty::looks_like_trigger(body) {
+        BrokenJson::Trigger
+    } else if pagerduty::looks_like_event(body) {
+        BrokenJson::OtherEvent
+    } else {
+        BrokenJson::NoEvent
+    }
+}
+
 /// Shows the beginning of a body that cannot be parsed, as after an unescaped quotation mark in a script.
 fn broken_json(body: &str) -> String {
     let mut document = Document::from(Styled::plain("This is not valid JSON:"));
@@ -194,7 +205,7 @@ fn shortened(text: &str, chars_max: usize) -> String {
 }
 
 /// Returns a shortened text on one line.
-fn short(text: &str, chars_max: usize) -> Styled {
+pub(super) fn short(text: &str, chars_max: usize) -> Styled {
     let text = shortened(text, chars_max);
     Styled::plain(&text.split_whitespace().collect::<Vec<_>>().join(" "))
 }

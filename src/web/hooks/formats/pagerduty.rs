@@ -3,19 +3,23 @@
 //!
 //! No message shows the key, because it may be a secret, such as a check's code in Healthchecks.
 
+use chat_gateway::switchboard::now;
 use chat_protocol::ErrorCode;
-use chat_protocol::requests::{AlertKey, Firing};
-use jiff::Timestamp;
+use chat_protocol::paging::report::{
+    ALERT_NAME_CHARS_MAX, Alert, LeftOutState, Pairs, Report, ReportKind,
+};
+use chat_protocol::requests::AlertKey;
 use serde_json::Value;
 
-use super::alert_text::NAME_CHARS_MAX;
-use super::alerts::{Alert, LeftOutState, Pairs, Report, Start, is_address, pairs};
+use super::alerts::{is_address, pairs};
 use super::{elements, first_text, text};
 use crate::hooks::HookNotice;
 use crate::hooks::json::Parsed;
 use crate::http_error::HttpError;
 
 const ACTIONS: [&str; 3] = ["trigger", "acknowledge", "resolve"];
+
+const ACTION_FIELD: &str = "\"event_action\"";
 
 /// The fields of `payload` that are shown as labels.
 const LABELS: [&str; 5] = ["severity", "source", "component", "group", "class"];
@@ -59,15 +63,13 @@ pub(super) fn read(parsed: &Parsed) -> Result<HookNotice, HttpError> {
     Ok(match (action, key) {
         ("trigger", None) => {
             let key = blake3::hash(original.to_string().as_bytes()).to_hex()[..32].to_owned();
-            HookNotice::Alerts(report(json, key, Start::Arrival))
+            notice(json, key, ReportKind::KeylessEvent)
         }
         (_, None) => {
             let message = "this event needs the dedup_key of its trigger";
             return Err(HttpError::new(ErrorCode::BadFrame, message));
         }
-        ("trigger" | "resolve", Some(key)) => {
-            HookNotice::Alerts(report(json, key, Start::FirstTrigger))
-        }
+        ("trigger" | "resolve", Some(key)) => notice(json, key, ReportKind::Event),
         (_, Some(dedup_key)) => HookNotice::OtherEvent(OtherEvent {
             dedup_key,
             is_acknowledge: action == "acknowledge",
@@ -75,9 +77,20 @@ pub(super) fn read(parsed: &Parsed) -> Result<HookNotice, HttpError> {
     })
 }
 
-fn report(json: &Value, dedup_key: String, start: Start) -> Report {
-    let identity = format!("pagerduty {dedup_key}");
-    let group = AlertKey::of(&identity);
+/// Returns whether a body that cannot be parsed has the field `"event_action": "trigger"`.
+pub(super) fn looks_like_trigger(body: &str) -> bool {
+    body.split(ACTION_FIELD).skip(1).any(|rest| {
+        let value = rest.trim_start().strip_prefix(':');
+        value.is_some_and(|value| value.trim_start().starts_with("\"trigger\""))
+    })
+}
+
+pub(super) fn looks_like_event(body: &str) -> bool {
+    body.contains(ACTION_FIELD)
+}
+
+fn notice(json: &Value, dedup_key: String, kind: ReportKind) -> HookNotice {
+    let group = AlertKey::of(&format!("pagerduty {dedup_key}"));
     let payload = &json["payload"];
     let name = match first_text(payload, &["/summary", "/source"]).trim() {
         "" => "an alert without a summary",
@@ -86,35 +99,36 @@ fn report(json: &Value, dedup_key: String, start: Start) -> Report {
     let mut labels = pairs(payload);
     labels.retain(|label, _| LABELS.contains(&label.as_str()));
     let mut annotations = details(&payload["custom_details"]);
-    if name.chars().count() > NAME_CHARS_MAX {
+    if name.chars().count() > ALERT_NAME_CHARS_MAX {
         annotations.insert("summary".to_owned(), name.to_owned());
     }
     let alert = Alert {
-        id: blake3::hash(identity.as_bytes()),
-        firing: Firing {
-            labels: group.clone(),
-            start: Start::UNKNOWN,
-            sender: 0,
-        },
-        start,
-        is_event: true,
-        end: (json["event_action"] == "resolve").then(Timestamp::now),
+        key: group.clone(),
+        start: None,
+        end: (json["event_action"] == "resolve").then(now),
+        pages: false,
         labels,
         annotations,
         links: links(json),
         values: Pairs::new(),
     };
     let address = Some(text(json, "/client_url")).filter(|address| is_address(address));
-    Report {
-        alerts: vec![alert],
-        left_out: 0,
-        left_out_state: LeftOutState::Firing,
+    let report = Report {
         group,
+        url: AlertKey::of(""),
+        urgent: Vec::new(),
         sender: 0,
-        complete_until: None,
+        time: None,
+        kind,
         name: name.to_owned(),
         address: address.unwrap_or_default().to_owned(),
         notes: Vec::new(),
+        alerts: vec![alert],
+        left_out: 0,
+        left_out_state: LeftOutState::Firing,
+    };
+    HookNotice::Alerts {
+        report: Box::new(report),
         dedup_key: Some(dedup_key),
     }
 }

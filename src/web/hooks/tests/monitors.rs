@@ -1,9 +1,10 @@
 //! The bodies of monitors, with the fields that their senders write.
 
+use chat_protocol::paging::report::ReportKind;
+
 use super::*;
 use crate::hooks::formats::monitors::Monitor;
 use crate::hooks::mistakes::Mistake;
-use crate::hooks::urgency::Paged;
 
 fn kuma_event(action: Value) -> Value {
     let payload = json!({"summary": "[Uptime Kuma Monitor 🔴 Down] [shop] timeout", "severity": "warning", "source": "shop.example"});
@@ -11,35 +12,49 @@ fn kuma_event(action: Value) -> Value {
 }
 
 fn mistake(query: &str, headers: &[(&'static str, &str)], body: &Value) -> Option<Mistake> {
-    let post = post(headers, &body.to_string()).unwrap();
-    Mistake::of(&post, &Paged::of_query(Some(query)).unwrap())
+    let mut post = post(headers, &body.to_string()).unwrap();
+    let paged = Paged::of_query(Some(query)).unwrap();
+    if let HookNotice::Alerts { report, .. } = &mut post.notice {
+        paged.apply_to(report);
+    }
+    Mistake::of(&post, &paged)
 }
 
 #[test]
-fn an_event_shows_its_summary_details_and_links_but_not_its_keys() {
+fn an_event_has_its_summary_details_and_links_but_not_its_keys() {
     let details =
         json!({"Event date": "2027.01.04", "Trigger description": "", "tags": [{"a": 1}]});
     let payload = json!({"summary": "Problem: *disk* full", "source": "db1 : 10.0.0.1", "severity": "error", "custom_details": details});
     let links = json!([{"href": "https://z.example/e?id=3", "text": "Event link"}, {"href": "{$ZABBIX.URL}/e"}]);
     let event = json!({"routing_key": "secret", "dedup_key": "secret", "event_action": "trigger", "payload": payload,
         "links": links, "client": "Zabbix", "client_url": "https://z.example"});
+    let report = report_at("", &event);
+    assert_eq!(report.kind, ReportKind::Event);
+    assert_eq!(report.name, "Problem: *disk* full");
+    assert_eq!(report.address, "https://z.example");
+    let alert = &report.alerts[0];
     assert_eq!(
-        Vec::from_iter(shown(event).lines()),
-        [
-            r"🔥 firing: **[Problem: \*disk\* full](https://z.example)** (error)",
-            "Event date: 2027.01.04",
-            r#"tags: [{"a":1}]"#,
-            "source=db1 : 10.0.0.1",
-            "[Event link](https://z.example/e?id=3)",
-        ]
+        json!(alert.labels),
+        json!({"severity": "error", "source": "db1 : 10.0.0.1"})
     );
+    assert_eq!(
+        json!(alert.annotations),
+        json!({"Event date": "2027.01.04", "tags": r#"[{"a":1}]"#})
+    );
+    assert_eq!(
+        json!(alert.links),
+        json!({"Event link": "https://z.example/e?id=3"})
+    );
+    assert!(!shown(event).contains("secret"));
 }
 
 #[test]
 fn a_long_summary_is_shown_whole() {
     let summary = "disk ".repeat(200) + "end";
     let event = json!({"event_action": "trigger", "payload": {"summary": summary}});
-    assert!(shown(event).contains(&summary));
+    let report = report_at("", &event);
+    assert_eq!(report.kind, ReportKind::KeylessEvent);
+    assert_eq!(report.alerts[0].annotations["summary"], summary);
 }
 
 #[test]
@@ -96,25 +111,30 @@ fn a_recovery_that_is_no_resolve_gets_a_note() {
 }
 
 #[test]
-fn a_template_that_writes_broken_json_gets_a_note_about_that() {
-    let post = post(
-        &[],
-        r#"{"event_action":"trigger","payload":{"summary":"say "hi""}}"#,
-    )
-    .unwrap();
-    let paged = Paged::of_query(Some("urgent=oncall")).unwrap();
-    assert_eq!(Mistake::of(&post, &paged), Some(Mistake::BrokenJson));
+fn a_trigger_in_broken_json_pages_in_doubt_and_gets_a_note() {
+    for (query, action, has_paged) in [
+        ("urgent=oncall", "trigger", true),
+        ("urgent=oncall&when=critical", "trigger", true),
+        ("urgent=oncall", "resolve", false),
+        ("urgent=oncall&when=always", "resolve", true),
+    ] {
+        let body =
+            format!(r#"{{"event_action" : "{action}","payload":{{"summary":"no "trigger""}}}}"#);
+        let post = post(&[], &body).unwrap();
+        let paged = Paged::of_query(Some(query)).unwrap();
+        assert_eq!(
+            Mistake::of(&post, &paged),
+            Some(Mistake::BrokenJson { has_paged }),
+            "{query} {action}"
+        );
+        assert!(post.dedup_key().is_some());
+        assert!(!Paged::default().pages_for_text(&post));
+    }
 }
 
 #[test]
 fn an_alert_pages_unless_its_severity_is_low_or_the_url_names_others() {
-    let pages = |query: &str, body: Value| {
-        let HookNotice::Alerts(report) = post(&[], &body.to_string()).unwrap().notice else {
-            panic!("no report");
-        };
-        let paged = Paged::of_query(Some(query)).unwrap();
-        report.newest_first().any(|alert| paged.pages_for(alert))
-    };
+    let pages = |query: &str, body: Value| report_at(query, &body).alerts[0].pages;
     for (severity, by_default) in [
         (json!("emergency"), true),
         (json!("P1"), true),

@@ -144,22 +144,20 @@ fn no_format_shows_a_secret() {
 
 #[test]
 fn a_link_still_leads_to_its_page() {
-    let text = shown(json!({"alerts": [{"labels": {}, "annotations": {"runbook_url": URL}}]}));
+    let body = json!({"alerts": [{"labels": {}, "annotations": {"runbook_url": URL}}]});
     let address = "https://shop.example/health?api_key=(hidden)&full=1";
-    assert!(text.ends_with(&format!("[runbook]({address})")), "{text}");
+    assert_eq!(report_at("", &body).alerts[0].links["runbook"], address);
 }
 
 #[test]
 fn secrets_remain_part_of_what_identifies_an_alert() {
-    let report = |body: Value| match post(&[], &body.to_string()).unwrap().notice {
-        HookNotice::Alerts(report) => report,
-        other => panic!("{other:?}"),
-    };
     let labels = json!({"instance": URL, "token": "sesame"});
-    let group = report(json!({"groupKey": URL, "alerts": [{"labels": labels}]}));
-    assert_eq!(group.group, AlertKey::of(URL));
-    let alert = group.newest_first().next().unwrap();
-    assert_eq!(alert.firing.labels, AlertKey::of(&labels.to_string()));
-    let event = report(json!({"event_action": "resolve", "dedup_key": "sesame"}));
-    assert_eq!(event.dedup_key.as_deref(), Some("sesame"));
+    let report = report_at(
+        "",
+        &json!({"groupKey": URL, "alerts": [{"labels": labels}]}),
+    );
+    assert_eq!(report.group, AlertKey::of(URL));
+    assert_eq!(report.alerts[0].key, AlertKey::of(&labels.to_string()));
+    let event = post(&[], r#"{"event_action": "resolve", "dedup_key": "sesame"}"#).unwrap();
+    assert_eq!(event.dedup_key().as_deref(), Some("sesame"));
 }
