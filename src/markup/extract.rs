@@ -1,8 +1,22 @@
 //! Extracts the URLs of a text's links, so that the user can copy them: terminals cannot open a URL that wraps over
 //! several rows. Also extracts the text outside of links and code, and the text without its markup.
 
+use super::alert_labels;
 use super::blocks::{Block, parse_blocks};
 use super::inline::{Inline, Mark};
+
+const HEADLINE_CHARS_MAX: usize = 100;
+
+/// The part of a headline that an alert's labels may take. The rest is for its name, its state and its summary.
+const LABELS_CHARS_MAX: usize = 40;
+
+/// The heading of a message about alerts begins with one of these.
+const ALERT_STATES: [&str; 4] = [
+    "🔥 firing",
+    "✅ resolved",
+    "⚠️",
+    "continued in another message",
+];
 
 /// Returns the URLs of all links, in order of appearance and without duplicates.
 pub fn link_addresses(text: &str) -> Vec<String> {
@@ -43,18 +57,70 @@ pub fn excerpt(text: &str) -> String {
 
 /// Returns a short line that tells a page from others, also when a narrow screen cuts it off. It leaves out the leading
 /// mentions, and moves a label behind the bold name that follows it: `@oncall firing: **DiskFull**` becomes
-/// `DiskFull · firing`.
+/// `DiskFull · firing`. An alert's headline is the beginning of its [summary](alert_summary).
 pub fn headline(text: &str) -> String {
-    const CHARS_MAX: usize = 100;
+    if let Some(summary) = alert_summary(text) {
+        return one_line(&summary, HEADLINE_CHARS_MAX);
+    }
     let mut blocks = parse_blocks(text);
     if let Some(Block::Paragraph(inlines)) = blocks.first_mut() {
         remove_leading_mentions(inlines);
         move_label_behind_name(inlines);
     }
-    match one_line(&plain_blocks(blocks), CHARS_MAX) {
-        line if line.is_empty() => one_line(&plain_text(text), CHARS_MAX),
+    match one_line(&plain_blocks(blocks), HEADLINE_CHARS_MAX) {
+        line if line.is_empty() => one_line(&plain_text(text), HEADLINE_CHARS_MAX),
         line => line,
     }
+}
+
+/// Returns the message about an alert as a plain text that begins with its name and its most telling labels, as in
+/// `DiskFull · db1 · 🔥 firing`. Returns `None` for any other message, and for an alert without labels.
+pub fn alert_summary(text: &str) -> Option<String> {
+    if !ALERT_STATES.iter().any(|state| text.contains(state)) {
+        return None;
+    }
+    let mut blocks = parse_blocks(text).into_iter();
+    let Block::Paragraph(mut inlines) = blocks.next()? else {
+        return None;
+    };
+    remove_leading_mentions(&mut inlines);
+    let mut inlines = inlines.into_iter();
+    let (Inline::Text(state), Inline::Marked(Mark::Strong, name)) =
+        (inlines.next()?, inlines.next()?)
+    else {
+        return None;
+    };
+    let state = state.strip_suffix(": ")?;
+    if !ALERT_STATES.iter().any(|known| state.starts_with(known)) {
+        return None;
+    }
+    let name = plain_inlines(name);
+    let paragraph = plain_inlines(inlines.collect());
+    let mut lines = Vec::from_iter(paragraph.split('\n'));
+    let label_line = lines
+        .iter()
+        .rposition(|line| !alert_labels::in_line(line).is_empty());
+    let shared = label_line.map(|at| alert_labels::in_line(lines[at]));
+    let has_list = matches!(blocks.as_slice().first(), Some(Block::List(_)));
+    let rest = plain_blocks(blocks.collect());
+    let newest = rest.lines().next().filter(|_| has_list);
+    let own = newest.map(alert_labels::in_line);
+    let mut labels = alert_labels::ranked(own.unwrap_or_default(), shared.unwrap_or_default());
+    if labels.is_empty() {
+        return None;
+    }
+    // The name gives way to the first label, and further labels give way to the name. The state keeps its sign.
+    let room = HEADLINE_CHARS_MAX - " ·  · 🔥…".chars().count();
+    let left = room.saturating_sub(name.chars().count());
+    let count = alert_labels::fitting(&labels, left.min(LABELS_CHARS_MAX));
+    let left_out = labels.split_off(count);
+    let shown = one_line(&labels.join(", "), LABELS_CHARS_MAX);
+    let name = one_line(&name, room - shown.chars().count());
+    if let Some(at) = label_line.filter(|at| left_out.is_empty() && !lines[*at].contains(" · ")) {
+        lines.remove(at);
+    }
+    lines.extend(rest.lines());
+    Some(format!("{name} · {shown} · {state}{}", lines.join("\n")))
 }
 
 fn remove_leading_mentions(inlines: &mut Vec<Inline>) {
@@ -178,7 +244,7 @@ mod tests {
         for (text, expected) in [
             (
                 "@oncall 🔥 firing (2): **[DiskFull](https://a.example/)** (critical)\nhost=db1",
-                "DiskFull · 🔥 firing (2) (critical) host=db1",
+                "DiskFull · db1 · 🔥 firing (2) (critical)",
             ),
             ("@ann, @bo: the shop is down", "the shop is down"),
             ("@ann do **not** restart db2", "do not restart db2"),
@@ -189,5 +255,42 @@ mod tests {
         ] {
             assert_eq!(headline(text), expected);
         }
+    }
+
+    #[test]
+    fn an_alerts_headline_has_the_labels_that_tell_it_from_its_siblings() {
+        let prose = "Filesystem has less than 3% space left. ".repeat(9);
+        for (text, beginning) in [
+            (
+                format!("@oncall\n🔥 firing: **Disk** (critical)\n{prose}\nfstype=ext4, instance=db1:9100, job=node, mountpoint=/var\nsince 10:00"),
+                "Disk · db1:9100, /var, fstype=ext4, job=node · 🔥 firing (critical) Filesystem",
+            ),
+            (
+                format!("@oncall 🔥 firing (2): **Disk**\n{prose}\njob=node\n- host=db2 · 3 % left\n- host=db1 · 5 % left\n\nsince 10:00"),
+                "Disk · db2, job=node · 🔥 firing (2) Filesystem",
+            ),
+            (
+                "✅ resolved after 3 min: **Disk** (error)\nload: a=b\nclass=disk, source=db1, or db2".to_owned(),
+                "Disk · db1, or db2, class=disk · ✅ resolved after 3 min (error) load: a=b",
+            ),
+            (
+                "🔥 firing: **Lag**\nqueue=mail · values: A=97".to_owned(),
+                "Lag · queue=mail · 🔥 firing queue=mail · values: A=97",
+            ),
+            ("🔥 firing: **Lag** (critical)\nsince 10:00".to_owned(), "Lag · 🔥 firing (critical) since 10:00"),
+            ("note: **Lag**\nhost=db1".to_owned(), "Lag · note host=db1"),
+        ] {
+            assert!(headline(&text).starts_with(beginning), "{}", headline(&text));
+        }
+    }
+
+    #[test]
+    fn a_long_name_leaves_room_for_the_host() {
+        let line = headline(&format!(
+            "🔥 firing: **{}**\nclass=disk, source=db1",
+            "x".repeat(150)
+        ));
+        assert!(line.ends_with("x… · db1 · 🔥…"), "{line}");
+        assert_eq!(line.chars().count(), HEADLINE_CHARS_MAX);
     }
 }

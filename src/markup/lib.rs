@@ -4,6 +4,7 @@
 //! Invariant: the parser reads each line once for each level of nesting, and the number of levels is bounded, so the
 //! time is linear in the length of the text.
 
+mod alert_labels;
 mod blocks;
 pub mod compose;
 mod extract;
@@ -24,7 +25,7 @@ mod word_index;
 
 pub use blocks::{Block, ListItem, parse_blocks};
 use chat_protocol::limits::TEXT_CHARS_MAX;
-pub use extract::{excerpt, headline, link_addresses, plain_text, prose};
+pub use extract::{alert_summary, excerpt, headline, link_addresses, plain_text, prose};
 pub use inline::{Inline, Link, Mark};
 pub use mention_match::{is_unspaced, mentions_in, name_prefix};
 pub use mentions::{Mentions, fold_name, group_words, signed_mentions, signed_names};

@@ -1,7 +1,7 @@
 //! `chat page`.
 
 use chat_protocol::admin::{Cell, Table};
-use chat_protocol::paging::find_page;
+use chat_protocol::paging::{PageCommand, find_page, own_unresolved};
 use chat_protocol::requests::{TypedRequest, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::text::clean;
 use chat_protocol::{Uid, answer, request};
@@ -14,9 +14,13 @@ use crate::cli::scripts::script_client::ScriptClient;
 
 const EXAMPLES: &str = "Examples:
   chat page list
+  chat page list --unresolved
   chat page ack CertExpiry
   chat page ack all
   chat page resolve backup --json";
+
+/// `chat page list` names this many acknowledged pages below its table, and counts the others.
+const WORKED_ON_MAX: usize = 10;
 
 /// List, acknowledge and resolve pages (urgent messages), with your account
 #[derive(Debug, Args)]
@@ -29,9 +33,14 @@ pub(in crate::cli) struct Arguments {
 #[derive(Debug, Subcommand)]
 enum Verb {
     /// List the pages that nobody has acknowledged, the oldest first
+    ///
+    /// A note on standard error names the acknowledged pages that are not resolved yet.
     #[command(alias = "ls")]
     List {
-        /// Also list those of the last day that have ended
+        /// Also list the acknowledged pages, however old
+        #[arg(long)]
+        unresolved: bool,
+        /// Also list the acknowledged pages, and the resolved ones of the last day
         #[arg(long)]
         all: bool,
     },
@@ -44,11 +53,11 @@ enum Verb {
         #[arg(value_name = "WORD")]
         words: Vec<String>,
     },
-    /// Resolve a page that you have sent; administrators can resolve any
+    /// Resolve a page that you have sent or may acknowledge; administrators can resolve any
     ///
     /// Words that fit several pages or none change nothing, and the exit code is 1.
     Resolve {
-        /// Words of the page, its id or its link [default: your newest]
+        /// Words of the page, its id or its link [default: your newest open page, or the only one that you have sent or acknowledged]
         #[arg(value_name = "WORD")]
         words: Vec<String>,
     },
@@ -62,12 +71,32 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
     }
     let mut client = context.account().await?;
     let me = client.session().await?.1.uid;
-    let mut known = ask(&mut client, request::UrgentMessages {}).await?;
+    let verb = arguments.verb.unwrap_or(Verb::List {
+        unresolved: false,
+        all: false,
+    });
+    // Words that mean a resolved page must not take another one.
+    let needs_resolved = !matches!(verb, Verb::List { all: false, .. });
+    let request = request::UrgentMessages {
+        after: None,
+        resolved: needs_resolved.then_some(true),
+    };
+    let known = client
+        .ask_all_pages(request)
+        .await?
+        .map_err(refused)?
+        .messages;
     let as_json = context.options.json;
-    match arguments.verb.unwrap_or(Verb::List { all: false }) {
-        Verb::List { all } => {
-            known.retain(|page| all || page.state.waits());
-            output::table(&table(&known), as_json)
+    match verb {
+        Verb::List { unresolved, all } => {
+            let (listed, others): (Vec<_>, Vec<_>) = known.into_iter().partition(|page| {
+                all || page.state.waits() || (unresolved && page.state == Urgency::Acknowledged)
+            });
+            output::table(&table(&listed), as_json)?;
+            if !as_json {
+                name_acknowledged(others);
+            }
+            Ok(())
         }
         Verb::Ack { words } => {
             let mut changed = Vec::new();
@@ -85,13 +114,31 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
             outcome
         }
         Verb::Resolve { words } => {
+            let own = own_unresolved(&known, |uid| *uid == me);
             let request = request::Urgent {
-                id: to_resolve(&words.join(" "), &known, &me)?.id.clone(),
+                id: find(PageCommand::Resolve, &words.join(" "), &own, &known)?
+                    .id
+                    .clone(),
                 on: Some(false),
                 continued: None,
             };
             output::table(&table(&ask(&mut client, request).await?), as_json)
         }
+    }
+}
+
+/// These pages stay out of the table, because scripts count its rows as the pages that wait.
+fn name_acknowledged(mut pages: Vec<UrgentMessage>) {
+    pages.retain(|page| page.state == Urgency::Acknowledged);
+    if pages.is_empty() {
+        return;
+    }
+    let count = pages.len();
+    output::advise(&format!(
+        "Acknowledged, but not resolved: {count}. `chat page list --unresolved` lists them all."
+    ));
+    for page in pages.iter().take(WORKED_ON_MAX) {
+        output::advise(&format!("  {}: {}", page.state_text(), page.name()));
     }
 }
 
@@ -113,7 +160,12 @@ fn to_acknowledge<'a>(
     if words.is_empty() {
         waiting.truncate(1);
     } else if !words.eq_ignore_ascii_case("all") {
-        return Ok(vec![find(words, &waiting, known)?]);
+        return Ok(vec![find(
+            PageCommand::Acknowledge,
+            words,
+            &waiting,
+            known,
+        )?]);
     }
     if waiting.is_empty() {
         return Err(failure("no page waits for you"));
@@ -121,27 +173,14 @@ fn to_acknowledge<'a>(
     Ok(waiting)
 }
 
-fn to_resolve<'a>(
-    words: &str,
-    known: &'a [UrgentMessage],
-    me: &Uid,
-) -> Result<&'a UrgentMessage, ExitError> {
-    let is_own = |page: &&UrgentMessage| page.state.waits() && page.id.uid() == *me;
-    let mut own = Vec::from_iter(known.iter().filter(is_own));
-    if words.is_empty() {
-        own.pop().ok_or_else(|| failure("you have no open page"))
-    } else {
-        find(words, &own, known)
-    }
-}
-
 /// Unlike a person, a script makes no remarks such as "on it". So words that fit no page never take the only one.
 fn find<'a>(
+    command: PageCommand,
     words: &str,
     own: &[&'a UrgentMessage],
     known: &'a [UrgentMessage],
 ) -> Result<&'a UrgentMessage, ExitError> {
-    find_page(words, own, known).map_err(|refusal| {
+    find_page(command, words, own, known).map_err(|refusal| {
         refusal.lines().iter().for_each(|line| output::advise(line));
         failure(clean(&refusal.summary(), false))
     })

@@ -76,7 +76,7 @@ impl Translator {
             | ServerFrame::Retention { .. }
             | ServerFrame::SignOnDue { .. }
             | ServerFrame::Uncalled { .. } => self.show_as_notice(frame),
-            ServerFrame::UrgentMessages { messages } => self.show_urgent(messages),
+            ServerFrame::UrgentMessages { messages, .. } => self.show_urgent(messages),
             // The user has left the room on another device.
             ServerFrame::MemberChanged {
                 room,

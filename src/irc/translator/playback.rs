@@ -3,7 +3,7 @@
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::requests::{Membership, RoomCounts, RoomUnread};
 use chat_protocol::server::{Message, RoomInfo};
-use chat_protocol::{FIRST_ROOM, HistoryRange, RoomRef, Ts, VersionVector};
+use chat_protocol::{FIRST_ROOM, HistoryRange, RoomRef, Ts, VersionVector, request};
 
 use super::Translator;
 use super::channels::Joining;
@@ -90,7 +90,7 @@ impl Translator {
         {
             self.send_unanswered(unread_request(lobby));
             self.request_settings();
-            self.request_urgent();
+            self.request_urgent(request::UrgentMessages::default());
         }
     }
 

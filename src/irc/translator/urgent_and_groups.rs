@@ -1,6 +1,6 @@
 //! Urgent messages and groups, as commands of `*chat` and as notices.
 
-use chat_protocol::requests::{UrgentAlert, UrgentMessage};
+use chat_protocol::requests::{Paged, UrgentAlert, UrgentMessage};
 use chat_protocol::{ClientFrame, Refusal, ServerFrame, Text, request};
 
 use super::Translator;
@@ -17,6 +17,11 @@ impl Translator {
             reply_to: None,
             after: None,
         };
+        let is_conversation = send.room.to_string().starts_with('@');
+        if !is_conversation && chat_markup::signed_mentions(text).is_empty() {
+            self.service_reply("Not sent: a page must mention a person or a group with @");
+            return Ok(());
+        }
         self.ask(send, |this, answer| match answer {
             Ok(sent) => {
                 let request = request::Urgent {
@@ -64,11 +69,23 @@ impl Translator {
         Ok(())
     }
 
-    pub(super) fn request_urgent(&mut self) {
-        self.ask(request::UrgentMessages {}, |this, answer| {
-            if let Ok(urgent) = answer {
+    pub(super) fn list_pages(&mut self, words: &str) -> Result<(), Refusal> {
+        let lines = self.printed_urgent.list(words);
+        self.service_reply(&lines);
+        Ok(())
+    }
+
+    /// Shows each answer at once, so that the pages for the user do not wait for the rest of a long list.
+    pub(super) fn request_urgent(&mut self, request: request::UrgentMessages) {
+        self.ask(request.clone(), move |this, answer| {
+            let Ok(listed) = answer else { return };
+            if request.after.is_none() {
                 this.printed_urgent = Default::default();
-                this.show_urgent(&urgent.messages);
+            }
+            let unknown = this.printed_urgent.unknown_among(&listed.messages);
+            this.show_urgent(&unknown);
+            if let Some(further) = request.after(&listed) {
+                this.request_urgent(further);
             }
         });
     }
@@ -95,7 +112,7 @@ impl Translator {
         self.ask(request, move |this, answer| match answer {
             Ok(frame) => {
                 this.service_reply(&frame.lines(|ts| this.time_text(ts)).join("\n"));
-                if let ServerFrame::UrgentMessages { messages } = &frame {
+                if let ServerFrame::UrgentMessages { messages, .. } = &frame {
                     this.show_urgent(messages);
                 }
             }

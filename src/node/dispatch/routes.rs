@@ -165,7 +165,7 @@ routes! {
     Uncalled => member uncalled::words,
     Urgent => member paging::messages::change,
     Unreached => member paging::messages::unreached,
-    UrgentMessages => member paging::messages::list,
+    UrgentMessages => member paging::listing::list,
     Acknowledge => member paging::acknowledging::acknowledge,
     Unpageable => member paging::monitoring::unpageable,
     ReportAlerts => member paging::monitoring::report_alerts,

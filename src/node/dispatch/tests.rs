@@ -2,6 +2,7 @@
 
 mod bookkeeping;
 mod grown_chat;
+mod page_lists;
 mod replies;
 mod request_work;
 mod searching;

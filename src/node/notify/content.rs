@@ -1,6 +1,6 @@
 //! The text of a notification. A target that may not read a message learns neither its room, its author nor its text.
 
-use chat_markup::plain_text;
+use chat_markup::{alert_summary, plain_text};
 use chat_protocol::health::is_alarm_message;
 use chat_protocol::notify::TargetText;
 use chat_protocol::text::clean;
@@ -118,7 +118,15 @@ impl Excerpt {
             RoomKey::Room(_) => format!("{} in {}", self.author, self.label),
             RoomKey::Direct(..) => self.author.clone(),
         };
-        let text = plain_text(&clean(&self.text, true));
+        let mut markdown = clean(&self.text, true);
+        // The list in a handover can quote pages of private rooms.
+        if is_notice
+            && allowed == TargetText::Open
+            && let Some(list) = markdown.find("\n- ")
+        {
+            markdown.truncate(list);
+        }
+        let text = alert_summary(&markdown).unwrap_or_else(|| plain_text(&markdown));
         let body = match text.chars().nth(TEXT_CHARS_MAX) {
             Some(_) => text.chars().take(TEXT_CHARS_MAX - 1).chain(['…']).collect(),
             None => text,
@@ -205,6 +213,46 @@ pub(super) mod tests {
         assert_eq!(
             excerpt("ops", "hi").alert(TargetText::None),
             Alert::hidden()
+        );
+    }
+
+    #[test]
+    fn the_notification_of_an_alert_begins_with_its_name_and_its_host() {
+        let text = format!(
+            "@oncall 🔥 firing: **DiskFull**
+{}
+host=db1",
+            "x".repeat(300)
+        );
+        let body = excerpt("ops", &text).alert(TargetText::All).body.unwrap();
+        assert!(
+            body.starts_with(
+                "DiskFull · db1 · 🔥 firing
+xxx"
+            ),
+            "{body}"
+        );
+    }
+
+    #[test]
+    fn a_device_for_public_texts_does_not_get_the_pages_that_a_handover_lists() {
+        let mut handover = excerpt(
+            "@alarms",
+            "Open pages: 1.
+- the merger is off",
+        );
+        handover.room = RoomKey::direct(&ALARMS_APP, &handover.author_uid);
+        handover.author_uid = ALARMS_APP.clone();
+        assert_eq!(
+            handover.alert(TargetText::Open).body.unwrap(),
+            "Open pages: 1."
+        );
+        assert!(
+            handover
+                .alert(TargetText::All)
+                .body
+                .unwrap()
+                .contains("merger")
         );
     }
 }

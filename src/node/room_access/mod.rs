@@ -108,7 +108,7 @@ impl RoomAccess<'_> {
                     .retain(|member| self.may_know(uid, &member.uid));
                 !group.members.is_empty()
             }),
-            ServerFrame::UrgentMessages { messages } => {
+            ServerFrame::UrgentMessages { messages, .. } => {
                 for message in messages {
                     message
                         .people

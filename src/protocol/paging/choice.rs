@@ -1,17 +1,26 @@
-//! Chooses the page that the words after `/ack` or `/resolve` mean. The web app has the same rule:
-//! `tests/cases/page-words.json`.
+//! Chooses the page that the words after `/ack` or `/resolve` mean, and lists pages for `/pages`. The web app has the same
+//! rule: `tests/cases/page-words.json`.
 
 use std::fmt;
 
-use crate::requests::UrgentMessage;
+use crate::requests::{Urgency, UrgentMessage};
 use crate::time_units::HOUR_US;
-use crate::{MessageId, message_link};
+use crate::{MessageId, Uid, message_link};
 
 /// A refusal lists this many pages, and counts the others.
 const LISTED_MAX: usize = 10;
 
+/// `/pages` lists this many pages, and counts the others.
+const OVERVIEW_MAX: usize = 30;
+
 /// Words such as "on" and "it" begin too many others, so ASCII words of up to this length have to match whole.
 const SHORT_WORD_CHARS_MAX: usize = 2;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PageCommand {
+    Acknowledge,
+    Resolve,
+}
 
 /// The reason why the words change nothing, and the pages among which the user can choose.
 #[derive(Debug)]
@@ -25,6 +34,66 @@ enum Reason<'a> {
     Several,
     Ended(&'a UrgentMessage),
     NoneFits,
+    /// The command has no words, and the user has no page or several.
+    NoWords,
+}
+
+impl PageCommand {
+    fn applies_to(self, page: &UrgentMessage) -> bool {
+        match self {
+            PageCommand::Acknowledge => page.state.waits(),
+            PageCommand::Resolve => page.state != Urgency::Resolved,
+        }
+    }
+}
+
+/// Returns the unresolved pages that the user has sent or acknowledged.
+pub fn own_unresolved(
+    known: &[UrgentMessage],
+    is_me: impl Fn(&Uid) -> bool,
+) -> Vec<&UrgentMessage> {
+    let is_own = |page: &&UrgentMessage| {
+        let is_taken = page.acknowledged_by.iter().any(|person| is_me(&person.uid));
+        page.state != Urgency::Resolved && (is_taken || is_me(&page.id.uid()))
+    };
+    known.iter().filter(is_own).collect()
+}
+
+/// Returns the lines of `/pages`: the unresolved pages that have the words, first those that wait, and each the oldest first.
+///
+/// # Errors
+/// If no such page has the words.
+pub fn list_pages(words: &str, known: &[UrgentMessage]) -> Result<String, &'static str> {
+    let words = split_words(words);
+    let mut pages = Vec::from_iter(known.iter().filter(|page| {
+        page.state != Urgency::Resolved
+            && (words.is_empty() || has_words(&format!("{} {}", line(page), page.text), &words))
+    }));
+    if pages.is_empty() {
+        return if words.is_empty() {
+            Ok("no page is open or acknowledged".to_owned())
+        } else {
+            Err("no open or acknowledged page has these words")
+        };
+    }
+    pages.sort_by_key(|page| (!page.state.waits(), page.since));
+    let mut lines = Vec::from_iter(pages.iter().take(OVERVIEW_MAX).map(|page| line(page)));
+    if pages.len() > OVERVIEW_MAX {
+        let more = pages.len() - OVERVIEW_MAX;
+        lines.push(format!(
+            "and {more} more: add words to narrow the list, such as a host or \"acknowledged\""
+        ));
+    }
+    Ok(lines.join("\n"))
+}
+
+fn line(page: &UrgentMessage) -> String {
+    let state = if page.state.waits() {
+        "waiting".to_owned()
+    } else {
+        page.state_text()
+    };
+    format!("{state}: {} ({} in {})", page.name(), page.from, page.room)
 }
 
 /// Like [`find_page`], but words that fit no page are a remark, as in `/ack on it`, if only one page is the user's.
@@ -32,11 +101,12 @@ enum Reason<'a> {
 /// # Errors
 /// If the words mean no single page.
 pub fn choose_page<'a>(
+    command: PageCommand,
     words: &str,
     own: &[&'a UrgentMessage],
     known: &'a [UrgentMessage],
 ) -> Result<&'a UrgentMessage, NoChoice<'a>> {
-    find_page(words, own, known).or_else(|refusal| match (&refusal.reason, own) {
+    find_page(command, words, own, known).or_else(|refusal| match (&refusal.reason, own) {
         (Reason::NoneFits, [only]) if id_in(words).is_none() && !has_deleted_rival(only, known) => {
             Ok(*only)
         }
@@ -51,43 +121,71 @@ fn has_deleted_rival(page: &UrgentMessage, known: &[UrgentMessage]) -> bool {
         .any(|other| other.text.is_empty() && other.since.0 > page.since.0 - HOUR_US)
 }
 
-/// Returns the waiting page that has all the words, or that they name by its id or link. `own` has the pages that the
-/// command takes without words, which go before the other `known` ones.
+/// Returns the page to which the command applies, and that has all the words, or that they name by its id or link. The
+/// user's `own` pages go before the other `known` ones. Without words, it is the newest own page that waits, or the only one.
 ///
 /// # Errors
 /// If the words fit several pages, only one that has ended, or none.
 pub fn find_page<'a>(
+    command: PageCommand,
     words: &str,
     own: &[&'a UrgentMessage],
     known: &'a [UrgentMessage],
 ) -> Result<&'a UrgentMessage, NoChoice<'a>> {
+    let refuse = |reason, listed| Err(NoChoice { reason, listed });
+    if words.trim().is_empty() {
+        let waiting = own.iter().copied().filter(|page| page.state.waits());
+        return match (waiting.max_by_key(|page| page.since), own) {
+            (Some(page), _) | (None, &[page]) => Ok(page),
+            (None, _) => refuse(Reason::NoWords, own.to_vec()),
+        };
+    }
     let id = id_in(words);
     let words = split_words(words);
-    let refuse = |reason, listed| Err(NoChoice { reason, listed });
     // An alert's whole name goes first, or nobody could choose `DiskFull` beside `DiskFullSoon`.
     for needs_name in [true, false] {
         let fits = |page: &&UrgentMessage| {
+            let text = format!("{} {} {} {}", page.name(), page.text, page.from, page.room);
             id.as_ref() == Some(&page.id)
-                || (has_words(page, &words) && (!needs_name || is_named(page, &words)))
+                || ((!needs_name || is_named(page, &words)) && has_words(&text, &words))
         };
-        let (waiting, ended): (Vec<_>, Vec<_>) = known
+        let (others, ended): (Vec<_>, Vec<_>) = known
             .iter()
             .filter(fits)
-            .partition(|page| page.state.waits());
-        let own_waiting = Vec::from_iter(own.iter().copied().filter(fits));
-        let fitting = if own_waiting.is_empty() {
-            waiting
+            .partition(|page| command.applies_to(page));
+        let own_fitting = Vec::from_iter(own.iter().copied().filter(fits));
+        let fitting = if own_fitting.is_empty() {
+            others
         } else {
-            own_waiting
+            own_fitting
         };
         match (fitting.as_slice(), ended.last()) {
             ([page], _) => return Ok(page),
             ([], Some(page)) => return refuse(Reason::Ended(page), own.to_vec()),
             ([], None) => {}
-            _ => return refuse(Reason::Several, fitting),
+            _ => {
+                let labelled = only_one_labelled(&fitting, &words);
+                return labelled.map_or_else(|| refuse(Reason::Several, fitting), Ok);
+            }
         }
     }
     refuse(Reason::NoneFits, own.to_vec())
+}
+
+/// The page about db2 also lists db1 if both are in one group. The word `db1` then means the page whose headline has that label.
+fn only_one_labelled<'a>(
+    fitting: &[&'a UrgentMessage],
+    words: &[Vec<char>],
+) -> Option<&'a UrgentMessage> {
+    let mut labelled = Vec::new();
+    for page in fitting {
+        let labels = page.labels()?;
+        let first = labels.split(", ").next()?;
+        if words.chunks(1).any(|word| has_words(first, word)) {
+            labelled.push(*page);
+        }
+    }
+    labelled.pop().filter(|_| labelled.is_empty())
 }
 
 fn id_in(words: &str) -> Option<MessageId> {
@@ -114,8 +212,8 @@ fn is_named(page: &UrgentMessage, words: &[Vec<char>]) -> bool {
     words.iter().any(|word| is_same(word, &name))
 }
 
-fn has_words(page: &UrgentMessage, words: &[Vec<char>]) -> bool {
-    let text = Vec::from_iter(format!("{} {} {}", page.text, page.from, page.room).chars());
+fn has_words(text: &str, words: &[Vec<char>]) -> bool {
+    let text = Vec::from_iter(text.chars());
     !words.is_empty()
         && words
             .iter()
@@ -150,30 +248,30 @@ impl NoChoice<'_> {
         let why = match self.reason {
             Reason::Several => format!("these words fit {} pages", self.listed.len()),
             Reason::Ended(page) => match &page.acknowledged_by {
-                Some(person) => format!(
+                Some(person) if page.state == Urgency::Acknowledged => format!(
                     "{} has already acknowledged this page: {}",
                     person.name,
                     page.name()
                 ),
-                None => format!("this page has already ended: {}", page.name()),
+                _ => format!("this page has already ended: {}", page.name()),
             },
             Reason::NoneFits => "no page has these words".to_owned(),
+            Reason::NoWords if self.listed.is_empty() => "you have no open page".to_owned(),
+            Reason::NoWords => format!("you have {} pages: add words of one", self.listed.len()),
         };
         format!("nothing changed, because {why}")
     }
 
-    /// Returns a line for each page that waits. Pages that look alike have their ids, by which the user can name them.
+    /// Returns a line for each page to choose from. Pages that look alike have their ids, by which the user can name them.
     pub fn lines(&self) -> Vec<String> {
-        let line =
-            |page: &UrgentMessage| format!("{} ({} in {})", page.name(), page.from, page.room);
         let mut lines = Vec::new();
         for page in self.listed.iter().take(LISTED_MAX) {
             let own = line(page);
             let alike = self.listed.iter().filter(|other| line(other) == own);
             lines.push(if alike.count() > 1 {
-                format!("waiting: {own}, id {}", page.id)
+                format!("{own}, id {}", page.id)
             } else {
-                format!("waiting: {own}")
+                own
             });
         }
         if self.listed.len() > LISTED_MAX {
@@ -213,7 +311,19 @@ pub(super) mod tests {
             serde_json::from_str(include_str!("../../../tests/cases/page-words.json")).unwrap();
         for case in file["cases"].as_array().unwrap() {
             let mut known = Vec::new();
-            for (group, state) in [("own", "open"), ("others", "open"), ("ended", "resolved")] {
+            let groups = [
+                ("own", "open"),
+                ("taken", "acknowledged"),
+                ("others", "open"),
+                ("worked_on", "acknowledged"),
+                ("ended", "resolved"),
+            ];
+            let command = match case["command"].as_str() {
+                Some("resolve") => PageCommand::Resolve,
+                _ => PageCommand::Acknowledge,
+            };
+            let count = |group: &str| case[group].as_array().map_or(0, Vec::len);
+            for (group, state) in groups {
                 let texts = case[group].as_array().into_iter().flatten();
                 for (number, text) in texts.enumerate() {
                     known.push(page(
@@ -223,13 +333,15 @@ pub(super) mod tests {
                     ));
                 }
             }
-            let own = Vec::from_iter(known.iter().take(case["own"].as_array().unwrap().len()));
-            let outcome = match choose_page(case["typed"].as_str().unwrap(), &own, &known) {
+            let own = Vec::from_iter(known.iter().take(count("own") + count("taken")));
+            let outcome = match choose_page(command, case["typed"].as_str().unwrap(), &own, &known)
+            {
                 Ok(page) => json!({"takes": page.text}),
                 Err(refusal) => json!({"refuses": match refusal.reason {
                     Reason::Several => "several",
                     Reason::Ended(_) => "ended",
                     Reason::NoneFits => "none",
+                    Reason::NoWords => "no_words",
                 }}),
             };
             assert_eq!(outcome, case["outcome"], "{case}");
@@ -243,7 +355,7 @@ pub(super) mod tests {
             (3..=11).map(|host| page(&host.to_string(), &format!("DiskFull db{host}"), "open")),
         );
         let own = Vec::from_iter(&known);
-        let refusal = choose_page("diskfull", &own, &known).unwrap_err();
+        let refusal = choose_page(PageCommand::Acknowledge, "diskfull", &own, &known).unwrap_err();
         let lines = refusal.lines();
         assert_eq!(
             refusal.summary(),
@@ -255,5 +367,23 @@ pub(super) mod tests {
         );
         assert_eq!(lines[2], "waiting: DiskFull db3 (prometheus in alerts)");
         assert_eq!(lines[LISTED_MAX..], ["and 1 more"]);
+    }
+
+    #[test]
+    fn the_list_counts_what_it_leaves_out_and_words_reach_it() {
+        let mut known = vec![
+            page("a", "CertExpiry", "acknowledged"),
+            page("b", "ShopDown", "resolved"),
+        ];
+        known.extend((0..OVERVIEW_MAX).map(|host| page(&host.to_string(), "DiskFull", "open")));
+        let text = list_pages("", &known).unwrap();
+        let lines = Vec::from_iter(text.lines());
+        assert_eq!(lines[0], "waiting: DiskFull (prometheus in alerts)");
+        assert!(lines[OVERVIEW_MAX].starts_with("and 1 more"));
+        assert_eq!(
+            list_pages("acknowledged", &known).unwrap(),
+            "acknowledged: CertExpiry (prometheus in alerts)"
+        );
+        assert!(list_pages("shop", &known).is_err());
     }
 }

@@ -7,5 +7,5 @@ mod printed;
 pub mod report;
 
 pub use self::ack_token::{AckToken, PageMark};
-pub use self::choice::{NoChoice, choose_page, find_page};
+pub use self::choice::{NoChoice, PageCommand, choose_page, find_page, list_pages, own_unresolved};
 pub use self::printed::PrintedUrgent;

@@ -1,12 +1,14 @@
 //! The pages of a client without a screen of its own, such as telnet or IRC, and what its commands mean.
 
-use super::choice::choose_page;
+use std::collections::HashSet;
+
+use super::choice::{PageCommand, choose_page, list_pages, own_unresolved};
 use crate::ClientFrame;
-use crate::requests::{UrgentAlert, UrgentMessage};
+use crate::requests::{Urgency, UrgentAlert, UrgentMessage};
 use crate::{MessageId, Uid, request};
 
-/// Maximum remembered messages that have ended, or that neither wait for the user nor are theirs. Words can name them too.
-const OTHERS_MAX: usize = 100;
+/// Maximum remembered messages that are resolved. Words can name them too.
+const RESOLVED_MAX: usize = 100;
 
 #[derive(Debug, Default)]
 pub struct PrintedUrgent {
@@ -26,22 +28,35 @@ impl PrintedUrgent {
     ) -> Vec<(UrgentMessage, UrgentAlert)> {
         let last = self.printed.last().cloned();
         let mut to_print = Vec::new();
+        let ids: HashSet<_> = changed.iter().map(|message| &message.id).collect();
+        self.known.retain(|known| !ids.contains(&known.id));
+        self.printed.retain(|id| !ids.contains(id));
         for message in changed {
-            self.known.retain(|known| known.id != message.id);
             self.known.push(message.clone());
-            self.printed.retain(|id| *id != message.id);
             let alert = message.alert_for(&is_me);
             if alert != UrgentAlert::None {
                 self.printed.push(message.id.clone());
                 to_print.push((message.clone(), alert));
             }
         }
-        self.forget_oldest_others(is_me);
+        self.forget_oldest_resolved();
         if to_print.is_empty() && self.printed.last() != last.as_ref() {
             let next = self.waiting_for_user().pop();
             to_print.extend(next.map(|next| (next.clone(), UrgentAlert::Show)));
         }
         to_print
+    }
+
+    /// Drops the known messages from a further answer of `urgent_messages`, which repeats those of the first.
+    pub fn unknown_among(&self, listed: &[UrgentMessage]) -> Vec<UrgentMessage> {
+        let known: HashSet<_> = self.known.iter().map(|message| &message.id).collect();
+        let unknown = listed.iter().filter(|message| !known.contains(&message.id));
+        unknown.cloned().collect()
+    }
+
+    /// Returns the lines of `pages`.
+    pub fn list(&self, words: &str) -> String {
+        list_pages(words, &self.known).unwrap_or_else(str::to_owned)
     }
 
     /// Returns the requests of `ack`: for the last printed message, for `all`, or for the one that the words mean.
@@ -53,7 +68,7 @@ impl PrintedUrgent {
         let chosen = match words.trim() {
             all if all.eq_ignore_ascii_case("all") => waiting,
             "" => Vec::from_iter(waiting.pop()),
-            words => vec![self.choose(words, &waiting)?],
+            words => vec![self.choose(PageCommand::Acknowledge, words, &waiting)?],
         };
         if chosen.is_empty() {
             return Err("no page waits for you".to_owned());
@@ -65,7 +80,7 @@ impl PrintedUrgent {
         Ok(requests.collect())
     }
 
-    /// Returns the message that `resolve` means: the user's newest that waits, or the one that the words mean.
+    /// Returns the message that `resolve` means.
     ///
     /// # Errors
     /// The lines that tell the user why nothing has changed.
@@ -74,39 +89,32 @@ impl PrintedUrgent {
         words: &str,
         is_me: impl Fn(&Uid) -> bool,
     ) -> Result<MessageId, String> {
-        let is_own = |message: &&UrgentMessage| message.state.waits() && is_me(&message.id.uid());
-        let own = Vec::from_iter(self.known.iter().filter(is_own));
-        let chosen = if words.trim().is_empty() {
-            let newest = own.into_iter().max_by_key(|message| message.since);
-            newest.ok_or("you have no open page")?
-        } else {
-            self.choose(words, &own)?
-        };
+        let own = own_unresolved(&self.known, is_me);
+        let chosen = self.choose(PageCommand::Resolve, words, &own)?;
         Ok(chosen.id.clone())
     }
 
     fn choose<'a>(
         &'a self,
+        command: PageCommand,
         words: &str,
         own: &[&'a UrgentMessage],
     ) -> Result<&'a UrgentMessage, String> {
-        choose_page(words, own, &self.known).map_err(|refusal| refusal.to_string())
+        choose_page(command, words, own, &self.known).map_err(|refusal| refusal.to_string())
     }
 
     fn waiting_for_user(&self) -> Vec<&UrgentMessage> {
-        let is_printed = |message: &&UrgentMessage| self.printed.contains(&message.id);
+        let printed: HashSet<_> = self.printed.iter().collect();
+        let is_printed = |message: &&UrgentMessage| printed.contains(&message.id);
         self.known.iter().filter(is_printed).collect()
     }
 
-    fn forget_oldest_others(&mut self, is_me: impl Fn(&Uid) -> bool) {
-        let is_other = |message: &UrgentMessage| {
-            let is_own = message.state.waits() && is_me(&message.id.uid());
-            !is_own && !self.printed.contains(&message.id)
-        };
-        let others = self.known.iter().filter(|message| is_other(message));
-        let mut too_many = others.count().saturating_sub(OTHERS_MAX);
+    fn forget_oldest_resolved(&mut self) {
+        let is_resolved = |message: &UrgentMessage| message.state == Urgency::Resolved;
+        let resolved = self.known.iter().filter(|message| is_resolved(message));
+        let mut too_many = resolved.count().saturating_sub(RESOLVED_MAX);
         self.known.retain(|message| {
-            let is_forgotten = too_many > 0 && is_other(message);
+            let is_forgotten = too_many > 0 && is_resolved(message);
             too_many -= usize::from(is_forgotten);
             !is_forgotten
         });
@@ -147,16 +155,20 @@ mod tests {
     }
 
     #[test]
-    fn a_page_that_has_just_ended_is_remembered_among_many_others() {
+    fn unresolved_pages_and_one_that_has_just_ended_are_remembered_among_many_others() {
         let mut printed = PrintedUrgent::default();
         let mut pages = vec![
             for_user("slow", "SlowQueries"),
             for_user("down", "DatabaseDown"),
         ];
-        pages.extend((0..10 * OTHERS_MAX).map(|number| page(&number.to_string(), "Other", "open")));
-        pages.push(page("slow", "SlowQueries", "resolved"));
+        pages.push(page("cert", "CertExpiry", "acknowledged"));
+        pages.extend(
+            (0..10 * RESOLVED_MAX).map(|number| page(&number.to_string(), "Other", "resolved")),
+        );
         printed.update(&pages, |_| false);
-        assert_eq!(printed.known.len(), OTHERS_MAX + 1);
+        printed.update(&[page("slow", "SlowQueries", "resolved")], |_| false);
+        assert_eq!(printed.known.len(), RESOLVED_MAX + 2);
+        assert_eq!(printed.to_resolve("cert", |_| false).unwrap(), pages[2].id);
         assert_eq!(
             acknowledged(&printed, "SlowQueries").unwrap_err(),
             "nothing changed, because this page has already ended: SlowQueries\nwaiting: DatabaseDown (prometheus in alerts)"

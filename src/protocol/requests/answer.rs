@@ -1,6 +1,6 @@
 //! The table of a server's frames. Each row becomes a variant of [`ServerFrame`] and a type, such as `answer::Pins`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 
 use super::{
     AppEvent, AppRoom, ExternalMember, FactorSetup, Group, NamedUser, Page, Person, RoomUnread,
@@ -404,7 +404,11 @@ frames! {
         words: Vec<UncalledWord>,
     },
     /// Answers `urgent`, `urgent_messages` and `acknowledge`. Without `re`, it has those that have changed.
-    "urgent_messages" UrgentMessages { messages: Vec<UrgentMessage> },
+    "urgent_messages" UrgentMessages {
+        messages: Vec<UrgentMessage>,
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        next: Option<String>,
+    },
     "unpageable" Unpageable { names: Vec<String> },
     /// Answers `report_alerts`. `stored` is absent while further parts have to come.
     "reported" Reported {
@@ -572,4 +576,25 @@ pages! {
     RoomFiles [messages] more Ts;
     AuditLog [entries] more Ts;
     Audit [entries] more Ts;
+}
+
+/// A message can be in several answers, of which the last one counts. The oldest message comes first.
+impl Page for UrgentMessages {
+    type Position = String;
+
+    fn next(&self) -> Option<String> {
+        self.next.clone()
+    }
+
+    fn with_earlier(mut self, earlier: Option<Self>) -> Self {
+        if let Some(mut earlier) = earlier {
+            let later: HashSet<_> = self.messages.iter().map(|message| &message.id).collect();
+            earlier
+                .messages
+                .retain(|message| !later.contains(&message.id));
+            self.messages.append(&mut earlier.messages);
+            self.messages.sort_by_key(|message| message.since);
+        }
+        self
+    }
 }

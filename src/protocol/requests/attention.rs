@@ -82,7 +82,7 @@ pub struct UrgentMessage {
     pub from: String,
     /// Its beginning, as plain text.
     pub text: String,
-    /// A shorter text that begins with the alert's name.
+    /// A shorter text that begins with the alert's name, and with labels such as its host.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub headline: Option<String>,
     /// The people whom it names, also by a group.
@@ -99,6 +99,9 @@ pub struct UrgentMessage {
     /// Set if the user is in the rotation and so may acknowledge it, although it does not page them yet.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub may_acknowledge: Option<bool>,
+    /// Set if it is unresolved, and the user may resolve it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub may_resolve: Option<bool>,
 }
 
 /// How a client alerts its user to an urgent message.
@@ -108,7 +111,7 @@ pub struct UrgentMessage {
 pub enum UrgentAlert {
     /// The message is over or for others, or the user ignores its author.
     None,
-    /// It waits for the user, but its hour is over, or they do not want to be disturbed.
+    /// It waits for the user, but it is unanswered, or they do not want to be disturbed.
     Show,
     Notify,
 }
@@ -119,10 +122,11 @@ pub enum UrgentAlert {
 pub enum Urgency {
     /// It notifies its people again and again.
     Open,
+    /// Somebody is working on it.
     Acknowledged,
-    /// Its author has ended or deleted it.
+    /// Its alert has ended, or somebody has resolved or deleted it. It may have been acknowledged before.
     Resolved,
-    /// Its hour is over.
+    /// It is from a release before 0.8.0, whose pages stopped ringing after an hour.
     Unanswered,
 }
 
@@ -181,6 +185,20 @@ impl UrgentMessage {
         self.headline.as_deref().unwrap_or(&self.text)
     }
 
+    /// Returns the labels by which the headline tells a firing alert from its siblings, such as the host.
+    pub fn labels(&self) -> Option<&str> {
+        let (before_state, _) = self.name().split_once(" · 🔥")?;
+        before_state.rsplit_once(" · ").map(|(_, labels)| labels)
+    }
+
+    /// Returns the text for a notification. That of an alert is its headline, because the labels stand far down in the message.
+    pub fn summary(&self) -> &str {
+        match self.labels() {
+            Some(_) => self.name(),
+            None => &self.text,
+        }
+    }
+
     /// Returns the node's decision. Without one, an open message alerts all whom it names.
     pub fn alert_for(&self, is_me: impl Fn(&Uid) -> bool) -> UrgentAlert {
         let is_named = self.people.iter().any(|person| is_me(&person.uid));
@@ -190,16 +208,25 @@ impl UrgentMessage {
         })
     }
 
+    /// Returns the state in words, such as `acknowledged by ann`.
+    pub fn state_text(&self) -> String {
+        match (self.state, &self.acknowledged_by) {
+            (Urgency::Open, _) => format!("waiting for {}", names(&self.people)),
+            (Urgency::Unanswered, _) => "nobody has acknowledged it".to_owned(),
+            (Urgency::Acknowledged, Some(user)) => format!("acknowledged by {}", user.name),
+            (Urgency::Acknowledged, None) => "acknowledged".to_owned(),
+            (Urgency::Resolved, Some(user)) => {
+                format!("resolved after {} had acknowledged it", user.name)
+            }
+            (Urgency::Resolved, None) => "resolved".to_owned(),
+        }
+    }
+
     pub fn line(&self) -> String {
-        let state = match (self.state, &self.acknowledged_by) {
-            (_, Some(user)) => format!("acknowledged by {}", user.name),
-            (Urgency::Open, None) => format!("waiting for {}", names(&self.people)),
-            (Urgency::Unanswered, None) => "nobody has acknowledged it".to_owned(),
-            (Urgency::Acknowledged | Urgency::Resolved, None) => "resolved".to_owned(),
-        };
+        let state = self.state_text();
         let from = &self.from;
         let room = &self.room;
-        let text = &self.text;
+        let text = self.summary();
         format!("urgent, {state}: {from} in {room}: {text}")
     }
 }

@@ -104,7 +104,7 @@ impl ServerFrame {
             ServerFrame::Uncalled { words, .. } => {
                 words.iter().map(|word| word.text.clone()).collect()
             }
-            ServerFrame::UrgentMessages { messages } => {
+            ServerFrame::UrgentMessages { messages, .. } => {
                 messages.iter().map(UrgentMessage::line).collect()
             }
             ServerFrame::Banned(banned) => banned.lines(time),

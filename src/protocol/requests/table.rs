@@ -256,8 +256,11 @@ requests! {
         -> UrgentMessages => AppSends, NoShell, Plain, Page, NoRoom, Forward;
     /// Finds the people and groups whom the user's own page names, but for whom nothing rings.
     "unreached" Unreached { id: MessageId } -> Unpageable => AppSends, NoShell, Plain, Other, NoRoom, Forward;
-    /// Lists the urgent messages of the last day.
-    "urgent_messages" UrgentMessages {} -> UrgentMessages => Person, NoShell, Plain, Other, NoRoom, Forward;
+    /// Lists the most important urgent messages. With `after`, it goes through all unresolved ones, also those of the first
+    /// answer; with `resolved`, through the resolved ones of the last day too.
+    #[derive(Default)]
+    "urgent_messages" UrgentMessages { after: Option<String>, resolved: Option<bool> }
+        -> UrgentMessages, paged by after => Person, NoShell, Plain, Other, NoRoom, Forward;
     /// Acknowledges an urgent message that names the user; without `id`, all that are open.
     "acknowledge" Acknowledge { id: Option<MessageId> } -> UrgentMessages => Person, NoShell, Plain, Page, NoRoom, Forward;
     /// Finds those of these people and groups that would page nobody in the room.

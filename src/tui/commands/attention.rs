@@ -2,8 +2,8 @@
 
 use chat_protocol::MessageId;
 use chat_protocol::admin::Action;
-use chat_protocol::paging::choose_page;
-use chat_protocol::requests::{Group, UrgentMessage};
+use chat_protocol::paging::{PageCommand, choose_page, list_pages, own_unresolved};
+use chat_protocol::requests::{Group, Urgency, UrgentMessage};
 
 use super::administration::named_users;
 use super::support::{is_verb, reject, split_word};
@@ -54,21 +54,26 @@ pub(super) fn acknowledge(state: &mut State, words: &str) -> Outcome {
     };
     let waiting = Vec::from_iter(state.awaiting_me());
     if !is_all && !words.is_empty() {
-        let own = if let Some(page) = picked_page(state)? {
+        let own = if let Some(page) = picked_page(state)?.filter(|page| page.state.waits()) {
             vec![page]
         } else if waiting.is_empty() {
             state.offered_in_shown_room().collect()
         } else {
             waiting
         };
-        let choice = choose_page(words, &own, &state.attention.urgent);
+        let choice = choose_page(
+            PageCommand::Acknowledge,
+            words,
+            &own,
+            &state.attention.urgent,
+        );
         return match choice {
             Ok(page) if state.is_awaited_by(page) && !was_shown(&page.id) => reject(NEW_PAGE),
             Ok(page) => alerts::acknowledge(state, Some(page.id.clone())),
             Err(refusal) => {
                 let lines = refusal.lines();
                 let summary = refusal.summary();
-                list_pages(state, summary, &lines)
+                refuse_choice(state, summary, &lines)
             }
         };
     }
@@ -87,31 +92,40 @@ pub(super) fn acknowledge(state: &mut State, words: &str) -> Outcome {
 }
 
 pub(super) fn resolve(state: &mut State, words: &str) -> Outcome {
-    if words.is_empty() {
-        return alerts::resolve(state, picked(state)?);
+    if words.is_empty()
+        && let Some(id) = picked(state)?
+    {
+        return alerts::resolve(state, id);
     }
     let own = match picked_page(state)? {
         Some(page) => vec![page],
-        None => state.own_waiting_pages().collect(),
+        None => own_unresolved(&state.attention.urgent, |uid| state.is_me(uid)),
     };
-    match choose_page(words, &own, &state.attention.urgent) {
-        Ok(page) => alerts::resolve(state, Some(page.id.clone())),
+    match choose_page(PageCommand::Resolve, words, &own, &state.attention.urgent) {
+        Ok(page) => alerts::resolve(state, page.id.clone()),
         Err(refusal) => {
             let lines = refusal.lines();
             let summary = refusal.summary();
-            list_pages(state, summary, &lines)
+            refuse_choice(state, summary, &lines)
         }
     }
 }
 
-/// Returns the selected or answered message, if it is a page that waits. A remark such as "fixed" is then about that one.
+pub(super) fn pages(state: &mut State, words: &str) -> Outcome {
+    let text = list_pages(words, &state.attention.urgent)?;
+    let room = state.room().map(|room| room.name.clone());
+    state.add_note(&room.unwrap_or_default(), sanitize_text(&text, true));
+    Ok(Vec::new())
+}
+
+/// Returns the selected or answered message, if it is an unresolved page. A remark such as "fixed" is then about that one.
 fn picked_page(state: &State) -> Result<Option<&UrgentMessage>, String> {
     let page = picked(state)?.and_then(|id| state.urgent_message(&id));
-    Ok(page.filter(|page| page.state.waits()))
+    Ok(page.filter(|page| page.state != Urgency::Resolved))
 }
 
 /// Rejects a command whose words mean no single page, and shows the pages to choose from.
-fn list_pages(state: &mut State, summary: String, lines: &[String]) -> Outcome {
+fn refuse_choice(state: &mut State, summary: String, lines: &[String]) -> Outcome {
     if !lines.is_empty() {
         let room = state.room().map(|room| room.name.clone());
         let note = format!("{summary}\n{}", lines.join("\n"));

@@ -14,18 +14,14 @@ pub(super) fn urgency(state: &State, id: &MessageId, cells: usize) -> Vec<Line<'
         return Vec::new();
     };
     let theme = state.theme;
-    let (text, style) = match (urgent.state, &urgent.acknowledged_by) {
-        (_, Some(user)) => (format!("acknowledged by {}", user.name), theme.good()),
-        (Urgency::Open, None) if state.is_acknowledging(id) => (
+    let (text, style) = match urgent.state {
+        Urgency::Open if state.is_acknowledging(id) => (
             "your acknowledgement is not sent yet".to_owned(),
             theme.warning(),
         ),
-        (Urgency::Open, None) => {
-            let names = Vec::from_iter(urgent.people.iter().map(|person| person.name.as_str()));
-            (format!("waiting for {}", names.join(", ")), theme.wrong())
-        }
-        (Urgency::Unanswered, None) => ("nobody has acknowledged it".to_owned(), theme.warning()),
-        (Urgency::Acknowledged | Urgency::Resolved, None) => ("resolved".to_owned(), theme.good()),
+        Urgency::Open => (urgent.state_text(), theme.wrong()),
+        Urgency::Unanswered => (urgent.state_text(), theme.warning()),
+        Urgency::Acknowledged | Urgency::Resolved => (urgent.state_text(), theme.good()),
     };
     vec![Line::from(Span::styled(
         truncate(&format!("urgent · {text}"), cells),

@@ -1,6 +1,5 @@
 //! Asks each session for followed threads, groups and urgent messages, and leads their notices to their handlers.
 
-use chat_client::Priority;
 use chat_protocol::requests::UncalledWord;
 use chat_protocol::{ServerFrame, request};
 
@@ -31,11 +30,7 @@ pub(super) fn request(state: &mut State) {
             .quietly()
             .then(|state, all| state.attention.groups = all.groups);
         following::request_unread(state);
-        let _ = state
-            .ask_node(request::UrgentMessages {})
-            .queued(Some(Priority::High))
-            .quietly()
-            .then(|state, all| alerts::replace(state, all.messages));
+        alerts::request(state, request::UrgentMessages::default());
     }
     following::request(state);
     thread_list::refresh(state);
@@ -57,7 +52,7 @@ pub(super) fn notice(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
         ServerFrame::ThreadsChanged { state: told } => following::changed(state, told.as_deref()),
         ServerFrame::Groups { groups, .. } => state.attention.groups = groups,
         ServerFrame::Uncalled { room, words, .. } => show_uncalled(state, &room, &words),
-        ServerFrame::UrgentMessages { messages } => return alerts::apply(state, messages),
+        ServerFrame::UrgentMessages { messages, .. } => return alerts::apply(state, messages),
         ServerFrame::Preferences(new) => return preferences::apply(state, new),
         _ => {}
     }

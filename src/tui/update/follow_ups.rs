@@ -60,7 +60,7 @@ pub(super) fn request(state: &mut State) {
                     .replacing
                     .take_if(|replacing| replacing.0 == wish.nonce)
                 {
-                    let _ = alerts::resolve(state, Some(first));
+                    let _ = alerts::resolve(state, first);
                 }
                 alerts::apply(state, answer.messages)
             });

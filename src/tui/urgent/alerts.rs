@@ -1,8 +1,11 @@
 //! Keeps the states of urgent messages, alerts the user whom one names, and ends one.
 
+use std::collections::HashSet;
+
+use chat_client::Priority;
 use chat_markup::headline;
 use chat_protocol::requests::{ACKNOWLEDGED, URGENT_SIGN};
-use chat_protocol::requests::{UrgentAlert, UrgentMessage};
+use chat_protocol::requests::{Paged, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::{MessageId, request};
 
 use crate::model::event::Effect;
@@ -12,16 +15,39 @@ use crate::model::state::State;
 use crate::reading::attention;
 use crate::writing::outbox;
 
-/// The client keeps this many urgent messages. The oldest that is over goes first.
-const KEPT_MAX: usize = 500;
+/// The client keeps this many resolved messages, the newest, and all others.
+const RESOLVED_MAX: usize = 500;
 
-/// Applies the whole list of a new session. What it lacks has ended, or is not this user's to see.
-pub fn replace(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
-    state
-        .attention
-        .urgent
-        .retain(|known| messages.iter().any(|urgent| urgent.id == known.id));
-    apply(state, messages)
+/// Asks for the list of a new session. The first answer has the pages for the user, and the others follow in the background.
+pub fn request(state: &mut State, request: request::UrgentMessages) {
+    let is_first = request.after.is_none();
+    let priority = if is_first {
+        Priority::High
+    } else {
+        Priority::Normal
+    };
+    let _ = state
+        .ask_node(request.clone())
+        .queued(Some(priority))
+        .on_failure(|state, failure| {
+            if failure.code.is_some() && failure.is_passing() {
+                state.attention.refused_at = Some(state.now);
+            }
+        })
+        .then(move |state, listed| {
+            if let Some(further) = request.after(&listed) {
+                self::request(state, further);
+            }
+            if is_first {
+                // The other messages have ended, are not this user's to see, or come in a further answer.
+                let ids: HashSet<_> = listed.messages.iter().map(|urgent| &urgent.id).collect();
+                state
+                    .attention
+                    .urgent
+                    .retain(|known| ids.contains(&known.id));
+            }
+            apply(state, listed.messages)
+        });
 }
 
 /// Applies the messages that have changed, and alerts the user once for each round.
@@ -33,19 +59,21 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
     for urgent in messages {
         let known = state.urgent_message(&urgent.id);
         // The rounds of the shown page stand for those of all others.
-        let leads = state
-            .awaiting_me()
-            .next()
-            .is_some_and(|first| first.id == urgent.id);
+        let leads = || {
+            state
+                .awaiting_me()
+                .next()
+                .is_some_and(|first| first.id == urgent.id)
+        };
         if may_alert
             && urgent.alert != Some(UrgentAlert::Show)
             && state.is_awaited_by(&urgent)
             && known.is_none_or(|known| {
-                (leads && known.round < urgent.round) || known.alert == Some(UrgentAlert::None)
+                (known.round < urgent.round && leads()) || known.alert == Some(UrgentAlert::None)
             })
         {
             let title = format!("Urgent: {}", origin(state, &urgent));
-            effects = attention::alert(state, &title, &urgent.text);
+            effects = attention::alert(state, &title, urgent.summary());
         }
         let all = &mut state.attention.urgent;
         all.retain(|known| known.id != urgent.id);
@@ -53,15 +81,19 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
             all.partition_point(|known| known.since <= urgent.since),
             urgent,
         );
-        if all.len() > KEPT_MAX {
-            all.remove(
-                all.iter()
-                    .position(|known| !known.state.waits())
-                    .unwrap_or(0),
-            );
-        }
     }
+    forget_oldest_resolved(&mut state.attention.urgent);
     effects
+}
+
+fn forget_oldest_resolved(all: &mut Vec<UrgentMessage>) {
+    let resolved = all.iter().filter(|known| known.state == Urgency::Resolved);
+    let mut too_many = resolved.count().saturating_sub(RESOLVED_MAX);
+    all.retain(|known| {
+        let is_forgotten = too_many > 0 && known.state == Urgency::Resolved;
+        too_many -= usize::from(is_forgotten);
+        !is_forgotten
+    });
 }
 
 /// Returns who has written the message, and where. The text is not sanitized.
@@ -158,11 +190,8 @@ fn acknowledge_later(state: &mut State, room: String, id: MessageId, named: &str
     outbox::submit_in(state, room, OutboxContent::Change { change })
 }
 
-/// Ends this urgent message, or else the user's newest that waits. The node lets administrators end those of others.
-pub fn resolve(state: &mut State, id: Option<MessageId>) -> Outcome {
-    let newest = state.own_waiting_pages().last();
-    let id = id.or(newest.map(|urgent| urgent.id.clone()));
-    let id = id.ok_or("you have no open page")?;
+/// The node decides whether the user may.
+pub fn resolve(state: &mut State, id: MessageId) -> Outcome {
     let on = Some(false);
     state
         .ask_node(request::Urgent {

@@ -8,6 +8,19 @@ use super::on_call_team::{Team, firing, is_told};
 use crate::people_support::{PASSWORD, accepted};
 
 #[tokio::test]
+async fn the_handover_names_an_acknowledged_page_and_who_has_it() {
+    let mut team = Team::start(300_000).await;
+    team.page(&[firing("db1", 0)]).await;
+    accepted(&mut team.ann, json!({"type": "acknowledge"})).await;
+    team.run("group rotate oncall bo ann --every 1d --zone UTC");
+    let told = is_told(&mut team.bo, "Acknowledged, but not resolved: 1").await;
+    assert!(
+        told.contains("- acknowledged by ann: ") && told.contains(" · db1"),
+        "{told}"
+    );
+}
+
+#[tokio::test]
 async fn the_handover_gives_the_incoming_person_the_group_a_message_and_the_open_page() {
     let mut team = Team::start(300_000).await;
     team.page(&[firing("db1", 0)]).await;

@@ -82,8 +82,30 @@ async fn resolve_takes_the_authors_page_with_these_words_and_no_page_of_others()
         accepted(&mut team.ann, json!({"type": "urgent", "id": sent["id"]})).await;
     }
     assert_eq!(rows(&team, "resolve backup")[0]["page"], "backup is late");
-    page(&team, "resolve ShopDown").assert_error(1, &["author"]);
-    assert_eq!(team.states().await, ["open", "open", "resolved", "open"]);
+    let sent = team.olga.say("ops", "@bo the VPN is down").await;
+    accepted(&mut team.olga, json!({"type": "urgent", "id": sent["id"]})).await;
+    page(&team, "resolve VPN").assert_error(1, &["author"]);
+    assert_eq!(
+        team.states().await,
+        ["open", "open", "resolved", "open", "open"]
+    );
+}
+
+#[tokio::test]
+async fn an_acknowledged_page_is_named_until_its_responder_resolves_it() {
+    let team = two_pages().await;
+    rows(&team, "ack CertExpiry");
+    let listed = page(&team, "list");
+    assert!(
+        listed.err.contains("acknowledged by ann: CertExpiry"),
+        "{listed:?}"
+    );
+    assert_eq!(rows(&team, "list --unresolved")[1]["state"], "acknowledged");
+    assert_eq!(rows(&team, "resolve")[0]["state"], "resolved");
+    assert_eq!(
+        rows(&team, "list --unresolved").as_array().unwrap().len(),
+        1
+    );
 }
 
 #[tokio::test]

@@ -1714,7 +1714,7 @@ state?: ThreadState, } | { "type": "groups", groups: Array<Group>,
 /**
  * Names the banned people whom `set_group` has left out.
  */
-warning?: string, } | { "type": "uncalled", room: string, id: MessageId, words: Array<UncalledWord>, } | { "type": "urgent_messages", messages: Array<UrgentMessage>, } | { "type": "unpageable", names: Array<string>, } | { "type": "open_alerts", messages: Array<AlertMessage>, } | { "type": "found", messages: Array<Message>, more: boolean, 
+warning?: string, } | { "type": "uncalled", room: string, id: MessageId, words: Array<UncalledWord>, } | { "type": "urgent_messages", messages: Array<UrgentMessage>, next?: string, } | { "type": "unpageable", names: Array<string>, } | { "type": "reported", stored?: StoredReport, } | { "type": "open_alerts", messages: Array<AlertMessage>, } | { "type": "found", messages: Array<Message>, more: boolean, 
 /**
  * False while the search index lacks a part of the log.
  */
@@ -1798,6 +1798,10 @@ node: string,
  */
 rooms?: Array<string>, 
 /**
+ * For an app: the node's time, with which a bridge dates the reports of alerts.
+ */
+time?: Ts, 
+/**
  * The user's previous name, if it is still reserved. Other people can still mention the user by that name.
  */
 former?: string, 
@@ -1836,6 +1840,19 @@ nodes: Array<NodeInfo>,
  * that it can reach.
  */
 figures?: Array<NodeFigures>, };
+
+/**
+ * A node's answer to the last part of a report.
+ */
+export type StoredReport = { 
+/**
+ * Why its alerts cannot page now. They page as soon as they can.
+ */
+waiting?: string, 
+/**
+ * The names in its `urgent` that would page nobody in the room.
+ */
+unpageable: Array<string>, };
 
 export type Table = { columns: Array<Column>, rows: Array<Row>, 
 /**
@@ -2104,7 +2121,7 @@ export type UrgentMessage = { room: string, id: MessageId, from: string,
  */
 text: string, 
 /**
- * A shorter text that begins with the alert's name.
+ * A shorter text that begins with the alert's name, and with labels such as its host.
  */
 headline?: string, 
 /**
@@ -2122,7 +2139,11 @@ alert?: UrgentAlert,
 /**
  * Set if the user is in the rotation and so may acknowledge it, although it does not page them yet.
  */
-may_acknowledge?: boolean, };
+may_acknowledge?: boolean, 
+/**
+ * Set if it is unresolved, and the user may resolve it.
+ */
+may_resolve?: boolean, };
 
 /**
  * A user in a list.
@@ -2287,9 +2308,10 @@ export type ClientFrame =
   | { "type": "uncalled", id: MessageId }
   | { "type": "urgent", id: MessageId, on?: boolean, continued?: boolean }
   | { "type": "unreached", id: MessageId }
-  | { "type": "urgent_messages" }
+  | { "type": "urgent_messages", after?: string, resolved?: boolean }
   | { "type": "acknowledge", id?: MessageId }
   | { "type": "unpageable", room: RoomRef, names: Array<string> }
+  | { "type": "report_alerts", room: RoomRef, offset: number, length: number, json: string }
   | { "type": "open_alerts", room: RoomRef, group: AlertKey }
   | { "type": "record_alerts", room: RoomRef, group: AlertKey, message: Nonce, alerts: Array<Firing>, on: boolean }
   | { "type": "end_alerts", room: RoomRef, group: AlertKey, message: Nonce, text: string, nonce: Nonce, continued: boolean, replace?: Replacement }
@@ -2444,6 +2466,7 @@ export type AnswerTypes = {
   remove_room: "ok";
   rename: "done";
   rename_room: "room_state";
+  report_alerts: "reported";
   retention: "retention";
   room_files: "room_files";
   room_members: "room_members";
@@ -2517,7 +2540,8 @@ const isReplyExcerpt = check.objectOf({ id: check.text, from: check.text, text: 
 const isThreadState = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text), newest_reply: check.optional(isReplyExcerpt) });
 const isGroup = check.objectOf({ name: check.text, members: check.arrayOf(isNamedUser), rotates: check.optional(check.boolean) });
 const isUncalledWord = check.objectOf({ word: check.text, likely: check.optional(check.text), text: check.text });
-const isUrgentMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, headline: check.optional(check.text), people: check.arrayOf(isNamedUser), since: check.number, state: check.text, round: check.number, acknowledged_by: check.optional(isNamedUser), alert: check.optional(check.text), may_acknowledge: check.optional(check.boolean) });
+const isUrgentMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, headline: check.optional(check.text), people: check.arrayOf(isNamedUser), since: check.number, state: check.text, round: check.number, acknowledged_by: check.optional(isNamedUser), alert: check.optional(check.text), may_acknowledge: check.optional(check.boolean), may_resolve: check.optional(check.boolean) });
+const isStoredReport = check.objectOf({ waiting: check.optional(check.text), unpageable: check.arrayOf(check.text) });
 const isFiring = check.objectOf({ labels: check.text, start: check.number, sender: check.number });
 const isAlertMessage = check.objectOf({ nonce: check.text, alerts: check.arrayOf(isFiring), urgency: check.optional(check.text), age_s: check.optional(check.number), unchanged_s: check.optional(check.number) });
 const isSavedMessage = check.objectOf({ message: isMessage, saved_at: check.number, remind_at: check.optional(check.number) });
@@ -2557,7 +2581,7 @@ const isRestore = check.objectOf({ backup_at: check.number, restored_at: check.n
 /** The check of each frame from a node, by its type. */
 export const FRAME_CHECKS = {
   connect: check.objectOf({ protocol: check.number, server: check.text, node: check.text, time: check.number, limits: isLimits, secure: check.optional(check.boolean), access: check.optional(check.text), tls: check.optional(check.text), hint: check.optional(check.text), re: check.optional(isRe) }),
-  session: check.objectOf({ user: check.text, uid: check.text, guest: check.boolean, rank: check.optional(check.text), role: check.text, token: check.text, node: check.text, rooms: check.optional(check.arrayOf(check.text)), former: check.optional(check.text), poll: check.optional(check.text), re: check.optional(isRe) }),
+  session: check.objectOf({ user: check.text, uid: check.text, guest: check.boolean, rank: check.optional(check.text), role: check.text, token: check.text, node: check.text, rooms: check.optional(check.arrayOf(check.text)), time: check.optional(check.number), former: check.optional(check.text), poll: check.optional(check.text), re: check.optional(isRe) }),
   room: check.objectOf({ room: check.text, topic: check.text, private: check.boolean, created: check.optional(check.boolean), retention: check.optional(check.number), total: check.number, users: check.arrayOf(isUserInfo), messages: check.arrayOf(isMessage), updates: check.optional(check.arrayOf(isMessageUpdate)), more: check.boolean, since: isVersionVector, read: isVersionVector, re: check.optional(isRe) }),
   ok: check.objectOf({ ts: check.optional(check.number), origin: check.optional(check.text), seq: check.optional(check.number), re: check.optional(isRe) }),
   user_join: check.objectOf({ room: check.text, user: isUserInfo, total: check.number, re: check.optional(isRe) }),
@@ -2634,8 +2658,9 @@ export const FRAME_CHECKS = {
   threads_changed: check.objectOf({ state: check.optional(isThreadState), re: check.optional(isRe) }),
   groups: check.objectOf({ groups: check.arrayOf(isGroup), warning: check.optional(check.text), re: check.optional(isRe) }),
   uncalled: check.objectOf({ room: check.text, id: check.text, words: check.arrayOf(isUncalledWord), re: check.optional(isRe) }),
-  urgent_messages: check.objectOf({ messages: check.arrayOf(isUrgentMessage), re: check.optional(isRe) }),
+  urgent_messages: check.objectOf({ messages: check.arrayOf(isUrgentMessage), next: check.optional(check.text), re: check.optional(isRe) }),
   unpageable: check.objectOf({ names: check.arrayOf(check.text), re: check.optional(isRe) }),
+  reported: check.objectOf({ stored: check.optional(isStoredReport), re: check.optional(isRe) }),
   open_alerts: check.objectOf({ messages: check.arrayOf(isAlertMessage), re: check.optional(isRe) }),
   found: check.objectOf({ messages: check.arrayOf(isMessage), more: check.boolean, indexed: check.boolean, notes: check.optional(check.arrayOf(check.text)), re: check.optional(isRe) }),
   preferences: check.objectOf({ favourites: check.arrayOf(check.text), muted: check.arrayOf(check.text), bare_names: check.boolean, urgent_when_quiet: check.boolean, alarms_when_quiet: check.optional(check.boolean), re: check.optional(isRe) }),

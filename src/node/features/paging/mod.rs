@@ -34,7 +34,7 @@ pub(crate) use self::admin::{expectations, heartbeat_list, rotations, shifts};
 pub(crate) use self::on_call::{Roster, empty_groups, hours};
 use self::pages::rejected_pages::RejectedPages;
 pub(crate) use self::requests::button::press_button;
-pub(crate) use self::requests::{acknowledging, messages, monitoring};
+pub(crate) use self::requests::{acknowledging, listing, messages, monitoring};
 pub(crate) use self::ringing::is_unanswered_reply;
 use self::ringing::pager::Pager;
 use crate::accounts::facts::Urgent;

@@ -36,8 +36,9 @@ const COMMANDS: &[(&str, &str)] = &[
     ),
     (
         "/ack [WORDS|all]",
-        "acknowledge the last page, or the one with these words; /resolve [WORDS] ends your own",
+        "acknowledge the last page, or the one with these words; /resolve [WORDS] ends one",
     ),
+    ("/pages [WORDS]", "list the open and the acknowledged pages"),
     (
         "/group [NAME PERSON…]",
         "list the groups; administrators set one, or remove it with off",
@@ -180,12 +181,16 @@ fn run_command(
         "me" if rest.is_empty() => return Err(usage("me")),
         "me" => send_text(mode, &act(rest))?,
         "urgent" if rest.is_empty() => return Err(usage("urgent")),
+        "urgent" if mode.would_page_nobody(rest) => {
+            return Err("not sent: a page must mention a person or a group with @".into());
+        }
         "urgent" => {
             send_text(mode, rest)?;
             mode.make_urgent()?;
         }
         "ack" => mode.acknowledge(rest, out),
         "resolve" => mode.resolve(rest, out),
+        "pages" => mode.list_pages(rest, out),
         "group" => mode.group(rest)?,
         "pins" if !rest.is_empty() => return Err(usage("pins")),
         "pins" => {

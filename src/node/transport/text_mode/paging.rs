@@ -7,11 +7,45 @@ use super::TextMode;
 use super::line_parts::write_notice;
 
 /// The id of the request by which the session begins to hear of urgent messages.
-const WATCHING_RE: &str = "watching";
+pub(super) const WATCHING_RE: &str = "watching";
 
 impl TextMode {
-    pub(super) fn watch_urgent(&mut self) {
-        self.queue(WATCHING_RE, ClientFrame::UrgentMessages {});
+    pub(super) fn watch_urgent(&mut self, after: Option<String>) {
+        self.queue(
+            WATCHING_RE,
+            ClientFrame::UrgentMessages {
+                after,
+                resolved: None,
+            },
+        );
+    }
+
+    pub(super) fn take_listed_urgent(
+        &mut self,
+        listed: &[UrgentMessage],
+        next: Option<String>,
+        out: &mut Vec<u8>,
+    ) {
+        let unknown = self.printed_urgent.unknown_among(listed);
+        self.show_urgent(&unknown, out);
+        if next.is_some() {
+            self.watch_urgent(next);
+        }
+    }
+
+    pub(super) fn list_pages(&self, words: &str, out: &mut Vec<u8>) {
+        for line in self.printed_urgent.list(words).lines() {
+            write_notice(out, line);
+        }
+    }
+
+    /// In a conversation, a page needs no mention.
+    pub(super) fn would_page_nobody(&self, text: &str) -> bool {
+        let is_in_room = self
+            .current
+            .as_ref()
+            .is_some_and(|room| !room.starts_with('@'));
+        is_in_room && chat_markup::signed_mentions(text).is_empty()
     }
 
     /// Makes the message urgent that was just queued.

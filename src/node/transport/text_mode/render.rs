@@ -10,6 +10,7 @@ use chat_protocol::{ClientFrame, ErrorCode, Re, Response, ServerFrame, account_t
 use unicode_width::UnicodeWidthStr;
 
 use super::line_parts::{self, write_notice};
+use super::paging::WATCHING_RE;
 use super::room_states::MOVING_RE;
 use super::{
     AWAITED_RE, AwaitedRequest, COMMAND_RE, CurrentUser, FIRST_ROOM, TEXT_RE, TextMode,
@@ -75,7 +76,10 @@ pub(super) fn frame(mode: &mut TextMode, response: &Response, out: &mut Vec<u8>)
         }
         // An import was undone, for example.
         ServerFrame::HistoryChanged {} => mode.recent.forget_texts(None, None),
-        ServerFrame::UrgentMessages { messages } => {
+        ServerFrame::UrgentMessages { messages, next } if re == Some(WATCHING_RE) => {
+            mode.take_listed_urgent(messages, next.clone(), out);
+        }
+        ServerFrame::UrgentMessages { messages, .. } => {
             if re == Some(COMMAND_RE) {
                 write_lines(mode, &response.frame, out);
             }
@@ -147,7 +151,7 @@ fn session_opened(mode: &mut TextMode, session: &Session, out: &mut Vec<u8>) {
     } else {
         input::auto_join(mode, FIRST_ROOM, out);
     }
-    mode.watch_urgent();
+    mode.watch_urgent(None);
 }
 
 fn room_entered(mode: &mut TextMode, room: &Room, out: &mut Vec<u8>) {

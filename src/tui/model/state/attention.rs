@@ -30,7 +30,7 @@ pub(crate) struct AttentionState {
     pub fresh_reply: Option<MessageId>,
     /// The first unread reply of each thread that "next unread" has shown to its end.
     pub passed_replies: RecentIds,
-    /// The urgent messages of the last day, the oldest first.
+    /// The unresolved urgent messages and some resolved ones, the oldest first.
     pub urgent: Vec<UrgentMessage>,
     /// When a follow-up request has last failed, so that the next attempt waits.
     pub follow_up_failed_at: Option<Ts>,
@@ -274,11 +274,5 @@ impl State {
             urgent.may_acknowledge == Some(true)
                 && self.room().is_some_and(|room| room.name == urgent.room)
         })
-    }
-
-    /// Returns the urgent messages that the user has sent and that still wait, the oldest first.
-    pub(crate) fn own_waiting_pages(&self) -> impl Iterator<Item = &UrgentMessage> {
-        let all = self.attention.urgent.iter();
-        all.filter(|urgent| urgent.state.waits() && self.is_me(&urgent.id.uid()))
     }
 }

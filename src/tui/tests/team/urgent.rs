@@ -246,6 +246,35 @@ fn resolve_takes_the_users_page_with_its_words_and_names_it() {
 }
 
 #[test]
+fn an_acknowledged_page_is_listed_until_it_is_resolved() {
+    let mut alice = with_oncall_group(vec![outage()]).holding(&["urgent"]);
+    alice.hear(urgent("acknowledged", 0));
+    alice.submit("/pages");
+    alice.sees("acknowledged by alice: @oncall the shop is down");
+    alice.submit("/resolve");
+    let mut resolved = urgent("acknowledged", 0);
+    resolved["messages"][0]["state"] = json!("resolved");
+    assert_eq!(alice.answer("urgent", resolved)["id"], json!(outage().id));
+    alice.sees("urgent · resolved after alice had acknowledged it");
+}
+
+#[test]
+fn the_client_follows_the_cursor_and_keeps_all_unresolved_pages() {
+    let mut alice = with_oncall_group(Vec::new()).holding(&["urgent_messages"]);
+    alice.state.attention.is_due = true;
+    alice.hear(alert(1, "Gone", "acknowledged"));
+    let mut first = alert(2, "ShopDown", "open");
+    first["next"] = json!("-");
+    alice.answer("urgent_messages", first);
+    alice.sees("URGENT ShopDown");
+    let pages =
+        (2..=1_000).map(|number| alert(number, "Disk", "acknowledged")["messages"][0].take());
+    let rest = json!({"type": "urgent_messages", "messages": Vec::from_iter(pages)});
+    assert_eq!(alice.answer("urgent_messages", rest)["after"], "-");
+    assert_eq!(alice.state.attention.urgent.len(), 999);
+}
+
+#[test]
 fn at_80_columns_the_banner_has_the_whole_name_of_the_alert() {
     let alice = paged_about(&["NodeHighNumberConntrackEntriesUsed", "TargetDown"]);
     alice.sees("URGENT NodeHighNumberConntrackEntriesUsed");

@@ -1,16 +1,21 @@
 //! Reads a group's roster from the facts, and hands the group over to the people on call.
 
+use chat_markup::compose::Styled;
+use chat_markup::headline;
 use chat_protocol::fact::{Author, Change};
+use chat_protocol::limits::TEXT_CHARS_MAX;
+use chat_protocol::requests::Urgency;
 use chat_protocol::zones::find_zone;
-use chat_protocol::{MessageId, Refusal, Uid};
+use chat_protocol::{Refusal, Uid};
 use jiff::tz::TimeZone;
 
 use crate::features::paging::Paging;
 use crate::features::paging::on_call::{Basis, Duty, NEVER, Roster, format_time, hours};
+use crate::features::paging::pages::UrgentState;
 use crate::features::paging::pages::devices::TEST_REQUEST;
 
-/// The incoming person gets links to this many open pages, the newest.
-const LINKS_MAX: usize = 10;
+/// The list of pages leaves this many characters of a message to the sentences around it.
+const SENTENCES_CHARS_MAX: usize = 1_000;
 
 impl Paging<'_> {
     /// Returns the zone for a message to the person about these shifts: their own, or else the rotation's.
@@ -69,7 +74,7 @@ impl Paging<'_> {
     }
 
     /// A person hears once of each of their own shifts. Working hours divide a shift into many duties, of which they hear
-    /// only if pages are open.
+    /// only if pages are unresolved.
     async fn announce_duty(
         &self,
         roster: &Roster,
@@ -81,7 +86,7 @@ impl Paging<'_> {
         if duty.basis == Basis::Members && duty.group == key {
             return Ok(());
         }
-        let pages = self.open_pages_for(key, person).await?;
+        let pages = self.unresolved_pages_for(key, person).await?;
         let zone = self.zone_for(person, roster);
         let mut text = format!("You are on call for `@{}`", self.group_spelling(key));
         let from = if !pages.is_empty() {
@@ -100,10 +105,13 @@ impl Paging<'_> {
         } else {
             return Ok(());
         };
-        text += &format!(". Open pages: {}.", pages.len());
-        for id in pages.iter().rev().take(LINKS_MAX) {
-            text += &format!("\n- {}", self.shared.link_to(id));
+        let open = pages.iter().filter(|page| page.state.waits()).count();
+        text += &format!(". Open pages: {open}.");
+        if pages.len() > open {
+            text += &format!(" Acknowledged, but not resolved: {}.", pages.len() - open);
         }
+        let items = pages.iter().map(|page| self.handover_item(page));
+        text += &list_within(items, TEXT_CHARS_MAX - SENTENCES_CHARS_MAX);
         if self.needs_test(person, from) {
             text += &format!("\n\n{TEST_REQUEST}");
         }
@@ -112,8 +120,26 @@ impl Paging<'_> {
             .await
     }
 
-    /// Returns the group's waiting pages that the person may read, and those that have come to them from other groups.
-    async fn open_pages_for(&self, group: &str, person: &Uid) -> Result<Vec<MessageId>, Refusal> {
+    fn handover_item(&self, page: &UrgentState) -> String {
+        let state = match &page.acknowledged_by {
+            Some(uid) => format!("acknowledged by {}", self.shared.named_user(uid).name),
+            None => "open".to_owned(),
+        };
+        let words = Styled::plain(&format!("{state}: {}", headline(&page.text)));
+        format!(
+            "{} {}",
+            words.into_markdown(),
+            self.shared.link_to(&page.urgent.id)
+        )
+    }
+
+    /// Returns the group's unresolved pages that the person may read, and those that have come to them from other groups.
+    /// Those that wait come first, and each the oldest first.
+    async fn unresolved_pages_for(
+        &self,
+        group: &str,
+        person: &Uid,
+    ) -> Result<Vec<UrgentState>, Refusal> {
         let mut pages = self.listed_pages();
         pages.retain(|page| {
             !page.is_resolved()
@@ -123,8 +149,44 @@ impl Paging<'_> {
         let mut pages = self.urgent_states(pages).await?;
         pages.retain(|page| {
             let is_of_group = page.urgent.cause.groups.iter().any(|name| name == group);
-            page.state.waits() && (is_of_group || page.responders.pages(person))
+            page.state != Urgency::Resolved && (is_of_group || page.responders.pages(person))
         });
-        Ok(pages.into_iter().map(|page| page.urgent.id).collect())
+        pages.sort_by_key(|page| !page.state.waits());
+        Ok(pages)
+    }
+}
+
+/// Returns a list of the items that fit, and a last one that counts the others.
+fn list_within(items: impl ExactSizeIterator<Item = String>, chars_max: usize) -> String {
+    let count = items.len();
+    let mut list = String::new();
+    for (listed, item) in items.enumerate() {
+        if list.chars().count() + item.chars().count() > chars_max {
+            let more = count - listed;
+            list += &format!(
+                "\n- … and {more} more: type `/pages`, or run `chat page list --unresolved`"
+            );
+            break;
+        }
+        list += &format!("\n- {item}");
+    }
+    list
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_list_that_does_not_fit_says_how_many_pages_it_leaves_out() {
+        let items = || {
+            ["one", "two", "three", "four"]
+                .map(str::to_owned)
+                .into_iter()
+        };
+        assert_eq!(list_within(items(), 100), "\n- one\n- two\n- three\n- four");
+        assert!(
+            list_within(items(), 12).starts_with("\n- one\n- two\n- … and 2 more: type `/pages`")
+        );
     }
 }

@@ -11,6 +11,7 @@ mod responders;
 
 use chat_common::lock::lock;
 use chat_markup::{excerpt, headline};
+use chat_protocol::fact::Rank;
 use chat_protocol::requests::{ACKNOWLEDGED, URGENT_ROUNDS, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::time_units::DAY_US;
 use chat_protocol::{RoomKey, Uid};
@@ -175,11 +176,26 @@ impl Paging<'_> {
                     && urgent_state.responders.may_acknowledge.contains(uid)
                     && !urgent_state.responders.pages(uid))
                 .then_some(true),
+                may_resolve: (urgent_state.state != Urgency::Resolved
+                    && self.may_resolve(&urgent_state.urgent, &urgent_state.responders, uid))
+                .then_some(true),
                 acknowledged_by: urgent_state
                     .acknowledged_by
                     .as_ref()
                     .map(|uid| self.shared.named_user(uid)),
             })
+    }
+
+    /// The caller checks that the user can read the page.
+    pub(in crate::features::paging) fn may_resolve(
+        &self,
+        page: &Urgent,
+        responders: &Responders,
+        uid: &Uid,
+    ) -> bool {
+        page.id.uid() == *uid
+            || responders.may_acknowledge.contains(uid)
+            || self.shared.accounts.look(|accounts| accounts.rank(uid)) >= Rank::Administrator
     }
 
     /// Decides how the message alerts the user, in all clients and on all devices.

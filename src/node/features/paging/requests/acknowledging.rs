@@ -10,7 +10,8 @@ use chat_protocol::requests::{ACKNOWLEDGED, Urgency};
 use chat_protocol::{ErrorCode, Refusal, Uid, answer, request};
 use futures_util::future::join_all;
 
-use super::messages::{answer, react};
+use super::listing::answer;
+use super::messages::react;
 use crate::accounts::facts::Urgent;
 use crate::dispatch::{RequestContext, RequestError};
 use crate::shared::Shared;

@@ -2,21 +2,18 @@
 //! acknowledges it, so every client can.
 
 use chat_protocol::fact::Rank;
-use chat_protocol::requests::{URGENT_SIGN, Urgency};
+use chat_protocol::requests::URGENT_SIGN;
 use chat_protocol::{Body, ErrorCode, MessageId, Refusal, RoomKey, Uid, UserName, answer, request};
 
-use crate::accounts::facts::Urgent;
+use super::listing::answer;
 use crate::dispatch::accounts::wait_for_confirmations;
 use crate::dispatch::message_links::{readable_message, visible_message};
 use crate::dispatch::writes::new_nonce;
 use crate::dispatch::{RequestContext, RequestError};
-use crate::features::paging::pages::beginning::{APP_OPEN_MAX, NewPage};
-use crate::features::paging::pages::{Addressees, LISTED_MAX, UrgentState, forgotten_alerts};
+use crate::features::paging::pages::beginning::NewPage;
+use crate::features::paging::pages::{Addressees, forgotten_alerts};
 use crate::shared::Shared;
 use crate::store::NewEvent;
-
-/// An answer with more than [`LISTED_MAX`] messages names only so many people for each.
-const NAMED_IN_STORM: usize = 10;
 
 /// Answers `urgent`.
 pub(crate) async fn change(
@@ -28,10 +25,8 @@ pub(crate) async fn change(
     let id = asked.id;
     let on = asked.on != Some(false);
     let is_continued = asked.continued == Some(true);
-    if id.uid() != *uid
-        && (on || shared.accounts.look(|accounts| accounts.rank(uid)) < Rank::Administrator)
-    {
-        return Err(forbidden("only its author can make a message urgent, and only its author or an administrator can resolve it").into());
+    if id.uid() != *uid {
+        check_may_change(shared, &id, uid, on).await?;
     }
     let sought = id.clone();
     let message = shared
@@ -76,6 +71,28 @@ pub(crate) async fn change(
     answer(context, Vec::from_iter(urgent)).await
 }
 
+/// Checks somebody who is not the message's author. An administrator can also end the alarm about a message that could not page.
+async fn check_may_change(
+    shared: &Shared,
+    id: &MessageId,
+    uid: &Uid,
+    on: bool,
+) -> Result<(), RequestError> {
+    if on {
+        return Err(forbidden("only its author can make a message urgent").into());
+    }
+    let may_resolve = match shared.accounts.urgent(id).await? {
+        Some(page) => shared
+            .paging()
+            .may_resolve(&page, &shared.paging().responders(&page), uid),
+        None => shared.accounts.look(|accounts| accounts.rank(uid)) >= Rank::Administrator,
+    };
+    if !may_resolve {
+        return Err(forbidden("only its author, an administrator, or somebody who may acknowledge it can resolve a page").into());
+    }
+    Ok(())
+}
+
 /// Answers `unreached`. It leaves out the people who cannot read the page, whom `uncalled` names.
 pub(crate) async fn unreached(
     context: &RequestContext,
@@ -103,69 +120,6 @@ pub(crate) async fn unreached(
     Ok(answer::Unpageable {
         names: people.chain(groups).collect(),
     })
-}
-
-/// Answers `urgent_messages`.
-pub(crate) async fn list(
-    context: &RequestContext,
-    _: request::UrgentMessages,
-) -> Result<answer::UrgentMessages, RequestError> {
-    context.shared.watchers.add(&context.user.uid);
-    answer(context, context.shared.paging().listed_pages()).await
-}
-
-/// Of too many messages, it keeps those that wait, and then the newest. So past alerts hide no open one.
-async fn states(
-    context: &RequestContext,
-    mut all: Vec<Urgent>,
-) -> Result<Vec<UrgentState>, RequestError> {
-    let uid = &context.user.uid;
-    all.retain(|urgent| context.shared.access().may_see(&urgent.room, uid));
-    let newest = all.split_off(all.len().saturating_sub(LISTED_MAX));
-    all.retain(|urgent| !urgent.is_resolved());
-    let mut states = context
-        .shared
-        .paging()
-        .urgent_states([all, newest].concat())
-        .await?;
-    states.sort_by_key(|urgent_state| {
-        (
-            urgent_state.state.waits(),
-            urgent_state.state.waits() && urgent_state.responders.pages(uid),
-            urgent_state.state == Urgency::Open,
-        )
-    });
-    let own = states
-        .iter()
-        .filter(|urgent_state| urgent_state.state.waits() && urgent_state.responders.pages(uid))
-        .count();
-    states.drain(
-        ..states
-            .len()
-            .saturating_sub(own.clamp(LISTED_MAX, APP_OPEN_MAX)),
-    );
-    states.sort_by_key(|urgent_state| urgent_state.urgent.since);
-    Ok(states)
-}
-
-pub(super) async fn answer(
-    context: &RequestContext,
-    all: Vec<Urgent>,
-) -> Result<answer::UrgentMessages, RequestError> {
-    let states = states(context, all).await?;
-    let shown = states.iter().filter_map(|urgent_state| {
-        context
-            .shared
-            .paging()
-            .show_urgent(urgent_state, &context.user.uid)
-    });
-    let mut messages = Vec::from_iter(shown);
-    if messages.len() > LISTED_MAX {
-        messages
-            .iter_mut()
-            .for_each(|message| message.people.truncate(NAMED_IN_STORM));
-    }
-    Ok(answer::UrgentMessages { messages })
 }
 
 pub(super) async fn react(

@@ -2,5 +2,6 @@
 
 pub(crate) mod acknowledging;
 pub(crate) mod button;
+pub(crate) mod listing;
 pub(crate) mod messages;
 pub(crate) mod monitoring;

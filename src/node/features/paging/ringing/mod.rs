@@ -320,7 +320,13 @@ fn tell_watchers(shared: &Shared, changed: &[UrgentState]) {
                 .filter_map(|urgent_state| shared.paging().show_urgent(urgent_state, &uid)),
         );
         if !messages.is_empty() {
-            shared.tell_watchers([&uid], ServerFrame::UrgentMessages { messages });
+            shared.tell_watchers(
+                [&uid],
+                ServerFrame::UrgentMessages {
+                    messages,
+                    next: None,
+                },
+            );
         }
     }
 }

@@ -32,7 +32,13 @@ fn typing_a_name_signs_in_and_joins_the_lobby() {
         limit: Some(20),
         short_read: false,
     };
-    assert_eq!(person.requests(), [join, ClientFrame::UrgentMessages {}]);
+    assert_eq!(
+        person.requests(),
+        [
+            join,
+            chat_protocol::request::UrgentMessages::default().into()
+        ]
+    );
     assert!(person.mode.is_waiting());
     person.receive(&room(
         "lobby",

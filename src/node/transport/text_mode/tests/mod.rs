@@ -3,6 +3,7 @@
 mod input;
 mod messages;
 mod notices;
+mod pages;
 mod room_states;
 
 use chat_protocol::fact::Rank;

@@ -38,7 +38,10 @@ fn an_external_member_without_rooms_gets_a_sentence_and_not_the_lobby() {
     person.receive(&session("alice"));
     assert_eq!(
         person.requests(),
-        [ClientFrame::Rooms {}, ClientFrame::UrgentMessages {}]
+        [
+            ClientFrame::Rooms {},
+            chat_protocol::request::UrgentMessages::default().into()
+        ]
     );
     let rooms = Vec::new();
     person.receive(&ServerFrame::Rooms(RoomList { rooms }));
