@@ -95,4 +95,8 @@ test("an urgent message waits in a bar in any room, and a member who covers a sh
   for (const text of ["the queue is stuck", "the disk is full"]) await say(maya, `/urgent @oncall ${text}`);
   await ivo.getByRole("button", { name: "All 2" }).click();
   await expect(maya.getByText("ivo has acknowledged it")).toHaveCount(3);
+
+  await room_link(ivo, "lobby").click();
+  await article(ivo, "the disk is full").getByRole("button", { name: "Resolve" }).click();
+  await article(maya, "the disk is full").getByText("resolved after ivo had acknowledged it").waitFor();
 });

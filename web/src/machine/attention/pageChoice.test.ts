@@ -4,10 +4,19 @@ import type { UrgentMessage } from "../../protocol/generated";
 import { choosePage, refusalText } from "./pageChoice";
 
 const file: {
-  cases: { typed: string; own: string[]; others?: string[]; ended?: string[]; outcome: object }[];
+  cases: {
+    command?: "resolve";
+    typed: string;
+    own: string[];
+    taken?: string[];
+    others?: string[];
+    worked_on?: string[];
+    ended?: string[];
+    outcome: object;
+  }[];
 } = JSON.parse(readFileSync(new URL("../../../../tests/cases/page-words.json", import.meta.url), "utf8"));
 
-function pages(group: string, texts: string[] = []): UrgentMessage[] {
+function pages(group: string, texts: string[] = [], state: UrgentMessage["state"] = "open"): UrgentMessage[] {
   return texts.map((text, number) => ({
     room: "alerts",
     id: `k7q2m4zt5a3c.${group}${number}`,
@@ -15,15 +24,20 @@ function pages(group: string, texts: string[] = []): UrgentMessage[] {
     text,
     people: [],
     since: 1,
-    state: group === "ended" ? "resolved" : "open",
+    state,
     round: 0,
   }));
 }
 
-test.each(file.cases)("/ack $typed among $own chooses as the other clients do", (example) => {
-  const own = pages("own", example.own);
-  const known = [...own, ...pages("others", example.others), ...pages("ended", example.ended)];
-  const choice = choosePage(example.typed, own, known);
+test.each(file.cases)("$typed among $own chooses as the other clients do", (example) => {
+  const own = [...pages("own", example.own), ...pages("taken", example.taken, "acknowledged")];
+  const known = [
+    ...own,
+    ...pages("others", example.others),
+    ...pages("worked_on", example.worked_on, "acknowledged"),
+    ...pages("ended", example.ended, "resolved"),
+  ];
+  const choice = choosePage(example.command ?? "ack", example.typed, own, known);
   expect("page" in choice ? { takes: choice.page.text } : { refuses: choice.reason }).toEqual(
     example.outcome,
   );

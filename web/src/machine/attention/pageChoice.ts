@@ -1,13 +1,16 @@
 /**
- * Chooses the page that the words after `/ack` or `/resolve` mean. The other clients have the same rule:
- * `tests/cases/page-words.json`.
+ * Chooses the page that the words after `/ack` or `/resolve` mean, and lists pages for `/pages`. The other
+ * clients have the same rule: `tests/cases/page-words.json`.
  */
 import type { UrgentMessage } from "../../protocol/generated";
 import { linkedMessage } from "../../text/messageLink";
-import { isWaiting, pageName } from "./urgent";
+import { isUnresolved, isWaiting, labelsOf, pageName } from "./urgent";
 
 /** A refusal lists this many pages, and counts the others. */
 const LISTED_MAX = 10;
+
+/** `/pages` lists this many pages, and counts the others. */
+const OVERVIEW_MAX = 30;
 
 const HOUR_US = 3_600_000_000;
 
@@ -18,35 +21,53 @@ const OUTER_PUNCTUATION = /^[^\p{Alphabetic}\p{N}]+|[^\p{Alphabetic}\p{N}]+$/gu;
 const SHORT_WORD = /^[a-z0-9]{1,2}$/i;
 
 export type Refusal = { listed: UrgentMessage[] } & (
-  { reason: "several" | "none" } | { reason: "ended"; ended: UrgentMessage }
+  { reason: "several" | "none" | "no_words" } | { reason: "ended"; ended: UrgentMessage }
 );
 
 /**
- * Returns the waiting page that has all the words, or that they name by its id or link. `own` has the pages that the
- * command takes without words, which go before the other `known` ones. Words that fit no page are a remark, as in
- * `/ack on it`, if only one page is the user's.
+ * Returns the page to which the command applies, and that has all the words, or that they name by its id or link. The
+ * user's `own` pages go before the other `known` ones. Words that fit no page are a remark, as in `/ack on it`, if only
+ * one page is the user's. Without words, it is the newest own page that waits, or the only one.
  */
 export function choosePage(
+  command: "ack" | "resolve",
   typed: string,
   own: UrgentMessage[],
   known: UrgentMessage[],
 ): { page: UrgentMessage } | Refusal {
+  const only = own.length === 1 ? own[0] : undefined;
+  if (typed.trim() === "") {
+    const page = own.filter(isWaiting).sort((a, b) => b.since - a.since)[0] ?? only;
+    return page ? { page } : { reason: "no_words", listed: own };
+  }
+  const applies = command === "ack" ? isWaiting : isUnresolved;
   const id = linkedMessage(typed) ?? /^[a-z0-9]{4,32}\.[^\s.]+$/.exec(typed.trim())?.[0];
   const words = splitWords(typed);
   // An alert's whole name goes first, or nobody could choose `DiskFull` beside `DiskFullSoon`.
   for (const needsName of [true, false]) {
     const fits = (page: UrgentMessage): boolean =>
-      page.id === id || (hasWords(page, words) && (!needsName || isNamed(page, words)));
+      page.id === id ||
+      ((!needsName || isNamed(page, words)) &&
+        hasWords(`${pageName(page)} ${page.text} ${page.from} ${page.room}`, words));
     const ownFitting = own.filter(fits);
-    const fitting = ownFitting.length > 0 ? ownFitting : known.filter(isWaiting).filter(fits);
-    const [first] = fitting;
-    if (first) return fitting.length === 1 ? { page: first } : { reason: "several", listed: fitting };
+    const fitting = ownFitting.length > 0 ? ownFitting : known.filter(applies).filter(fits);
+    const page = fitting.length === 1 ? fitting[0] : onlyOneLabelled(fitting, words);
+    if (page) return { page };
+    if (fitting.length > 0) return { reason: "several", listed: fitting };
     const ended = known.filter(fits).at(-1);
     if (ended) return { reason: "ended", ended, listed: own };
   }
-  const [only] = own;
-  if (only && own.length === 1 && id === undefined && !hasDeletedRival(only, known)) return { page: only };
+  if (only && id === undefined && !hasDeletedRival(only, known)) return { page: only };
   return { reason: "none", listed: own };
+}
+
+/** The page about db2 also lists db1 if both are in one group. The word `db1` then means the page whose headline has that label. */
+function onlyOneLabelled(fitting: UrgentMessage[], words: string[]): UrgentMessage | undefined {
+  if (!fitting.every(labelsOf)) return undefined;
+  const labelled = fitting.filter((page) =>
+    words.some((word) => hasWords(labelsOf(page)?.split(", ")[0] ?? "", [word])),
+  );
+  return labelled.length === 1 ? labelled[0] : undefined;
 }
 
 /** A deleted page has lost its words, so any words may mean it. */
@@ -57,24 +78,55 @@ function hasDeletedRival(page: UrgentMessage, known: UrgentMessage[]): boolean {
 /** Says why nothing has changed, and lists the pages. Those that look alike have their ids, by which they can be named. */
 export function refusalText(refusal: Refusal): string {
   const { listed } = refusal;
-  const why =
-    refusal.reason === "ended"
-      ? howEnded(refusal.ended)
-      : refusal.reason === "several"
-        ? `these words fit ${listed.length} pages.`
-        : "no page has these words.";
-  const line = (page: UrgentMessage): string => `${pageName(page)} (${page.from} in ${page.room})`;
   const lines = listed.slice(0, LISTED_MAX).map((page) => {
     const isAlike = listed.some((other) => other !== page && line(other) === line(page));
-    return `Waiting: ${line(page)}${isAlike ? `, id ${page.id}` : ""}`;
+    return `${line(page)}${isAlike ? `, id ${page.id}` : ""}`;
   });
   if (listed.length > LISTED_MAX) lines.push(`and ${listed.length - LISTED_MAX} more`);
-  return [`Nothing changed, because ${why}`, ...lines].join("\n");
+  return [`Nothing changed, because ${reasonText(refusal)}`, ...lines].join("\n");
+}
+
+function reasonText(refusal: Refusal): string {
+  const count = refusal.listed.length;
+  switch (refusal.reason) {
+    case "ended":
+      return howEnded(refusal.ended);
+    case "several":
+      return `these words fit ${count} pages.`;
+    case "none":
+      return "no page has these words.";
+    case "no_words":
+      return count === 0 ? "you have no open page." : `you have ${count} pages. Add words of one.`;
+  }
+}
+
+/** Returns the lines of `/pages`: the unresolved pages that have the words, first those that wait, and each the oldest first. */
+export function listPages(typed: string, known: UrgentMessage[]): string[] {
+  const words = splitWords(typed);
+  const pages = known
+    .filter(
+      (page) => isUnresolved(page) && (words.length === 0 || hasWords(`${line(page)} ${page.text}`, words)),
+    )
+    .sort((a, b) => Number(isWaiting(b)) - Number(isWaiting(a)) || a.since - b.since);
+  const lines = pages.slice(0, OVERVIEW_MAX).map(line);
+  if (pages.length > OVERVIEW_MAX)
+    lines.push(
+      `and ${pages.length - OVERVIEW_MAX} more. Add words to narrow the list, such as a host or "acknowledged".`,
+    );
+  return lines;
+}
+
+function line(page: UrgentMessage): string {
+  const state = isWaiting(page) ? "Waiting" : `Acknowledged by ${page.acknowledged_by?.name ?? "somebody"}`;
+  return `${state}: ${pageName(page)} (${page.from} in ${page.room})`;
 }
 
 function howEnded(page: UrgentMessage): string {
   const { acknowledged_by: person } = page;
-  const how = person ? `${person.name} has already acknowledged this page` : "this page has already ended";
+  const how =
+    person && isUnresolved(page)
+      ? `${person.name} has already acknowledged this page`
+      : "this page has already ended";
   return `${how}: ${pageName(page)}`;
 }
 
@@ -91,8 +143,8 @@ function isNamed(page: UrgentMessage, words: string[]): boolean {
   return words.some((word) => word.toLowerCase() === name);
 }
 
-function hasWords({ text, from, room }: UrgentMessage, words: string[]): boolean {
-  const chars = Array.from(`${text} ${from} ${room}`);
+function hasWords(text: string, words: string[]): boolean {
+  const chars = Array.from(text);
   return words.length > 0 && words.every((word) => chars.some((_, at) => standsAt(chars, at, word)));
 }
 

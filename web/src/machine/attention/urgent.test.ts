@@ -198,3 +198,29 @@ test("/resolve takes the user's page with its words", () => {
   client.submitText("/resolve backup", "n1");
   expect(only("urgent", client.takeSent())).toMatchObject([{ id: `${MY_UID}.0`, on: false }]);
 });
+
+test("the web app follows the cursor, keeps all unresolved pages, and can list and resolve the last", () => {
+  const client = new TestClient();
+  const acknowledged = Array.from({ length: 2000 }, (_, since): UrgentMessage => ({
+    ...URGENT,
+    id: `bob.${since}`,
+    text: `db${since} is down`,
+    since,
+    state: "acknowledged",
+    acknowledged_by: { name: "cy", uid: "cy" },
+    alert: "none",
+  }));
+  client.node.override("urgent_messages", ({ after }) =>
+    after === undefined
+      ? { type: "urgent_messages", messages: acknowledged.slice(0, 100), next: "-" }
+      : { type: "urgent_messages", messages: acknowledged },
+  );
+  client.startAsMember();
+  expect(client.state.attention.urgent).toHaveLength(2000);
+  client.submitText("/pages", "n1");
+  expect(client.lobby.note?.text).toContain("and 1970 more");
+  client.submitText("/pages db1999", "n2");
+  expect(client.lobby.note?.text).toBe("Acknowledged by cy: db1999 is down (bob in lobby)");
+  client.submitText("/resolve db1999", "n3");
+  expect(only("urgent", client.takeSent())).toMatchObject([{ id: "bob.1999", on: false }]);
+});

@@ -1,4 +1,4 @@
-/** Keeps the urgent messages of the last day, and alerts the user at each round of one that names them. */
+/** Keeps the unresolved urgent messages and some resolved ones, and alerts the user at each round of one that names them. */
 import type { Frame } from "../../protocol/frames";
 import type { UrgentMessage } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
@@ -7,8 +7,8 @@ import type { UpdateContext } from "../model/updateContext";
 import { isSilenced } from "./alertRules";
 import { isIgnored } from "./ignoring";
 
-/** A tab that stays open for weeks keeps only so many. */
-const URGENT_KEPT = 500;
+/** A tab that stays open for weeks keeps only so many resolved ones. */
+const RESOLVED_KEPT = 500;
 
 /** The node decides that, but does not know whom a guest ignores. */
 export function awaitsUser(state: State, message: UrgentMessage): boolean {
@@ -25,6 +25,16 @@ export function waitingUrgent(state: State): UrgentMessage[] {
 
 export function isWaiting({ state }: UrgentMessage): boolean {
   return state === "open" || state === "unanswered";
+}
+
+export function isUnresolved({ state }: UrgentMessage): boolean {
+  return state !== "resolved";
+}
+
+/** Returns the labels by which the headline tells a firing alert from its siblings, such as the host. */
+export function labelsOf({ headline, text }: UrgentMessage): string | undefined {
+  const [beforeState = "", ...rest] = (headline ?? text).split(" · 🔥");
+  return rest.length > 0 ? beforeState.split(" · ").slice(1).pop() : undefined;
 }
 
 /** Returns the words by which the banner or a confirmation names the page. */
@@ -56,37 +66,42 @@ export function authorOf({ id }: UrgentMessage): string {
 }
 
 export function requestUrgentMessages(context: UpdateContext): void {
-  context.ask({ type: "urgent_messages" }, (answer, { state: { attention } }) => {
-    // A message may have been deleted, or the user taken out of its room, while the web app had no connection.
-    if (answer?.type === "urgent_messages")
-      attention.urgent = attention.urgent.filter(({ id }) =>
-        answer.messages.some((listed) => listed.id === id),
-      );
+  requestList(context, {});
+}
+
+/** The first answer has the pages for the user, and the others follow in the background. */
+function requestList(context: UpdateContext, cursor: { after?: string }): void {
+  context.ask({ type: "urgent_messages", ...cursor }, (answer, context) => {
+    const isFirst = cursor.after === undefined;
+    if (answer?.type === "error" && !isFirst)
+      context.showToast("Some pages are missing from the list. Reload to see them.", "warn");
+    if (answer?.type !== "urgent_messages") return;
+    const { attention } = context.state;
+    // The other messages have ended, are no longer the user's to see, or come in a further answer.
+    const listed = new Set(answer.messages.map(({ id }) => id));
+    if (isFirst) attention.urgent = attention.urgent.filter(({ id }) => listed.has(id));
+    const after = answer.next;
+    if (after !== undefined) context.inBackground((later) => requestList(later, { after }));
   });
 }
 
 export function onUrgentMessages(context: UpdateContext, { messages }: Frame<"urgent_messages">): void {
   const { state } = context;
+  const all = new Map(state.attention.urgent.map((message) => [message.id, message]));
+  const [shown] = waitingUrgent(state);
   let due: UrgentMessage | undefined;
   for (const message of messages) {
-    const known = state.attention.urgent.find(({ id }) => id === message.id);
+    const known = all.get(message.id);
     // The rounds of the shown page stand for those of all others.
     const isNews =
-      known?.state !== "open" ||
-      known.alert === "none" ||
-      (message.round > known.round && waitingUrgent(state)[0] === known);
+      known?.state !== "open" || known.alert === "none" || (message.round > known.round && shown === known);
     if (isNews && awaitsUser(state, message) && message.alert !== "show") due = message;
-    const all = [...state.attention.urgent.filter((other) => other !== known), message];
-    if (all.length > URGENT_KEPT)
-      all.splice(
-        Math.max(
-          0,
-          all.findIndex((one) => !isWaiting(one)),
-        ),
-        1,
-      );
-    state.attention.urgent = all;
+    all.delete(message.id);
+    all.set(message.id, message);
   }
+  const resolved = [...all.values()].filter((message) => !isUnresolved(message));
+  for (const { id } of resolved.slice(0, -RESOLVED_KEPT)) all.delete(id);
+  state.attention.urgent = [...all.values()];
   if (due) alert(context, due);
 }
 
@@ -98,13 +113,15 @@ function alert(context: UpdateContext, message: UrgentMessage): void {
   context.addEffect({ type: "play_sound", isUrgent: true });
   if (state.notify !== "on") return;
   const others = waitingUrgent(state).length - 1;
+  // An alert's labels stand far down in its text.
+  const text = labelsOf(message) ? pageName(message) : sanitizeLine(message.text);
   context.addEffect({
     type: "notify",
     // Pushed pages have the same tag, and no ordinary notification may replace one.
     tag: "urgent",
     room: message.room,
     title: `Urgent from ${sanitizeLine(message.from)}`,
-    body: sanitizeLine(message.text) + (others > 0 ? `\nand ${others} more` : ""),
+    body: text + (others > 0 ? `\nand ${others} more` : ""),
     isUrgent: true,
   });
 }

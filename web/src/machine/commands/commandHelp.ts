@@ -83,7 +83,12 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
       ["me", "TEXT", "say what you are doing, in italics"],
       ["urgent", "TEXT", "page the mentioned people until one acknowledges"],
       ["ack", "[WORDS|all]", "acknowledge the page that is shown, the one with these words, or all"],
-      ["resolve", "[WORDS]", "resolve your newest open page, or the one with these words"],
+      [
+        "resolve",
+        "[WORDS]",
+        "resolve the page that you have sent or acknowledged, or the one with these words",
+      ],
+      ["pages", "[WORDS]", "list the open and the acknowledged pages"],
       [
         "oncall",
         "",

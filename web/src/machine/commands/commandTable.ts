@@ -41,7 +41,7 @@ import {
   topic,
   whoami,
 } from "./basicCommands";
-import { acknowledge, group, onCall, resolve, urgent } from "./urgentCommands";
+import { acknowledge, group, onCall, pages, resolve, urgent } from "./urgentCommands";
 import type { RunCommand } from "./commandParts";
 import { lost } from "./lostCommand";
 import {
@@ -165,6 +165,7 @@ export const COMMANDS = [
   command(["urgent"], ANY, urgent),
   command(["ack"], ANY, acknowledge),
   command(["resolve"], ANY, resolve),
+  command(["pages"], ANY, pages),
   command(["oncall"], 0, onCall),
   command(["resend"], 0, onFailed(retryEntry)),
   command(["discard"], 0, onFailed(discardEntry)),

@@ -1,8 +1,8 @@
 /** The slash commands for urgent messages and groups. */
 import { findShownMessage } from "../messages/composer";
 import { isAdministrator } from "../people/personActions";
-import { choosePage, refusalText } from "../attention/pageChoice";
-import { authorOf, isWaiting, pageName, waitingUrgent } from "../attention/urgent";
+import { choosePage, listPages, refusalText } from "../attention/pageChoice";
+import { authorOf, isUnresolved, pageName, waitingUrgent } from "../attention/urgent";
 import { goToNewest } from "../messages/history";
 import { acknowledgeAll, addToOutbox } from "../messages/outbox";
 import type { ComposerNote, Room } from "../model/state";
@@ -57,7 +57,7 @@ export function acknowledge(
   const isAll = argument.toLowerCase() === "all";
   let meant = own;
   if (argument !== "" && !isAll) {
-    const choice = choosePage(argument, own, known);
+    const choice = choosePage("ack", argument, own, known);
     if (!("page" in choice)) return warningNote(refusalText(choice));
     if (!waiting.includes(choice.page) && !choice.page.may_acknowledge)
       return warningNote(`This page does not wait for you: ${pageName(choice.page)}`);
@@ -79,16 +79,21 @@ export function onCall(context: UpdateContext): null {
 
 export function resolve(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   const { attention, me } = context.state;
-  const own = attention.urgent.filter((message) => isWaiting(message) && authorOf(message) === me?.uid);
-  let [page] = own.sort((a, b) => b.since - a.since);
-  if (argument !== "") {
-    const choice = choosePage(argument, own, attention.urgent);
-    if (!("page" in choice)) return warningNote(refusalText(choice));
-    page = choice.page;
-  }
-  if (!page) return warningNote("You have no open page.");
+  const own = attention.urgent.filter(
+    (page) => isUnresolved(page) && me && [authorOf(page), page.acknowledged_by?.uid].includes(me.uid),
+  );
+  const choice = choosePage("resolve", argument, own, attention.urgent);
+  if (!("page" in choice)) return warningNote(refusalText(choice));
+  const { page } = choice;
   requestWithToast(context, { type: "urgent", id: page.id, on: false }, `Resolved: ${pageName(page)}`);
   return null;
+}
+
+export function pages(context: UpdateContext, _room: Room, argument: string): ComposerNote {
+  const lines = listPages(argument, context.state.attention.urgent);
+  if (lines.length > 0) return infoNote(lines.join("\n"));
+  if (argument !== "") return warningNote("No open or acknowledged page has these words.");
+  return infoNote("No page is open or acknowledged.");
 }
 
 export function group(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {

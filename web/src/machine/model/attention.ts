@@ -22,7 +22,7 @@ export interface AttentionState {
   /** The newest messages that have alerted. A thread's state tells only the time of its last reply. */
   alerted: { room: string; ts: number }[];
   groups: Group[];
-  /** The urgent messages of the last day. */
+  /** The unresolved urgent messages, and some resolved ones. */
   urgent: UrgentMessage[];
   /** How many acknowledgements the node has taken since the last toast about them. */
   acknowledgedCount: number;

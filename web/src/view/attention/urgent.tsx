@@ -24,13 +24,21 @@ import { joinNames } from "../parts/noticeText";
 
 export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
   const { state, run } = useChat();
+  const taker = () => {
+    const person = props.urgent.acknowledged_by;
+    return sanitizeLine(state.directory.markedName(person?.name ?? "somebody", person?.uid));
+  };
+  // A node of the previous release does not say who may resolve a page.
+  const mayResolve = () =>
+    props.urgent.may_resolve ??
+    (isWaiting(props.urgent) && (authorOf(props.urgent) === state.me?.uid || isAdministrator(state.rank)));
   const text = () =>
     ({
       open: isAcknowledging(state, props.urgent)
         ? "sending your acknowledgement"
         : `waiting for ${joinNames(props.urgent.people.map(({ name, uid }) => state.directory.markedName(name, uid)))}`,
-      acknowledged: `${sanitizeLine(state.directory.markedName(props.urgent.acknowledged_by?.name ?? "somebody", props.urgent.acknowledged_by?.uid))} has acknowledged it`,
-      resolved: "resolved",
+      acknowledged: `${taker()} has acknowledged it`,
+      resolved: props.urgent.acknowledged_by ? `resolved after ${taker()} had acknowledged it` : "resolved",
       unanswered: "nobody has acknowledged it",
     })[props.urgent.state];
   return (
@@ -42,11 +50,7 @@ export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
           Acknowledge
         </button>{" "}
       </Show>
-      <Show
-        when={
-          isWaiting(props.urgent) && (authorOf(props.urgent) === state.me?.uid || isAdministrator(state.rank))
-        }
-      >
+      <Show when={mayResolve()}>
         <button
           class="text-button"
           onClick={() => run(requestWithToast, { type: "urgent", id: props.urgent.id, on: false })}
