@@ -17,6 +17,7 @@ const GATED: &[(&str, &str, &str)] = &[
     ("access", "jobs/access.rs", ALL_FACTS),
     ("account reminders", "jobs/health/reminders.rs", CAUGHT_UP),
     ("alarm messages", "jobs/health/owners.rs", CAUGHT_UP),
+    ("alerts", "features/paging/alerts/job.rs", CAUGHT_UP),
     ("crash notice", "jobs/health/owners.rs", CAUGHT_UP),
     ("files", "jobs/files.rs", ALL_FACTS),
     ("heartbeats", "features/paging/heartbeats.rs", CAUGHT_UP),

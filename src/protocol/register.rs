@@ -4,6 +4,7 @@
 //! A node rejects a frame with a kind of row that it does not know, so a register travels and is stored as rows of a read
 //! marker. Such a row is a number, of which the greater wins. Only this module knows the encoding.
 
+pub mod alerts;
 mod message_marks;
 mod monitoring;
 mod notifications;
@@ -16,7 +17,7 @@ pub use self::message_marks::{
     Broadcast, FOLLOWER_PREFIX, FollowingSince, MarkKind, MarkName, MarkTimes, MessageKey,
     PagedRounds, ReadAlone, SavedMarks, ThreadMarks,
 };
-pub use self::monitoring::{AlertGroup, LastBeat, RecordedAlert};
+pub use self::monitoring::LastBeat;
 pub use self::notifications::{Preference, RoomFlag, Sent, Stamped};
 use self::notifications::{ROOM_FLAGS_PREFIX, first_room};
 pub use self::unread_marks::UnreadMarks;

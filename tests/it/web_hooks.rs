@@ -285,8 +285,6 @@ async fn an_alert_is_one_message_that_tells_its_end() {
     setup.post(&[], "that was all").await;
     let said = alice.next("new_message").await;
     assert!(said["text"].as_str().unwrap().contains("firing"), "{said}");
-    let repeated = alice.next("message_update").await;
-    assert_eq!(repeated["text"], said["text"]);
     let change = alice.next("message_update").await;
     assert_eq!(change["id"], said["id"]);
     let text = change["text"].as_str().unwrap();

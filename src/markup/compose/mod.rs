@@ -13,6 +13,21 @@ use super::links;
 /// Fewest backticks around a code block.
 const FENCE_TICKS_MIN: usize = 3;
 
+/// Returns a text of at most `chars_max` characters, followed by `…` if it was longer.
+pub fn shortened(text: &str, chars_max: usize) -> String {
+    let text = text.trim();
+    match text.char_indices().nth(chars_max) {
+        Some((end, _)) => format!("{}…", text[..end].trim_end()),
+        None => text.to_owned(),
+    }
+}
+
+/// Returns a shortened text on one line.
+pub fn short(text: &str, chars_max: usize) -> Styled {
+    let text = shortened(text, chars_max);
+    Styled::plain(&text.split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
 /// Paragraphs and blocks, in their order.
 #[derive(Default)]
 pub struct Document {

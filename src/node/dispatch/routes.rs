@@ -169,9 +169,9 @@ routes! {
     Acknowledge => member paging::acknowledging::acknowledge,
     Unpageable => member paging::monitoring::unpageable,
     ReportAlerts => member paging::monitoring::report_alerts,
-    OpenAlerts => member paging::monitoring::open_alerts,
-    RecordAlerts => member paging::monitoring::record_alerts,
-    EndAlerts => member paging::monitoring::end_alerts,
+    OpenAlerts => member paging::previous_release::open_alerts,
+    RecordAlerts => member paging::previous_release::record_alerts,
+    EndAlerts => member paging::previous_release::end_alerts,
     Alive => member paging::monitoring::alive,
 
     // The user's account

@@ -422,6 +422,7 @@ impl NodeHandle {
         let news = self.shared.store.merge_soft(rows).await?;
         self.shared.take_preferences(&news);
         self.shared.show_marks(&news);
+        self.shared.paging().take_rows(&news);
         self.shared.show_broadcasts(&news).await;
         let now = self.shared.now();
         let mut read: BTreeMap<(&Uid, &RoomKey), VersionVector> = BTreeMap::new();

@@ -167,6 +167,7 @@ impl Shared {
         self.announce_team(facts);
         self.announce_room_states(facts);
         self.announce_externals(facts);
+        self.paging().take_facts(facts);
         let concerns_others = |change: &Change| {
             matches!(
                 change,

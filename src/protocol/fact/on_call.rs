@@ -108,7 +108,7 @@ pub struct PageCause {
     /// It rings until it is acknowledged or resolved. Pages of the releases before 0.8.0 stopped after an hour.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub rings_on: bool,
-    /// The group of the alerts that it is about, as in [`AlertGroup::key`](crate::register::AlertGroup::key).
+    /// The group of the alerts that it is about, as in [`AlertGroup::key`](crate::register::alerts::AlertGroup::key).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alerts: Option<crate::requests::AlertKey>,
 }

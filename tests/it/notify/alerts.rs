@@ -2,8 +2,8 @@
 
 use serde_json::json;
 
+use super::go_away;
 use super::on_call_team::{Team, firing, is_told, report, resolved};
-use super::{go_away, sign_in};
 use crate::cluster::wait_until;
 use crate::people_support::accepted;
 use crate::web_hooks::texts;
@@ -11,18 +11,14 @@ use crate::web_hooks::texts;
 const REAL_ROUND_MS: u32 = 300_000;
 
 #[tokio::test]
-async fn an_unanswered_alert_tells_the_owner_stays_in_sight_and_pages_again_at_its_next_report() {
+async fn an_unanswered_alert_tells_the_owner_and_keeps_its_page_at_its_next_report() {
     let mut team = Team::start(150).await;
     team.page(&[firing("db1", 0)]).await;
     is_told(&mut team.olga, "Nobody has acknowledged a page of `alerts`").await;
-    let list = accepted(&mut team.ann, json!({"type": "urgent_messages"})).await;
-    assert_eq!(list["messages"][0]["alert"], "show");
-    assert_eq!(team.states().await, ["unanswered"]);
-
     team.page(&[firing("db1", 0)]).await;
-    team.wait_for_states(&["resolved", "unanswered"]).await;
+    assert_eq!(team.states().await, ["open"]);
     team.page(&[resolved("db1", 0)]).await;
-    assert_eq!(team.states().await, ["resolved"; 2]);
+    assert_eq!(team.states().await, ["resolved"]);
 }
 
 #[tokio::test]
@@ -91,27 +87,50 @@ async fn a_page_ends_with_its_critical_alert_although_a_warning_goes_on() {
 }
 
 #[tokio::test]
-async fn alerts_that_could_not_page_share_one_message_which_pages_at_a_later_report() {
+async fn alerts_that_cannot_page_share_one_alarm_and_page_without_a_report_once_they_can() {
     let mut team = Team::start(REAL_ROUND_MS).await;
     let alerts = [firing("db1", 0), firing("db2", 1)];
     for count in [1, 2, 2] {
         team.post("?urgent=dba", report(&alerts[..count])).await;
     }
+    let mut alarms =
+        async || accepted(&mut team.olga, json!({"type": "health"})).await["alarms"].to_string();
+    wait_until("the alarm counts both", async || {
+        alarms()
+            .await
+            .contains("2 alerts of alerts have paged nobody")
+    })
+    .await;
+
     team.run("group set dba bo");
-    team.post("?urgent=dba", report(&alerts)).await;
-    assert_eq!(team.states().await, ["open"]);
-    let story = texts(&mut team.olga).await;
-    assert_eq!(
-        story.iter().filter(|it| it.contains("NodeDown")).count(),
-        2,
-        "{story:?}"
+    team.wait_for_states(&["open"; 2]).await;
+    let mut alarms =
+        async || accepted(&mut team.olga, json!({"type": "health"})).await["alarms"].to_string();
+    wait_until("the alarm ends", async || {
+        !alarms().await.contains("paged nobody")
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn each_url_of_an_app_pages_its_people_and_copies_of_a_report_page_once() {
+    let mut team = Team::start(REAL_ROUND_MS).await;
+    let post = |query| team.post(query, report(&[firing("db1", 0)]));
+    tokio::join!(
+        post("?urgent=ann"),
+        post("?urgent=ann"),
+        post("?urgent=bo"),
+        post("")
     );
+    assert_eq!(team.states().await, ["open"; 2]);
+    team.post("", report(&[resolved("db1", 0)])).await;
+    assert_eq!(team.states().await, ["resolved"; 2]);
 }
 
 #[tokio::test]
 async fn seventy_past_pages_block_no_new_one_and_all_open_pages_share_a_notification() {
     let mut team = Team::start(REAL_ROUND_MS).await;
-    // The start stays the same, so each message needs the next number.
+    // The start stays the same, so only the generation tells the messages apart.
     for _ in 0..70 {
         team.page(&[firing("flapping", 0)]).await;
         team.page(&[resolved("flapping", 0)]).await;
@@ -130,38 +149,6 @@ async fn seventy_past_pages_block_no_new_one_and_all_open_pages_share_a_notifica
         .text
         .ends_with("and 2 more")
     {}
-}
-
-#[tokio::test]
-async fn the_open_message_of_a_bridge_of_0_5_0_neither_pages_twice_nor_stays_open() {
-    let mut team = Team::start(REAL_ROUND_MS).await;
-    let alert = firing("db1", 0);
-    let hash = |parts: &[&[u8]]| {
-        let all = [&[team.token.as_bytes()], parts].concat();
-        blake3::hash(&Vec::from_iter(
-            all.iter()
-                .flat_map(|it| [&(it.len() as u64).to_le_bytes(), *it].concat()),
-        ))
-    };
-    let identity = json!([
-        blake3::hash(b"nodes").to_hex().as_str(),
-        alert["labels"],
-        1_772_359_200_000_u64
-    ]);
-    let key = hash(&[blake3::hash(identity.to_string().as_bytes()).as_bytes()]);
-    let nonce = &hash(&[b"message", key.as_bytes(), &[0]]).to_hex()[..24];
-    let mut old_bridge = sign_in(&team.chat.node, json!({"token": team.token})).await;
-    let sent = accepted(
-        &mut old_bridge,
-        json!({"type": "send", "room": "ops", "text": "@oncall firing", "nonce": nonce}),
-    )
-    .await;
-    accepted(&mut old_bridge, json!({"type": "urgent", "id": sent["id"]})).await;
-
-    team.page(&[alert]).await;
-    assert_eq!(team.states().await, ["open"]);
-    team.page(&[resolved("db1", 0)]).await;
-    assert_eq!(team.states().await, ["resolved"]);
 }
 
 #[tokio::test]

@@ -89,12 +89,22 @@ impl AccountStore {
         let Some(store) = store.filter(|_| loaded.is_none() && !stubs.is_empty()) else {
             return Ok(loaded);
         };
-        let mut facts = store.read(move |reader| reload(reader, stubs)).await?;
-        facts.retain(|fact| urgent_change(fact).is_some_and(|(other, _)| other == id));
-        Ok(Urgent::new(
-            id,
-            facts.iter().map(|fact| (fact.ts, &fact.changes[0])),
-        ))
+        let id = id.clone();
+        store
+            .read(move |reader| reload_urgent(reader, &id, stubs))
+            .await
+    }
+
+    /// Like [`AccountStore::urgent`], for a caller that is reading the store.
+    pub(crate) fn urgent_in(
+        &self,
+        reader: &Reader,
+        id: &MessageId,
+    ) -> Result<Option<Urgent>, StoreError> {
+        match self.look(|accounts| accounts.urgent.get(id).cloned()) {
+            None => reload_urgent(reader, id, self.stubs_of(id)),
+            loaded => Ok(loaded),
+        }
     }
 
     /// Returns whether [`AccountStore::missing_from`] has to wait for the disk.
@@ -144,6 +154,19 @@ fn reload(reader: &Reader, mut facts: Vec<Arc<Fact>>) -> Result<Vec<Arc<Fact>>, 
         Arc::make_mut(fact).changes = reader.fact(&fact.origin, fact.seq)?.changes;
     }
     Ok(facts)
+}
+
+fn reload_urgent(
+    reader: &Reader,
+    id: &MessageId,
+    stubs: Vec<Arc<Fact>>,
+) -> Result<Option<Urgent>, StoreError> {
+    let mut facts = reload(reader, stubs)?;
+    facts.retain(|fact| urgent_change(fact).is_some_and(|(other, _)| other == id));
+    Ok(Urgent::new(
+        id,
+        facts.iter().map(|fact| (fact.ts, &fact.changes[0])),
+    ))
 }
 
 /// For a fact that is only about an urgent message, returns the message, and whether the fact resolves it.

@@ -200,6 +200,15 @@ impl Accounts {
         seen.map(|(app, _)| app.clone()).collect()
     }
 
+    /// Returns the names of the bots among those apps.
+    pub(crate) fn bots_seen_by(&self, uid: &Uid) -> Vec<String> {
+        let apps = self.apps_seen_by(uid);
+        apps.iter()
+            .filter(|app| self.is_bot(app))
+            .map(|app| self.name_of(app))
+            .collect()
+    }
+
     pub(crate) fn settings(&self, uid: &Uid) -> PersonalSettings {
         self.settings.get(uid).cloned().unwrap_or_default()
     }

@@ -11,6 +11,7 @@ use chat_markup::fold_name;
 use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::fact::on_call::{Expectation, ScheduleChange, ScheduleEdit};
 use chat_protocol::fact::{Author, Change, Fact};
+use chat_protocol::register::alerts::AlertGroup;
 use chat_protocol::{MessageId, RoomKey, Ts, Uid};
 
 use super::Accounts;
@@ -272,6 +273,13 @@ impl Urgent {
         self.cause.rings_on || self.cause.alerts.is_some() || self.cause.overdue.is_some()
     }
 
+    pub(crate) fn alert_group(&self) -> Option<AlertGroup> {
+        Some(AlertGroup {
+            key: self.cause.alerts.clone()?,
+            room: self.room.clone(),
+        })
+    }
+
     pub(crate) fn is_resolved(&self) -> bool {
         self.resolved_at.is_some()
     }
@@ -316,6 +324,21 @@ impl UrgentMessages {
             .0
             .range::<str, _>((Included(first.as_str()), Excluded(end.as_str())));
         own.map(|(_, urgent)| urgent)
+    }
+
+    pub(crate) fn about_alerts<'a>(
+        &'a self,
+        group: &'a AlertGroup,
+    ) -> impl Iterator<Item = &'a Urgent> {
+        let all = self.0.values();
+        all.filter(|urgent| {
+            urgent.cause.alerts.as_ref() == Some(&group.key) && urgent.room == group.room
+        })
+    }
+
+    pub(crate) fn unresolved_alert_groups(&self) -> impl Iterator<Item = AlertGroup> {
+        let unresolved = self.0.values().filter(|urgent| !urgent.is_resolved());
+        unresolved.filter_map(Urgent::alert_group)
     }
 
     /// Returns the unresolved messages about overdue heartbeats, of any age.

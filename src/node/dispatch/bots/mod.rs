@@ -105,13 +105,10 @@ pub(super) async fn names(
     context: &RequestContext,
     _: request::Bots,
 ) -> Result<answer::Bots, Refusal> {
-    let names = context.shared.accounts.look(|accounts| {
-        let apps = accounts.apps_seen_by(&context.user.uid);
-        apps.iter()
-            .filter(|app| accounts.is_bot(app))
-            .map(|app| accounts.name_of(app))
-            .collect()
-    });
+    let names = context
+        .shared
+        .accounts
+        .look(|accounts| accounts.bots_seen_by(&context.user.uid));
     Ok(answer::Bots { names })
 }
 

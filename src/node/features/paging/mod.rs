@@ -5,6 +5,7 @@
 //!
 //! | folder | job |
 //! |---|---|
+//! | `alerts` | what monitors report, and the messages and pages that follow from it |
 //! | `pages` | the state of a page, whom it reaches, and the facts that begin and end it |
 //! | `ringing` | the job that repeats open pages on devices, and tells of unanswered ones |
 //! | `on_call` | who is on call, escalation, and handovers |
@@ -14,6 +15,7 @@
 //! The rest of the node uses only this file. `accounts/facts/paging.rs` folds the facts, and `notify` talks to the devices.
 
 mod admin;
+mod alerts;
 mod heartbeats;
 mod on_call;
 mod pages;
@@ -26,15 +28,19 @@ use std::sync::{Arc, Mutex};
 use chat_common::lock::lock;
 use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::fact::targets::{Target, TargetId};
+use chat_protocol::fact::{Change, Fact};
 use chat_protocol::health::{Alarm, PagingNews};
+use chat_protocol::register::alerts::AlertGroup;
+use chat_protocol::soft::SoftRow;
 use chat_protocol::{MessageId, Refusal, RoomKey, Ts, Uid};
 
 pub(crate) use self::admin::fields::{DAY_S, DAYS_DEFAULT, ESCALATE_DEFAULT_S, duration_text};
 pub(crate) use self::admin::{expectations, heartbeat_list, rotations, shifts};
+use self::alerts::AlertState;
 pub(crate) use self::on_call::{Roster, empty_groups, hours};
-use self::pages::rejected_pages::RejectedPages;
+use self::pages::unpaged::Unpaged;
 pub(crate) use self::requests::button::press_button;
-pub(crate) use self::requests::{acknowledging, listing, messages, monitoring};
+pub(crate) use self::requests::{acknowledging, listing, messages, monitoring, previous_release};
 pub(crate) use self::ringing::is_unanswered_reply;
 use self::ringing::pager::Pager;
 use crate::accounts::facts::Urgent;
@@ -50,18 +56,32 @@ pub(crate) struct Paging<'a> {
 }
 
 /// All of it can be lost in a restart.
-#[derive(Default)]
 pub(crate) struct PagingState {
     pager: Mutex<Pager>,
     /// A task holds it from reading whether a message is a page until it has made it one, or resolved it.
     beginning: tokio::sync::Mutex<()>,
     /// For each app that is over a limit, the refusal and the steady time until which it holds.
     recent_refusals: Mutex<HashMap<Uid, (Ts, Refusal)>>,
-    rejected_pages: RejectedPages,
+    unpaged: Mutex<Unpaged>,
+    alerts: AlertState,
+}
+
+impl PagingState {
+    /// `rate` is that of an app's writes.
+    pub(crate) fn new(rate: u32) -> PagingState {
+        PagingState {
+            pager: Mutex::default(),
+            beginning: Default::default(),
+            recent_refusals: Mutex::default(),
+            unpaged: Mutex::default(),
+            alerts: AlertState::new(rate),
+        }
+    }
 }
 
 pub(crate) fn start_jobs(shared: &Arc<Shared>) {
     start_job(shared, "paging", ringing::run);
+    start_job(shared, "alerts", alerts::job::run);
     start_job(shared, "on call", on_call::jobs::run);
     start_job(shared, "moved shifts", on_call::jobs::moved_shifts::run);
     start_job(shared, "heartbeats", heartbeats::run);
@@ -94,9 +114,32 @@ impl<'a> Paging<'a> {
         lock(&self.state.pager).hear(news, now);
     }
 
+    /// Takes the rows that another node has changed.
+    pub(crate) fn take_rows(&self, rows: &[SoftRow]) {
+        self.look_at_alerts(rows.iter().filter_map(AlertGroup::of_row));
+    }
+
+    /// Takes new facts. Those of other nodes may begin or resolve the pages of alerts.
+    pub(crate) fn take_facts(&self, facts: &[Arc<Fact>]) {
+        let own = self.shared.store.origin();
+        let changes = facts
+            .iter()
+            .filter(|fact| fact.origin != own)
+            .flat_map(|fact| &fact.changes);
+        self.look_at_alerts(changes.filter_map(|change| {
+            match change {
+                Change::Urgent { id, .. } | Change::UrgentResolved { id } => self
+                    .shared
+                    .accounts
+                    .look(|accounts| accounts.urgent.get(id)?.alert_group()),
+                _ => None,
+            }
+        }));
+    }
+
     /// Returns the alarms about messages of apps that could not page.
     pub(crate) fn alarms(&self) -> Vec<Alarm> {
-        self.state.rejected_pages.alarms()
+        self.unpaged_alarms()
     }
 
     pub(crate) fn roster(&self, group: &str) -> Roster {

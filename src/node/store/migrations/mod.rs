@@ -46,6 +46,7 @@ const STEPS: &[Step] = &[
     Step::Code(step5_fact_checksums::run),
     Step::Code(step6_first_wipe::run),
     Step::Sql(include_str!("step7_format_9.sql")),
+    Step::Sql(include_str!("step8_firing_alerts.sql")),
 ];
 
 /// Runs the steps that the log has not had.

@@ -11,7 +11,7 @@ pub(super) mod monitors;
 pub(super) mod pagerduty;
 
 use axum::http::HeaderMap;
-use chat_markup::compose::{Document, Styled};
+use chat_markup::compose::{Document, Styled, short, shortened};
 use chat_markup::{convert_guarding_bots, without_bot_mentions};
 use chat_protocol::ErrorCode;
 use chat_protocol::outgoing_text::messages;
@@ -193,21 +193,6 @@ fn broken_json(body: &str) -> String {
     let mut document = Document::from(Styled::plain("This is not valid JSON:"));
     document.code(&shortened(body, BROKEN_JSON_CHARS_MAX));
     document.into_markdown()
-}
-
-/// Returns a text of at most `chars_max` characters, followed by `…` if it was longer.
-fn shortened(text: &str, chars_max: usize) -> String {
-    let text = text.trim();
-    match text.char_indices().nth(chars_max) {
-        Some((end, _)) => format!("{}…", text[..end].trim_end()),
-        None => text.to_owned(),
-    }
-}
-
-/// Returns a shortened text on one line.
-pub(super) fn short(text: &str, chars_max: usize) -> Styled {
-    let text = shortened(text, chars_max);
-    Styled::plain(&text.split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
 /// Returns the string at this JSON pointer; empty if there is none.

@@ -28,6 +28,10 @@ impl Paging<'_> {
             format!("{which} has paged nobody: {why}"),
         )
         .about(format!("message {hash}"));
+        self.with_link_to(alarm, id, room)
+    }
+
+    pub(super) fn with_link_to(&self, alarm: Alarm, id: &MessageId, room: &RoomKey) -> Alarm {
         // A link has the author's id, and so would tell administrators who writes in a private room.
         if self.shared.is_public(room) {
             alarm.with_link(self.shared.link_to(id))

@@ -6,8 +6,8 @@ mod changes;
 pub(crate) mod devices;
 pub(crate) mod forgotten_alerts;
 mod inherited_wait;
-pub(super) mod rejected_pages;
 mod responders;
+pub(super) mod unpaged;
 
 use chat_common::lock::lock;
 use chat_markup::{excerpt, headline};
@@ -89,7 +89,7 @@ impl Paging<'_> {
         self.shared.store.read(read).await
     }
 
-    fn urgent_state(
+    pub(in crate::features::paging) fn urgent_state(
         &self,
         reader: &Reader,
         mut urgent: Urgent,

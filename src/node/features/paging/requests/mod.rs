@@ -5,3 +5,4 @@ pub(crate) mod button;
 pub(crate) mod listing;
 pub(crate) mod messages;
 pub(crate) mod monitoring;
+pub(crate) mod previous_release;

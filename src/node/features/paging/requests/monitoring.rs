@@ -1,172 +1,89 @@
-//! The requests by which a bridge follows a monitoring system: its open alerts, and its heartbeats.
+//! The requests by which a bridge follows a monitoring system: its reports of alerts, and its heartbeats.
+
+use std::sync::Arc;
 
 use chat_common::lock::lock;
-use chat_protocol::cutting::cut_to_one_message;
-use chat_protocol::register::{AlertGroup, Register};
-use chat_protocol::requests::{AlertKey, AlertMessage, RECORDED_ALERTS_MAX, Urgency};
-use chat_protocol::{
-    Body, MessageId, Nonce, Refusal, RoomRef, Text, Ts, UserName, answer, request,
-};
+use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
+use chat_protocol::paging::report::Report;
+use chat_protocol::register::Register;
+use chat_protocol::register::alerts::AlertGroup;
+use chat_protocol::requests::StoredReport;
+use chat_protocol::{Refusal, RoomKey, Ts, answer, request};
 
-use super::messages::{self, forbidden};
+use super::messages::forbidden;
 use crate::clock::AGREEMENT_US;
 use crate::dispatch::{RequestContext, RequestError};
+use crate::features::paging::alerts::GroupOfApp;
 use crate::features::paging::pages::beginning::PEOPLE_MAX;
-use crate::store::{NewEvent, Reader, StoreError};
 
-/// Maximum alerts in `open_alerts`, the newest. They fit into a frame, and are more than a report can list.
-const LISTED_ALERTS_MAX: usize = 6_000;
-
-pub(crate) async fn open_alerts(
+pub(crate) async fn report_alerts(
     context: &RequestContext,
-    asked: request::OpenAlerts,
-) -> Result<answer::OpenAlerts, RequestError> {
+    part: request::ReportAlerts,
+) -> Result<answer::Reported, RequestError> {
     let shared = &context.shared;
-    let group = alert_group(context, &asked.room, &asked.group)?;
-    let app = context.user.uid.clone();
-    let read = move |reader: &Reader| {
-        let mut found = Vec::new();
-        for (nonce, alerts) in reader.open_alerts(&group)? {
-            found.extend(
-                reader
-                    .readable_message(&MessageId::new(&app, &nonce))?
-                    .map(|message| (message, alerts)),
-            );
-        }
-        found.sort_by_key(|(message, _)| message.ts);
-        Ok(found)
-    };
-    let seconds_since = |time: Ts| (shared.now().0 - time.0) / 1_000_000;
-    let mut messages = Vec::new();
-    let mut unresolved = Vec::new();
-    let mut count = 0;
-    for (message, alerts) in shared.store.read(read).await?.into_iter().rev() {
-        count += alerts.len();
-        if count > LISTED_ALERTS_MAX {
-            break;
-        }
-        let urgent = shared.accounts.urgent(&message.id).await?;
-        let is_over = message.deleted || urgent.as_ref().is_some_and(|urgent| urgent.is_resolved());
-        unresolved.extend(urgent.filter(|_| !is_over));
-        messages.push(AlertMessage {
-            nonce: message.nonce,
-            alerts,
-            urgency: is_over.then_some(Urgency::Resolved),
-            age_s: Some(seconds_since(message.ts)),
-            unchanged_s: Some(seconds_since(message.edited.unwrap_or(message.ts))),
-        });
-    }
-    messages.reverse();
-    for page in shared.paging().urgent_states(unresolved).await? {
-        let nonce = page.urgent.id.nonce();
-        if let Some(message) = messages.iter_mut().find(|known| known.nonce == nonce) {
-            message.urgency = Some(page.state);
-        }
-    }
-    Ok(answer::OpenAlerts { messages })
-}
-
-pub(crate) async fn record_alerts(
-    context: &RequestContext,
-    asked: request::RecordAlerts,
-) -> Result<answer::Done, RequestError> {
-    if asked.alerts.len() > RECORDED_ALERTS_MAX {
-        return Err(
-            Refusal::field("alerts", format!("has more than {RECORDED_ALERTS_MAX}")).into(),
-        );
-    }
-    let rows = alert_group(context, &asked.room, &asked.group)?.rows(
-        &asked.message,
-        &asked.alerts,
-        asked.on,
+    let app = &context.user.uid;
+    check_is_app(context)?;
+    let room = shared.access().find_room(&part.room, app)?;
+    shared.access().check_may_write(app, &room)?;
+    let whole = lock(&shared.paging().state.alerts.parts).add(
+        context.user.session,
+        part,
+        shared.steady(),
     )?;
-    count_write(context, &asked.message)?;
-    context.shared.store_rows(rows).await?;
-    Ok(answer::Done {})
+    let Some(json) = whole else {
+        return Ok(answer::Reported { stored: None });
+    };
+    let report = Arc::new(parse_report(&json, shared.now())?);
+    let group = &AlertGroup::new(app, room, &report.group);
+    let bots = shared.accounts.look(|accounts| accounts.bots_seen_by(app));
+    let waiting = GroupOfApp { shared, app, group }
+        .take_report(Arc::clone(&report), bots, context.user.session)
+        .await?;
+    let names = report.urgent.iter().take(PEOPLE_MAX).cloned().collect();
+    let unpageable = unpageable_of(context, &group.room, names);
+    Ok(answer::Reported {
+        stored: Some(StoredReport {
+            waiting,
+            unpageable,
+        }),
+    })
 }
 
-/// Only the app's rate limit applies. That of a session would keep a large incident from ending within its sender's time limit.
-///
-/// # Errors
-/// `no_such_message`, if the message was deleted. Its alerts end all the same.
-pub(crate) async fn end_alerts(
-    context: &RequestContext,
-    asked: request::EndAlerts,
-) -> Result<answer::Done, RequestError> {
-    let shared = &context.shared;
-    let uid = &context.user.uid;
-    let group = alert_group(context, &asked.room, &asked.group)?;
-    let mut text = Text::parse(&asked.text)?;
-    shared.access().check_may_write(uid, &group.room)?;
-    let id = count_write(context, &asked.message)?;
-    if let Some(replacement) = asked.replace {
-        let sought = id.clone();
-        let read = move |reader: &Reader| reader.readable_message(&sought);
-        let present = shared.store.read(read).await?;
-        let replaced = present.and_then(|message| replacement.apply(&message.text?));
-        if let Some(replaced) = replaced {
-            text = Text::parse(&cut_to_one_message(replaced))?;
-        }
+fn parse_report(json: &str, now: Ts) -> Result<Report, Refusal> {
+    let mut report: Report = serde_json::from_str(json)
+        .map_err(|error| Refusal::field("json", format!("is no report: {error}")))?;
+    if report.alerts.is_empty() {
+        return Err(Refusal::field("json", "has no alerts"));
     }
-    let edit = NewEvent {
-        room: group.room.clone(),
-        uid: uid.clone(),
-        name: UserName::parse(&shared.named_user(uid).name)?,
-        nonce: asked.nonce,
-        body: Body::Edit {
-            id: id.clone(),
-            text,
-        },
-        after: None,
-    };
-    let edited = shared.store.reserve().await?.submit(edit).await;
-    if !matches!(edited, Err(StoreError::NoSuchMessage)) {
-        shared.copies(edited.as_ref().map_err(Clone::clone)?).await;
-        messages::change(
-            context,
-            request::Urgent {
-                id,
-                on: Some(false),
-                continued: Some(asked.continued),
-            },
-        )
-        .await?;
-    }
-    let sought = group.clone();
-    let mut open = shared
-        .store
-        .read(move |reader| reader.open_alerts(&sought))
-        .await?;
-    let alerts = open.remove(&asked.message).unwrap_or_default();
-    shared
-        .store_rows(group.rows(&asked.message, &alerts, false)?)
-        .await?;
-    edited?;
-    Ok(answer::Done {})
+    // A time from a wrong clock would outlast the true reports that follow.
+    report.time = report
+        .time
+        .filter(|time| (1..now.0 + CLOCK_AHEAD_MAX_US).contains(&time.0));
+    Ok(report)
 }
 
 pub(crate) async fn unpageable(
     context: &RequestContext,
     asked: request::Unpageable,
 ) -> Result<answer::Unpageable, RequestError> {
-    let shared = &context.shared;
     let room = context.authorize_room(&asked.room)?;
-    let mut names = asked.names;
     check_is_app(context)?;
-    if names.len() > PEOPLE_MAX {
+    if asked.names.len() > PEOPLE_MAX {
         return Err(Refusal::field("names", format!("has more than {PEOPLE_MAX}")).into());
     }
+    Ok(answer::Unpageable {
+        names: unpageable_of(context, &room, asked.names),
+    })
+}
+
+fn unpageable_of(context: &RequestContext, room: &RoomKey, mut names: Vec<String>) -> Vec<String> {
+    let paging = context.shared.paging();
     names.retain(|name| {
-        shared
-            .paging()
-            .first_paged(
-                &shared.paging().addressees([name.clone()]),
-                &room,
-                &context.user.uid,
-            )
+        paging
+            .first_paged(&paging.addressees([name.clone()]), room, &context.user.uid)
             .is_empty()
     });
-    Ok(answer::Unpageable { names })
+    names
 }
 
 pub(crate) async fn alive(
@@ -192,17 +109,7 @@ pub(crate) async fn alive(
     Ok(answer::Done {})
 }
 
-fn alert_group(
-    context: &RequestContext,
-    room: &RoomRef,
-    group: &AlertKey,
-) -> Result<AlertGroup, RequestError> {
-    let room = context.authorize_room(room)?;
-    check_is_app(context)?;
-    Ok(AlertGroup::new(&context.user.uid, room, group))
-}
-
-fn check_is_app(context: &RequestContext) -> Result<(), Refusal> {
+pub(super) fn check_is_app(context: &RequestContext) -> Result<(), Refusal> {
     if context
         .shared
         .accounts
@@ -212,25 +119,4 @@ fn check_is_app(context: &RequestContext) -> Result<(), Refusal> {
     } else {
         Err(forbidden("only an app reports alerts and heartbeats"))
     }
-}
-
-/// Returns the id of the message.
-fn count_write(context: &RequestContext, message: &Nonce) -> Result<MessageId, Refusal> {
-    let shared = &context.shared;
-    let user = &context.user;
-    let id = MessageId::new(&user.uid, message);
-    let now = shared.steady();
-    let write = (user.session, id.clone());
-    if !lock(&shared.app_limits).is_counted(&user.uid, &write, now) {
-        shared.check_app_rate(&user.uid)?;
-    }
-    lock(&shared.app_limits).count(&user.uid, write, now);
-    Ok(id)
-}
-
-pub(crate) async fn report_alerts(
-    _: &RequestContext,
-    _: request::ReportAlerts,
-) -> Result<answer::Reported, RequestError> {
-    Err(forbidden("this node takes no reports yet").into())
 }

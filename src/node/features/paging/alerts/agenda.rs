@@ -1,0 +1,50 @@
+//! The groups of alerts at which the job has to look, and when. It does no I/O and reads no clock.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use chat_protocol::Ts;
+use chat_protocol::register::alerts::AlertGroup;
+
+use crate::job_order::after;
+
+/// The node that has changed a group needs a moment for its other steps, and they for their way here.
+const GRACE: Duration = Duration::from_secs(1);
+
+#[derive(Default)]
+pub(super) struct Agenda(BTreeMap<AlertGroup, Entry>);
+
+#[derive(Clone, Copy)]
+struct Entry {
+    /// Groups that wait for room get it in this order.
+    since: Ts,
+    due: Ts,
+}
+
+impl Agenda {
+    pub(super) fn note_change(&mut self, group: AlertGroup, now: Ts) {
+        self.note(group, now, after(now, GRACE));
+    }
+
+    /// An earlier note of the group keeps its times.
+    pub(super) fn note(&mut self, group: AlertGroup, since: Ts, due: Ts) {
+        let entry = self.0.entry(group).or_insert(Entry { since, due });
+        entry.since = entry.since.min(since);
+        entry.due = entry.due.min(due);
+    }
+
+    /// Removes the groups whose time has come, and returns them with their `since`, the oldest first. `delay` is the
+    /// time until this node's turn, so that the nodes before it can do the work.
+    pub(super) fn take_due(&mut self, delay: Duration, now: Ts) -> Vec<(Ts, AlertGroup)> {
+        let due = self
+            .0
+            .extract_if(.., |_, entry| after(entry.due, delay) <= now);
+        let mut due = Vec::from_iter(due.map(|(group, entry)| (entry.since, group)));
+        due.sort();
+        due
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+}

@@ -1,0 +1,321 @@
+//! Places the firing alerts of a report.
+//!
+//! An alert belongs to the message that first announced it at its URL. New alerts that page get a new message, because
+//! nobody should acknowledge alerts that they never saw. A URL judges only its own records.
+
+use std::collections::BTreeSet;
+
+use chat_protocol::Ts;
+use chat_protocol::paging::report::{Alert, ReportKind};
+use chat_protocol::register::alerts::{LeftOut, Record, RecordStatus, RecordedUrl};
+use chat_protocol::requests::AlertKey;
+use chat_protocol::time_units::{DAY_US, HOUR_US};
+
+use super::listing::Listing;
+use super::merged::has_fired_again;
+use super::{Cause, Draft, PageChange, identity};
+use crate::features::paging::alerts::group::{Ends, Message};
+use crate::features::paging::alerts::text;
+
+/// An alert without a start that is reported after so long a pause is a new firing. Otherwise one lost recovery would
+/// keep an acknowledged alert from ever paging again.
+pub(super) const PAUSE_US: i64 = HOUR_US;
+
+/// A trigger without a key is a copy, or its sender's retry, only for so long.
+const COPY_WITHIN_US: i64 = 60_000_000;
+
+/// A message whose alerts are all missing ends after a day, so that a group which always fires collects none.
+const STALE_US: i64 = DAY_US;
+
+/// A repeat that changes no text edits its message this often, because the previous release finds pauses by the edits.
+const EDIT_INTERVAL_US: i64 = PAUSE_US / 4;
+
+impl Draft {
+    pub(super) fn take_firing(&mut self, listing: &Listing<'_>, ends: &Ends, left_out: LeftOut) {
+        self.adopt_records(listing);
+        // A new alert that the report leaves out shows only in their number.
+        let mut has_grown = self.note_left_out(listing, left_out);
+        let mut stopped = BTreeSet::new();
+        let mut repeated = Vec::new();
+        for index in (0..self.messages.len()).rev() {
+            let message = &self.messages[index];
+            let is_outgrown =
+                listed(listing, message).next().is_some() && std::mem::take(&mut has_grown);
+            if message.over_since().is_none()
+                && message.page.as_ref().is_some_and(|page| page.has_stopped)
+            {
+                stopped.extend(listed(listing, message).map(|(_, alert)| &alert.key));
+            }
+            self.close_replaced(index, listing, ends, is_outgrown);
+            self.close_vanished(index, listing);
+            if listed(listing, &self.messages[index]).next().is_some() {
+                repeated.push(index);
+            }
+        }
+        let shown = BTreeSet::from_iter(repeated.iter().flat_map(|index| {
+            listed(listing, &self.messages[*index]).map(|(_, alert)| &alert.key)
+        }));
+        let is_overtaken =
+            |alert: &Alert| ends.ended_at(&listing.report.firing(alert)) > Some(listing.at);
+        let news = Vec::from_iter(
+            listing
+                .firing()
+                .filter(|alert| !shown.contains(&alert.key) && !is_overtaken(alert)),
+        );
+        self.show(listing, &repeated, &news, &stopped);
+        for index in repeated {
+            self.note_repeats(index, listing);
+        }
+    }
+
+    /// Gives the records of the previous release the URL that reports them.
+    fn adopt_records(&mut self, listing: &Listing<'_>) {
+        // That release edits only one of the group's messages at each report.
+        let of_report = self
+            .messages
+            .iter()
+            .filter(|message| listed(listing, message).next().is_some());
+        let last_edit = of_report
+            .filter_map(|message| Some(message.post.as_ref()?.changed))
+            .max();
+        let reported = last_edit.map_or(listing.at, |time| time.min(listing.at));
+        for message in &mut self.messages {
+            for place in 0..message.records.len() {
+                let record = &message.records[place];
+                let Some(alert) =
+                    own_alert(listing, message, record).filter(|_| record.url.is_none())
+                else {
+                    continue;
+                };
+                // Only an event's severity can have changed.
+                let pages = message.is_paging && (alert.pages || listing.report.is_event());
+                let record = &mut message.records[place];
+                record.url = Some(RecordedUrl {
+                    key: listing.report.url.clone(),
+                    pages,
+                });
+                record.reported = Some(reported);
+                self.changes
+                    .rows
+                    .extend(self.id.record_rows(&message.nonce, record));
+            }
+        }
+    }
+
+    /// Returns whether the report leaves out more alerts than the last one.
+    fn note_left_out(&mut self, listing: &Listing<'_>, last: LeftOut) -> bool {
+        let report = listing.report;
+        let count = if report.is_firing() {
+            report.left_out.min(LeftOut::COUNT_MAX)
+        } else {
+            0
+        };
+        if count == last.count || listing.at < last.at {
+            return false;
+        }
+        let at = listing.at.max(Ts(last.at.0 + 1000));
+        self.changes
+            .rows
+            .push(self.id.left_out_row(&report.url, LeftOut { count, at }));
+        count > last.count
+    }
+
+    /// Closes the records whose alerts need a new message.
+    fn close_replaced(
+        &mut self,
+        index: usize,
+        listing: &Listing<'_>,
+        ends: &Ends,
+        is_outgrown: bool,
+    ) {
+        let now = self.now;
+        let moved = (Cause::Moved, listing.at);
+        self.close(index, |message, record| {
+            let alert = own_alert(listing, message, record)?;
+            (is_outgrown || !is_repeat(listing, message, record, alert, ends, now)).then_some(moved)
+        });
+        // Alerts of lower severity join a page, but no page gets a text that has only those.
+        let message = &self.messages[index];
+        if message.is_paging
+            && !listed(listing, message).any(|(record, _)| message.pages_for(record))
+        {
+            self.close(index, |message, record| {
+                own_alert(listing, message, record).map(|_| moved)
+            });
+        }
+    }
+
+    /// A missing alert may be silenced for a moment. So it ends its message only with another one, or after a day.
+    fn close_vanished(&mut self, index: usize, listing: &Listing<'_>) {
+        let now = self.now;
+        let message = &self.messages[index];
+        let Some(until) = listing.complete_until else {
+            return;
+        };
+        let is_missing = |record: &Record| {
+            listing.has_url_of(message, record)
+                && listing.lacks(&record.firing, until)
+                && message.reported(record, now) < listing.at
+        };
+        let is_stale = |record: &Record| until.0 > record.firing.start.0 + STALE_US;
+        if message.deciding_records().next().is_some()
+            && message.deciding_records().all(is_missing)
+            && (self.closed.contains_key(&index) || message.deciding_records().all(is_stale))
+        {
+            self.close(index, |_, _| Some((Cause::Vanished, listing.at)));
+        }
+    }
+
+    /// Sends or edits the one message that shows the whole group. `repeated` has the newest message first.
+    fn show(
+        &mut self,
+        listing: &Listing<'_>,
+        repeated: &[usize],
+        news: &[&Alert],
+        stopped: &BTreeSet<&AlertKey>,
+    ) {
+        let records = Vec::from_iter(news.iter().map(|alert| Record {
+            firing: listing.report.firing(alert),
+            url: Some(RecordedUrl {
+                key: listing.report.url.clone(),
+                pages: alert.pages,
+            }),
+            reported: Some(listing.at),
+            status: RecordStatus::Open,
+        }));
+        let paging = Vec::from_iter(news.iter().filter(|alert| alert.pages));
+        let mut usable = repeated
+            .iter()
+            .copied()
+            .filter(|index| self.messages[*index].over_since().is_none());
+        let page = usable.clone().find(|index| self.messages[*index].is_paging);
+        let current = page.or_else(|| usable.next().filter(|_| news.is_empty()));
+        if let Some(index) = current.filter(|_| paging.is_empty()) {
+            return self.update(index, listing, records);
+        }
+        let is_news = |alert: &Alert| !stopped.contains(&alert.key);
+        let Some(leading) = news
+            .iter()
+            .max_by_key(|alert| (alert.pages, is_news(alert), alert.start))
+        else {
+            return;
+        };
+        let mentions = if leading.pages { &listing.mentions } else { "" };
+        let text = listing.text(
+            mentions,
+            &text::whole_report(listing.report, Some(leading), ""),
+        );
+        let firings = identity(records.iter().map(|record| &record.firing));
+        let generation = self.next_generation();
+        let nonce = self.send(
+            &format!("{} {generation} {firings}", listing.report.url.as_str()),
+            text,
+            records,
+        );
+        if leading.pages && !is_news(leading) {
+            self.continuing = Some(nonce);
+        }
+    }
+
+    /// Edits a message whose alerts are repeated, and adds the records of alerts that do not page.
+    fn update(&mut self, index: usize, listing: &Listing<'_>, records: Vec<Record>) {
+        let message = &mut self.messages[index];
+        let is_latest =
+            listed(listing, message).any(|(record, _)| record.reported <= Some(listing.at));
+        let leading = listed(listing, message)
+            .map(|(_, alert)| alert)
+            .max_by_key(|alert| (alert.pages, alert.start));
+        for record in &records {
+            self.changes
+                .rows
+                .extend(self.id.record_rows(&message.nonce, record));
+        }
+        message.records.extend(records);
+        if message.acknowledged_by().is_some() {
+            self.changes.pages.push(PageChange::Remind {
+                message: message.nonce.clone(),
+            });
+        }
+        let Some(post) = message.shown().filter(|_| is_latest) else {
+            return;
+        };
+        let mentions = if message.is_paging {
+            &listing.mentions
+        } else {
+            ""
+        };
+        let text = listing.text(
+            mentions,
+            &text::whole_report(listing.report, leading, &post.text),
+        );
+        if text != post.text || self.now.0 - post.changed.0 >= EDIT_INTERVAL_US {
+            self.edit(index, text);
+        }
+    }
+
+    fn note_repeats(&mut self, index: usize, listing: &Listing<'_>) {
+        let message = &mut self.messages[index];
+        for place in 0..message.records.len() {
+            let record = &message.records[place];
+            if own_alert(listing, message, record).is_some() && record.reported < Some(listing.at) {
+                self.changes.rows.push(self.id.reported_row(
+                    &message.nonce,
+                    &record.firing.labels,
+                    listing.at,
+                ));
+                message.records[place].reported = Some(listing.at);
+            }
+        }
+    }
+}
+
+/// Returns whether the report only repeats what the message has announced.
+fn is_repeat(
+    listing: &Listing<'_>,
+    message: &Message,
+    record: &Record,
+    alert: &Alert,
+    ends: &Ends,
+    now: Ts,
+) -> bool {
+    let firing = listing.report.firing(alert);
+    // Alertmanager may move the start of an alert back, so only a later start is another firing.
+    if !firing.is_undated() && firing.start > record.firing.start {
+        return false;
+    }
+    let Some(post) = &message.post else {
+        return false;
+    };
+    let reported = message.reported(record, now);
+    if reported > listing.at || message.over_since() > Some(listing.at) {
+        // A later report or a person has decided since.
+        return true;
+    }
+    let has_paused = alert.start.is_none() && listing.at.0 - reported.0 > PAUSE_US;
+    let is_copy = listing.at.0 - post.sent.0 <= COPY_WITHIN_US
+        && (reported == listing.at || message.acknowledged_by().is_none());
+    let has_stopped = alert.pages && message.page.as_ref().is_some_and(|page| page.has_stopped);
+    record.status == RecordStatus::Open
+        && message.over_since().is_none()
+        && message.pages_for(record) == alert.pages
+        && (is_copy || listing.report.kind != ReportKind::KeylessEvent)
+        && !has_paused
+        && !has_stopped
+        && !has_fired_again(message, record, ends, now)
+}
+
+/// Returns the message's records of the report's URL whose alerts the report lists as firing.
+fn listed<'a, 'm>(
+    listing: &'m Listing<'a>,
+    message: &'m Message,
+) -> impl Iterator<Item = (&'m Record, &'a Alert)> {
+    message
+        .records
+        .iter()
+        .filter_map(move |record| Some((record, own_alert(listing, message, record)?)))
+}
+
+fn own_alert<'a>(listing: &Listing<'a>, message: &Message, record: &Record) -> Option<&'a Alert> {
+    let alert = listing.alert_for(&record.firing)?;
+    (listing.fires(alert) && listing.has_url_of(message, record)).then_some(alert)
+}
