@@ -33,7 +33,8 @@ async fn an_open_page_follows_its_group_to_somebody_who_can_acknowledge_it() {
 }
 
 #[tokio::test]
-async fn only_an_administrator_resolves_the_page_of_another_and_the_phone_hears_it_quietly() {
+async fn a_bystander_cannot_resolve_a_page_but_an_administrator_can_and_the_phone_hears_it_quietly()
+{
     let mut team = Team::start(2000).await;
     team.page(&[firing("db1", 0)]).await;
     // The second round shows that the node has recorded the first.

@@ -36,9 +36,8 @@ const COMMANDS: &[(&str, &str)] = &[
     ),
     (
         "/ack [WORDS|all]",
-        "acknowledge the last page, or the one with these words; /resolve [WORDS] ends one",
+        "acknowledge the last page, or the one with these words; /resolve [WORDS] ends one, /pages [WORDS] lists them",
     ),
-    ("/pages [WORDS]", "list the open and the acknowledged pages"),
     (
         "/group [NAME PERSON…]",
         "list the groups; administrators set one, or remove it with off",
