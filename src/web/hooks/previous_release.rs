@@ -5,6 +5,7 @@
 
 use std::collections::{HashMap, HashSet};
 
+use chat_markup::compose::short;
 use chat_markup::compose::{Document, Styled};
 use chat_markup::without_bot_mentions;
 use chat_protocol::cutting::cut_to_one_message;
@@ -15,7 +16,6 @@ use chat_protocol::requests::{
 use chat_protocol::{ErrorCode, Nonce, request};
 
 use super::delivery::Hook;
-use super::formats::short;
 use super::memory::random_number;
 use super::mistakes::present_hour;
 use crate::http_error::HttpError;
