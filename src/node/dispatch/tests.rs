@@ -2,6 +2,7 @@
 
 mod bookkeeping;
 mod grown_chat;
+mod old_pages;
 mod page_lists;
 mod replies;
 mod request_work;

@@ -56,9 +56,13 @@ pub(super) fn uid(name: &str) -> Uid {
 impl SmallTeam {
     /// Olga is the owner, Adam an administrator, and Gus a guest. Bob, Cleo and Eve are members. All are in `ops`.
     pub(super) async fn start() -> SmallTeam {
+        SmallTeam::start_with(Tuning::default()).await
+    }
+
+    pub(super) async fn start_with(tuning: Tuning) -> SmallTeam {
         let folder = tempfile::tempdir().unwrap();
         let peer = Arc::<Peer>::default();
-        let node = Node::start_with(config(folder.path()), Tuning::default(), Arc::clone(&peer));
+        let node = Node::start_with(config(folder.path()), tuning, Arc::clone(&peer));
         let node = node.await.unwrap();
         // The first notice creates the chat's own app. An alarm about the machine could do that at any later time.
         node.shared
