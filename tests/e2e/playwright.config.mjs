@@ -21,8 +21,8 @@ const WAITING = [
   "unfit-servers",
 ].map((name) => `**/e2e/${name}.test.mjs`);
 
-/** These stories need programs that `./test` builds or downloads only on request. */
-const ON_REQUEST = ["**/e2e/previous/*", "**/e2e/ready-made/*"];
+/** These stories need programs that `./test` builds or downloads only on request, or they take minutes. */
+const ON_REQUEST = ["**/e2e/previous/*", "**/e2e/ready-made/*", "**/e2e/storm/*"];
 
 /** These stories test the benchmarks, and not the product. */
 const SELF_TESTS = ["**/e2e/simulated-clients.test.mjs"];
@@ -54,6 +54,7 @@ export default {
     { name: "main", grepInvert: /@quick/, testIgnore: [...WAITING, ...SELF_TESTS, ...ON_REQUEST], workers: BUSY_WORKERS },
     { name: "self-tests", testMatch: SELF_TESTS, workers: WAITING_WORKERS, fullyParallel: true },
     { name: "previous", testDir: "previous", workers: 1 },
+    { name: "storm", testDir: "storm", workers: 1, timeout: 900_000 },
     { name: "ready-made", testDir: "ready-made", workers: 1, timeout: 1_800_000 },
   ],
 };

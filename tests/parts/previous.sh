@@ -1,5 +1,5 @@
 # clusters with programs of the previous version, an upgrade, and the way back: $CHAT_PREVIOUS, or one built from git
-prepare "${story_programs[@]}" "${rust_programs[@]}" nats-server
+prepare "${story_programs[@]}" "${rust_programs[@]}" nats-server prometheus-alertmanager
 previous_program
 step "stories beside the previous version"
 stories --project previous

@@ -91,7 +91,7 @@ export function workspace() {
 /**
  * Starts a program, and waits until it is ready to serve. In the result, `ready` is the line of JSON that the program
  * prints when it is ready. `kill` sends SIGKILL and `stop` sends SIGTERM; both wait for the program to exit. `pause`
- * suspends the program, and `output` returns what it has printed. `file` replaces the built program.
+ * suspends the program until `resume`, and `output` returns what it has printed. `file` replaces the built program.
  */
 export async function start(name, args, space, { env = {}, deadline_ms = 20_000, file = program(name) } = {}) {
   const folder = join(space.folder, "logs");
@@ -130,6 +130,7 @@ export async function start(name, args, space, { env = {}, deadline_ms = 20_000,
     kill: () => end("SIGKILL"),
     stop: () => end("SIGTERM"),
     pause: () => child.kill("SIGSTOP"),
+    resume: () => child.kill("SIGCONT"),
   };
 }
 
