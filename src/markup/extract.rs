@@ -76,14 +76,21 @@ pub fn headline(text: &str) -> String {
 /// Returns the message about an alert as a plain text that begins with its name and its most telling labels, as in
 /// `DiskFull · db1 · 🔥 firing`. Returns `None` for any other message, and for an alert without labels.
 pub fn alert_summary(text: &str) -> Option<String> {
-    if !ALERT_STATES.iter().any(|state| text.contains(state)) {
+    let heading_at = ALERT_STATES
+        .iter()
+        .filter_map(|state| text.find(state))
+        .min()?;
+    let (mentions, alert) = text.split_at(heading_at);
+    if !mentions
+        .split_whitespace()
+        .all(|word| word.starts_with('@'))
+    {
         return None;
     }
-    let mut blocks = parse_blocks(text).into_iter();
-    let Block::Paragraph(mut inlines) = blocks.next()? else {
+    let mut blocks = parse_blocks(alert).into_iter();
+    let Block::Paragraph(inlines) = blocks.next()? else {
         return None;
     };
-    remove_leading_mentions(&mut inlines);
     let mut inlines = inlines.into_iter();
     let (Inline::Text(state), Inline::Marked(Mark::Strong, name)) =
         (inlines.next()?, inlines.next()?)
@@ -91,9 +98,6 @@ pub fn alert_summary(text: &str) -> Option<String> {
         return None;
     };
     let state = state.strip_suffix(": ")?;
-    if !ALERT_STATES.iter().any(|known| state.starts_with(known)) {
-        return None;
-    }
     let name = plain_inlines(name);
     let paragraph = plain_inlines(inlines.collect());
     let mut lines = Vec::from_iter(paragraph.split('\n'));
@@ -262,7 +266,7 @@ mod tests {
         let prose = "Filesystem has less than 3% space left. ".repeat(9);
         for (text, beginning) in [
             (
-                format!("@oncall\n🔥 firing: **Disk** (critical)\n{prose}\nfstype=ext4, instance=db1:9100, job=node, mountpoint=/var\nsince 10:00"),
+                format!("@oncall @jörg\n🔥 firing: **Disk** (critical)\n{prose}\nfstype=ext4, instance=db1:9100, job=node, mountpoint=/var\nsince 10:00"),
                 "Disk · db1:9100, /var, fstype=ext4, job=node · 🔥 firing (critical) Filesystem",
             ),
             (
