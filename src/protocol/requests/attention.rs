@@ -14,7 +14,7 @@ pub const ACKNOWLEDGED: &str = "✅";
 /// The reaction that shows simple clients that a message is urgent. It does not make one so.
 pub const URGENT_SIGN: &str = "🚨";
 
-/// An urgent message is sent this often at most.
+/// The number of a page's rounds in its first hour.
 pub const URGENT_ROUNDS: u32 = 12;
 
 /// A thread as one user has it.

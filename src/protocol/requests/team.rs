@@ -1,11 +1,10 @@
-//! The team's settings and its one invitation: the frames, their texts, and the words of `/team` and `chat team`.
+//! The team's settings and its one invitation: the frames and their texts.
 
 use serde::{Deserialize, Serialize};
 
-use crate::ClientFrame;
 use crate::limits::TEAM_NAME_CHARS_MAX;
 use crate::text::parse_line;
-use crate::{Refusal, RoomRef, Ts, request};
+use crate::{Refusal, Ts};
 
 /// The warning that administrators read if the chat is open, and other machines can reach it.
 pub const OPEN_WARNING: &str = "This chat is open: everybody who can reach it can read and write.";
@@ -120,49 +119,6 @@ impl TeamInvitation {
 /// Checks a team's name. An empty one stands for none.
 pub fn parse_team_name(text: &str) -> Result<String, Refusal> {
     parse_line(text, "name", "team's name", TEAM_NAME_CHARS_MAX)
-}
-
-/// Returns the request for the words behind `command`, which is `/team` or `chat team`.
-pub fn team_request(command: &str, words: &[&str]) -> Result<ClientFrame, String> {
-    let set = |name, rooms, welcomed| {
-        request::SetTeam {
-            name,
-            rooms,
-            welcomed,
-        }
-        .into()
-    };
-    let invitation = |action| {
-        request::TeamInvitation {
-            action: Some(action),
-        }
-        .into()
-    };
-    Ok(match words {
-        [] | ["name" | "rooms"] => request::Team {}.into(),
-        ["name", "-"] => set(Some(String::new()), None, None),
-        ["name", name @ ..] => set(Some(name.join(" ")), None, None),
-        ["rooms", "-"] => set(None, Some(Vec::new()), None),
-        ["rooms", rooms @ ..] => set(None, Some(parse_rooms(rooms)?), None),
-        ["invite"] => invitation(InvitationAction::Create),
-        ["invite", "new"] => invitation(InvitationAction::Replace),
-        ["invite", "off"] => invitation(InvitationAction::Revoke),
-        ["done"] => set(None, None, Some(true)),
-        _ => {
-            return Err(format!(
-                "{command} takes name NAME, rooms ROOM…, invite, invite new, or invite off"
-            ));
-        }
-    })
-}
-
-fn parse_rooms(words: &[&str]) -> Result<Vec<RoomRef>, String> {
-    let names = words.iter().flat_map(|word| word.split(','));
-    let names = names.filter(|name| !name.is_empty());
-    let rooms = names.map(|name| RoomRef::parse(name.trim_start_matches('#')));
-    rooms
-        .collect::<Result<_, _>>()
-        .map_err(|refusal| refusal.message)
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use chat_client::Command;
 use chat_protocol::accounts::{NewTicket, TicketCode, UserRef};
 use chat_protocol::admin::{Action, AppKind};
 use chat_protocol::fact::Rank;
-use chat_protocol::requests::{Page, PeopleList, team_request};
+use chat_protocol::requests::{InvitationAction, Page, PeopleList};
 use chat_protocol::typed_line::words_of;
 use chat_protocol::{ClientFrame, RoomRef, ServerFrame, UserName, request};
 
@@ -174,7 +174,7 @@ pub(super) fn team(state: &mut State, arguments: &str) -> Outcome {
             replace: word == "new",
         },
         _ => {
-            let request = team_request("/team", &words_of(arguments))?;
+            let request = team_request(&words_of(arguments))?;
             return state.ask_node(request).then(|state, answer| match answer {
                 ServerFrame::Team(info) => team::show_settings(state, info),
                 other => answers::show(state, other),
@@ -182,6 +182,28 @@ pub(super) fn team(state: &mut State, arguments: &str) -> Outcome {
         }
     };
     admin::change(state, action)
+}
+
+/// Returns the request for those words behind `/team` that are no [`Action`].
+fn team_request(words: &[&str]) -> Result<ClientFrame, String> {
+    match words {
+        [] | ["name" | "rooms"] => Ok(request::Team {}.into()),
+        ["invite", "off"] => {
+            let action = Some(InvitationAction::Revoke);
+            Ok(request::TeamInvitation { action }.into())
+        }
+        ["done"] => {
+            let request = request::SetTeam {
+                name: None,
+                rooms: None,
+                welcomed: Some(true),
+            };
+            Ok(request.into())
+        }
+        _ => {
+            Err("/team takes name NAME, rooms ROOM…, invite, invite new, or invite off".to_owned())
+        }
+    }
 }
 
 pub(super) fn reset(state: &mut State, arguments: &str) -> Outcome {
