@@ -76,7 +76,7 @@ pub struct Handle {
 impl Client {
     /// Starts a client that connects and stays connected until its handle is closed or dropped.
     pub fn connect(options: Options) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        Client::start(options, None, false)
+        Client::start(options, None)
     }
 
     /// Starts a client that also looks for other nodes whenever none of the known ones responds.
@@ -84,30 +84,20 @@ impl Client {
         options: Options,
         seek: Box<dyn Seek>,
     ) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        Client::start(options, Some(seek), false)
-    }
-
-    /// Starts a client for a script that only sends something. Other users do not see the script join, and the node
-    /// does not reserve the script's name. If none of the known nodes responds, the client looks for others.
-    pub fn connect_briefly(
-        options: Options,
-        seek: Box<dyn Seek>,
-    ) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        Client::start(options, Some(seek), true)
+        Client::start(options, Some(seek))
     }
 
     fn start(
         options: Options,
         seek: Option<Box<dyn Seek>>,
-        brief: bool,
     ) -> (Handle, mpsc::Receiver<ClientEvent>) {
-        let (handle, events) = Client::prepare(options, seek, None, brief);
+        let (handle, events) = Client::prepare(options, seek, None, false);
         handle.start();
         (handle, events)
     }
 
-    /// Creates a client that waits for [`Handle::start`]. The keyring holds the user's saved tokens, and `brief` is as in
-    /// [`Client::connect_briefly`].
+    /// Creates a client that waits for [`Handle::start`]. The keyring holds the user's saved tokens. `brief` is for a
+    /// script that only sends something: other users do not see it join, and the node does not reserve its name.
     pub fn prepare(
         options: Options,
         seek: Option<Box<dyn Seek>>,
