@@ -1,11 +1,9 @@
 //! A connection to the control socket in the data folder of a node that runs on this machine.
 
 use std::io;
-use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::path::PathBuf;
 use std::time::Duration;
 
-use chat_client::query::{self, QueryError};
 use chat_common::socket_path::SocketPath;
 use chat_node::CONTROL_SOCKET;
 use chat_protocol::checkup::Checkup;
@@ -25,11 +23,10 @@ use crate::cli::settings::dirs;
 /// A running node gives up a request after a minute, so only a frozen one takes this long.
 const ANSWER_WAIT: Duration = Duration::from_secs(65);
 
-/// A node on this machine greets at once, unless it is frozen. The request then reports that.
-const GREETING_WAIT: Duration = Duration::from_millis(500);
-
 /// Nodes before 0.7.0 and later ones do not link, so restarting one node at a time would split the chat.
 pub(crate) const UPGRADE_ALL_AT_ONCE: &str = "stop the nodes on all machines before you start a new one: see \"Upgrade from an earlier version\" in VERSIONS.md";
+
+const BEFORE_ADVICE: &str = ". For that, ";
 
 pub(crate) struct ControlClient(BufReader<UnixStream>);
 
@@ -54,7 +51,6 @@ impl ControlClient {
         let stream = UnixStream::connect(socket.as_path())
             .await
             .map_err(explain)?;
-        check_version(&folder).await?;
         Ok(ControlClient(BufReader::new(stream)))
     }
 
@@ -86,8 +82,8 @@ impl ControlClient {
         answer.map_err(failure)
     }
 
-    /// Call it when the node has not understood a request, or the command not its answer. [`check_version`] misses a
-    /// node that another user has started.
+    /// The control socket has no greeting. So the command asks for the node's version once the node has not understood
+    /// a request, or the command not its answer.
     async fn refuse_too_old(&mut self) -> Result<(), ExitError> {
         let checkup = self.exchange_lines(b"{\"control\":\"checkup\"}\n").await?;
         let checkup: serde_json::Value = serde_json::from_str(&checkup).unwrap_or_default();
@@ -118,7 +114,9 @@ impl Ask for ControlClient {
     async fn exchange(&mut self, request: ClientFrame) -> Result<ServerFrame, ExitError> {
         let answer = ServerFrame::decode(&self.exchange_lines(&request.encode(None)).await?);
         let is_understood = match &answer {
-            Ok(ServerFrame::Error(error)) => error.code != ErrorCode::UnknownType,
+            Ok(ServerFrame::Error(error)) => {
+                !matches!(error.code, ErrorCode::UnknownType | ErrorCode::BadFrame)
+            }
             other => other.is_ok(),
         };
         if !is_understood {
@@ -128,26 +126,15 @@ impl Ask for ControlClient {
     }
 }
 
-/// Refuses a node that is too old. The control socket has no greeting, so this reads that of the node's client port.
-async fn check_version(folder: &Path) -> Result<(), ExitError> {
-    // A command may connect many times.
-    static IS_CHECKED: AtomicBool = AtomicBool::new(false);
-    if IS_CHECKED.swap(true, Ordering::Relaxed) {
-        return Ok(());
-    }
-    let folder = folder.canonicalize().unwrap_or_default();
-    let mut nodes = local_nodes::registered_nodes().into_iter();
-    let Some(node) = nodes.find(|node| node.data == folder) else {
-        return Ok(());
-    };
-    match timeout(GREETING_WAIT, query::greeting(&node.address)).await {
-        Ok(Err(QueryError::TooOld(sentence))) => Err(too_old(sentence)),
-        _ => Ok(()),
-    }
+fn too_old(sentence: String) -> ExitError {
+    failure(format!("{sentence}{BEFORE_ADVICE}{UPGRADE_ALL_AT_ONCE}"))
 }
 
-fn too_old(sentence: String) -> ExitError {
-    failure(format!("{sentence}. For that, {UPGRADE_ALL_AT_ONCE}"))
+/// If a command has failed because the node is too old, returns the sentence that says so, without the advice.
+pub(crate) fn too_old_sentence(reason: &str) -> Option<&str> {
+    reason
+        .strip_suffix(UPGRADE_ALL_AT_ONCE)?
+        .strip_suffix(BEFORE_ADVICE)
 }
 
 pub(crate) fn no_answer(within: Duration) -> String {
@@ -172,19 +159,25 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_node_that_does_not_know_a_request_is_refused_only_below_the_floor() {
-        let unknown = r#"{"type":"error","code":"unknown_type","message":"no"}"#;
+    async fn a_node_that_does_not_understand_a_request_is_refused_only_below_the_floor() {
         let checkup =
             |server| format!(r#"{{"control":"checkup","stats":{{"server":"{server}"}}}}"#);
+        for (name, code) in [
+            ("unknown_type", ErrorCode::UnknownType),
+            ("bad_frame", ErrorCode::BadFrame),
+        ] {
+            let error = format!(r#"{{"type":"error","code":"{name}","message":"no"}}"#);
 
-        let (mut client, _node) = client_with_answers(&[unknown, &checkup("chat/0.0.9")]).await;
-        let Err(ExitError::Failed(reason)) = client.ask(request::Team {}).await else {
-            panic!("the node is not refused");
-        };
-        assert!(reason.contains("0.0.9") && reason.ends_with(UPGRADE_ALL_AT_ONCE));
+            let (mut client, _node) = client_with_answers(&[&error, &checkup("chat/0.0.9")]).await;
+            let Err(ExitError::Failed(reason)) = client.ask(request::Team {}).await else {
+                panic!("the node is not refused");
+            };
+            let sentence = check_server("chat/0.0.9").unwrap_err();
+            assert_eq!(too_old_sentence(&reason), Some(sentence.as_str()));
 
-        let (mut client, _node) = client_with_answers(&[unknown, &checkup("chat/0.7.0")]).await;
-        let refusal = client.ask(request::Team {}).await.unwrap().unwrap_err();
-        assert_eq!(refusal.code, ErrorCode::UnknownType);
+            let (mut client, _node) = client_with_answers(&[&error, &checkup("chat/0.7.0")]).await;
+            let refusal = client.ask(request::Team {}).await.unwrap().unwrap_err();
+            assert_eq!(refusal.code, code);
+        }
     }
 }

@@ -25,7 +25,9 @@ use chat_protocol::public_url::PublicUrl;
 use tokio::time::timeout;
 
 use self::report::{Finding, Level, Topic};
-use super::admin::control_client::{ControlClient, UPGRADE_ALL_AT_ONCE, no_answer};
+use super::admin::control_client::{
+    ControlClient, UPGRADE_ALL_AT_ONCE, no_answer, too_old_sentence,
+};
 use super::args::DoctorArgs;
 use super::process::exit_error::{ExitError, failure, print_output};
 use super::process::how_to_run;
@@ -142,8 +144,8 @@ async fn check_node(
 
 /// `reason` says why the node has not answered.
 async fn without_node(reason: &str) -> Finding {
-    if reason.ends_with(UPGRADE_ALL_AT_ONCE) {
-        return Finding::problem(Topic::Versions, reason, UPGRADE_ALL_AT_ONCE);
+    if let Some(sentence) = too_old_sentence(reason) {
+        return Finding::problem(Topic::Versions, sentence, UPGRADE_ALL_AT_ONCE);
     }
     let restart = "systemctl restart chat-node     # without a package: chat up";
     let log = "journalctl -u chat-node -n 20     # shows its log";

@@ -14,7 +14,7 @@ use chat_protocol::text::clean;
 use tokio::time::{Instant, sleep};
 
 use crate::cli::admin::catch_up;
-use crate::cli::admin::control_client::UPGRADE_ALL_AT_ONCE;
+use crate::cli::admin::control_client::too_old_sentence;
 use crate::cli::discovery::local_nodes;
 use crate::cli::process::exit_error::ExitError;
 use crate::cli::settings::bundle::SettingsSource;
@@ -31,7 +31,7 @@ pub(super) async fn why_behind(data: &PathBuf) -> Option<String> {
         let waited = began.elapsed();
         let checkup = match catch_up::timely_checkup(data).await {
             Ok(checkup) => checkup,
-            Err(ExitError::Failed(reason)) if reason.ends_with(UPGRADE_ALL_AT_ONCE) => {
+            Err(ExitError::Failed(reason)) if too_old_sentence(&reason).is_some() => {
                 let why = "the running node is too old to say whether other nodes have newer data";
                 return why_stopped_is_behind(data).map(|_| why.to_owned());
             }
