@@ -99,7 +99,7 @@ async fn the_shifts_are_in_the_rotations_zone_and_a_wrong_command_changes_nothin
 }
 
 #[tokio::test]
-async fn a_pipe_gets_the_fields_of_a_shift_where_version_0_6_0_had_them() {
+async fn a_pipe_gets_the_fields_of_a_shift_in_fixed_columns() {
     let team = Team::start(300_000).await;
     team.run("group rotate oncall ann bo --zone UTC");
     let shifts = team.run("group shifts oncall");

@@ -1,4 +1,4 @@
-//! Why this node cannot post a webhook's messages, for `chat app list` and for the alarms.
+//! Why this node cannot post a webhook's messages, for `chat app show` and for the alarms.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
