@@ -13,7 +13,7 @@ use chat_protocol::paging::report::{ALERT_NAME_CHARS_MAX, Alert, Report, ReportK
 use chat_protocol::requests::{
     AlertKey, AlertMessage, Firing, RECORDED_ALERTS_MAX, Replacement, Urgency,
 };
-use chat_protocol::{ErrorCode, Nonce, request};
+use chat_protocol::{ErrorCode, Nonce, Refusal, request};
 
 use super::delivery::Hook;
 use super::memory::random_number;
@@ -46,7 +46,8 @@ pub(super) async fn show(hook: &Hook<'_>, report: &Report) -> Result<(), HttpErr
         room: hook.room.clone(),
         group: report.group.clone(),
     };
-    let open = hook.session.ask(asked).await?.messages;
+    let open =
+        unless_damaged(hook.session.ask(asked).await)?.map_or(Vec::new(), |answer| answer.messages);
     let changes = compare(report, &open);
     // A page and a recovery are each tried, even if the other fails.
     let announced = announce(hook, report, &changes.new).await;
@@ -176,9 +177,17 @@ async fn record(
             alerts: alerts.to_vec(),
             on,
         };
-        hook.session.ask(asked).await?;
+        unless_damaged(hook.session.ask(asked).await)?;
     }
     Ok(())
+}
+
+/// A node whose database is damaged keeps no records. Alerts page all the same.
+fn unless_damaged<T>(answer: Result<T, Refusal>) -> Result<Option<T>, Refusal> {
+    match answer {
+        Err(error) if error.code == ErrorCode::Internal => Ok(None),
+        answer => answer.map(Some),
+    }
 }
 
 /// The hour is part of it, because the nonce of an expired message seems unused, but sends nothing.

@@ -94,21 +94,30 @@ async fn alerts_that_cannot_page_share_one_alarm_and_page_without_a_report_once_
     for count in [1, 2, 2] {
         team.post("?urgent=dba", report(&alerts[..count])).await;
     }
-    let mut alarms =
-        async || accepted(&mut team.olga, json!({"type": "health"})).await["alarms"].to_string();
-    wait_until("the alarm counts both", async || {
-        alarms()
-            .await
-            .contains("2 alerts of alerts have paged nobody")
-    })
-    .await;
-
+    wait_for_unpaged(&mut team, Some("2 alerts of alerts have")).await;
     team.run("group set dba bo");
     team.wait_for_states(&["open"; 2]).await;
-    let mut alarms =
-        async || accepted(&mut team.olga, json!({"type": "health"})).await["alarms"].to_string();
-    wait_until("the alarm ends", async || {
-        !alarms().await.contains("paged nobody")
+    wait_for_unpaged(&mut team, None).await;
+}
+
+#[tokio::test]
+async fn the_alerts_of_a_revoked_app_stop_waiting() {
+    let mut team = Team::start(REAL_ROUND_MS).await;
+    team.post("?urgent=dba", report(&[firing("db1", 0)])).await;
+    wait_for_unpaged(&mut team, Some("a message of alerts has")).await;
+    team.run("app revoke alerts --yes");
+    wait_for_unpaged(&mut team, None).await;
+}
+
+/// Waits for an alarm that begins with these words and says "paged nobody", or until there is none.
+async fn wait_for_unpaged(team: &mut Team, beginning: Option<&str>) {
+    wait_until(&format!("the alarm is {beginning:?}"), async || {
+        let alarms =
+            accepted(&mut team.olga, json!({"type": "health"})).await["alarms"].to_string();
+        match beginning {
+            Some(words) => alarms.contains(&format!("{words} paged nobody")),
+            None => !alarms.contains("paged nobody"),
+        }
     })
     .await;
 }

@@ -115,12 +115,13 @@ async fn alerts_without_a_start_or_a_name_are_told_apart_by_their_summaries() {
 }
 
 #[tokio::test]
-async fn an_event_in_broken_json_is_shown_and_its_sender_gets_an_error() {
+async fn a_trigger_in_broken_json_pages_as_text() {
     let mut team = Team::start(REAL_ROUND_MS).await;
     let line = format!("POST /hook/{}?urgent=oncall", team.token);
     let body = r#"{"event_action":"trigger","payload":{"summary":"disk "a" full"}}"#;
     let answer = request(team.chat.port("web"), &line, &[], body).await;
-    assert_eq!(answer.status, 400);
+    assert_eq!(answer.status, 202);
+    assert_eq!(team.states().await, ["open"]);
     assert!(texts(&mut team.olga).await[0].contains("full"));
 }
 
@@ -132,6 +133,24 @@ async fn a_trigger_without_a_key_gets_one_that_resolves_it() {
     let key = team.post_event("", &keyless).await;
     assert_eq!(team.states().await, ["open"]);
     team.post_event("", &resolve(key)).await;
+    assert_eq!(team.states().await, ["resolved"]);
+}
+
+#[tokio::test]
+async fn a_recovery_passes_where_a_trigger_is_refused() {
+    let mut team = Team::start(REAL_ROUND_MS).await;
+    team.post_event("", &trigger("shop", "critical")).await;
+    team.run("room archive ops --yes");
+    let line = format!("POST /hook/{}?urgent=oncall", team.token);
+    let refused = request(
+        team.chat.port("web"),
+        &line,
+        &[],
+        &trigger("mail", "critical").to_string(),
+    )
+    .await;
+    assert_eq!(refused.status, 403);
+    team.post_event("", &resolve("shop")).await;
     assert_eq!(team.states().await, ["resolved"]);
 }
 

@@ -216,7 +216,11 @@ async fn a_new_critical_alert_pages_beside_an_acknowledged_one_whichever_bridge_
     report(&[(5, off), (6, on), (7, on)]).await;
     report(&[(6, off), (7, on)]).await;
     report(&[(7, on)]).await;
-    assert_eq!(states(&mut scene.ann).await, ["acknowledged"; 4]);
+    // The alerts of the first three pages have left the group long ago.
+    assert_eq!(
+        states(&mut scene.ann).await,
+        ["resolved", "resolved", "resolved", "acknowledged"]
+    );
     // Without an acknowledgement, the remaining alert keeps paging.
     report(&[(8, on), (9, on)]).await;
     report(&[(8, off), (9, on)]).await;

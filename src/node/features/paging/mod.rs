@@ -59,7 +59,7 @@ pub(crate) struct Paging<'a> {
 pub(crate) struct PagingState {
     pager: Mutex<Pager>,
     /// A task holds it from reading whether a message is a page until it has made it one, or resolved it.
-    beginning: tokio::sync::Mutex<()>,
+    changing_pages: tokio::sync::Mutex<()>,
     /// For each app that is over a limit, the refusal and the steady time until which it holds.
     recent_refusals: Mutex<HashMap<Uid, (Ts, Refusal)>>,
     unpaged: Mutex<Unpaged>,
@@ -71,7 +71,7 @@ impl PagingState {
     pub(crate) fn new(rate: u32) -> PagingState {
         PagingState {
             pager: Mutex::default(),
-            beginning: Default::default(),
+            changing_pages: Default::default(),
             recent_refusals: Mutex::default(),
             unpaged: Mutex::default(),
             alerts: AlertState::new(rate),

@@ -16,7 +16,7 @@ pub(super) struct Agenda(BTreeMap<AlertGroup, Entry>);
 
 #[derive(Clone, Copy)]
 struct Entry {
-    /// Groups that wait for room get it in this order.
+    /// Groups that are due together get free room in this order.
     since: Ts,
     due: Ts,
 }

@@ -41,7 +41,7 @@ impl GroupOfApp<'_> {
     /// Returns why the report's alerts wait for their page, if they do.
     ///
     /// # Errors
-    /// `rate_limited`, after the report's recoveries have been applied. After any other error, the report can be repeated.
+    /// If the app may not write now, after the report's recoveries have been applied. After any error, it can be repeated.
     pub(in crate::features::paging) async fn take_report(
         &self,
         report: Arc<Report>,
@@ -52,28 +52,22 @@ impl GroupOfApp<'_> {
         let is_firing = report.is_firing();
         let facts = shared.accounts.facts_revision();
         let alone = self.paging().state.alerts.lock_group(self.group).await;
-        let limit = shared.check_app_rate(self.app).err();
-        let changes = self.decide(Some((report, bots)), limit.is_some()).await?;
-        let sends = changes
-            .posts
-            .iter()
-            .any(|post| matches!(post, PostChange::Send { .. }));
-        match &limit {
-            Some(refusal) if !changes.ends_open_alert && !changes.rows.is_empty() => {
-                self.count_unknown_end(refusal)?
-            }
-            None if is_firing || sends => {
-                let write = (session, MessageId::new(self.app, &new_nonce()));
-                lock(&shared.app_limits).count(self.app, write, shared.steady());
-            }
-            _ => {}
+        let refusal = shared
+            .access()
+            .check_may_write(self.app, &self.group.room)
+            .and_then(|()| shared.check_app_rate(self.app))
+            .err();
+        let changes = self.decide(Some((report, bots)), refusal.is_some()).await?;
+        match &refusal {
+            Some(refusal) => self.count_unknown_ends(&changes, refusal)?,
+            None => self.count_write(is_firing, &changes, session),
         }
         let waiting = self.apply(changes, shared.steady()).await?;
         drop(alone);
         if shared.accounts.facts_revision() != facts {
             wait_for_confirmations(shared).await;
         }
-        match limit {
+        match refusal {
             Some(refusal) if is_firing => Err(refusal),
             _ => Ok(waiting),
         }
@@ -82,7 +76,17 @@ impl GroupOfApp<'_> {
     /// Makes up the difference without a report. `since` is the group's place in the agenda.
     pub(super) async fn reconcile(&self, since: Ts) -> Result<(), Refusal> {
         let _alone = self.paging().state.alerts.lock_group(self.group).await;
-        let changes = self.decide(None, false).await?;
+        let mut changes = self.decide(None, false).await?;
+        // Revoking an app stops its storm. No recovery could end a further page.
+        if self
+            .shared
+            .accounts
+            .look(|accounts| accounts.app_account(self.app).is_none())
+        {
+            changes
+                .pages
+                .retain(|change| !matches!(change, PageChange::Begin { .. }));
+        }
         self.apply(changes, since).await.map(drop)
     }
 
@@ -112,8 +116,24 @@ impl GroupOfApp<'_> {
         self.shared.store.read(read).await
     }
 
+    /// A report counts as one write, unless it only ends messages.
+    fn count_write(&self, is_firing: bool, changes: &Changes, session: SessionId) {
+        if is_firing
+            || changes
+                .posts
+                .iter()
+                .any(|post| matches!(post, PostChange::Send { .. }))
+        {
+            let write = (session, self.id(&new_nonce()));
+            lock(&self.shared.app_limits).count(self.app, write, self.shared.steady());
+        }
+    }
+
     /// An alert may be open at another node, so the ends of unknown ones have a limit of their own.
-    fn count_unknown_end(&self, refusal: &Refusal) -> Result<(), Refusal> {
+    fn count_unknown_ends(&self, changes: &Changes, refusal: &Refusal) -> Result<(), Refusal> {
+        if changes.ends_open_alert || changes.rows.is_empty() {
+            return Ok(());
+        }
         let now = self.shared.steady();
         let mut limits = lock(&self.paging().state.alerts.unknown_ends);
         limits.check(self.app, now).map_err(|_| refusal.clone())?;
@@ -209,7 +229,7 @@ impl GroupOfApp<'_> {
     async fn change_page(&self, change: PageChange, outcome: &mut Outcome) -> Result<(), Refusal> {
         let paging = self.paging();
         let id = self.id(change.message());
-        let alone = paging.state.beginning.lock().await;
+        let alone = paging.state.changing_pages.lock().await;
         match (change, self.shared.accounts.urgent(&id).await?) {
             (
                 PageChange::Begin {

@@ -5,13 +5,15 @@ use std::time::Duration;
 use chat_common::lock::lock;
 use chat_markup::signed_mentions;
 use chat_protocol::fact::on_call::PageCause;
-use chat_protocol::requests::{AlertKey, Urgency};
+use chat_protocol::requests::{ACKNOWLEDGED, AlertKey, Urgency};
 use chat_protocol::time_units::HOUR_US;
 use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid};
 
 use super::Addressees;
+use crate::accounts::facts::Urgent;
 use crate::features::paging::Paging;
 use crate::job_order::after;
+use crate::store::{Reader, StoreError};
 
 pub(crate) const PEOPLE_MAX: usize = 50;
 
@@ -35,7 +37,7 @@ pub(crate) struct NewPage<'a> {
 }
 
 impl Paging<'_> {
-    /// The caller holds the lock `beginning`, so that the limits count each page.
+    /// The caller holds the lock `changing_pages`, so that the limits count each page.
     pub(in crate::features::paging) async fn begin(
         &self,
         page: &NewPage<'_>,
@@ -132,20 +134,37 @@ impl Paging<'_> {
         if in_hour >= limit {
             return Err(forbidden(format!("the limit is {limit} pages in an hour")));
         }
-        if is_app && unresolved.len() >= APP_OPEN_MAX {
-            let states = self.urgent_states(unresolved).await?;
-            if states
-                .iter()
-                .filter(|page| page.state == Urgency::Open)
-                .count()
-                >= APP_OPEN_MAX
-            {
-                return Err(forbidden(format!(
-                    "this app has {APP_OPEN_MAX} open pages, which is the limit: acknowledge some of them"
-                )));
-            }
+        if is_app
+            && unresolved.len() >= APP_OPEN_MAX
+            && self.count_open(unresolved).await? >= APP_OPEN_MAX
+        {
+            return Err(forbidden(format!(
+                "this app has {APP_OPEN_MAX} open pages, which is the limit: acknowledge some of them"
+            )));
         }
         Ok(())
+    }
+
+    /// An app may have thousands of acknowledged pages, so any ✅ rules a page out before its state is read.
+    async fn count_open(&self, unresolved: Vec<Urgent>) -> Result<usize, StoreError> {
+        let read = move |reader: &Reader| {
+            let mut unmarked = Vec::new();
+            for page in unresolved {
+                if reader
+                    .or_empty(reader.reacted_by(&page.id, ACKNOWLEDGED))?
+                    .is_empty()
+                {
+                    unmarked.push(page);
+                }
+            }
+            Ok(unmarked)
+        };
+        let unmarked = self.shared.store.read(read).await?;
+        let states = self.urgent_states(unmarked).await?;
+        Ok(states
+            .iter()
+            .filter(|page| page.state == Urgency::Open)
+            .count())
     }
 }
 

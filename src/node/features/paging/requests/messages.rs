@@ -33,7 +33,7 @@ pub(crate) async fn change(
         .store
         .read(move |reader| reader.readable_message(&sought));
     let (room, message) = visible_message(context, message.await?)?;
-    let alone = shared.paging().state.beginning.lock().await;
+    let alone = shared.paging().state.changing_pages.lock().await;
     let before = shared.accounts.urgent(&id).await?;
     match &before {
         None if on => {
@@ -71,7 +71,7 @@ pub(crate) async fn change(
     answer(context, Vec::from_iter(urgent)).await
 }
 
-/// Checks somebody who is not the message's author. An administrator can also end the alarm about a message that could not page.
+/// Checks somebody who is not the message's author. An administrator can also end the alarm about a plain message that could not page.
 async fn check_may_change(
     shared: &Shared,
     id: &MessageId,

@@ -3,18 +3,22 @@
 use std::sync::Arc;
 
 use chat_common::lock::lock;
-use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
+use chat_protocol::limits::{CLOCK_AHEAD_MAX_US, LINE_BYTES_MAX};
 use chat_protocol::paging::report::Report;
 use chat_protocol::register::Register;
-use chat_protocol::register::alerts::AlertGroup;
+use chat_protocol::register::alerts::{AlertGroup, LeftOut};
 use chat_protocol::requests::StoredReport;
-use chat_protocol::{Refusal, RoomKey, Ts, answer, request};
+use chat_protocol::{ErrorCode, Refusal, RoomKey, Ts, answer, request};
+use tokio::task::spawn_blocking;
 
 use super::messages::forbidden;
 use crate::clock::AGREEMENT_US;
 use crate::dispatch::{RequestContext, RequestError};
 use crate::features::paging::alerts::GroupOfApp;
 use crate::features::paging::pages::beginning::PEOPLE_MAX;
+
+/// Maximum alerts in a report. A bridge reads no more, and counts the others as left out.
+const ALERTS_MAX: usize = 40_000;
 
 pub(crate) async fn report_alerts(
     context: &RequestContext,
@@ -24,7 +28,6 @@ pub(crate) async fn report_alerts(
     let app = &context.user.uid;
     check_is_app(context)?;
     let room = shared.access().find_room(&part.room, app)?;
-    shared.access().check_may_write(app, &room)?;
     let whole = lock(&shared.paging().state.alerts.parts).add(
         context.user.session,
         part,
@@ -33,7 +36,19 @@ pub(crate) async fn report_alerts(
     let Some(json) = whole else {
         return Ok(answer::Reported { stored: None });
     };
-    let report = Arc::new(parse_report(&json, shared.now())?);
+    let now = shared.now();
+    let report = if json.len() <= LINE_BYTES_MAX {
+        parse_report(&json, now)
+    } else {
+        let parsed = spawn_blocking(move || parse_report(&json, now)).await;
+        parsed.unwrap_or_else(|_| {
+            Err(Refusal::new(
+                ErrorCode::Internal,
+                "the report could not be read",
+            ))
+        })
+    };
+    let report = Arc::new(report?);
     let group = &AlertGroup::new(app, room, &report.group);
     let bots = shared.accounts.look(|accounts| accounts.bots_seen_by(app));
     let waiting = GroupOfApp { shared, app, group }
@@ -52,9 +67,13 @@ pub(crate) async fn report_alerts(
 fn parse_report(json: &str, now: Ts) -> Result<Report, Refusal> {
     let mut report: Report = serde_json::from_str(json)
         .map_err(|error| Refusal::field("json", format!("is no report: {error}")))?;
-    if report.alerts.is_empty() {
-        return Err(Refusal::field("json", "has no alerts"));
+    if !(1..=ALERTS_MAX).contains(&report.alerts.len()) {
+        return Err(Refusal::field(
+            "json",
+            format!("needs 1 to {ALERTS_MAX} alerts"),
+        ));
     }
+    report.left_out = report.left_out.min(LeftOut::COUNT_MAX);
     // A time from a wrong clock would outlast the true reports that follow.
     report.time = report
         .time

@@ -42,7 +42,7 @@ pub(super) async fn resolve_if_over(shared: Arc<Shared>, page: Urgent) {
 
 async fn try_to_resolve(shared: &Shared, page: Urgent) -> Result<(), Refusal> {
     let paging = shared.paging();
-    let _alone = paging.state.beginning.lock().await;
+    let _alone = paging.state.changing_pages.lock().await;
     let Some(page) = shared.accounts.urgent(&page.id).await? else {
         return Ok(());
     };

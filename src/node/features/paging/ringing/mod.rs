@@ -171,10 +171,11 @@ impl Ringing {
             self.begin_chores(&page, &state, is_caught_up, now);
             match state.state {
                 Urgency::Open => open.push(state),
-                Urgency::Unanswered => {}
-                // Removing the reaction opens the page again.
-                Urgency::Acknowledged if is_recent => {}
-                Urgency::Acknowledged | Urgency::Resolved => self.rest(page, Some(&state)),
+                // A reaction may come or go.
+                Urgency::Acknowledged | Urgency::Unanswered if is_recent => {}
+                Urgency::Acknowledged | Urgency::Unanswered | Urgency::Resolved => {
+                    self.rest(page, Some(&state))
+                }
             }
         }
         changed
