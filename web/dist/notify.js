@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"c6eba3ff180afcf8","script":"assets/index-C4vItE2D.js","assets":["assets/ClosedLinks-C6xr-Kfq.js","assets/CodeForm-DbwD2ByK.js","assets/Dialogs-DOqz7DQu.js","assets/EmojiPicker-qcD6tOSb.js","assets/ListPanels-DkQvaAAn.js","assets/NewPersonForm-DHX4FvC0.js","assets/SearchPanel-Ch5Bq2x2.js","assets/SetupSteps-CvoDo3yZ.js","assets/ShortcutsHelp-lecw1RRb.js","assets/Switcher-DBfAqCOd.js","assets/TrialGuide-oL8NZ69o.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BsE3TJ54.js","assets/emoji-BlvYlNzc.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-C4vItE2D.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"34045f26bd1252c2","script":"assets/index-BWiy-LHB.js","assets":["assets/ClosedLinks-DFl-lm64.js","assets/CodeForm-_jCwn3A-.js","assets/Dialogs-BKoWIFhX.js","assets/EmojiPicker-DgW9GxTu.js","assets/ListPanels-CA09KGYn.js","assets/NewPersonForm-Cw1xgsh5.js","assets/SearchPanel-Blhh-11T.js","assets/SetupSteps-CckRGYQh.js","assets/ShortcutsHelp-NucKwAvD.js","assets/Switcher-EwlxjDtV.js","assets/TrialGuide-C--D3UaD.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BM129N4j.js","assets/emoji-BE44op9P.js","assets/emojiNames-z3O-URvv.js","assets/index-BWiy-LHB.js","assets/index-Btl9UnWe.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
